@@ -1,17 +1,10 @@
 /** Writes rejected and undeliverable records to the dead-letter topic of their group (KIP-1191, ShareGroupDLQStateManager). */
-import type { Clock, Logger } from '../base/index.ts';
+import { resultInSlices, type Clock, type Logger, type WaitingWork } from '../base/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import { readCurrentLog, type RemoteTier } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../wire/index.ts';
-import {
-  buildBatch,
-  prepareCompression,
-  recordsOf,
-  scanBatches,
-  type Record,
-  type RecordInput,
-} from '../wire/records/index.ts';
+import { buildBatch, openingRecords, scanBatches, visitingRecords, type RecordInput } from '../wire/records/index.ts';
 import type { Leaders } from './leaders.ts';
 import type { LedPartition } from './partition/led-partition.ts';
 import type { DeadRange } from './partition/share-partition.ts';
@@ -113,17 +106,19 @@ async function* lettersOf(
   ranges: readonly DeadRange[],
   copiesRecords: boolean,
 ): AsyncGenerator<RecordInput> {
-  let originals = new Map<number, Record>();
+  let originals = new Map<number, RecordInput>();
   let [readFrom, readUpTo] = [0, 0];
   for (const { firstOffset, lastOffset, deliveryCount, cause } of ranges) {
     for (let offset = firstOffset; offset <= lastOffset; offset++) {
       const { log } = leader;
       if (copiesRecords && (offset < readFrom || offset >= readUpTo) && offset >= log.logStartOffset) {
         readFrom = offset;
-        const reading = readCurrentLog(leader, (current) => readRecords(current, offset, remoteTier(), retries));
+        const reading = readCurrentLog(leader, async (current) =>
+          resultInSlices(clock, decoding(await readBatches(current, offset, remoteTier(), retries), offset, clock)),
+        );
         [originals, readUpTo] = await reading.catch((error: unknown) => {
           logger.warn('records could not be copied to the dead-letter topic', { topic: log.topic, offset, error });
-          return [new Map<number, Record>(), lastOffset + 1] as const;
+          return [new Map<number, RecordInput>(), lastOffset + 1] as const;
         });
       }
       const headers = Object.entries({
@@ -164,23 +159,27 @@ async function readBatches(
 }
 
 /** Some records from `from` on by offset, and the offset after them. */
-async function readRecords(
-  log: PartitionLog,
+function* decoding(
+  batches: Buffer,
   from: number,
-  tier: RemoteTier | undefined,
-  retries: Retries,
-): Promise<readonly [Map<number, Record>, number]> {
-  const records = new Map<number, Record>();
+  clock: Clock,
+): WaitingWork<readonly [Map<number, RecordInput>, number]> {
+  const records = new Map<number, RecordInput>();
   let next = from + 1;
   let bytes = 0;
-  for (const batch of scanBatches(await readBatches(log, from, tier, retries)).batches) {
-    await prepareCompression(batch.compressionType);
-    for (const record of batch.isControl ? [] : recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })) {
-      records.set(record.offset, record);
-      bytes += sizeOf(record);
-    }
+  for (const batch of scanBatches(batches).batches) {
     next = batch.nextOffset;
-    if (bytes >= READ_BYTES) break;
+    if (batch.isControl) continue;
+    const cursor = yield* openingRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES }, clock);
+    const isWhole = yield* visitingRecords(cursor, () => {
+      if (cursor.offset < from) return true;
+      const { offset, timestampMs, key, value, bodyBytes } = cursor;
+      records.set(offset, { timestampMs, key, value });
+      bytes += RECORD_OVERHEAD_BYTES + bodyBytes;
+      return bytes < READ_BYTES;
+    });
+    if (!isWhole) return [records, cursor.offset + 1];
+    yield;
   }
   return [records, next];
 }

@@ -31,6 +31,29 @@ export function findAborted(
   return found.sort((a, b) => a.firstOffset - b.firstOffset);
 }
 
+/** More than fit into 1 MiB, the clients' default for a partition of a fetch. Listing them takes a few ms. */
+const MAX_LISTED = 8_192;
+
+/** Lowers `to` so that the range has at most MAX_LISTED abort markers. @param rebuild as for `findAborted` */
+export function endOfListable(
+  segments: readonly Segment[],
+  from: number,
+  to: number,
+  rebuild: (index: number) => void,
+): number {
+  if (to - from <= MAX_LISTED) return to;
+  let left = MAX_LISTED;
+  for (let index = floorSegment(segments, from); (segments[index]?.baseOffset ?? to) < to; index++) {
+    const segment = segments[index] as Segment;
+    if (!segment.indexes.mayHaveTransactions) continue;
+    const transactions = transactionsOf(segment, () => rebuild(index));
+    const end = transactions.countBefore(from) + left;
+    if (end <= transactions.count) return Math.min(to, transactions.at(end - 1).lastOffset + 1);
+    left = end - transactions.count;
+  }
+  return to;
+}
+
 /** The first offset of the transactions that are open after the last batch of a segment from an earlier process. */
 const firstOpenOffsets = new WeakMap<Segment, number>();
 

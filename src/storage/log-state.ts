@@ -4,7 +4,7 @@ import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
 import { LongScans } from './segments/long-scans.ts';
 import { FileError, isError, OrderedSteps, type DiskSteps, type Work } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
-import { findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
+import { endOfListable, findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
 import { EpochCheckpoint } from './epoch-checkpoint.ts';
 import { LogCompaction } from './compaction/log-compaction.ts';
@@ -171,6 +171,7 @@ export class LogState {
       firstDirtyOffset: options.firstDirtyOffset && Math.min(options.firstDirtyOffset, loaded.logEndOffset),
       producer: (producerId) => this.producers.entry(producerId),
       aborted: (from, to) => this.aborted(from, to),
+      endOfListable: (from, to) => this.endOfListable(from, to),
       indexPreparation: (segment) => this.indexPreparation(segment),
       discard: (segments) => this.deleteSegments(segments),
       onReplaced: updateList,
@@ -251,6 +252,12 @@ export class LogState {
     // Skips damaged segments that the read does not need. An intact log searches all segments, because `needed` comes from
     // producer snapshots, and Kafka replaces deleted snapshots by empty ones.
     return findAborted(all.slice(0, needed), from, to, rebuild);
+  }
+
+  /** Lowers `to` so that `aborted` does not block the event loop. @throws FileError, CorruptSegmentError */
+  endOfListable(from: number, to: number): number {
+    if (this.isClosed) throw new FileError('EBADF', 'read', this.directory);
+    return endOfListable(this.segments.all, from, to, (index) => this.#rebuildTransactions(index));
   }
 
   /** Makes sure that the index of aborted transactions of segment number `index` is valid. @throws FileError */

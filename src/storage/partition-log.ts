@@ -389,6 +389,15 @@ export class PartitionLog {
       .map(({ producerId, firstOffset, lastOffset }) => ({ producerId, firstOffset, lastOffset }));
   }
 
+  /** Shortens a plan with so many aborted transactions that their list would block. @throws FileError, CorruptSegmentError */
+  withFewAborted(plan: ReadPlan): ReadPlan {
+    const from = plan.parts[0]?.fromOffset ?? plan.endOffset;
+    const upTo = this.#state.endOfListable(from, plan.endOffset);
+    const shorter =
+      upTo < plan.endOffset ? this.plan({ from, upTo, maxBytes: plan.sizeInBytes, minOneBatch: true }) : plan;
+    return shorter.kind === 'plan' && shorter.sizeInBytes > 0 ? shorter : plan;
+  }
+
   /** Checks of a producer's state before its batches are appended. */
   get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'entry' | 'isVerifying' | 'startVerification'> {
     return this.#state.producers;

@@ -48,8 +48,11 @@ function checkAborts(log: LogState, from: number): void {
   const index = floorSegment(all, from);
   const segment = all[index] as Segment;
   if (checkedForAborts.has(segment)) return;
-  // A read can continue in the next segment.
-  log.aborted(from, all[index + 2]?.baseOffset ?? log.logEndOffset);
+  // A read can continue in the next segment. The last offset of a segment needs the same indexes as all of it.
+  for (const next of [all[index + 1], all[index + 2]]) {
+    const end = next?.baseOffset ?? log.logEndOffset;
+    log.aborted(end - 1, end);
+  }
   checkedForAborts.add(segment);
 }
 

@@ -1,12 +1,6 @@
 import type { LogState } from './log-state.ts';
-import { FileError, nextTurn } from '../base/index.ts';
-import {
-  MAX_DECOMPRESSED_BYTES,
-  isCompressionReady,
-  openRecords,
-  prepareCompression,
-  type RecordBatch,
-} from '../wire/records/index.ts';
+import { FileError, nextTurn, resultInSlices, Slots, type Clock, type WaitingWork } from '../base/index.ts';
+import { MAX_DECOMPRESSED_BYTES, openingRecords, visitingRecords, type RecordBatch } from '../wire/records/index.ts';
 import type { TimestampOffset } from './segments/log-types.ts';
 import { assertWholeEnd, endOfReadable, type ReadView } from './read-plan.ts';
 import { SUFFIX } from './segments/file-names.ts';
@@ -16,6 +10,14 @@ import type { Segment } from './segments/segment.ts';
 /** The time index has no entries for batches whose timestamps do not rise, so a search may pass a whole segment. */
 const HEADERS_PER_TURN = 512;
 
+/** Limits the memory for decompressed records. Each broker has its own slots, because a test can pause it. */
+const BATCHES_AT_ONCE = 2;
+const searchedBatches = new WeakMap<Clock, Slots>();
+
+/** Whether compaction has moved the records of a segment into one that a running search does not know. */
+const isReplaced = (log: LogState, segment: Segment): boolean =>
+  segment.isRemoved && segment.baseOffset >= (log.segments.all[0] as Segment).baseOffset;
+
 /** @throws FileError if the log was closed or truncated during a search */
 function assertUnchanged(log: LogState, view: ReadView): void {
   if (log.isUnavailable || log.compaction.truncations !== view.truncations)
@@ -24,33 +26,47 @@ function assertUnchanged(log: LogState, view: ReadView): void {
 
 /** The first record from the log start offset on with a timestamp of at least `timestampMs`. */
 export async function findTimestamp(log: LogState, timestampMs: number): Promise<TimestampOffset | undefined> {
-  const { clock, scans } = log.context;
   const view = log.viewOfAll([...log.segments.all]);
   for (const [index, segment] of view.segments.entries()) {
     // Loading the indexes of many segments may block for long.
-    if (index > 0) await nextTurn(clock);
-    // Retention may have deleted the segment in the meantime.
-    const mayHaveRecord = (): boolean => !segment.isRemoved && segment.largestTimestamp().timestampMs >= timestampMs;
-    await scans.preparation(() => mayHaveRecord() && startOfSearch(segment, timestampMs, view, segment.end));
-    assertUnchanged(log, view);
-    if (!mayHaveRecord()) continue;
-    const end = endOfReadable(view, index, view.writtenEndOffset);
-    let position = startOfSearch(segment, timestampMs, view, end);
-    for (let isDone = false; !isDone && !segment.isRemoved;) {
-      ({ position, isDone } = skipOlder(segment, timestampMs, position, end));
-      if (!isDone) await nextTurn(clock);
-      assertUnchanged(log, view);
-    }
-    if (segment.isRemoved) continue;
-    if (position === 0) assertNoLossBefore(view, index);
-    const scan = segment.scan(position, end);
-    for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
-      if (batch.maxTimestamp < timestampMs) continue;
-      const found = await firstRecord(batch, view.logStartOffset, timestampMs);
-      if (found !== undefined) return found;
-    }
+    if (index > 0) await nextTurn(log.context.clock);
+    const found = await findInSegment(log, view, index, timestampMs);
+    if (found !== undefined) return found;
+    if (isReplaced(log, segment)) return findTimestamp(log, timestampMs);
   }
   if (view.writtenEnd === 0) assertNoLossBefore(view, view.segments.length - 1);
+  return undefined;
+}
+
+/** Also undefined if retention or compaction removes the segment in the meantime. */
+async function findInSegment(
+  log: LogState,
+  view: ReadView,
+  index: number,
+  timestampMs: number,
+): Promise<TimestampOffset | undefined> {
+  const { clock, scans } = log.context;
+  const segment = view.segments[index] as Segment;
+  const mayHaveRecord = (): boolean => !segment.isRemoved && segment.largestTimestamp().timestampMs >= timestampMs;
+  await scans.preparation(() => mayHaveRecord() && startOfSearch(segment, timestampMs, view, segment.end));
+  assertUnchanged(log, view);
+  if (!mayHaveRecord()) return undefined;
+  const end = endOfReadable(view, index, view.writtenEndOffset);
+  let position = startOfSearch(segment, timestampMs, view, end);
+  for (let isDone = false; !isDone && !segment.isRemoved;) {
+    ({ position, isDone } = skipOlder(segment, timestampMs, position, end));
+    if (!isDone) await nextTurn(clock);
+    assertUnchanged(log, view);
+  }
+  if (segment.isRemoved) return undefined;
+  if (position === 0) assertNoLossBefore(view, index);
+  const scan = segment.scan(position, end);
+  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
+    if (batch.maxTimestamp < timestampMs) continue;
+    const found = await firstRecord(batch, view.logStartOffset, timestampMs, clock);
+    assertUnchanged(log, view);
+    if (found !== undefined || segment.isRemoved) return found;
+  }
   return undefined;
 }
 
@@ -105,16 +121,20 @@ export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset |
       await scans.preparation(() => segment.isRemoved || segment.largestTimestamp());
       assertUnchanged(log, view);
     }
+    if (isReplaced(log, segment)) return findMaxTimestamp(log);
     if (segment.isRemoved) continue;
     const largest = segment.largestTimestamp();
     if (largest.timestampMs < Math.max(greatest.timestampMs, 0)) continue;
     best = segment;
     greatest = largest;
   }
-  if (best === undefined || best.isRemoved) return undefined;
+  if (best === undefined) return undefined;
+  if (best.isRemoved) return findMaxTimestamp(log);
   const scan = best.scan(best.positionOf(greatest.offset, best.size), best.size);
   const batch = scan.next();
-  return batch && firstRecord(batch, 0, batch.maxTimestamp);
+  const found = batch && (await firstRecord(batch, 0, batch.maxTimestamp, clock));
+  assertUnchanged(log, view);
+  return found;
 }
 
 /** The first record of the batch from offset `from` on with a timestamp of at least `timestampMs`. */
@@ -122,13 +142,15 @@ export async function firstRecord(
   batch: RecordBatch,
   from: number,
   timestampMs: number,
+  clock: Clock,
 ): Promise<TimestampOffset | undefined> {
-  const type = batch.compressionType;
-  if (type !== 'none' && !isCompressionReady(type)) await prepareCompression(type);
-  const cursor = openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
-  while (cursor.next()) {
-    if (cursor.offset < from || cursor.timestampMs < timestampMs) continue;
+  function* searching(): WaitingWork<TimestampOffset | undefined> {
+    const cursor = yield* openingRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' }, clock);
+    if (yield* visitingRecords(cursor, () => cursor.offset < from || cursor.timestampMs < timestampMs))
+      return undefined;
     return { offset: cursor.offset, timestampMs: cursor.timestampMs, leaderEpoch: batch.partitionLeaderEpoch };
   }
-  return undefined;
+  let slots = searchedBatches.get(clock);
+  if (slots === undefined) searchedBatches.set(clock, (slots = new Slots(BATCHES_AT_ONCE)));
+  return slots.run(async () => resultInSlices(clock, searching()));
 }

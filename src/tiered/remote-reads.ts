@@ -1,4 +1,4 @@
-import { countBefore, isError, sleep, Slots, within } from '../base/index.ts';
+import { countBefore, isError, nextTurn, sleep, Slots, within } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../replication/index.ts';
 import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
@@ -11,6 +11,8 @@ import { openAtGap } from './lost-markers.ts';
 import { keyOf } from './metadata/segment-catalog.ts';
 import type { SegmentFinder } from './segment-finder.ts';
 import { SegmentReader } from './segment-reader.ts';
+
+const ABORTED_PER_TURN = 4_096;
 
 type Aborted = RemoteRecords['aborted'][number];
 
@@ -76,7 +78,11 @@ export class RemoteReads implements RemoteTier {
     timeoutMs = this.#context.config().get('remote.list.offsets.request.timeout.ms'),
   ): Promise<TimestampOffset | undefined | number> {
     const { metadata, networkClock } = this.#context;
-    if (log.logStartOffset === log.localStartOffset) return log.offsetForTimestamp(timestampMs);
+    if (log.logStartOffset === log.localStartOffset) {
+      const found = await log.offsetForTimestamp(timestampMs);
+      // Local retention may have deleted segments during the search.
+      if (log.logStartOffset === log.localStartOffset) return found;
+    }
     if (!metadata.isLoaded(log)) return ErrorCode.REPLICA_NOT_AVAILABLE;
     const search = this.#whenSettled(log, 0, () => this.#search(log, timestampMs));
     return within(networkClock, timeoutMs, search, ErrorCode.REQUEST_TIMED_OUT);
@@ -183,8 +189,7 @@ export class RemoteReads implements RemoteTier {
       const found = await this.#from(log, segment, () => this.#reader.read(segment, span.from, maxBytes, following));
       offset = to;
       if (found === undefined || (found.batches[0] as RecordBatch).baseOffset >= to) continue;
-      const batches = found.batches.filter(({ lastOffset }) => lastOffset < Math.min(to, request.upTo));
-      const last = batches.at(-1);
+      const last = found.batches.findLast(({ lastOffset }) => lastOffset < Math.min(to, request.upTo));
       const bytes = last === undefined ? 0 : last.at + last.sizeInBytes;
       if (last === undefined || (bytes > maxBytes && !minOneBatch)) return noRecords(from);
       const aborted = needsAborted ? await this.#aborted(log, span.from, last.nextOffset) : [];
@@ -220,6 +225,7 @@ export class RemoteReads implements RemoteTier {
         offset = span.to;
         const index = await this.#from(log, segment, () => this.#reader.transactions(segment));
         for (let i = index.countBefore(span.from); i < index.count; i++) {
+          if ((i + 1) % ABORTED_PER_TURN === 0) await nextTurn(this.#context.networkClock);
           const { producerId, firstOffset, lastOffset, lastStableOffset } = index.at(i);
           if (lastOffset >= span.to && span.to !== gap[0]) continue;
           if (firstOffset < to) found.push({ producerId, firstOffset, lastOffset });
@@ -236,13 +242,15 @@ export class RemoteReads implements RemoteTier {
     return sorted();
   }
 
-  async #search(log: PartitionLog, timestampMs: number): Promise<TimestampOffset | undefined> {
-    for (let span = this.#spanFrom(log, 0); span !== undefined; span = this.#spanFrom(log, span.to)) {
+  async #search(log: PartitionLog, timestampMs: number, from = 0): Promise<TimestampOffset | undefined> {
+    for (let span = this.#spanFrom(log, from); span !== undefined; span = this.#spanFrom(log, span.to)) {
       const searched = span;
       if (span.segment.maxTimestampMs < timestampMs) continue;
       const found = await this.#from(log, span.segment, () => this.#reader.findTimestamp(searched, timestampMs));
       if (found !== undefined) return found;
     }
-    return log.offsetForTimestamp(timestampMs);
+    const { localStartOffset } = log;
+    const found = await log.offsetForTimestamp(timestampMs);
+    return log.localStartOffset > localStartOffset ? this.#search(log, timestampMs, localStartOffset) : found;
   }
 }

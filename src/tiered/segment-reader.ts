@@ -96,7 +96,8 @@ export class SegmentReader {
     for (let found = await scan?.next(SEARCH_BYTES); found !== undefined; found = await scan?.next(SEARCH_BYTES)) {
       for (const batch of found.batches) {
         if (batch.baseOffset >= to) return undefined;
-        const record = batch.maxTimestamp < timestampMs ? undefined : await firstRecord(batch, from, timestampMs);
+        const record =
+          batch.maxTimestamp < timestampMs ? undefined : await firstRecord(batch, from, timestampMs, this.#clock);
         if (record !== undefined) return record;
       }
     }

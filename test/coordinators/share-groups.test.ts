@@ -340,6 +340,19 @@ describe('dead letters', () => {
     ]);
   });
 
+  test('have all values of a compressed batch that is larger than one read', async () => {
+    const { wire, first } = await withAcquired({ group });
+    await createTopic(wire, 'dlq.jobs', 1, { 'errors.deadletterqueue.group.enable': 'true' });
+    const large = Array.from({ length: 20 }, (_, i) => String(i).padEnd(250_000));
+    await produceTo(wire, 'jobs', batchOf(large, { compressionType: 'gzip' }));
+    expect(await values(first)).toHaveLength(20);
+    await first.acknowledge(REJECT, 3, 22);
+    await until(async () => (await fetchFrom(wire, 'dlq.jobs', 0)).highWatermark === 20);
+    const { records } = await fetchFrom(wire, 'dlq.jobs', 0, { maxBytes: 1 << 23, partitionMaxBytes: 1 << 23 });
+    const letters = [...batchesOf(records as Buffer)].flatMap((batch) => recordsOf(batch, { maxBytes: 1 << 20 }));
+    expect(letters.map(({ value }) => String(value).trim())).toEqual(large.map((value) => value.trim()));
+  });
+
   test('without a usable topic are given up with an error in the log, and the group continues', async () => {
     const logger = new RecordingLogger();
     const { wire, first } = await withAcquired({ group, logger });

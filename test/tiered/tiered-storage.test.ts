@@ -1,5 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
+import { PartitionLog } from '../../src/storage/index.ts';
 import { decodeEvent } from '../../src/tiered/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
@@ -59,6 +60,21 @@ describe('a tiered partition', () => {
     expect(await offsets()).toEqual([0, 0, -1, 0, 4]);
     await stage.broker.cleanLogs();
     expect(await offsets()).toEqual([0, 3, 2, 3, 4]);
+  });
+
+  test('finds a timestamp whose local segment is deleted during the search', async () => {
+    const stage = await TieredStage.start();
+    const spy = jest.spyOn(PartitionLog.prototype, 'offsetForTimestamp');
+    // Only in the second round does the search begin in remote storage.
+    for (const offset of [0, 2]) {
+      for (const each of [offset, offset + 1]) await stage.produceBatch(['a'], { timestampMs: 1_000 + each });
+      spy.mockImplementationOnce(async function (this: PartitionLog, timestampMs) {
+        await stage.broker.cleanLogs();
+        return this.offsetForTimestamp(timestampMs);
+      });
+      expect([await stage.offset(1_000 + offset), await stage.offset(EARLIEST_LOCAL)]).toEqual([offset, offset + 1]);
+    }
+    spy.mockRestore();
   });
 
   test('finds each offset and each timestamp in remote segments with many batches', async () => {

@@ -1,3 +1,4 @@
+import { resultInSlices, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { FetchResponse } from '../../wire/messages/index.ts';
 import {
@@ -5,8 +6,10 @@ import {
   controlRecordTypeOf,
   isCompressionReady,
   MAX_DECOMPRESSED_BYTES,
+  openingRecords,
   openRecords,
   prepareCompression,
+  type ReadOptions,
   type RecordBatch,
   type RecordCursor,
   type RecordHeader,
@@ -60,10 +63,13 @@ export interface DecodeOptions {
 const MAX_RECORDS = 500;
 const MAX_BYTES = 1024 * 1024;
 
+const READING: ReadOptions = { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' };
+
 /** Decodes the records of a range piece by piece, without markers and aborted transactions (CompletedFetch). */
 export async function* decodeFetched(
   fetched: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
   range: OffsetRange,
+  clock: Clock,
   { keepsAborted = false, sieve }: DecodeOptions = {},
 ): AsyncGenerator<Decoded, void> {
   const aborted = new AbortedTransactions(fetched);
@@ -93,7 +99,11 @@ export async function* decodeFetched(
       if (!isCompressionReady(batch.compressionType)) await prepareCompression(batch.compressionType);
       const isVisible = aborted.isVisible(batch);
       if (isVisible || (keepsAborted && !batch.isControl)) {
-        const cursor = cursorOf(batch);
+        // The console shares the broker's event loop.
+        const cursor =
+          batch.compressionType === 'none'
+            ? openRecords(batch, READING)
+            : await resultInSlices(clock, openingRecords(batch, READING, clock));
         bytes += cursor.bytes.length;
         while (fill(cursor, batch, isVisible)) {
           next = cursor.offset + 1;
@@ -117,9 +127,6 @@ export async function* decodeFetched(
   yield { records, next, leaderEpoch };
 }
 
-const cursorOf = (batch: RecordBatch): RecordCursor =>
-  openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
-
 class AbortedTransactions {
   /** By descending first offset. */
   readonly #ahead: { readonly producerId: number; readonly firstOffset: number }[];
@@ -134,7 +141,7 @@ class AbortedTransactions {
     while ((this.#ahead.at(-1)?.firstOffset ?? Infinity) <= batch.lastOffset)
       this.#producers.add(this.#ahead.pop()?.producerId ?? -1);
     if (!batch.isControl) return !(batch.isTransactional && this.#producers.has(batch.producerId));
-    const marker = cursorOf(batch);
+    const marker = openRecords(batch, READING);
     if (marker.next() && controlRecordTypeOf(marker.key) === 'ABORT') this.#producers.delete(batch.producerId);
     return false;
   }

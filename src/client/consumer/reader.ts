@@ -171,7 +171,8 @@ export class Reader {
       if (isKafkaError(result)) return result;
       if (cursor.offset >= cursor.end) this.#unfinished.delete(cursor);
       else if (result === undefined) cursor.isBusy = false;
-      else this.#fetched.push({ cursor, pieces: decodeFetched(result, cursor.range, this.#options) });
+      else
+        this.#fetched.push({ cursor, pieces: decodeFetched(result, cursor.range, this.#client.clock, this.#options) });
       return undefined;
     });
   }

@@ -1,4 +1,4 @@
-import { groupBy, randomUuid, type Random } from '../../base/index.ts';
+import { groupBy, randomUuid, type Random, type Clock } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { ShareGroupHeartbeat } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
@@ -171,7 +171,7 @@ export class ShareConsumer {
       const partition = assigned.get(`${part.topicId} ${part.partition}`);
       if (partition === undefined) continue;
       const error = errorIn(part, partitionName(partition));
-      if (error === undefined) await addAcquired(part, partition, session, records);
+      if (error === undefined) await addAcquired(part, partition, session, records, this.#client.clock);
       else errors.push(error);
     }
     const fatal = errors.find(({ code }) => !isRetriable(code) && code !== ErrorCode.BROKER_NOT_AVAILABLE);
@@ -186,10 +186,11 @@ async function addAcquired(
   { topic, topicId, partition }: Assigned,
   session: ShareSession,
   records: SharedRecord[],
+  clock: Clock,
 ): Promise<void> {
   const all: ConsumedRecord[] = [];
   const batches = { records: part.records, abortedTransactions: null };
-  for await (const piece of decodeFetched(batches, { topic, partition, offset: 0, end: Infinity }))
+  for await (const piece of decodeFetched(batches, { topic, partition, offset: 0, end: Infinity }, clock))
     all.push(...piece.records);
   const skip = (firstOffset: number, end: number): void => {
     if (firstOffset < end) session.acknowledge({ topicId, partition, firstOffset, lastOffset: end - 1, type: 'gap' });

@@ -166,17 +166,18 @@ function partitionAnswer(
         ? { divergingEpoch: { epoch: outcome.epoch, endOffset: outcome.endOffset } }
         : { preferredReadReplica: outcome.brokerId }),
     };
-  const { plan } = outcome;
+  let { plan } = outcome;
   const failed = (error: unknown): PartitionAnswer => {
     if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
     const errorCode = isFileError(error) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE;
     return errorAnswer({ kind: 'error', target, errorCode }, context.version);
   };
-  let abortedTransactions: AbortedTransaction[] | null = null;
+  let abortedTransactions: AbortedTransaction[] | null = isolation === 'read committed' ? [] : null;
   try {
-    if (isolation === 'read committed')
-      abortedTransactions =
-        plan.sizeInBytes === 0 ? [] : replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
+    if (isolation === 'read committed' && plan.sizeInBytes > 0) {
+      plan = replica.log.withFewAborted(plan);
+      abortedTransactions = replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
+    }
   } catch (error) {
     return failed(error);
   }

@@ -1,5 +1,6 @@
 import { controlRecordTypeOf, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
 import type { AbortedEntry, TransactionIndex } from '../segments/transaction-index.ts';
+import type { LogCompaction } from './log-compaction.ts';
 
 const MARKER_BYTES = 1024;
 
@@ -15,6 +16,9 @@ interface OngoingAborted {
  * remains.
  */
 export class CleanedTransactions {
+  readonly #log: LogCompaction;
+  /** The rest of an expected range with many aborted transactions. */
+  #unlisted: { readonly from: number; readonly to: number } | undefined;
   /** Transactions that start after the current batch, by descending first offset, because `shift` is slow on a large array. */
   #upcoming: AbortedEntry[] = [];
   readonly #aborted = new Map<number, OngoingAborted>();
@@ -22,8 +26,14 @@ export class CleanedTransactions {
   /** The new segment's index, which receives the aborted transactions that still have batches or a marker. */
   index: TransactionIndex | undefined;
 
-  /** Adds aborted transactions with records after the current batch. Successive segments may report the same transaction. */
-  expect(entries: readonly AbortedEntry[]): void {
+  constructor(log: LogCompaction) {
+    this.#log = log;
+  }
+
+  /** Adds the aborted transactions of the next range of offsets. Successive ranges may report the same transaction. */
+  expect(from: number, to: number): void {
+    const { entries, end } = this.#log.someAborted(from, to);
+    this.#unlisted = end < to ? { from: end, to } : undefined;
     this.#upcoming = this.#upcoming
       .reverse()
       .concat(entries)
@@ -60,6 +70,8 @@ export class CleanedTransactions {
   }
 
   #beginUpTo(offset: number): void {
+    while (this.#unlisted !== undefined && offset >= this.#unlisted.from)
+      this.expect(this.#unlisted.from, this.#unlisted.to);
     for (
       let next = this.#upcoming.at(-1);
       next !== undefined && next.firstOffset <= offset;

@@ -1,9 +1,11 @@
-import { isFileError, type Clock } from '../../base/index.ts';
+import { isFileError, type Clock, type WaitingWork } from '../../base/index.ts';
 import {
   MAX_DECOMPRESSED_BYTES,
-  filterBatch,
-  openRecords,
+  filteringBatch,
+  openingRecords,
   RecordBatch,
+  visitingRecords,
+  type BatchFilter,
   type RecordCursor,
 } from '../../wire/records/index.ts';
 import type { Bits } from '../segments/bits.ts';
@@ -61,6 +63,9 @@ interface SortedKeys {
   readonly firstOf: ReadonlyMap<Segment, number>;
 }
 
+/** Returns false if it has no room for all keys of the batch. */
+type TakeKeys = (batch: RecordBatch, isAborted: boolean, segment: Segment) => WaitingWork<boolean>;
+
 class Cleaning {
   readonly #log: LogCompaction;
   readonly #part: CleanablePart;
@@ -101,7 +106,7 @@ class Cleaning {
     const { firstUncleanableOffset } = this.#part;
     const segments = segmentsBetween(this.#log.segments, 0, endOffset);
     const groups = groupSegments(segments, { segmentBytes, segmentIndexBytes, firstUncleanableOffset });
-    await this.#cleanGroups(groups, new CleanedTransactions());
+    await this.#cleanGroups(groups, new CleanedTransactions(this.#log));
     return { endOffset, bytesRead: this.#bytesRead, bytesWritten: this.#bytesWritten };
   }
 
@@ -122,20 +127,20 @@ class Cleaning {
   /** Adds the last offset of each key in the dirty section. Returns whether all keys fit into the map. */
   async #fillMap(): Promise<boolean> {
     const { firstDirtyOffset, firstUncleanableOffset } = this.#part;
-    const { maxMapBytes, loadFactor } = this.#options;
+    const { maxMapBytes, loadFactor, clock } = this.#options;
     const map = new OffsetMap(maxMapBytes, firstUncleanableOffset - firstDirtyOffset, loadFactor);
     this.#map = map;
     const limit = Math.floor(map.slots * loadFactor);
-    const isWhole = await this.#passKeys(firstDirtyOffset, (batch, isAborted) => {
+    const isWhole = await this.#passKeys(firstDirtyOffset, function* (batch, isAborted) {
       if (isAborted || batch.recordCount === 0) return true;
-      const cursor = openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES });
+      const cursor = yield* openingRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES }, clock);
       const { bytes } = cursor;
-      while (cursor.next()) {
-        if (cursor.keyBytes < 0 || cursor.offset < firstDirtyOffset) continue;
+      return yield* visitingRecords(cursor, () => {
+        if (cursor.keyBytes < 0 || cursor.offset < firstDirtyOffset) return true;
         if (map.size >= limit) return false;
         map.put(bytes, cursor.keyAt, cursor.keyAt + cursor.keyBytes, cursor.offset);
-      }
-      return true;
+        return true;
+      });
     });
     // The map may have become full within a batch.
     this.#latestOffset = Math.max(this.#latestOffset, map.latestOffset);
@@ -145,7 +150,7 @@ class Cleaning {
   /** Finds replaced records by sorting the keys of the whole log on disk. Returns false if there is not enough free space. */
   async #sortKeys(): Promise<boolean> {
     const log = this.#log;
-    const { maxMapBytes, pace } = this.#options;
+    const { maxMapBytes, pace, clock } = this.#options;
     const segments = segmentsBetween(log.segments, 0, this.#part.firstUncleanableOffset);
     // The file of keys is hardly larger than the log; the factor leaves space for other writes.
     if (!log.hasFreeSpace(2 * segments.reduce((bytes, { size }) => bytes + size, 0))) return false;
@@ -154,11 +159,11 @@ class Cleaning {
     try {
       const sorter = new KeySorter(file, maxMapBytes);
       const firstOf = new Map<Segment, number>();
-      const add = (batch: RecordBatch, isAborted: boolean, segment: Segment): boolean => {
+      const add: TakeKeys = function* (batch, isAborted, segment) {
         if (sorter.records > 0 && sorter.records + batch.recordCount > sorter.mostRecords) return false;
         if (!firstOf.has(segment)) firstOf.set(segment, sorter.records);
         if (isAborted || batch.recordCount === 0) sorter.pass(batch.recordCount);
-        else sorter.addAll(openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES }));
+        else yield* sorter.adding(yield* openingRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES }, clock));
         return true;
       };
       await this.#passKeys(0, add, async () => pace.moved(await sorter.write()));
@@ -173,28 +178,35 @@ class Cleaning {
   }
 
   /** Calls `take` for each data batch from an offset on, until it returns false. Returns whether it accepted all. */
-  async #passKeys(
-    from: number,
-    take: (batch: RecordBatch, isAborted: boolean, segment: Segment) => boolean,
-    pieceDone?: () => Promise<void>,
-  ): Promise<boolean> {
+  async #passKeys(from: number, take: TakeKeys, pieceDone?: () => Promise<void>): Promise<boolean> {
     const { firstUncleanableOffset } = this.#part;
     const segments = segmentsBetween(this.#log.segments, from, firstUncleanableOffset);
-    const transactions = new CleanedTransactions();
-    transactions.expect(this.#log.aborted(from, firstUncleanableOffset));
+    const transactions = new CleanedTransactions(this.#log);
+    transactions.expect(from, firstUncleanableOffset);
     this.#latestOffset = -1;
     for (const [index, segment] of segments.entries()) {
-      const visit = (batch: RecordBatch): boolean => {
-        this.#bytesRead += batch.sizeInBytes;
-        if (batch.isControl) transactions.onControlBatch(batch);
-        else if (!take(batch, transactions.onBatch(batch), segment)) return false;
-        if (batch.lastOffset >= from) this.#latestOffset = batch.lastOffset;
-        return true;
-      };
+      const visit = (batch: RecordBatch): WaitingWork<boolean> =>
+        this.#passing(batch, segment, { from, take, transactions });
       const position = segment.positionOf(from, segment.size);
       if (!(await this.#batches.visit(segment, position, { check: this.#check, visit, pieceDone }))) return false;
       this.#latestOffset = (segments[index + 1]?.baseOffset ?? firstUncleanableOffset) - 1;
     }
+    return true;
+  }
+
+  *#passing(
+    batch: RecordBatch,
+    segment: Segment,
+    {
+      from,
+      take,
+      transactions,
+    }: { readonly from: number; readonly take: TakeKeys; readonly transactions: CleanedTransactions },
+  ): WaitingWork<boolean> {
+    this.#bytesRead += batch.sizeInBytes;
+    if (batch.isControl) transactions.onControlBatch(batch);
+    else if (!(yield* take(batch, transactions.onBatch(batch), segment))) return false;
+    if (batch.lastOffset >= from) this.#latestOffset = batch.lastOffset;
     return true;
   }
 
@@ -230,7 +242,7 @@ class Cleaning {
       for (const [index, segment] of group.entries()) {
         const all = this.#log.segments;
         const next = group[index + 1] ?? all[all.indexOf(segment) + 1];
-        transactions.expect(this.#log.aborted(segment.baseOffset, next?.baseOffset ?? segment.baseOffset));
+        transactions.expect(segment.baseOffset, next?.baseOffset ?? segment.baseOffset);
         await this.#cleanInto(cleaned, segment, transactions);
         if (next !== undefined && !segment.isMarkedDeleted) this.#log.assertWhole(segment, next.baseOffset);
       }
@@ -268,11 +280,12 @@ class Cleaning {
     this.#record = this.#sorted?.firstOf.get(segment) ?? 0;
     let retained: Buffer[] = [];
     let bytes = 0;
+    const filtering = (batch: RecordBatch): WaitingWork<Buffer | undefined> =>
+      this.#filtering(batch, transactions, keepsOldTombstones);
     await this.#batches.visit(segment, 0, {
       check: this.#check,
-      visit: (batch) => {
-        this.#bytesRead += batch.sizeInBytes;
-        const left = this.#filter(batch, transactions, keepsOldTombstones);
+      *visit(batch) {
+        const left = yield* filtering(batch);
         if (left === undefined) return true;
         const { lastOffset, maxTimestamp } = new RecordBatch(left);
         cleaned.append(lastOffset, maxTimestamp, left.length);
@@ -293,7 +306,12 @@ class Cleaning {
   }
 
   /** Returns the retained part of a batch: the same batch, a smaller one, an empty batch, or undefined to remove it. */
-  #filter(batch: RecordBatch, transactions: CleanedTransactions, keepsOldTombstones: boolean): Buffer | undefined {
+  *#filtering(
+    batch: RecordBatch,
+    transactions: CleanedTransactions,
+    keepsOldTombstones: boolean,
+  ): WaitingWork<Buffer | undefined> {
+    this.#bytesRead += batch.sizeInBytes;
     const { isControl } = batch;
     const canBeRemoved = isControl ? transactions.onControlBatch(batch) : transactions.onBatch(batch);
     const { deleteHorizonMs } = batch;
@@ -306,13 +324,14 @@ class Cleaning {
     if (isRemoved && !keepEmpty) return undefined;
     const keepsTombstones =
       batch.magic < 2 ? keepsOldTombstones : deleteHorizonMs === null || this.#now < deleteHorizonMs;
-    return filterBatch(batch, {
+    const filter: BatchFilter = {
       retain: (record) => !isRemoved && (isControl || this.#isRetained(record, keepsTombstones)),
       keepEmpty,
       deleteHorizonMs: this.#now + this.#log.config.deleteRetentionMs,
       isMarkerAlone: isControl && canBeRemoved,
       maxBytes: MAX_DECOMPRESSED_BYTES,
-    });
+    };
+    return yield* filteringBatch(batch, filter, this.#options.clock);
   }
 
   #isRetained(record: RecordCursor, keepsTombstones: boolean): boolean {

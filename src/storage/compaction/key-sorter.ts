@@ -1,5 +1,5 @@
-import type { File } from '../../base/index.ts';
-import type { RecordCursor } from '../../wire/records/index.ts';
+import type { File, WaitingWork } from '../../base/index.ts';
+import { visitingRecords, type RecordCursor } from '../../wire/records/index.ts';
 import { Bits } from '../segments/bits.ts';
 import type { CleaningPace } from '../segments/cleaning-pace.ts';
 import { md5 } from './md5.ts';
@@ -54,12 +54,13 @@ export class KeySorter {
   }
 
   /** Adds the records of a batch. */
-  addAll(cursor: RecordCursor): void {
+  *adding(cursor: RecordCursor): WaitingWork {
     const { bytes } = cursor;
-    while (cursor.next()) {
+    yield* visitingRecords(cursor, () => {
       if (cursor.keyBytes < 0) this.#records++;
       else this.#add(bytes, cursor.keyAt, cursor.keyAt + cursor.keyBytes);
-    }
+      return true;
+    });
   }
 
   #add(bytes: Uint8Array, from: number, to: number): void {

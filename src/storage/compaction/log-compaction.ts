@@ -25,6 +25,7 @@ export interface LogInternals {
   readonly producer: (producerId: number) => ProducerEntry | undefined;
   readonly indexPreparation: (segment: Segment) => Promise<void> | undefined;
   readonly aborted: (from: number, to: number) => AbortedEntry[];
+  readonly endOfListable: (from: number, to: number) => number;
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
   /** Returns the steps that delete the files of segments that were removed from the log. */
@@ -117,9 +118,10 @@ export class LogCompaction implements CleanableLog {
     for (const segment of this.segments.slice(0, -1)) yield this.#interior.indexPreparation(segment);
   }
 
-  /** The aborted transactions with records between two offsets, by first offset. */
-  aborted(from: number, to: number): AbortedEntry[] {
-    return this.#interior.aborted(from, to);
+  /** The aborted transactions with records from `from` to `end`, by first offset. `end` is below `to` if there are many. */
+  someAborted(from: number, to: number): { readonly entries: AbortedEntry[]; readonly end: number } {
+    const end = this.#interior.endOfListable(from, to);
+    return { entries: this.#interior.aborted(from, end), end };
   }
 
   /** Compaction would erase the proof of a loss. @throws FileError, CorruptSegmentError if the segment has lost its end */

@@ -1,4 +1,4 @@
-import { nextTurn, TokenBucket, type Clock, type Timer } from '../../base/index.ts';
+import { nextTurn, TokenBucket, type Clock, type Timer, type WaitingWork } from '../../base/index.ts';
 
 /** The cleaner yields to the event loop after this time. */
 const SLICE_MS = 2;
@@ -46,6 +46,17 @@ export class CleaningPace {
     await nextTurn(this.#clock);
     if (this.#clock.elapsed() - from > BUSY_MS) await this.#pause(STAND_BACK_MS);
     this.#sliceStart = this.#clock.elapsed();
+  }
+
+  /** Runs `work` in slices. @param check called after each wait; throws to stop */
+  async run<Result>(work: WaitingWork<Result>, check: () => void): Promise<Result> {
+    for (;;) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      if (step.value === undefined && !this.isSliceOver) continue;
+      await (step.value ?? this.rest());
+      check();
+    }
   }
 
   #pause(ms: number): Promise<void> {

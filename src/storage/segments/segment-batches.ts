@@ -1,3 +1,4 @@
+import type { WaitingWork } from '../../base/index.ts';
 import { batchAt, isCompressionReady, prepareCompression, RecordBatch } from '../../wire/records/index.ts';
 import type { CleaningPace } from './cleaning-pace.ts';
 import { frameProblem } from './segment-scan.ts';
@@ -8,7 +9,7 @@ export interface BatchVisitor {
   /** Called after each wait; throws to stop. */
   readonly check: (segment: Segment) => void;
   /** The batch is valid until the next piece is read. Return false to stop. */
-  readonly visit: (batch: RecordBatch) => boolean;
+  readonly visit: (batch: RecordBatch) => WaitingWork<boolean>;
   /** Called after all batches of a piece were visited; its memory is reused afterwards. */
   readonly pieceDone?: (() => Promise<void>) | undefined;
 }
@@ -49,7 +50,7 @@ export class SegmentBatches {
       await this.#pace.moved(bytes);
       const whole = bytesOfWholeBatches(this.#piece.subarray(0, bytes));
       if (whole > 0 && at + whole < end) next = this.#read(segment, at + whole, end, check);
-      const { used, isStopped } = await this.#visitPiece(segment, at, bytes, end, visitor);
+      const { used, isStopped } = await this.#pace.run(this.#visitingPiece(segment, at, bytes, end, visitor), check);
       await visitor.pieceDone?.();
       if (isStopped) return false;
       at += used;
@@ -75,13 +76,13 @@ export class SegmentBatches {
   }
 
   /** Visits the complete batches in the first `bytes` bytes of the piece, which starts at file position `at`. */
-  async #visitPiece(
+  *#visitingPiece(
     segment: Segment,
     at: number,
     bytes: number,
     end: number,
-    { check, visit }: BatchVisitor,
-  ): Promise<{ used: number; isStopped: boolean }> {
+    { visit }: BatchVisitor,
+  ): WaitingWork<{ used: number; isStopped: boolean }> {
     const piece = this.#piece.subarray(0, bytes);
     let used = 0;
     for (let batch = batchAt(piece); batch !== undefined; batch = batchAt(piece, used)) {
@@ -92,13 +93,10 @@ export class SegmentBatches {
         throw segment.corrupt(at + used, `the crc of the batch at offset ${batch.baseOffset} does not match`);
       }
       const type = batch.compressionType;
-      if (!isCompressionReady(type)) await prepareCompression(type);
-      if (!visit(batch)) return { used, isStopped: true };
+      if (!isCompressionReady(type)) yield prepareCompression(type);
+      if (!(yield* visit(batch))) return { used, isStopped: true };
       used += batch.sizeInBytes;
-      if (this.#pace.isSliceOver) {
-        await this.#pace.rest();
-        check(segment);
-      }
+      yield;
     }
     if (batchAt(piece) === undefined) throw segment.corrupt(at, `${bytes} bytes are too few for a batch`);
     return { used, isStopped: false };

@@ -1,6 +1,6 @@
 import type { File } from '../../base/index.ts';
 import { EntryTable } from './entry-table.ts';
-import { readInt64, writeInt64 } from '../../wire/index.ts';
+import { getInt64, readInt64, writeInt64 } from '../../wire/index.ts';
 import { crc32c } from '../../wire/records/index.ts';
 
 /** Version int16, then producer id, first offset, last offset, last stable offset: int64 each (Kafka's AbortedTxn). */
@@ -27,11 +27,13 @@ export class TransactionIndex {
   /** Parses the content of an index file; undefined if it is not a valid index for the segment with this base offset. */
   static from(bytes: Buffer, baseOffset: number): TransactionIndex | undefined {
     if (bytes.length % ENTRY_BYTES !== 0) return undefined;
-    const index = new TransactionIndex(EntryTable.of(ENTRY_BYTES, bytes));
+    const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     let previous = -1;
-    for (let i = 0; i < index.count; i++) {
-      if (bytes.readInt16BE(i * ENTRY_BYTES) !== VERSION) return undefined;
-      const { firstOffset, lastOffset, lastStableOffset } = index.at(i);
+    for (let at = 0; at < bytes.length; at += ENTRY_BYTES) {
+      if (view.getInt16(at) !== VERSION) return undefined;
+      const firstOffset = getInt64(view, at + 10);
+      const lastOffset = getInt64(view, at + 18);
+      const lastStableOffset = getInt64(view, at + 26);
       const isPlausible =
         firstOffset >= 0 &&
         lastStableOffset >= 0 &&
@@ -41,7 +43,7 @@ export class TransactionIndex {
       if (!isPlausible || lastStableOffset > lastOffset + 1) return undefined;
       previous = lastOffset;
     }
-    return index;
+    return new TransactionIndex(EntryTable.of(ENTRY_BYTES, bytes));
   }
 
   /** Like `from`, without a last entry that a crash has torn. */

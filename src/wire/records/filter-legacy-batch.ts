@@ -5,7 +5,7 @@ import { inCurrentFormat } from './legacy-records.ts';
 import { RecordCursor } from './record.ts';
 
 /**
- * `filterBatch` for magic 0 and 1. The result has magic 2, and its offset range ends at the last remaining record (Kafka's
+ * `filteringBatch` for magic 0 and 1. The result has magic 2, and its offset range ends at the last remaining record (Kafka's
  * MemoryRecords.buildRetainedRecordsInto).
  */
 export function filterLegacyBatch(batch: RecordBatch, filter: BatchFilter): Buffer | undefined {

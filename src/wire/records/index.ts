@@ -41,7 +41,8 @@ export {
   UnsupportedCompressionError,
 } from './errors.ts';
 export type { BatchFilter } from './batch-filter.ts';
-export { filterBatch } from './filter-batch.ts';
+export { filteringBatch } from './filter-batch.ts';
+export { openingRecords, visitingRecords } from './large-batches.ts';
 export { batchAt } from './legacy-batch.ts';
 export { markerBatch } from './marker-batch.ts';
 export { renumberRecords } from './renumber.ts';
