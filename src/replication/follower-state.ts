@@ -33,6 +33,9 @@ export class FollowerState {
   #leaderEndAtLastFetch = UNKNOWN_OFFSET;
   /** Set while the follower has all records. Each request of the session then counts as a fetch of this partition. */
   #session: FollowerSession | undefined;
+  /** The fetch offset of the last responses with records, and their number. */
+  #sentOffset = UNKNOWN_OFFSET;
+  #sends = 0;
 
   constructor(brokerId: number) {
     this.brokerId = brokerId;
@@ -69,6 +72,13 @@ export class FollowerState {
     this.brokerEpoch = brokerEpoch;
     this.#leaderEndAtLastFetch = Math.max(this.#leaderEndAtLastFetch, leaderEndOffset);
     this.#lastFetchMs = atMs;
+  }
+
+  /** Counts a response with records from `offset` on. Returns how many of them the follower has got in a row. */
+  countSend(offset: number): number {
+    this.#sends = offset === this.#sentOffset ? this.#sends + 1 : 1;
+    this.#sentOffset = offset;
+    return this.#sends;
   }
 
   /** Called when this broker becomes leader. */

@@ -144,6 +144,11 @@ export class InSyncReplicas {
     return this.#followers.get(brokerId)?.endOffset ?? -1;
   }
 
+  /** See `FollowerState.countSend`. */
+  countSend(brokerId: number, offset: number): number {
+    return this.#followers.get(brokerId)?.countSend(offset) ?? 0;
+  }
+
   /** Must be called when an in-sync follower has all records: each request of its session then counts as a fetch of this partition. */
   setCaughtUp(brokerId: number, session: FollowerSession): void {
     this.#followers.get(brokerId)?.setCaughtUp(session);

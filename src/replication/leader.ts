@@ -142,7 +142,14 @@ export class PartitionLeader implements Replica {
   get replicas():
     | Pick<
         InSyncReplicas,
-        'endOffsetOf' | 'hasFollower' | 'inSyncWith' | 'isr' | 'lowWatermark' | 'removeLagging' | 'setCaughtUp'
+        | 'countSend'
+        | 'endOffsetOf'
+        | 'hasFollower'
+        | 'inSyncWith'
+        | 'isr'
+        | 'lowWatermark'
+        | 'removeLagging'
+        | 'setCaughtUp'
       >
     | undefined {
     return this.#replicas;

@@ -1,5 +1,11 @@
 import { nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts';
-import type { EpochEnd, LogDirectory, PartitionLog, ReadPlan } from '../storage/index.ts';
+import {
+  distrustSegments,
+  type EpochEnd,
+  type LogDirectory,
+  type PartitionLog,
+  type ReadPlan,
+} from '../storage/index.ts';
 import { errorName } from '../wire/index.ts';
 import { batchAt } from '../wire/records/index.ts';
 import { CHUNK_BYTES, discardIfUnusable, futureConfigOf, planChunk } from './future-log.ts';
@@ -138,7 +144,14 @@ export class ReplicaMove {
       await this.future.settled;
       if (this.#isStopped || this.#validEndOffset !== undefined) break;
       if (follows !== undefined && follows !== this.future.logEndOffset) break;
-      this.#append(piece);
+      try {
+        this.#append(piece);
+      } catch (error) {
+        // If a batch is damaged, this read marks the replica's log.
+        distrustSegments(plan);
+        await this.#replica.log.readLater(plan);
+        if (!this.#isStopped) throw error;
+      }
     }
     return records.length;
   }

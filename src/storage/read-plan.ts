@@ -126,6 +126,11 @@ export function isVerified(plan: ReadPlan): boolean {
   return plan.parts.every(({ segment, position, bytes }) => segment.verified.covers(position, position + bytes));
 }
 
+/** Makes later reads verify the segments of the plan, even if this process has written or verified them. */
+export function distrustSegments(plan: ReadPlan): void {
+  for (const { segment } of plan.parts) segment.verified.distrust(segment.size);
+}
+
 /** @throws FileError, CorruptSegmentError if the closed segment has lost batches at its end */
 export function assertWholeEnd(segment: Segment, nextOffset: number, bounds: GapBounds): void {
   const lostFrom = segment.lostFrom(nextOffset, bounds);

@@ -130,3 +130,15 @@ test('a move leaves no gap if its appends stop for the rolls of small segments',
   await move(fs);
   expect(await fetch(0)).toEqual(withBatches(BATCHES));
 });
+
+test('a move that finds a wrong crc in verified records marks the log as damaged', async () => {
+  const fs = stopped.copy();
+  await start(fs, { 'log.dirs': '/data,/other' });
+  await fetch(0);
+  fs.open(SEGMENT).write([Buffer.from('?')], BATCH.length - 5);
+  expect(await fetch(0, 1)).toEqual(withBatches(1));
+  await wire.request(AlterReplicaLogDirs, 2, {
+    dirs: [{ path: '/other', topics: [{ name: topic, partitions: [0] }] }],
+  });
+  await until(async () => (await fetch(0, 1)).errorCode === ErrorCode.CORRUPT_MESSAGE, 'the damage is known');
+});

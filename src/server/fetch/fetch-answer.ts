@@ -5,6 +5,7 @@ import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/message
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
 import { inRequestSlices } from '../request-slices.ts';
 import { FIRST_BY_TOPIC_ID, isExcluded, Planner, READS_AT_ONCE, type Outcome, type Query } from './fetch-planning.ts';
+import { verifyIfRepeated } from './follower-fetch.ts';
 
 const FIRST_WITH_STORAGE_ERROR = 6;
 const FIRST_WITH_LEADER = 16;
@@ -198,6 +199,7 @@ function partitionAnswer(
     return extended(offsets, { abortedTransactions, records });
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);
+  if (follower !== undefined) verifyIfRepeated(follower, replica, target, plan);
   const isDeferred = isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES;
   const later = isDeferred ? replica.log.readPiecewise(plan) : undefined;
   if (later !== undefined) return filled(later);

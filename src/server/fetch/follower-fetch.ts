@@ -1,5 +1,11 @@
 import { extended } from '../../base/index.ts';
-import type { FollowerSession, PartitionLeader, ReplicationThrottle } from '../../replication/index.ts';
+import {
+  PartitionLeader,
+  type FollowerSession,
+  type Replica,
+  type ReplicationThrottle,
+} from '../../replication/index.ts';
+import { distrustSegments, type ReadPlan } from '../../storage/index.ts';
 import type { FetchTarget, ObservablePartition } from './fetch-session.ts';
 
 /** The follower that sent a Fetch request. */
@@ -15,6 +21,23 @@ export interface FetchingFollower {
 export function updatePosition(follower: FetchingFollower, leader: PartitionLeader, target: FetchTarget): number {
   const { fetchOffset: offset, logStartOffset } = target;
   return leader.followerFetched(extended(follower, { offset, logStartOffset }));
+}
+
+/** A lost response explains a second one. */
+const SUSPICIOUS_SENDS = 3;
+
+/**
+ * Must precede each read for a follower. The protocol has no report of a wrong crc: the follower only repeats its fetch. The
+ * leader then verifies the records, so that its log counts as damaged.
+ */
+export function verifyIfRepeated(
+  { brokerId }: FetchingFollower,
+  replica: Replica,
+  { fetchOffset }: FetchTarget,
+  plan: ReadPlan,
+): void {
+  if (!(replica instanceof PartitionLeader) || replica.replicas === undefined) return;
+  if (replica.replicas.countSend(brokerId, fetchOffset) % SUSPICIOUS_SENDS === 0) distrustSegments(plan);
 }
 
 /**

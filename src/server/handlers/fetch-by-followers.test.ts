@@ -5,6 +5,7 @@ import { ReplicationThrottle } from '../../replication/index.ts';
 import { brokerOf, LeaderFixture, partitionOf, TOPIC_ID } from '../../replication/leader-fixture.ts';
 import { codec, ErrorCode, Reader, Writer, type Infer, type Input } from '../../wire/index.ts';
 import { FetchRequest, FetchResponse } from '../../wire/messages/index.ts';
+import { FIELD } from '../../wire/records/index.ts';
 import { BufferPool } from '../connections/buffer-pool.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
 import { FetchSessions } from '../fetch/fetch-sessions.ts';
@@ -95,6 +96,23 @@ describe('Fetch by a follower', () => {
     expect(leader.highWatermark).toBe(0);
     await stage.follow(3, { fetchOffset: 2 });
     expect(leader.highWatermark).toBe(2);
+  });
+
+  test('makes the leader verify its own records if the follower keeps asking for them', async () => {
+    const stage = new Stage();
+    const { fs, leader } = stage.fixture;
+    stage.fixture.write(2);
+    const errorOfFetch = async () => {
+      // Requests of consecutive turns would share one read.
+      stage.fixture.endTurn();
+      return (await stage.follow(2, { fetchOffset: 0 })).partition?.errorCode;
+    };
+    for (let i = 0; i < 3; i++) expect(await errorOfFetch()).toBe(ErrorCode.NONE);
+    fs.open(`${leader.log.directory}/${'0'.repeat(20)}.log`).write([Buffer.from('?')], FIELD.records);
+    for (let i = 0; i < 2; i++) expect(await errorOfFetch()).toBe(ErrorCode.NONE);
+    expect(leader.log.isDamaged).toBe(false);
+    expect(await errorOfFetch()).toBe(ErrorCode.CORRUPT_MESSAGE);
+    expect(leader.log.isDamaged).toBe(true);
   });
 
   test('returns where the logs diverge, without recording the position', async () => {
