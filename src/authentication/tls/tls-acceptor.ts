@@ -1,5 +1,6 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
+import { systemClock, TurnLimit } from '../../base/index.ts';
 import { subjectOf } from './distinguished-name.ts';
 import { contextOptions, type TlsSettings } from './tls-settings.ts';
 
@@ -13,6 +14,10 @@ export interface Secured {
 /** Longest time for a handshake, ms. */
 const HANDSHAKE_TIMEOUT_MS = 120_000;
 
+/** OpenSSL signs on the event loop, for 1 to 8 ms. After a restart, thousands of clients can connect at once. */
+const HANDSHAKES_PER_TURN = 4;
+
+const TOO_LONG = 'the TLS handshake took too long';
 const NO_CERTIFICATE = 'the client has no certificate, and ssl.client.auth is required';
 
 interface Waiting {
@@ -27,6 +32,7 @@ export class TlsAcceptor {
   readonly #handshakeTimeoutMs: number;
   /** By `peerOf`, because the events of `#server` have another socket object than `accept`. */
   readonly #waiting = new Map<string, Waiting>();
+  readonly #turns = new TurnLimit(systemClock, HANDSHAKES_PER_TURN);
   #settings: TlsSettings;
 
   /** @param maxIdleMs `connections.max.idle.ms`; negative for no limit */
@@ -75,7 +81,17 @@ export class TlsAcceptor {
       });
       socket.once('close', whenClosed);
       socket.on('error', () => {});
-      this.#server.emit('connection', socket);
+      this.#beginAfterHello(socket, () => refuse(TOO_LONG));
+    });
+  }
+
+  /** Only clients that have sent bytes wait for a turn, so that silent ones delay no others. */
+  #beginAfterHello(socket: Socket, onTimeout: () => void): void {
+    socket.setTimeout(this.#handshakeTimeoutMs, onTimeout);
+    socket.once('readable', () => {
+      socket.setTimeout(0, onTimeout);
+      if (socket.readableLength === 0) return void socket.destroy();
+      void this.#turns.pass().then(() => socket.destroyed || this.#server.emit('connection', socket));
     });
   }
 
@@ -119,7 +135,7 @@ function explain({ code, message }: NodeJS.ErrnoException): string {
     case 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE':
       return NO_CERTIFICATE;
     case 'ERR_TLS_HANDSHAKE_TIMEOUT':
-      return 'the TLS handshake took too long';
+      return TOO_LONG;
     default:
       // OpenSSL's message: thread, 'error', number, library, function, reason, source file.
       return `the TLS handshake failed: ${/^\w+:error:(?:[^:]*:){3}([^:]+):/.exec(message)?.[1] ?? code ?? message}`;
