@@ -1,5 +1,7 @@
 /** Modules of Node that a broker does not need for its start. Loading them takes 5 % of the start and 0.8 MiB. */
 import type * as Crypto from 'node:crypto';
+import type * as Http from 'node:http';
+import type * as Https from 'node:https';
 import { createRequire } from 'node:module';
 import type * as Zlib from 'node:zlib';
 
@@ -10,3 +12,6 @@ function onFirstUse(name: string): () => unknown {
 
 export const nodeCrypto = onFirstUse('node:crypto') as () => typeof Crypto;
 export const nodeZlib = onFirstUse('node:zlib') as () => typeof Zlib;
+/** From Node 22 on, `import()` of this module also loads the classes of `fetch`, which blocks the event loop for 0.1 s. */
+export const nodeHttp = onFirstUse('node:http') as () => typeof Http;
+export const nodeHttps = onFirstUse('node:https') as () => typeof Https;

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { assert, listen, nextTurn, systemClock, type Clock, type Logger } from '../base/index.ts';
+import { assert, listen, nextTurn, nodeHttp, systemClock, type Clock, type Logger } from '../base/index.ts';
 import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
@@ -199,7 +199,7 @@ export class HttpListener {
 
   async #load(): Promise<(socket: Socket) => void> {
     const { load, listener, security, timeoutMs, keepsAlive, hasPages } = this.#options;
-    const { createServer: createHttpServer } = await inOwnTurn(() => import('node:http'));
+    const { createServer: createHttpServer } = await inOwnTurn(nodeHttp);
     const handle = await inOwnTurn(load);
     const respond = 'plain' in handle ? this.#plainResponder(handle.plain) : await this.#fetchResponder(handle);
     const rules: BrowserRules = {

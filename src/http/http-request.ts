@@ -1,4 +1,5 @@
 import type { RequestOptions } from 'node:https';
+import { nodeHttp, nodeHttps } from '../base/index.ts';
 
 export interface HttpRequest {
   readonly method: string;
@@ -17,7 +18,7 @@ export const httpSender =
   (tls: () => RequestOptions): SendHttpRequest =>
   async (url, { method, headers, body, timeoutMs, maxResponseBytes = Infinity }) => {
     const isSecure = url.startsWith('https:');
-    const { request } = isSecure ? await import('node:https') : await import('node:http');
+    const { request } = isSecure ? nodeHttps() : nodeHttp();
     const secure = isSecure ? tls() : {};
     const options: RequestOptions = {
       ...secure,

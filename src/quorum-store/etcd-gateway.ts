@@ -1,6 +1,6 @@
 /** One member of etcd, through its JSON gateway: `POST /v3/<method>`. */
 import type { Agent, ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
-import { messageOf, within, type Clock } from '../base/index.ts';
+import { messageOf, nodeHttp, nodeHttps, within, type Clock } from '../base/index.ts';
 
 /** A page of 128 large values in base64. */
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024;
@@ -41,7 +41,7 @@ export class EtcdGateway {
   async post(method: string, body: object, timeoutMs: number, token?: string): Promise<GatewayReply> {
     const address = this.#address;
     const tls = 'host' in address ? address.tls : undefined;
-    const http = tls === undefined ? await import('node:http') : await import('node:https');
+    const http = tls === undefined ? nodeHttp() : nodeHttps();
     if (this.#isClosed) return { kind: 'unsent', reason: `the connection to ${this.name} is closed` };
     const headers = {
       // A member without a leader then rejects the request instead of holding it.

@@ -65,7 +65,7 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
   'node:timers/promises': ['base'],
   'node:net': ['authentication', 'base', 'http', 'managed-etcd', 'network', 'server'],
   'node:tls': ['authentication'],
-  'node:http': ['http', 'quorum-store'],
+  'node:http': ['base', 'http', 'quorum-store'],
 };
 
 /** Functions of node:crypto, Web Crypto and node:process. They are found by name, however they are imported. */
