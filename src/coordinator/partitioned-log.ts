@@ -76,8 +76,8 @@ export class AppendRefusedError extends Error {
   }
 }
 
-/** Records replayed between two turns of the event loop while loading. */
-const SLICE_RECORDS = 1_000;
+/** Records replayed between two turns of the event loop while loading. Several shards of each coordinator share a turn. */
+const SLICE_RECORDS = 200;
 /** Maximum decompressed size of a batch's records. */
 const MAX_BATCH_BYTES = 256 * 1024 * 1024;
 /** The size of a batch header, and the maximum size that lengths, deltas and header count add to a record. */

@@ -49,10 +49,11 @@ interface Wanted {
 
 /** The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions. */
 export async function groupLags(sources: LagSources, wanted: Wanted): Promise<GroupFigures[]> {
-  const groups: GroupFigures[] = await Promise.all(
-    (await committedOffsets(sources, wanted)).map(async (group) =>
-      group.type === 'share' ? { ...group, offsets: await shareLags(group.groupId, sources) } : group,
-    ),
+  const committed = await committedOffsets(sources, wanted);
+  const shareIds = committed.filter(({ type }) => type === 'share').map(({ groupId }) => groupId);
+  const shared = await shareLags(shareIds, wanted.maxOffsets, sources);
+  const groups: GroupFigures[] = committed.map((group) =>
+    group.type === 'share' ? { ...group, offsets: shared.get(group.groupId) ?? [] } : group,
   );
   const remote: GroupOffset[] = [];
   function* localLags(): Generator<void, void, undefined> {

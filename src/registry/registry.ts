@@ -1,4 +1,5 @@
 /** The operations of the REST API on the state of `_schemas`. */
+import { mapInSlices, type Clock } from '../base/index.ts';
 import { AssociationChanges } from './association-changes.ts';
 import {
   deleteConfig,
@@ -191,17 +192,16 @@ export class SchemaRegistry {
   }
 
   /** Sorted subjects. A plain prefix selects subjects of the default context, a prefix with `:*:` those of all contexts. */
-  async subjects(prefix: string, filter: Filter): Promise<string[]> {
+  async subjects(prefix: string, filter: Filter, clock: Clock): Promise<string[]> {
     const state = await this.#store.read();
-    return [...state.subjects]
-      .filter((subject) => hasPrefix(subject, prefix))
-      .filter((subject) =>
-        matches(
-          state.versions(subject).every(({ isDeleted }) => isDeleted),
-          filter,
-        ),
-      )
-      .sort();
+    const selected: string[] = [];
+    await mapInSlices(clock, [...state.subjects], (subject) => {
+      // The subject may be deleted between two slices.
+      const versions = hasPrefix(subject, prefix) ? state.versions(subject) : [];
+      const areDeleted = versions.every(({ isDeleted }) => isDeleted);
+      if (versions.length > 0 && matches(areDeleted, filter)) selected.push(subject);
+    });
+    return selected.sort();
   }
 
   /** Sorted subjects with their own config, including those without versions. */

@@ -15,16 +15,20 @@ import {
   DescribeConfigs,
   DescribeGroups,
   DescribeShareGroupOffsets,
+  ListGroups,
+  ListTransactions,
   Metadata,
   OffsetFetch,
   ShareGroupDescribe,
   StreamsGroupDescribe,
 } from '../wire/messages/index.ts';
 
-/** The responses with dozens of structs for each topic or group, and their arrays. Their entries do not change while they are encoded. */
+/** The responses with very many topics, groups or transactions, and their arrays. Their entries do not change while they are encoded. */
 const LONG_FIELDS = new Map<Message, string>([
   [CreateTopics.response, 'topics'],
   [DescribeConfigs.response, 'results'],
+  [ListGroups.response, 'groups'],
+  [ListTransactions.response, 'transactionStates'],
   [Metadata.response, 'topics'],
   [OffsetFetch.response, 'groups'],
   [DescribeGroups.response, 'groups'],

@@ -51,7 +51,7 @@ export function registryApp(
   guardAssociations(api, registry, rights);
   api.use(forwardWrites(elections, httpRequest));
   schemaRoutes(api, registry, rights, clock);
-  subjectRoutes(api, registry, rights);
+  subjectRoutes(api, registry, rights, clock);
   settingRoutes(api, registry);
   api.get('/contexts', async (context) => {
     const { contexts } = await registry.state();

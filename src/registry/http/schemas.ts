@@ -1,6 +1,6 @@
 /** Schemas by id, by guid and in lists. */
 import type { Context, Hono } from 'hono';
-import type { Clock } from '../../base/index.ts';
+import { mapInSlices, type Clock } from '../../base/index.ts';
 import { matchesFilter } from '../associations.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import { SCHEMA_TYPE_NAMES } from '../schemas/schema-type.ts';
@@ -16,26 +16,25 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
   api.get('/schemas/types', (context) => reply(context, SCHEMA_TYPE_NAMES));
   api.get('/schemas', async (context) => {
     const prefix = prefixOf(context, '');
-    const all = await registry.subjects(prefix, { deleted: true, deletedOnly: false });
+    const all = await registry.subjects(prefix, { deleted: true, deletedOnly: false }, clock);
     const state = await registry.state();
     const isShown = (subject: string): boolean => rights.shows(context, subject);
     const aliases = flag(context, 'aliases')
       ? aliasesOf(state, (await registry.configured(prefix)).filter(isShown))
       : new Map<string, string[]>();
-    const names = [...new Set([...all, ...aliases.keys()])].sort().filter(isShown);
+    const names = aliases.size === 0 ? all : [...new Set([...all, ...aliases.keys()])].sort();
     const filter = filterOf(context);
     const ruleType = context.req.query('ruleType') || undefined;
-    const versions = names.flatMap((subject) => {
-      const found = state.versions(subject).filter(({ isDeleted }) => !isDeleted || filter.deleted);
-      return flag(context, 'latestOnly') ? found.slice(-1) : found;
-    });
+    const isLatestOnly = flag(context, 'latestOnly');
     const associationsOf = associationFilter(context, state);
-    const selected = versions
-      .filter((version) => ruleType === undefined || hasRuleOfType(version, ruleType))
-      .flatMap((version) => {
-        const associations = associationsOf(version.subject);
-        return associations === undefined ? [] : [{ version, associations }];
-      });
+    const selected: { version: Version; associations: readonly StoredAssociation[] }[] = [];
+    await mapInSlices(clock, names, (subject) => {
+      const associations = isShown(subject) ? associationsOf(subject) : undefined;
+      if (associations === undefined) return;
+      const found = state.versions(subject).filter(({ isDeleted }) => !isDeleted || filter.deleted);
+      for (const version of isLatestOnly ? found.slice(-1) : found)
+        if (ruleType === undefined || hasRuleOfType(version, ruleType)) selected.push({ version, associations });
+    });
     return replyList(
       context,
       page(context, selected),

@@ -1,5 +1,6 @@
 /** Subjects and their versions: registration, look-up, deletion and checks of compatibility. */
 import type { Context, Hono } from 'hono';
+import { mapInSlices, type Clock } from '../../base/index.ts';
 import { isError } from '../../base/index.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import type { RegistryError } from '../registry-error.ts';
@@ -20,10 +21,11 @@ import {
 import type { Rights } from './rights.ts';
 import { foundBody, inFormat, registeredBody, tagsFor, versionBody } from './schema-body.ts';
 
-export function subjectRoutes(api: Hono, registry: SchemaRegistry, rights: Rights): void {
+export function subjectRoutes(api: Hono, registry: SchemaRegistry, rights: Rights, clock: Clock): void {
   api.get('/subjects', async (context) => {
-    const names = await registry.subjects(prefixOf(context, ANY_CONTEXT), filterOf(context));
-    const shown = names.filter((subject) => rights.shows(context, subject));
+    const names = await registry.subjects(prefixOf(context, ANY_CONTEXT), filterOf(context), clock);
+    const isShown = await mapInSlices(clock, names, (subject) => rights.shows(context, subject));
+    const shown = names.filter((_, at) => isShown[at]);
     return reply(context, page(context, shown));
   });
   api.post('/subjects/:subject', async (context) => {
