@@ -80,7 +80,8 @@ final class BrokerProcess {
             process.stop();
         }
         delete(keys);
-        throw new OttlaException("Ottla did not start:\n" + (process == null ? "" : process.output()));
+        String reason = Thread.currentThread().isInterrupted() ? " the thread was interrupted" : "";
+        throw new OttlaException("Ottla did not start:" + reason + "\n" + (process == null ? "" : process.output()));
     }
 
     /** Returns whether the broker has become ready or has ended in time. */
