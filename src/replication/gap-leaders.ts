@@ -40,6 +40,19 @@ export class GapLeaders {
     );
   }
 
+  /** Must be called before the only replica of a partition leads. Remote storage may have the lost records of a tiered one. */
+  checkOnlyReplica(log: PartitionLog, image: MetadataImage): void {
+    const { directories, logger } = this.#options;
+    const { topic, partition, config } = log;
+    if (!directories.online.some(({ incomplete }) => incomplete.wasDestroyed(topic, partition))) return;
+    if (config.tiering !== undefined || this.#logs.acceptsLoss(topic, image)) return;
+    logger.error('an only replica has lost synced records: health checks fail until you remove its -stray folder', {
+      topic,
+      partition,
+    });
+    this.#logs.markLoss(log);
+  }
+
   #leadWithoutHandover(log: PartitionLog, lostFrom: number, holders: readonly number[], image: MetadataImage): void {
     this.#warnOfHolders(log, lostFrom, holders);
     if (holders.length === 0 || this.#logs.acceptsLoss(log.topic, image)) return;

@@ -210,6 +210,7 @@ export class ReplicaLogs {
       other === undefined &&
       !directories.hasOffline &&
       directory?.wasCleanShutdown === true &&
+      !directory.incomplete.wasDestroyed(name, partition.index) &&
       directory.directoryId === this.#assignedTo(partition)
     );
   }
@@ -237,7 +238,8 @@ export class ReplicaLogs {
 
   /** Must be called before a log leads. */
   checkElected(log: PartitionLog, partition: Partition, image: MetadataImage): void {
-    const lostFrom = partition.replicas.length === 1 ? undefined : this.#lostFrom(log);
+    if (partition.replicas.length === 1) return this.gapLeaders.checkOnlyReplica(log, image);
+    const lostFrom = this.#lostFrom(log);
     const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
     if (hasGap) this.gapLeaders.add(log, lostFrom, partition, image);
   }

@@ -18,7 +18,9 @@ const START_STEPS = 40;
 async function check(crashedDisk: CrashedDisk, name: string, seed: number, again: number): Promise<CrashedDisk[]> {
   const logger = new RecordingLogger();
   try {
-    return await checkAfterCrash(crashedDisk, { name, seed, isCut: (step) => step === again }, logger);
+    const result = await checkAfterCrash(crashedDisk, { name, seed, isCut: (step) => step === again }, logger);
+    expect(logger.lines.filter(({ message }) => message.includes('has lost synced records'))).toEqual([]);
+    return result;
   } catch (error) {
     const lines = logger.lines.map(({ level, message, fields }) => `${level} ${message} ${JSON.stringify(fields)}`);
     throw new Error([`${crashedDisk.name}: ${String(error)}`, ...lines].join('\n'), { cause: error });

@@ -131,6 +131,8 @@ async function check({ fs: crashed, history }: Crash, shape: Shape): Promise<boo
     shape.isFollower && history.cleanup.policy !== 'delete' && lostFrom === end && sent.length < history.sent.length;
   const mayHaveLoss = endsAtGap || end < history.committedEnd || history.truncation !== 'none';
   assert.ok(lostFrom === Infinity || mayHaveLoss, `the log counts as incomplete from ${lostFrom}, and ends at ${end}`);
+  const wasDestroyed = fixture.directory.incomplete.wasDestroyed('orders', 0);
+  assert.ok(!wasDestroyed || history.truncation !== 'none', 'a crash counts as a loss of synced records');
   fixture.directory.close();
   Array.from(verifyDirectory(fs, '/data', ({ path, problem }) => assert.fail(`verify: ${path} ${problem}`)));
   return true;

@@ -35,7 +35,7 @@ export interface DirectoryCheckpointsOptions {
   /** Whether no partition had one. */
   readonly isEmpty: boolean;
   /** Called at startup for a partition without a folder that had records. */
-  readonly onMissing: (partition: string) => void;
+  readonly onMissing: (partition: string, wasSynced: boolean) => void;
   /** Written before the checkpoints, which would erase the signs of a loss. */
   readonly lists: readonly Pick<IncompleteLogs, 'hasChanged' | 'writing'>[];
   readonly logs: () => Iterable<PartitionLog>;
@@ -96,7 +96,7 @@ export class DirectoryCheckpoints {
         if (isFound(partition)) continue;
         offsets.delete(partition);
         if (offset > 0) this.#stale.add(name);
-        if (offset > 0 && name !== CHECKPOINT.gapless) onMissing(partition);
+        if (offset > 0 && name !== CHECKPOINT.gapless) onMissing(partition, name === CHECKPOINT.recoveryPoint);
       }
       return offsets;
     } catch (error) {

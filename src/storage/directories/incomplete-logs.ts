@@ -21,6 +21,8 @@ export class IncompleteLogs {
   readonly #directory: string;
   readonly #offsets: Map<string, number>;
   readonly #withoutFolder = new Set<string>();
+  /** See `wasDestroyed`. */
+  readonly #destroyed = new Set<string>();
   #changes = 0;
   #storedChanges = 0;
 
@@ -55,14 +57,26 @@ export class IncompleteLogs {
     return this.#offsets.get(partitionDirectoryName(topic, partition));
   }
 
-  add(partition: string, offset: number, reason: string): void {
-    if (offset >= (this.#offsets.get(partition) ?? Infinity)) return;
+  /** Returns whether the loss was unknown. */
+  add(partition: string, offset: number, reason: string): boolean {
+    if (offset >= (this.#offsets.get(partition) ?? Infinity)) return false;
     this.#warn(partition, offset, reason);
     this.#set(partition, offset);
+    return true;
+  }
+
+  /** Whether this process has found a loss of synced records, which no power loss explains and no repair has accepted. */
+  wasDestroyed(topic: string, partition: number): boolean {
+    return this.#destroyed.has(partitionDirectoryName(topic, partition));
+  }
+
+  markDestroyed(partition: string): void {
+    this.#destroyed.add(partition);
   }
 
   /** Leaves the warning to `reportMissingFolders`, because only the metadata show whether a crash has interrupted a deletion. */
-  addMissingFolder(partition: string): void {
+  addMissingFolder(partition: string, wasSynced: boolean): void {
+    if (wasSynced) this.markDestroyed(partition);
     this.#withoutFolder.add(partition);
     this.#set(partition, 0);
   }
@@ -102,6 +116,7 @@ export class IncompleteLogs {
       const parsed = parsePartitionDirectoryName(name);
       if (parsed !== undefined && !isResolved(parsed.topic, parsed.partition)) continue;
       this.#offsets.delete(name);
+      this.#destroyed.delete(name);
       this.#changes++;
     }
   }

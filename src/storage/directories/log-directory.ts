@@ -160,7 +160,7 @@ export class LogDirectory {
       lists: [this.incomplete, this.compared],
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
-      onMissing: (partition) => this.incomplete.addMissingFolder(partition),
+      onMissing: (partition, wasSynced) => this.incomplete.addMissingFolder(partition, wasSynced),
       logs: () => [...this.#logs.values(), ...this.#replaced.values()],
       futureLogs: () => [...this.#futures].flatMap(([name, log]) => (this.#replaced.has(name) ? [] : [log])),
       isUnavailable: () => this.#isOffline || this.#isClosed,
@@ -179,7 +179,8 @@ export class LogDirectory {
       checkpointLogStarts: () => this.checkpointLogStartsLater(),
     });
     for (const { partition, offset } of lostSegments(fs, path, shutdown))
-      this.incomplete.add(partition, offset, 'a segment is missing, or shorter than before');
+      if (this.incomplete.add(partition, offset, 'a segment is missing, or shorter than before'))
+        this.incomplete.markDestroyed(partition);
     runSteps(this.incomplete.writing());
     removeCleanShutdown(fs, path);
     // A killed process may have removed the marker without a sync.

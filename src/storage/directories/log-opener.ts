@@ -100,6 +100,7 @@ export class LogOpener {
     if (log.logEndOffset - log.recoveryPoint >= config.flushMessages) log.flush();
     if (log.logEndOffset < Math.max(recoveryPoint, highWatermark, listed.syncedOffset))
       incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
+    if (log.logEndOffset < Math.max(recoveryPoint, listed.syncedOffset)) incomplete.markDestroyed(name);
     if (config.tiering !== undefined && log.tiers.lacksProducerState)
       incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     return log;

@@ -1,0 +1,85 @@
+/** A broker that continues without synced records of an only replica does not report itself as healthy. */
+import { afterEach, beforeAll, expect, test } from '@jest/globals';
+import { MemoryFileSystem, SeededRandom, systemClock } from '../../src/base/index.ts';
+import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
+import { getPage } from '../kit/metrics-page.ts';
+import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/requests.ts';
+import { until } from '../kit/until.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+const SEGMENT = `/data/orders-0/${'0'.repeat(20)}.log`;
+const stopped = new MemoryFileSystem();
+let running: RunningBroker | undefined;
+let wire: WireClient;
+
+async function stop(): Promise<void> {
+  if (running !== undefined) wire.close();
+  await running?.broker.close();
+  running = undefined;
+}
+
+async function restart(fs: MemoryFileSystem, configs: Record<string, string> = {}): Promise<void> {
+  await stop();
+  running = await startBrokerIn({ fs, clock: systemClock }, { 'ottla.metrics.listener': '127.0.0.1:0', ...configs });
+  wire = await WireClient.connect(running.port);
+}
+
+const statusOf = async (path: string): Promise<number> => (await getPage(running?.broker.metricsPort, path)).status;
+
+beforeAll(async () => {
+  await restart(stopped);
+  await createTopic(wire, 'orders');
+  await produceTo(wire, 'orders', batchOf(['a']));
+  await stop();
+});
+
+afterEach(stop);
+
+function tearAfterKill(fs: MemoryFileSystem): void {
+  fs.replaceFile(SEGMENT, fs.readFile(SEGMENT).subarray(0, -3));
+  fs.remove('/data/.kafka_cleanshutdown');
+}
+
+test.each<[string, (fs: MemoryFileSystem) => void]>([
+  ['a deleted segment', (fs) => fs.remove(SEGMENT)],
+  ['a deleted folder', (fs) => fs.removeTree('/data/orders-0')],
+  ['a damaged last batch after a kill', tearAfterKill],
+])('%s fails the health check until its mark is removed', async (_, destroy) => {
+  const fs = stopped.copy();
+  destroy(fs);
+  for (const baseOffset of [0, 1]) {
+    await restart(fs);
+    expect([await statusOf('/health'), await statusOf('/ready')]).toEqual([503, 200]);
+    expect(await produceTo(wire, 'orders', batchOf(['b']))).toMatchObject({ baseOffset });
+  }
+  fs.removeTree(`/data/${fs.list('/data').find((name) => name.endsWith('-stray'))}`);
+  expect(await statusOf('/health')).toBe(200);
+  await restart(fs);
+  expect(await statusOf('/health')).toBe(200);
+});
+
+test('a topic with unclean elections accepts the loss', async () => {
+  const fs = stopped.copy();
+  fs.remove(SEGMENT);
+  await restart(fs, { 'unclean.leader.election.enable': 'true' });
+  expect(await statusOf('/health')).toBe(200);
+});
+
+test('a power loss that takes only unsynced records leaves no mark', async () => {
+  const fs = new MemoryFileSystem({ simulateCrashes: true });
+  await restart(fs, { 'log.flush.offset.checkpoint.interval.ms': '10' });
+  await createTopic(wire, 'orders');
+  await produceTo(wire, 'orders', batchOf(['a']));
+  const checkpoint = '/data/replication-offset-checkpoint';
+  await until(() => fs.info(checkpoint) !== undefined && fs.readFile(checkpoint).includes('orders 0 1'));
+  const ends: number[] = [];
+  const disks = Array.from({ length: 10 }, (_, seed) => fs.afterPowerLoss(new SeededRandom(seed)));
+  const withoutFolder = fs.copy();
+  withoutFolder.removeTree('/data/orders-0');
+  for (const crashed of [...disks, withoutFolder]) {
+    await restart(crashed);
+    expect(await statusOf('/health')).toBe(200);
+    ends.push((await fetchFrom(wire, 'orders', 0)).highWatermark);
+  }
+  expect(ends.slice(0, -1)).toContain(0);
+});
