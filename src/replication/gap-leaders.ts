@@ -44,7 +44,9 @@ export class GapLeaders {
   checkOnlyReplica(log: PartitionLog, image: MetadataImage): void {
     const { directories, logger } = this.#options;
     const { topic, partition, config } = log;
-    if (!directories.online.some(({ incomplete }) => incomplete.wasDestroyed(topic, partition))) return;
+    const affected = directories.online.filter(({ incomplete }) => incomplete.wasDestroyed(topic, partition));
+    // A folder that is missing in another directory was moved here, unless this log is a new one.
+    if (!affected.some((each) => each === directories.directoryOf(log) || log.logEndOffset === 0)) return;
     if (config.tiering !== undefined || this.#logs.acceptsLoss(topic, image)) return;
     logger.error('an only replica has lost synced records: health checks fail until you remove its -stray folder', {
       topic,

@@ -221,13 +221,14 @@ export class ReplicaLogs {
 
   /** Compares the directory of an opened log with the one in the metadata. `finishUpdate` reports the difference. */
   checkDirectory(log: PartitionLog, partition: Partition, image: MetadataImage): void {
+    // The log of an only replica may be opened after the start.
+    if ((this.#isStarting || partition.replicas.length === 1) && this.#hasSaved(log))
+      this.#options.logger.error(
+        "a -stray folder still has saved records that the leader's log lacks, or marks a loss: health checks fail until you remove it",
+        { topic: log.topic, partition: log.partition },
+      );
     if (this.#isStarting) {
       this.withheld.check(log, partition, image);
-      if (this.#hasSaved(log))
-        this.#options.logger.error(
-          "a -stray folder still has saved records that the leader's log lacks, or marks a gap",
-          { topic: log.topic, partition: log.partition },
-        );
       if (log.config.tiering !== undefined && this.withheld.knownLoss(log, partition) !== undefined)
         this.incompleteTiered.add(log);
     }

@@ -1,6 +1,8 @@
 /** A broker that continues without synced records of an only replica does not report itself as healthy. */
 import { afterEach, beforeAll, expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom, systemClock } from '../../src/base/index.ts';
+import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
+import { LogDirectory } from '../../src/storage/index.ts';
+import { repair, verifyDirectory, type Finding } from '../../src/storage/inspection/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { getPage } from '../kit/metrics-page.ts';
 import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/requests.ts';
@@ -40,10 +42,18 @@ function tearAfterKill(fs: MemoryFileSystem): void {
   fs.remove('/data/.kafka_cleanshutdown');
 }
 
+const environment = { clock: systemClock, random: new SeededRandom(1), logger: silentLogger };
+
+function deleteBeforeFailedStart(fs: MemoryFileSystem): void {
+  fs.removeTree('/data/orders-0');
+  LogDirectory.open({ ...environment, fs, path: '/data', nodeId: 1, producerIdExpirationMs: () => 1_000 }).close();
+}
+
 test.each<[string, (fs: MemoryFileSystem) => void]>([
   ['a deleted segment', (fs) => fs.remove(SEGMENT)],
   ['a deleted folder', (fs) => fs.removeTree('/data/orders-0')],
   ['a damaged last batch after a kill', tearAfterKill],
+  ['a loss that an unfinished start has found', deleteBeforeFailedStart],
 ])('%s fails the health check until its mark is removed', async (_, destroy) => {
   const fs = stopped.copy();
   destroy(fs);
@@ -62,6 +72,37 @@ test('a topic with unclean elections accepts the loss', async () => {
   const fs = stopped.copy();
   fs.remove(SEGMENT);
   await restart(fs, { 'unclean.leader.election.enable': 'true' });
+  expect(await statusOf('/health')).toBe(200);
+});
+
+test('a repair accepts the loss', async () => {
+  const fs = stopped.copy();
+  fs.removeTree('/data/orders-0');
+  const findings: Finding[] = [];
+  Array.from(verifyDirectory(fs, '/data', (finding) => void findings.push(finding)));
+  repair(findings, { ...environment, fs, directory: '/data', damagedDirectory: '/damaged' });
+  await restart(fs);
+  expect(await statusOf('/health')).toBe(200);
+});
+
+test('a folder that was moved to another directory is no loss', async () => {
+  const fs = stopped.copy();
+  const configs = { 'log.dirs': '/data,/other' };
+  await restart(fs, configs);
+  await stop();
+  fs.makeDirectory('/other/orders-0');
+  for (const name of fs.list('/data/orders-0'))
+    fs.replaceFile(`/other/orders-0/${name}`, fs.readFile(`/data/orders-0/${name}`));
+  fs.removeTree('/data/orders-0');
+  await restart(fs, configs);
+  expect([await statusOf('/health'), (await fetchFrom(wire, 'orders', 0)).highWatermark]).toEqual([200, 1]);
+});
+
+test('nor is a folder whose deletion a kill has interrupted', async () => {
+  const fs = stopped.copy();
+  fs.rename('/data/orders-0', `/data/orders-0.${'0'.repeat(32)}-delete`);
+  fs.remove('/data/.kafka_cleanshutdown');
+  await restart(fs);
   expect(await statusOf('/health')).toBe(200);
 });
 

@@ -28,6 +28,8 @@ export interface DeletedFoldersOptions {
 export class DeletedFolders {
   /** The names of the stray folders, including those that the operator has removed since the start. */
   readonly strays = new Set<string>();
+  /** The partitions, as `<topic>-<partition>`, whose folders an earlier process has renamed for deletion. */
+  readonly leftovers = new Set<string>();
   readonly #options: DeletedFoldersOptions;
   readonly #timers = new Set<Timer>();
   #isClosed = false;
@@ -41,6 +43,7 @@ export class DeletedFolders {
     return names.filter((name) => {
       if (name.endsWith('-stray')) this.strays.add(name);
       if (!isDeletedDirectoryName(name)) return true;
+      this.leftovers.add(name.slice(0, name.lastIndexOf('.')));
       this.#remove(join(this.#options.path, name));
       return false;
     });

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { isError, syncableDirectory, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import {
+  offsetsIn,
   partitionOffsets,
   readOffsetCheckpoint,
   writingOffsetCheckpoint,
@@ -10,6 +11,7 @@ import type { PartitionLog } from '../partition-log.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
 export const INCOMPLETE_CHECKPOINT = 'incomplete-offset-checkpoint';
+const DESTROYED_CHECKPOINT = 'destroyed-offset-checkpoint';
 
 /**
  * The logs of a directory that have lost records, each with the offset from which it must be copied again. They are stored in a file,
@@ -20,6 +22,7 @@ export class IncompleteLogs {
   readonly #logger: Logger;
   readonly #directory: string;
   readonly #offsets: Map<string, number>;
+  readonly #knownBefore: ReadonlySet<string>;
   readonly #withoutFolder = new Set<string>();
   /** See `wasDestroyed`. */
   readonly #destroyed = new Set<string>();
@@ -32,6 +35,10 @@ export class IncompleteLogs {
     this.#logger = logger;
     this.#directory = directory;
     this.#offsets = this.#read();
+    this.#knownBefore = new Set(this.#offsets.keys());
+    if (this.#offsets.size === 0) return;
+    for (const name of offsetsIn(fs, join(directory, DESTROYED_CHECKPOINT)).keys())
+      if (this.#offsets.has(name)) this.#destroyed.add(name);
   }
 
   #read(): Map<string, number> {
@@ -65,18 +72,24 @@ export class IncompleteLogs {
     return true;
   }
 
-  /** Whether this process has found a loss of synced records, which no power loss explains and no repair has accepted. */
+  /** Whether the log has lost synced records, which no power loss explains and no repair has accepted. */
   wasDestroyed(topic: string, partition: number): boolean {
     return this.#destroyed.has(partitionDirectoryName(topic, partition));
   }
 
   markDestroyed(partition: string): void {
     this.#destroyed.add(partition);
+    this.#changes++;
+  }
+
+  /** Called when a repair or a `-stray` folder has reported the loss to the operator. */
+  accept(partition: string): void {
+    if (this.#destroyed.delete(partition)) this.#changes++;
   }
 
   /** Leaves the warning to `reportMissingFolders`, because only the metadata show whether a crash has interrupted a deletion. */
-  addMissingFolder(partition: string, wasSynced: boolean): void {
-    if (wasSynced) this.markDestroyed(partition);
+  addMissingFolder(partition: string, wasDestroyed: boolean): void {
+    if (wasDestroyed && !this.#knownBefore.has(partition)) this.markDestroyed(partition);
     this.#withoutFolder.add(partition);
     this.#set(partition, 0);
   }
@@ -131,6 +144,11 @@ export class IncompleteLogs {
     const changes = this.#changes;
     const path = join(this.#directory, INCOMPLETE_CHECKPOINT);
     const offsets = partitionOffsets(this.#offsets);
+    const destroyedPath = join(this.#directory, DESTROYED_CHECKPOINT);
+    const destroyed = partitionOffsets(new Map([...this.#offsets].filter(([name]) => this.#destroyed.has(name))));
+    // First, because a loss that only the other file lists counts as accepted.
+    if (destroyed.length > 0) yield* writingOffsetCheckpoint(this.#fs, destroyedPath, destroyed);
+    else this.#fs.remove(destroyedPath);
     if (offsets.length > 0) yield* writingOffsetCheckpoint(this.#fs, path, offsets);
     else {
       this.#fs.remove(path);

@@ -160,7 +160,11 @@ export class LogDirectory {
       lists: [this.incomplete, this.compared],
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
-      onMissing: (partition, wasSynced) => this.incomplete.addMissingFolder(partition, wasSynced),
+      onMissing: (partition, wasSynced) => {
+        // A deletion or a move renames the folder before it writes the checkpoints.
+        const mayBeDeleted = shutdown === undefined && this.#deleted.leftovers.has(partition);
+        this.incomplete.addMissingFolder(partition, wasSynced && !mayBeDeleted);
+      },
       logs: () => [...this.#logs.values(), ...this.#replaced.values()],
       futureLogs: () => [...this.#futures].flatMap(([name, log]) => (this.#replaced.has(name) ? [] : [log])),
       isUnavailable: () => this.#isOffline || this.#isClosed,
@@ -285,6 +289,7 @@ export class LogDirectory {
     const steps = this.saved.markingLoss(log);
     if (mayBlock) this.#attempt(() => runSteps(steps));
     else await this.#attemptLater(runStepsLater(steps));
+    this.incomplete.accept(partitionDirectoryName(log.topic, log.partition));
   }
 
   /** See `LogOpener.cutOff`. A disk failure takes the directory offline. */

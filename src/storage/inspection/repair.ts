@@ -138,7 +138,9 @@ function recordLosses(findings: readonly Finding[], options: RepairOptions): voi
   const incomplete = new IncompleteLogs({ fs: options.fs, logger: silentLogger }, options.directory);
   for (const finding of findings) {
     const lost = lossOf(finding);
-    if (lost !== undefined) incomplete.add(lost.partition, lost.offset, finding.problem);
+    if (lost === undefined) continue;
+    incomplete.add(lost.partition, lost.offset, finding.problem);
+    incomplete.accept(lost.partition);
   }
   runSteps(incomplete.writing());
 }

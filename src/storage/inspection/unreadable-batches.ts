@@ -34,7 +34,7 @@ export function emptyBatches(fs: FileSystem, path: string, damagedDirectory: str
     fs.open(repairedPath, { create: true }),
     fs.open(keptPath, { create: true }),
   ];
-  let [size, records] = [0, 0];
+  let [size, records, nextOffset] = [0, 0, 0];
   try {
     repaired.truncate(0);
     const scan = new SegmentScan(source, 0, source.size());
@@ -43,6 +43,7 @@ export function emptyBatches(fs: FileSystem, path: string, damagedDirectory: str
       if (hasDestroyedRecords(batch)) {
         kept.write([bytes], kept.size());
         records += batch.recordCount;
+        nextOffset = batch.nextOffset;
         bytes = emptyBatch(batch);
       }
       repaired.write([bytes], size);
@@ -60,5 +61,5 @@ export function emptyBatches(fs: FileSystem, path: string, damagedDirectory: str
   fs.syncDirectory(folder);
   fs.rename(repairedPath, path);
   fs.syncDirectory(folder);
-  return `removed unreadable records: ${records}, kept in ${keptPath}`;
+  return `removed unreadable records: ${records}, all before offset ${nextOffset}, kept in ${keptPath}`;
 }
