@@ -76,12 +76,16 @@ async function execute([program, ...args]: Suite['command'], log: string, limitM
     else process.kill(-child.pid, signal);
   };
   const stop = (): void => send('SIGTERM');
-  const timers = [setTimeout(stop, limitMs), setTimeout(() => send('SIGKILL'), limitMs + STOP_MS)];
-  const endMs = performance.now() + limitMs;
+  let hasTimedOut = false;
+  const timeOut = (): void => {
+    hasTimedOut = true;
+    stop();
+  };
+  const timers = [setTimeout(timeOut, limitMs), setTimeout(() => send('SIGKILL'), limitMs + STOP_MS)];
   process.on('exit', stop);
   try {
     const [code, signal] = (await once(child, 'exit')) as [number | null, string | null];
-    return performance.now() >= endMs - 1 ? 'its time limit' : (signal ?? `status ${code}`);
+    return hasTimedOut ? 'its time limit' : (signal ?? `status ${code}`);
   } finally {
     process.off('exit', stop);
     timers.forEach(clearTimeout);
