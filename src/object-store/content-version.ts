@@ -1,7 +1,7 @@
 import { atOnce, nodeCrypto, type Work } from '../base/index.ts';
 import type { PutCondition } from './object-store.ts';
 
-/** SHA-256 takes up to 1 ms for this. The indexes of a segment can have many MB. */
+/** The indexes of a segment can have many MB. */
 const STEP_BYTES = 128 * 1024;
 
 /** The version of an object in memory or in a folder. Like an ETag of S3, it depends on the content only. */

@@ -31,7 +31,7 @@ export function findAborted(
   return found.sort((a, b) => a.firstOffset - b.firstOffset);
 }
 
-/** More than fit into 1 MiB, the clients' default for a partition of a fetch. Listing them takes a few ms. */
+/** Fewer aborted transactions fit into the default `max.partition.fetch.bytes`, so this shortens only larger fetches. */
 const MAX_LISTED = 8_192;
 
 /** Lowers `to` so that the range has at most MAX_LISTED abort markers. @param rebuild as for `findAborted` */

@@ -38,7 +38,7 @@ export async function findTimestamp(log: LogState, timestampMs: number): Promise
   return undefined;
 }
 
-/** Also undefined if retention or compaction removes the segment in the meantime. */
+/** Undefined if segment number `index` has no such record, or if retention or compaction removes it meanwhile. */
 async function findInSegment(
   log: LogState,
   view: ReadView,

@@ -14,7 +14,7 @@ export interface Secured {
 /** Longest time for a handshake, ms. */
 const HANDSHAKE_TIMEOUT_MS = 120_000;
 
-/** OpenSSL signs on the event loop, for 1 to 8 ms. After a restart, thousands of clients can connect at once. */
+/** OpenSSL signs each handshake on the event loop. After a restart, thousands of clients can connect at once. */
 const HANDSHAKES_PER_TURN = 4;
 
 const TOO_LONG = 'the TLS handshake took too long';

@@ -23,7 +23,7 @@ export function updatePosition(follower: FetchingFollower, leader: PartitionLead
   return leader.followerFetched(extended(follower, { offset, logStartOffset }));
 }
 
-/** A lost response explains a second one. */
+/** The number of responses for the same offset that causes a verification. A lost response would explain two. */
 const SUSPICIOUS_SENDS = 3;
 
 /**

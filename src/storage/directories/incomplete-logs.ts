@@ -22,6 +22,7 @@ export class IncompleteLogs {
   readonly #logger: Logger;
   readonly #directory: string;
   readonly #offsets: Map<string, number>;
+  /** The partitions that an earlier start or a repair has listed. */
   readonly #knownBefore: ReadonlySet<string>;
   readonly #withoutFolder = new Set<string>();
   /** See `wasDestroyed`. */

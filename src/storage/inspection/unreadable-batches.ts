@@ -17,7 +17,7 @@ export const hasDestroyedRecords = (batch: RecordBatch): boolean =>
   estimatedBytes('zstd', batch.recordBytes) === 0;
 
 /**
- * Replaces such batches by empty ones, as compaction leaves them. Offsets, sequences and transactions stay, so the log still
+ * Replaces batches with destroyed records by empty ones, as compaction leaves them. Offsets, sequences and transactions stay, so the log still
  * matches its replicas. The segment must have no other damage. Returns a description for the user.
  * @throws FileError
  */

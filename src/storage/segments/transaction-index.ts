@@ -27,6 +27,7 @@ export class TransactionIndex {
   /** Parses the content of an index file; undefined if it is not a valid index for the segment with this base offset. */
   static from(bytes: Buffer, baseOffset: number): TransactionIndex | undefined {
     if (bytes.length % ENTRY_BYTES !== 0) return undefined;
+    // The method `at` would create an object for each entry, and this loop runs in one turn.
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
     let previous = -1;
     for (let at = 0; at < bytes.length; at += ENTRY_BYTES) {

@@ -1,10 +1,10 @@
-/** Reads stored batches in steps. One of 1 MB can have millions of records, and 128 MiB after decompression. */
+/** Reads stored batches in steps. A compressed batch of 1 MB can have 100,000 records or more. */
 import { awaiting, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { RecordBatch } from './batch.ts';
 import { decompressLarge, estimatedBytes, isReady, MAX_SYNC_BYTES, prepare } from './compression/index.ts';
 import { openRecords, RecordCursor, type ReadOptions } from './record.ts';
 
-/** Takes about 1 ms before V8 has compiled the caller's loop. */
+/** A step for each record would read the clock too often. */
 const RECORDS_PER_STEP = 512;
 
 /** Like `openRecords`. Loads the codec, and decompresses large records without blocking the event loop. */
