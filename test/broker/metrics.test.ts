@@ -224,7 +224,10 @@ describe('/metrics', () => {
   test('handles concurrent scrapes', async () => {
     const started = await shown();
     const pages = await Promise.all(Array.from({ length: 20 }, () => page(started)));
-    expect(new Set(pages.map(({ size }) => size)).size).toBe(1);
+    // Some metrics of Node have series only at times, such as after the first garbage collection.
+    const names = pages.map((families) => [...families.keys()].filter((name) => !name.startsWith('nodejs_')));
+    expect(names[0]).toContain('ottla_metrics_longest_slice_seconds');
+    for (const each of names) expect(each).toEqual(names[0]);
   });
 });
 
