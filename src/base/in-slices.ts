@@ -127,6 +127,22 @@ export function mapInSlices<T, R>(clock: Clock, items: Iterable<T>, map: (item: 
   return resultInSlices(clock, mapping(items, map));
 }
 
+/** Visits the items in order, in slices. Waits for a visit that returns a promise. */
+export function forEachInSlices<T>(
+  clock: Clock,
+  items: Iterable<T>,
+  visit: (item: T) => void | Promise<void>,
+): Promise<void> | undefined {
+  function* visiting(): WaitingWork {
+    for (const item of items) {
+      const pending = visit(item);
+      if (pending !== undefined) yield pending;
+      yield;
+    }
+  }
+  return inSlices(clock, visiting());
+}
+
 /** Number of asynchronous calls that `awaitInSlices` starts together. */
 const CALLS_PER_SLICE = 500;
 

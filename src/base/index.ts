@@ -39,6 +39,7 @@ export {
   atOnce,
   awaiting,
   awaitInSlices,
+  forEachInSlices,
   inSlices,
   mapInSlices,
   mapping,

@@ -1,3 +1,4 @@
+import { nextTurn } from '../../base/index.ts';
 import {
   allSucceeded,
   listOffsets,
@@ -12,6 +13,9 @@ import { spreadMetadata } from './settling.ts';
 import type { TestTarget } from './target.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
+
+/** A broker of this process responds within the turn, so reading alone never ends it. */
+const RECORDS_PER_TURN = 5_000;
 
 export type StoredRecord = Pick<
   ConsumedRecord,
@@ -50,9 +54,19 @@ export class TopicReader {
     }));
     const ranges = await stableRanges(target, positions);
     const pieces: StoredRecord[][] = [];
-    for await (const records of readRanges(target.client, ranges, COMMITTED)) pieces.push(records);
+    let inThisTurn = 0;
+    for await (const records of readRanges(target.client, ranges, COMMITTED)) {
+      pieces.push(records);
+      if ((inThisTurn += records.length) < RECORDS_PER_TURN) continue;
+      inThisTurn = 0;
+      await nextTurn(target.client.clock);
+    }
     this.#positions = ranges.map(({ end }) => end);
-    return pieces.sort(([one], [other]) => (one?.partition ?? 0) - (other?.partition ?? 0)).flat();
+    pieces.sort(([one], [other]) => (one?.partition ?? 0) - (other?.partition ?? 0));
+    // `flat` is several times slower.
+    const all: StoredRecord[] = [];
+    for (const piece of pieces) for (const record of piece) all.push(record);
+    return all;
   }
 }
 

@@ -127,7 +127,7 @@ export interface RecordWaitOptions extends WaitOptions {
 
 /** The methods of test brokers and clusters that write, read and wait for records. */
 export interface RecordMethods {
-  /** Appends records, or lists of them. A missing topic is created. */
+  /** Appends records, or lists of them. A missing topic is created. Concurrent calls append in any order. */
   produce(
     topic: string,
     ...records: readonly (RecordToProduce | readonly RecordToProduce[])[]

@@ -1,16 +1,16 @@
 /** The HTTP control API of a test broker. Its listener refuses the requests of web pages. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { Hono } from 'hono';
-import { silentLogger, type Logger } from '../../base/index.ts';
+import { resultInSlices, silentLogger, systemClock, type Logger } from '../../base/index.ts';
 import { readBody } from '../../http/index.ts';
-import { exactJson } from '../../serde/index.ts';
 import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
 import { operations, overviewOf } from './control-operations.ts';
 import { failure, failureOf } from './failures.ts';
 import { openApi } from './open-api.ts';
 import { Brokers, Ids, MAIN_BROKER, type Subject } from './ids.ts';
+import { jsonResponse } from './json-response.ts';
 import type { KnownObjects, Operation } from './operation.ts';
-import { readParameters, type ReadParameters } from './parameters.ts';
+import { readingParameters, type ReadParameters } from './parameters.ts';
 
 const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 
@@ -54,7 +54,7 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
     };
     try {
       const result = (await operation.run(known.brokers.find(String(id)), parameters, known)) as object | undefined;
-      return jsonResponse({ ...result, ...warned() });
+      return await jsonResponse({ ...result, ...warned() }, systemClock);
     } catch (error) {
       return failureOf(error as Error, warned());
     }
@@ -63,9 +63,6 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
   app.onError((error) => failureOf(error));
   return app;
 }
-
-const jsonResponse = (body: object): Response =>
-  new Response(exactJson(body), { headers: { 'content-type': 'application/json' } });
 
 const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
 
@@ -86,7 +83,10 @@ async function readRequest(request: Request, name: string, operation: Operation)
   if (bytes === undefined) return failure('tooLarge', `the body has more than ${MAX_JSON_BYTES} bytes`);
   try {
     const body = bytes.length === 0 ? {} : readJson('the body', bytes);
-    return readParameters(name, operation, body, new URL(request.url).searchParams);
+    return await resultInSlices(
+      systemClock,
+      readingParameters(name, operation, body, new URL(request.url).searchParams),
+    );
   } catch (error) {
     return failure('invalid', (error as Error).message);
   }

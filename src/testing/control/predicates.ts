@@ -2,7 +2,7 @@
  * Predicates and regular expressions of a test in another process. That process evaluates them, so they mean what they mean in its
  * language. A wait responds with questions about new records, and continues with the answers.
  */
-import { systemClock } from '../../base/index.ts';
+import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { exactJson, isPlainObject } from '../../serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordWaitOptions, TestBroker } from '../api/index.ts';
 import { matcher } from '../records/matching.ts';
@@ -126,7 +126,9 @@ export async function startWait(broker: TestBroker, waits: OpenWaits, wait: Wait
 
   // An answer can lead to further questions: `where` gets only the records that have the other properties.
   async function askAbout(records: readonly ReadRecord[]): Promise<void> {
-    for (const record of records) for (const compare of matchers) void compare(record);
+    await forEachInSlices(systemClock, records, (record) => {
+      for (const compare of matchers) void compare(record);
+    });
     if (verdicts.questions.length === 0) return;
     await ask();
     await askAbout(records);

@@ -1,3 +1,4 @@
+import { mapInSlices, systemClock } from '../../base/index.ts';
 import { isPlainObject } from '../../serde/index.ts';
 import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
 import { MAIN_BROKER } from './ids.ts';
@@ -153,9 +154,11 @@ const results = {
   hasConditions: true,
 } as const;
 
-function stepInJson(step: Step): { records: TypeOf<typeof receivedRecord>[] } {
-  if ('records' in step) return { records: step.records.map(inJson) };
-  const questions = step.questions.map((each) => ('record' in each ? { ...each, record: inJson(each.record) } : each));
+async function stepInJson(step: Step): Promise<{ records: TypeOf<typeof receivedRecord>[] }> {
+  if ('records' in step) return { records: await mapInSlices(systemClock, step.records, inJson) };
+  const questions = await mapInSlices(systemClock, step.questions, (each) =>
+    'record' in each ? { ...each, record: inJson(each.record) } : each,
+  );
   return Object.assign({ records: [] }, { wait: step.wait, questions });
 }
 

@@ -1,4 +1,5 @@
 /** Gives each match of a list a record of its own. */
+import { awaiting, forEachInSlices, inSlices, systemClock, type WaitingWork } from '../../base/index.ts';
 import type { Matcher } from './matching.ts';
 import type { ReadRecord } from './received.ts';
 
@@ -19,10 +20,10 @@ export function inOrder(matchers: readonly Matcher[]): Assign {
     for (const partition of partitions) {
       if (partition === undefined) continue;
       if (partition.first !== first) Object.assign(partition, { compared: 0, first, assigned: [] });
-      for (const record of partition.records.slice(partition.compared)) {
+      await forEachInSlices(systemClock, partition.records.slice(partition.compared), async (record) => {
         const differences = await matchers[first + partition.assigned.length]?.(record);
         if (differences?.length === 0) partition.assigned.push(record);
-      }
+      });
       partition.compared = partition.records.length;
       first += partition.assigned.length;
     }
@@ -51,13 +52,18 @@ export function inAnyOrder(matchers: readonly Matcher[]): Assign {
     assigned[match] = record;
     return true;
   };
-  return async (records) => {
+  function* findingCandidates(records: readonly ReadRecord[]): WaitingWork {
     for (const { compare, candidates } of matches)
       for (const record of records) {
         // With one candidate for each match, one is always free.
         if (candidates.length === matches.length) break;
-        if ((await compare(record)).length === 0) candidates.push(record);
+        const compared = compare(record);
+        if (('then' in compared ? yield* awaiting(compared) : compared).length === 0) candidates.push(record);
+        yield;
       }
+  }
+  return async (records) => {
+    await inSlices(systemClock, findingCandidates(records));
     while (assigned.length < matches.length) if (!place(assigned.length, new Set())) break;
     return assigned;
   };

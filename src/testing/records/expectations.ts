@@ -3,7 +3,7 @@ import type { RecordMatch, RecordWaitOptions } from '../api/index.ts';
 import { checkWholeNumber } from '../input/checks.ts';
 import { inAnyOrder, inOrder } from './assigning.ts';
 import { describeMatch, describeRecords, NearestRecords } from './describing.ts';
-import { matcher } from './matching.ts';
+import { compareEach, matcher } from './matching.ts';
 import { MissingVerdicts } from './missing-verdicts.ts';
 import { received, type ReadRecord } from './received.ts';
 import { WrongEncoding } from './wrong-encoding.ts';
@@ -54,15 +54,13 @@ function countExpectation(
   let seen = 0;
   return {
     async add(records) {
-      for (const record of records) {
-        const compared = compare(record);
-        const differences = 'then' in compared ? await compared : compared;
+      await compareEach(records, compare, (record, differences) => {
         if (differences.length === 0) found.push(record);
         else nearest.add(record, differences);
         encoding.add(record, differences);
         verdicts.add(record, differences);
         seen++;
-      }
+      });
       if (exact && found.length > count)
         throw new TooManyRecordsError(
           `${topic} has ${found.length} records ${describeMatch(match)}, not ${count}:${describeRecords(found, received)}`,
@@ -107,12 +105,11 @@ function listExpectation(
       const match = matches[assigned.length] ?? {};
       const compare = matcher(match, topic);
       const nearest = new NearestRecords();
-      for (const record of all) {
-        const differences = await compare(record);
+      await compareEach(all, compare, (record, differences) => {
         nearest.add(record, differences);
         encoding.add(record, differences);
         verdicts.add(record, differences);
-      }
+      });
       const isSpread = ordered && all.some(({ partition }) => partition !== all[0]?.partition);
       const advice = isSpread ? '\nThe order is by partition, then by offset; `ordered: false` accepts any order.' : '';
       const place = `match ${assigned.length + 1} of ${matches.length}`;

@@ -1,4 +1,5 @@
 import { types } from 'node:util';
+import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { isPlainObject } from '../../serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
 import { ANY, checkProperties, checkWholeNumber } from '../input/checks.ts';
@@ -78,6 +79,20 @@ export function matcher(match: RecordMatch, topic: string): Matcher {
     const differences = compare(record);
     return differences.length > 0 ? differences : condition(record);
   };
+}
+
+/** Compares the records in order. It works in slices, because the brokers of other tests can share the thread. */
+export function compareEach(
+  records: readonly ReadRecord[],
+  compare: Matcher,
+  onCompared: (record: ReadRecord, differences: readonly Difference[]) => void,
+): Promise<void> | undefined {
+  return forEachInSlices(systemClock, records, (record) => {
+    const compared = compare(record);
+    return 'then' in compared
+      ? compared.then((differences) => onCompared(record, differences))
+      : onCompared(record, compared);
+  });
 }
 
 /** A received record matches its copies, which have their own offsets, and in another topic their own timestamps. */

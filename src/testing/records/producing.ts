@@ -1,4 +1,5 @@
 import { types } from 'node:util';
+import { nextTurn, systemClock } from '../../base/index.ts';
 import { exactJson, Serde, type Encoder } from '../../serde/index.ts';
 import type { RecordToAppend } from '../access/appending.ts';
 import type { TestTarget } from '../access/target.ts';
@@ -21,6 +22,9 @@ import { registryOf } from './registry-access.ts';
 
 type WholeRecord = Exclude<RecordToProduce, string | Uint8Array>;
 
+/** A count instead of a time, so that small calls never pause. */
+const RECORDS_PER_TURN = 1_000;
+
 /** Converts records to bytes. Rejects with an error that has the number of an invalid record. */
 export async function encodeRecords(
   target: TestTarget,
@@ -32,6 +36,7 @@ export async function encodeRecords(
   const encoded: RecordToAppend[] = [];
   try {
     for (const record of records) {
+      if (encoded.length > 0 && encoded.length % RECORDS_PER_TURN === 0) await nextTurn(systemClock);
       if (typeof record === 'string' || types.isUint8Array(record)) {
         encoded.push({ timestampMs: now, key: null, value: bytesOf(record) });
         continue;

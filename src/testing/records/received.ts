@@ -1,6 +1,6 @@
 /** Decodes stored records, and converts them to the form that tests get. */
 import { isUtf8 } from 'node:buffer';
-import { isError } from '../../base/index.ts';
+import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
 import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
@@ -33,7 +33,9 @@ export async function decodeRecords(
   if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return records;
   const decode = decoder(target);
   const read: ReadRecord[] = [];
-  for (const record of records) read.push(isEncoded(record) ? await decode(record) : record);
+  await forEachInSlices(systemClock, records, async (record) => {
+    read.push(isEncoded(record) ? await decode(record) : record);
+  });
   return read;
 }
 

@@ -1,4 +1,4 @@
-import { isError, milliseconds, type Logger } from '../../base/index.ts';
+import { isError, mapInSlices, milliseconds, systemClock, type Logger } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
@@ -56,7 +56,7 @@ export function recordMethods(
     async records(topic) {
       const records = await decodeRecords(target, await readerOf(topic).next(target));
       emptyReads.noteRead(topic);
-      return records.map(received);
+      return mapInSlices(systemClock, records, received);
     },
     checkReads: emptyReads.check,
     async waitForRecords(topic, match = {}, options: InternalWaitOptions = {}) {
@@ -89,7 +89,7 @@ export function recordMethods(
         const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
         for (const each of [match].flat()) emptyReads.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
-        return found.map(received);
+        return await mapInSlices(systemClock, found, received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;
         emptyReads.noteRead(topic);
