@@ -195,13 +195,13 @@ export class SchemaRegistry {
   async subjects(prefix: string, filter: Filter, clock: Clock): Promise<string[]> {
     const state = await this.#store.read();
     const selected: string[] = [];
-    await mapInSlices(clock, [...state.subjects], (subject) => {
+    await mapInSlices(clock, state.sortedSubjects(), (subject) => {
       // The subject may be deleted between two slices.
       const versions = hasPrefix(subject, prefix) ? state.versions(subject) : [];
       const areDeleted = versions.every(({ isDeleted }) => isDeleted);
       if (versions.length > 0 && matches(areDeleted, filter)) selected.push(subject);
     });
-    return selected.sort();
+    return selected;
   }
 
   /** Sorted subjects with their own config, including those without versions. */

@@ -39,6 +39,8 @@ class Ids {
 export class RegistryState {
   /** Versions in rising order, by subject. */
   readonly #subjects = new Map<string, Map<number, Version>>();
+  /** The last result of `sortedSubjects`, and the subjects that were added since. */
+  #listed: { readonly sorted: readonly string[]; readonly added: Set<string> } | undefined;
   readonly #ids = new Map<string, Ids>();
   readonly #contexts = new Set<string>();
   readonly #configs = new Map<string, Config>();
@@ -93,6 +95,15 @@ export class RegistryState {
   /** All subjects, in no particular order. */
   get subjects(): Iterable<string> {
     return this.#subjects.keys();
+  }
+
+  /** Begins with the last result, because sorting a nearly sorted list takes linear time. */
+  sortedSubjects(): readonly string[] {
+    const { sorted = [], added = this.#subjects } = this.#listed ?? {};
+    if (added.size === 0 && sorted.length === this.#subjects.size) return sorted;
+    const kept = sorted.filter((subject) => this.#subjects.has(subject) && !added.has(subject));
+    this.#listed = { sorted: [...kept, ...added.keys()].sort(), added: new Set() };
+    return this.#listed.sorted;
   }
 
   /** All versions of a subject, deleted ones included, in rising order. */
@@ -195,6 +206,7 @@ export class RegistryState {
   #replace(before: Version | undefined, next: Version): void {
     if (before !== undefined) this.#forget(before);
     const versions = this.#subjects.get(next.subject) ?? new Map<number, Version>();
+    if (versions.size === 0) this.#listed?.added.add(next.subject);
     this.#subjects.set(next.subject, versions.set(next.version, next));
     const ids = this.#idsOf(parseSubject(next.subject).context);
     const withId = ids.versions.get(next.id) ?? new Map<string, number>();
@@ -209,7 +221,10 @@ export class RegistryState {
     if (before === undefined) return;
     const versions = this.#subjects.get(subject);
     versions?.delete(version);
-    if (versions?.size === 0) this.#subjects.delete(subject);
+    if (versions?.size === 0) {
+      this.#subjects.delete(subject);
+      this.#listed?.added.delete(subject);
+    }
     this.#forget(before);
   }
 

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { SeededRandom } from '../../src/base/index.ts';
 import { refusal, registryOfFile, type Answer } from '../kit/registry-client.ts';
 
 const send = registryOfFile();
@@ -88,4 +89,20 @@ test('concurrent registrations get one version and one id for each schema', asyn
   const answers = await Promise.all(times(12, (index) => register('race', 'JSON', { title: `${index % 6}` })));
   expect(new Set(answers.map(({ body }) => (body as { id: number }).id)).size).toBe(6);
   expect((await send('GET', '/subjects/race/versions')).body).toEqual([1, 2, 3, 4, 5, 6]);
+});
+
+test('the list of subjects stays sorted and complete while subjects come and go', async () => {
+  const random = new SeededRandom(1);
+  const existing = new Set<string>();
+  for (let step = 0; step < 100; step++) {
+    const subject = `listed-${random.below(5)}`;
+    if (existing.delete(subject))
+      for (const query of ['', '?permanent=true']) await send('DELETE', `/subjects/${subject}${query}`);
+    else {
+      existing.add(subject);
+      await register(subject, 'AVRO', '"int"');
+    }
+    if (random.chance(30))
+      expect((await send('GET', '/subjects?subjectPrefix=listed-')).body).toEqual([...existing].sort());
+  }
 });
