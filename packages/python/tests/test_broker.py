@@ -1,4 +1,5 @@
 import json
+from concurrent.futures import ThreadPoolExecutor
 from datetime import datetime, timedelta, timezone
 from pathlib import Path
 from urllib.request import ProxyHandler, Request, build_opener
@@ -61,6 +62,13 @@ def test_snapshots_forks_and_time(ottla: Broker) -> None:
     assert values(ottla) == ["coffee"]
     assert ottla.advance_clock(timedelta(days=8)).ahead == timedelta(days=8)
     assert values(ottla) == []
+
+
+def test_several_threads_can_stop_a_fork(ottla: Broker) -> None:
+    fork = ottla.fork(ottla.snapshot())
+    with ThreadPoolExecutor(8) as pool:
+        list(pool.map(Broker.stop, [fork] * 8))
+    assert not fork.is_running
 
 
 def test_faults_transactions_and_groups_of_a_client(ottla: Broker) -> None:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+import threading
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass
@@ -87,6 +88,7 @@ class Broker(ModuleNames):
         self._process = process
         self._control = control
         self._is_stopped = False
+        self._stopping = threading.RLock()
         overview = control.overview()
         self._has_warnings_of_start: bool = overview.get("hasWarnings", True)
         self.bootstrap_servers: str = overview["bootstrapServers"]
@@ -135,6 +137,10 @@ class Broker(ModuleNames):
 
     def stop(self) -> None:
         """Stops the broker and its forks after `check_reads`, and waits until they have ended. Can be repeated."""
+        with self._stopping:
+            self._stop()
+
+    def _stop(self) -> None:
         try:
             if self in unchecked and self.is_running:
                 self.check_reads()
