@@ -23,7 +23,7 @@ import type {
 import { failure, isFailed, SUCCESS, type Failure } from './failure.ts';
 import type { Leaders } from './leaders.ts';
 import { joinTopics, partitionText, type ShareKey } from './share-key.ts';
-import type { Persister } from './state/persister.ts';
+import { COORDINATOR_ERRORS, type Persister } from './state/persister.ts';
 import { UNSET } from './state/state-requests.ts';
 
 /** Sends a request to the coordinator of a group on this broker. Resolves to an error code if it is unavailable. */
@@ -290,8 +290,8 @@ export class GroupState {
     const summary = await persister.request('summary', key, { leaderEpoch: 0 });
     const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount } = summary;
     // Apache Kafka reports no offset then too, which would look like a group that has not begun.
-    if (errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE)
-      return { partitionIndex, ...NO_OFFSET, ...failure(errorCode) };
+    if (COORDINATOR_ERRORS.has(errorCode))
+      return { partitionIndex, ...NO_OFFSET, ...failure(ErrorCode.COORDINATOR_NOT_AVAILABLE) };
     if (errorCode !== ErrorCode.NONE) return { partitionIndex, ...NO_OFFSET };
     const known = { partitionIndex, ...NO_OFFSET, startOffset, leaderEpoch };
     if (startOffset === UNSET || deliveryCompleteCount === UNSET) return known;

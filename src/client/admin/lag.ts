@@ -24,7 +24,7 @@ export interface Lag extends Outcome {
 export interface PartitionLag extends Progress, Lag {}
 
 export interface GroupLag extends GroupDescription {
-  /** The partitions that have a committed offset or are assigned, sorted. */
+  /** The partitions that have a committed offset or an error, or are assigned, sorted. */
   readonly partitions: readonly PartitionLag[];
   readonly total: TotalLag;
 }
@@ -73,10 +73,7 @@ export async function groupLags(client: Client, groupIds: readonly string[]): Pr
   const distinct = new Map<string, TopicPartition>();
   const progress = await mapInSlices(client.clock, groups.entries(), ([index, { members }]) => {
     const asCommitted = (starts[index] ?? []).map((each) => ({ ...each, leaderEpoch: -1, metadata: '' }));
-    const ofGroup = progressOf(members, [
-      ...(offsets[index]?.offsets ?? []),
-      ...asCommitted.filter(({ offset }) => offset >= 0),
-    ]);
+    const ofGroup = progressOf(members, [...(offsets[index]?.offsets ?? []), ...asCommitted]);
     for (const [name, each] of ofGroup) distinct.set(name, each);
     return [...ofGroup.values()].sort(comparePartitions);
   });
@@ -110,12 +107,17 @@ export async function measureLag(
   };
 }
 
-/** By the name of the partition. */
+/** By the name of the partition. A negative offset is that of a share partition with an error, which must stay in the list. */
 function progressOf(members: readonly MemberDescription[], offsets: readonly CommittedOffset[]): Map<string, Progress> {
   const all = new Map<string, Progress>();
   for (const committed of offsets) {
-    const { topic, partition } = committed;
-    all.set(partitionName(committed), { topic, partition, member: undefined, committed });
+    const { topic, partition, offset } = committed;
+    all.set(partitionName(committed), {
+      topic,
+      partition,
+      member: undefined,
+      committed: offset < 0 ? undefined : committed,
+    });
   }
   for (const member of members)
     for (const each of member.assignment) {

@@ -42,7 +42,8 @@ interface Item {
 
 const UNAVAILABLE = failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
 
-const RETRIED: ReadonlySet<number> = new Set([
+/** The errors of a share coordinator that is missing, is loading, or has failed to load. */
+export const COORDINATOR_ERRORS: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.NOT_COORDINATOR,
@@ -70,7 +71,7 @@ export function persister(options: PersisterOptions): Persister {
 
   /** The coordinator's metadata can be older than this broker's. */
   const isRetried = ({ topicId, partition }: ShareKey, { errorCode }: StateResult): boolean =>
-    RETRIED.has(errorCode) ||
+    COORDINATOR_ERRORS.has(errorCode) ||
     (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION &&
       image().topics.byId(topicId)?.partitions[partition] !== undefined);
 

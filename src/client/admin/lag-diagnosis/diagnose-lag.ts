@@ -40,7 +40,8 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
     return { topic, partition, behindMs: isKnown ? Math.max(0, nowMs - next.timestampMs) : null };
   });
   // The group has not begun these, and its auto.offset.reset decides whether their records count.
-  const isUnread = ({ committed, start, end }: ExaminedPartition): boolean => committed === undefined && start !== end;
+  const isUnread = ({ committed, error, start, end }: ExaminedPartition): boolean =>
+    committed === undefined && error === undefined && start !== end;
   const unread = examined.filter(isUnread).length;
   if (unread > 0)
     unchecked.push(`The lag leaves out ${counted(unread, 'partition')} with records but no committed offset.`);
