@@ -33,6 +33,7 @@ export async function loadPartitions(
     directories,
     hasRemoteStorage,
     isTestBroker: controls !== undefined,
+    isInMemory: environment.isInMemory === true,
     controls: watched,
     openFileLimit: environment.openFileLimit,
   });

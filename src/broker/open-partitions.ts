@@ -32,6 +32,7 @@ export interface PartitionsOptions {
   readonly pool: BufferPool;
   readonly hasRemoteStorage: boolean;
   readonly isTestBroker: boolean;
+  readonly isInMemory: boolean;
   readonly openFileLimit: Environment['openFileLimit'];
   readonly controls: Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> | undefined;
 }
@@ -47,6 +48,7 @@ export function openPartitions(
     pool,
     hasRemoteStorage,
     isTestBroker,
+    isInMemory,
     openFileLimit,
     controls,
   }: PartitionsOptions,
@@ -88,6 +90,7 @@ export function openPartitions(
     allowsUncleanElection: (topic, { configs }) =>
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
     isTestBroker,
+    isInMemory,
     openFileLimit,
     following: followingSettings(config, connect, cluster),
     throttles,

@@ -42,6 +42,7 @@ export async function launch(
       fs: plan.fs,
       clock: systemClock,
       random: systemRandom,
+      isInMemory: plan.isInMemory,
       bootTimeMs: plan.isInMemory ? undefined : bootTimeMs,
       openFileLimit,
       ...forBroker,

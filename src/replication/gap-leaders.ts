@@ -40,18 +40,23 @@ export class GapLeaders {
     );
   }
 
-  /** Must be called before the only replica of a partition leads. Remote storage may have the lost records of a tiered one. */
+  /** Must be called before the only replica of a partition leads. It is not known here what remote storage has. */
   checkOnlyReplica(log: PartitionLog, image: MetadataImage): void {
-    const { directories, logger } = this.#options;
-    const { topic, partition, config } = log;
+    const { directories } = this.#options;
+    const { topic, partition } = log;
     const affected = directories.online.filter(({ incomplete }) => incomplete.wasDestroyed(topic, partition));
     // A folder that is missing in another directory was moved here, unless this log is a new one.
     if (!affected.some((each) => each === directories.directoryOf(log) || log.logEndOffset === 0)) return;
-    if (config.tiering !== undefined || this.#logs.acceptsLoss(topic, image)) return;
-    logger.error('an only replica has lost synced records: health checks fail until you remove its -stray folder', {
-      topic,
-      partition,
-    });
+    this.reportOnlyReplica(log, 'synced records', image);
+  }
+
+  reportOnlyReplica(log: PartitionLog, lost: 'synced records' | 'its log directory', image: MetadataImage): void {
+    const { topic, partition } = log;
+    if (this.#logs.acceptsLoss(topic, image)) return;
+    this.#options.logger.error(
+      `an only replica has lost ${lost}: health checks fail until you remove its -stray folder`,
+      { topic, partition },
+    );
     this.#logs.markLoss(log);
   }
 

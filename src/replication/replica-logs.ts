@@ -37,6 +37,8 @@ export interface ReplicaLogsOptions extends WithheldReplicasOptions {
   readonly clock: Clock;
   /** A test broker saves no truncated records: tests lose them on purpose, and cannot remove a folder in memory. */
   readonly isTestBroker?: boolean;
+  /** A broker in memory has a new log directory at each start, which is no accident. */
+  readonly isInMemory?: boolean;
 }
 
 /** Limit of the directories that are remembered for replicas that do not exist; the oldest is forgotten first. */
@@ -119,6 +121,7 @@ export class ReplicaLogs {
     const directoryId = this.#assignedTo(partition);
     const config = this.#configOf(topic.name, image);
     const onlyCopy = this.#onlyCopy(topic, partition, image);
+    const isGone = onlyCopy === 'certain' && this.#wasInFormerDirectory(topic, partition);
     try {
       const log = directories.openLog({
         topic: topic.name,
@@ -133,6 +136,7 @@ export class ReplicaLogs {
       if (log !== undefined) {
         // The log may have been open without a role, in which it gets no changes of its config.
         log.config = config;
+        if (isGone) this.gapLeaders.reportOnlyReplica(log, 'its log directory', image);
         return log;
       }
       logger.warn('a partition may be in an offline log directory', { ...where, directoryId });
@@ -152,6 +156,20 @@ export class ReplicaLogs {
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
+  }
+
+  /** Whether the metadata has the replica in a directory that was replaced, removed or not mounted, and no other one has its folder. */
+  #wasInFormerDirectory({ name }: Topic, partition: Partition): boolean {
+    const { nodeId, directories, isInMemory } = this.#options;
+    if (!this.#isStarting || isInMemory === true || partition.addingReplicas.includes(nodeId)) return false;
+    const assigned = this.#assignedTo(partition);
+    if (assigned === UNASSIGNED || assigned === MIGRATING) return false;
+    return (
+      directories.log(name, partition.index) === undefined &&
+      directories.online.every(
+        ({ directoryId, unopened }) => directoryId !== assigned && unopened.get(name, partition.index) === undefined,
+      )
+    );
   }
 
   /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */
@@ -361,9 +379,10 @@ export class ReplicaLogs {
     const writes: Promise<void>[] = [];
     const { directories, nodeId } = this.#options;
     for (const directory of directories.online) {
-      directory.incomplete.reportMissingFolders(
-        (topic, index) => image.topics.partition(topic, index)?.replicas.includes(nodeId) === true,
-      );
+      directory.incomplete.reportMissingFolders((topic, index) => {
+        const wasMoved = (directories.log(topic, index)?.sizeInBytes ?? 0) > 0;
+        return !wasMoved && image.topics.partition(topic, index)?.replicas.includes(nodeId) === true;
+      });
       directory.incomplete.remove((topic, index) => {
         const partition = image.topics.partition(topic, index);
         if (partition?.replicas.includes(nodeId) !== true) return true;

@@ -1,6 +1,6 @@
 /** A broker that continues without synced records of an only replica does not report itself as healthy. */
-import { afterEach, beforeAll, expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
+import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
+import { MemoryFileSystem, RecordingLogger, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
 import { LogDirectory } from '../../src/storage/index.ts';
 import { repair, verifyDirectory, type Finding } from '../../src/storage/inspection/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
@@ -13,6 +13,7 @@ const SEGMENT = `/data/orders-0/${'0'.repeat(20)}.log`;
 const stopped = new MemoryFileSystem();
 let running: RunningBroker | undefined;
 let wire: WireClient;
+let logger: RecordingLogger;
 
 async function stop(): Promise<void> {
   if (running !== undefined) wire.close();
@@ -22,7 +23,11 @@ async function stop(): Promise<void> {
 
 async function restart(fs: MemoryFileSystem, configs: Record<string, string> = {}): Promise<void> {
   await stop();
-  running = await startBrokerIn({ fs, clock: systemClock }, { 'ottla.metrics.listener': '127.0.0.1:0', ...configs });
+  logger = new RecordingLogger();
+  running = await startBrokerIn(
+    { fs, clock: systemClock, logger },
+    { 'ottla.metrics.listener': '127.0.0.1:0', ...configs },
+  );
   wire = await WireClient.connect(running.port);
 }
 
@@ -96,9 +101,53 @@ test('a folder that was moved to another directory is no loss', async () => {
   fs.removeTree('/data/orders-0');
   await restart(fs, configs);
   expect([await statusOf('/health'), (await fetchFrom(wire, 'orders', 0)).highWatermark]).toEqual([200, 1]);
+  expect(logger.lines.filter(({ message }) => message.includes('has lost'))).toEqual([]);
 });
 
-test('nor is a folder whose deletion a kill has interrupted', async () => {
+describe('a second log directory that is empty at a start', () => {
+  const configs = { 'log.dirs': '/data,/other' };
+  const straysIn = (fs: MemoryFileSystem): string[] =>
+    ['/data', '/other'].flatMap((path) =>
+      fs
+        .list(path)
+        .filter((name) => name.endsWith('-stray'))
+        .map((name) => `${path}/${name}`),
+    );
+
+  async function withSecondDirectory(): Promise<MemoryFileSystem> {
+    const fs = stopped.copy();
+    await restart(fs, configs);
+    await createTopic(wire, 'bills');
+    await produceTo(wire, 'bills', batchOf(['a']));
+    await restart(fs, configs);
+    await stop();
+    return fs;
+  }
+
+  test('fails the health check until the marks of its only replicas are removed', async () => {
+    const fs = await withSecondDirectory();
+    fs.removeTree('/other');
+    for (let starts = 0; starts < 2; starts++) {
+      await restart(fs, configs);
+      expect([await statusOf('/health'), straysIn(fs)]).toEqual([503, [expect.stringContaining('bills-0')]]);
+    }
+    fs.removeTree(straysIn(fs)[0]!);
+    await restart(fs, configs);
+    expect(await statusOf('/health')).toBe(200);
+  });
+
+  test('is no loss if its folders were moved', async () => {
+    const fs = await withSecondDirectory();
+    fs.makeDirectory('/data/bills-0');
+    for (const name of fs.list('/other/bills-0'))
+      fs.replaceFile(`/data/bills-0/${name}`, fs.readFile(`/other/bills-0/${name}`));
+    fs.removeTree('/other');
+    await restart(fs, configs);
+    expect([await statusOf('/health'), (await fetchFrom(wire, 'bills', 0)).highWatermark]).toEqual([200, 1]);
+  });
+});
+
+test('a folder whose deletion a kill has interrupted is no loss', async () => {
   const fs = stopped.copy();
   fs.rename('/data/orders-0', `/data/orders-0.${'0'.repeat(32)}-delete`);
   fs.remove('/data/.kafka_cleanshutdown');

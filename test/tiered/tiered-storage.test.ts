@@ -261,6 +261,7 @@ describe('a tiered partition', () => {
     await stage.produce('new');
     expect(await stage.values()).toEqual(['a', 'b', 'c', 'new']);
     expect(stage.complaints).toContainEqual(expect.stringContaining('continues after its remote segments'));
+    expect(stage.complaints).toContainEqual(expect.stringContaining('health checks fail'));
   });
 
   test('that has lost its only replica and its metadata takes no record until the store can be searched', async () => {

@@ -95,11 +95,10 @@ export class IncompleteLogs {
     this.#set(partition, 0);
   }
 
-  reportMissingFolders(isAssigned: (topic: string, partition: number) => boolean): void {
+  reportMissingFolders(isLoss: (topic: string, partition: number) => boolean): void {
     for (const name of this.#withoutFolder) {
       const parsed = parsePartitionDirectoryName(name);
-      if (parsed !== undefined && isAssigned(parsed.topic, parsed.partition))
-        this.#warn(name, 0, 'its folder is missing');
+      if (parsed !== undefined && isLoss(parsed.topic, parsed.partition)) this.#warn(name, 0, 'its folder is missing');
     }
     this.#withoutFolder.clear();
   }
