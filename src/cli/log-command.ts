@@ -15,12 +15,14 @@ import { wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,
   dumpFile,
+  executePlan,
   prepareRepair,
   lacksInventory,
   lossOf,
   partitionsOf,
   partlyCopiedLogs,
   repair,
+  storedPlan,
   verifyDirectory,
   type Finding,
   type Gap,
@@ -78,7 +80,8 @@ function withUserErrors<A extends unknown[]>(action: (...args: A) => Promise<voi
     try {
       await action(...args);
     } catch (error) {
-      if (!(isFileError(error) || isError(error, 'NotADataFolderError'))) throw error;
+      if (!(isFileError(error) || isError(error, 'NotADataFolderError') || isError(error, 'LogDirectoryError')))
+        throw error;
       process.stderr.write(`ottla: ${isFileError(error) ? explained(error) : error.message}\n`);
       process.exitCode = EXIT.failed;
     }
@@ -232,8 +235,7 @@ function inspect(folder: string): { readonly findings: Finding[]; readonly gaps:
   const steps = verifyDirectory(fs, folder, (finding) => {
     findings.push(finding);
     progress.clear();
-    const { path, position, problem, remedy } = finding;
-    process.stdout.write(`${path}${position === undefined ? '' : ` at ${position}`}: ${problem} [${remedy}]\n`);
+    printFinding(finding);
   });
   let done = 0;
   let step = steps.next();
@@ -243,6 +245,10 @@ function inspect(folder: string): { readonly findings: Finding[]; readonly gaps:
   }
   progress.clear();
   return { findings, gaps: step.value };
+}
+
+function printFinding({ path, position, problem, remedy }: Finding): void {
+  process.stdout.write(`${path}${position === undefined ? '' : ` at ${position}`}: ${problem} [${remedy}]\n`);
 }
 
 const printRepair = ({ path, done }: Repair): void => void process.stdout.write(`${path}: ${done}\n`);
@@ -261,12 +267,18 @@ async function repairFolders(folders: string[]): Promise<void> {
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
     const lock = claim(folder);
     try {
+      const damagedDirectory = `${resolve(folder)}.damaged`;
+      const options = { fs, clock: systemClock, random: systemRandom, logger, directory: folder, damagedDirectory };
+      const unfinished = storedPlan(fs, folder);
+      if (unfinished !== undefined) {
+        printRepair({ path: folder, done: 'continuing an unfinished repair' });
+        unfinished.findings.forEach(printFinding);
+        executePlan(unfinished, options).forEach(printRepair);
+      }
       prepareRepair(fs, folder).forEach(printRepair);
       const { findings } = inspect(folder);
-      const damagedDirectory = `${resolve(folder)}.damaged`;
-      const environment = { fs, clock: systemClock, random: systemRandom, logger };
-      repair(findings, { ...environment, directory: folder, damagedDirectory }).forEach(printRepair);
-      if (findings.some(losesSchemas)) process.stdout.write(LOST_SCHEMAS);
+      repair(findings, options).forEach(printRepair);
+      if (findings.concat(unfinished?.findings ?? []).some(losesSchemas)) process.stdout.write(LOST_SCHEMAS);
       if (findings.length > 0) left += inspect(folder).findings.length;
     } finally {
       lock.release();

@@ -1,6 +1,15 @@
 /** The command `ottla log`, run from the sources. */
 import { spawnSync } from 'node:child_process';
-import { appendFileSync, cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  cpSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -95,6 +104,45 @@ describe('ottla log', () => {
       directory.incomplete.size,
     ]).toEqual([6, 5, 0]);
     directory.close();
+  });
+
+  test('a failed repair stops the broker and verify, until it is repeated, also in another place', () => {
+    const former = withUnreadableBatches(4);
+    const segment = join('orders-0', `${'0'.repeat(20)}.log`);
+    writeFileSync(join(former, segment), readFileSync(join(former, segment)).fill(1, 100, 101));
+    writeFileSync(`${former}.damaged`, 'not a folder');
+    expect(ottlaLog('repair', former).status).toBe(1);
+    const path = `${former}-moved`;
+    renameSync(former, path);
+    expect(readdirSync(join(path, 'orders-0')).join()).not.toContain('.repaired');
+    expect(ottlaLog('verify', path)).toMatchObject({ status: 3, stdout: expect.stringContaining('unfinished repair') });
+    const start = [
+      COMMAND,
+      'start',
+      '--data-dir',
+      path,
+      '--port',
+      '0',
+      '--no-metrics',
+      '--no-schema-registry',
+      '--stop-with-stdin',
+    ];
+    expect(spawnSync(process.execPath, start, { encoding: 'utf8' }).stderr).toContain('run `ottla log repair` again');
+    const planPath = join(path, 'ottla-repair.unfinished');
+    const plan = readFileSync(planPath, 'utf8');
+    for (const damaged of ['', plan.replace('orders', 'others')]) {
+      writeFileSync(planPath, damaged);
+      expect(ottlaLog('repair', path)).toMatchObject({
+        status: 1,
+        stderr: expect.stringMatching(/^ottla: .* is damaged/),
+      });
+    }
+    writeFileSync(planPath, plan);
+    expect(ottlaLog('repair', path)).toMatchObject({
+      status: 0,
+      stdout: expect.stringContaining(`${join(path, segment)}: cut`),
+    });
+    expect(ottlaLog('verify', path).status).toBe(0);
   });
 
   test('repair keeps other batches that it cannot read', () => {

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import type { FileSystem, Logger } from '../../base/index.ts';
 import { metadataEndOffset, MetadataLogError, refuseMissingLog } from '../../metadata/index.ts';
-import { refuseUnfinishedClone } from '../../storage/index.ts';
+import { refuseUnfinished } from '../../storage/index.ts';
 import {
   brokersIn,
   clusterFolders,
@@ -22,7 +22,7 @@ export function openClusterFolder(
   { count, metadataFolder, logger }: { count: number; metadataFolder: string | undefined; logger: Logger },
 ): ClusterFolders {
   refuseFile(fs, path);
-  refuseUnfinishedClone(fs, path);
+  refuseUnfinished(fs, path);
   const folder = resolve(path);
   const adopts = isSingleNode(fs, folder);
   if (adopts) refuseSeparateMetadata(fs, folder, metadataFolder);

@@ -1,7 +1,7 @@
 /** `--from`: nodes in memory that begin with a copy of a data folder. */
 import { join } from 'node:path';
 import { counted, type FileSystem } from '../../base/index.ts';
-import { LogDirectoryError, refuseUnfinishedClone } from '../../storage/index.ts';
+import { LogDirectoryError, refuseUnfinished } from '../../storage/index.ts';
 import { brokersIn, isSingleNode, refuseFile } from './folders.ts';
 
 /** A test cluster keeps a second copy for `reset`. */
@@ -16,7 +16,7 @@ export function checkPreloadedFolder(fs: FileSystem, folder: string, brokers: nu
     throw new LogDirectoryError(folder, `${folder} ${problem}`);
   };
   refuseFile(fs, folder);
-  refuseUnfinishedClone(fs, folder);
+  refuseUnfinished(fs, folder);
   const found = isSingleNode(fs, folder) ? undefined : brokersIn(fs, folder);
   const kindOf = (count: number | undefined): string =>
     count === undefined ? 'a single node' : `a cluster of ${counted(count, 'broker')}`;

@@ -13,7 +13,7 @@ import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type CloseOptions, type LogDirectoryOptions } from './log-directory.ts';
 import type { OpenLogOptions } from './log-opener.ts';
 import { identityOf } from './meta-properties.ts';
-import { refuseUnfinishedClone } from './unfinished-clone.ts';
+import { refuseUnfinished } from './unfinished-commands.ts';
 import type { FoundPartition } from './unopened-partitions.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { partitionDirectoryName } from '../segments/file-names.ts';
@@ -104,7 +104,7 @@ export class LogDirectories {
     this.metadataPath = metadataPath;
     const distinct = new Map(paths.map((path) => [resolve(path), path]));
     const all = distinct.has(resolve(metadataPath)) ? [...distinct.values()] : [metadataPath, ...distinct.values()];
-    for (const path of all) refuseUnfinishedClone(fs, path);
+    for (const path of all) refuseUnfinished(fs, path);
     let clusterId =
       all.map((path) => identityOf(fs, path)?.clusterId).find((id) => id !== undefined) ?? options.newClusterId;
     if (!distinct.has(resolve(metadataPath))) {

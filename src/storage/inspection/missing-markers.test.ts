@@ -5,7 +5,7 @@ import { writeCleanShutdown } from '../directories/clean-shutdown.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { fileIn, fileName, SEGMENT_SUFFIXES, SUFFIX } from '../segments/file-names.ts';
-import { repair, verifyDirectory, type Finding } from './index.ts';
+import { executePlan, repair, storedPlan, verifyDirectory, type Finding } from './index.ts';
 
 const PER_SEGMENT = 12;
 const STEPS = 60;
@@ -27,8 +27,8 @@ function interleave(kit: LogFixture, log: PartitionLog, random: SeededRandom, ro
   for (const { producerId, isOpen } of producers) if (isOpen) end(producerId);
 }
 
-function transactions(random: SeededRandom): LogFixture {
-  const kit = new LogFixture();
+function transactions(random: SeededRandom, fs = new MemoryFileSystem()): LogFixture {
+  const kit = new LogFixture(fs);
   const log = kit.open();
   interleave(kit, log, random, true);
   log.close();
@@ -57,28 +57,54 @@ function findings({ fs }: LogFixture): Finding[] {
 }
 
 function repairAll(kit: LogFixture, random: SeededRandom): string {
-  const options = { fs: kit.fs, clock: kit.clock, random, logger: silentLogger };
-  const repairs = repair(findings(kit), { ...options, directory: '/data', damagedDirectory: '/damaged' });
+  const { fs, clock } = kit;
+  const options = { fs, clock, random, logger: silentLogger, directory: '/data', damagedDirectory: '/damaged' };
+  const unfinished = storedPlan(fs, '/data');
+  const repairs = unfinished === undefined ? repair(findings(kit), options) : executePlan(unfinished, options);
   expect(findings(kit)).toEqual([]);
   return repairs.map(({ done }) => done).join('\n');
+}
+
+/** Returns the offsets of the committed batches that stay intact. */
+function damageBatches(kit: LogFixture, random: SeededRandom): number[] {
+  const committed = new Set(committedOffsets(kit.open()));
+  for (let baseOffset = 0; baseOffset < STEPS; baseOffset += PER_SEGMENT) {
+    const path = fileIn(kit.directory, fileName(baseOffset, SUFFIX.log));
+    const bytes = Buffer.from(kit.fs.readFile(path));
+    for (const batch of [...batchesOf(bytes)].filter(() => random.chance(15))) {
+      bytes[batch.at + FIELD.records]! ^= 1;
+      committed.delete(batch.baseOffset);
+    }
+    kit.fs.replaceFile(path, bytes);
+  }
+  return [...committed];
 }
 
 test('a repair of damaged batches keeps the result of each transaction', () => {
   for (let seed = 1; seed <= 100; seed++) {
     const random = new SeededRandom(seed);
     const kit = transactions(random);
-    const committed = new Set(committedOffsets(kit.open()));
-    for (let baseOffset = 0; baseOffset < STEPS; baseOffset += PER_SEGMENT) {
-      const path = fileIn(kit.directory, fileName(baseOffset, SUFFIX.log));
-      const bytes = Buffer.from(kit.fs.readFile(path));
-      for (const batch of [...batchesOf(bytes)].filter(() => random.chance(15))) {
-        bytes[batch.at + FIELD.records]! ^= 1;
-        committed.delete(batch.baseOffset);
-      }
-      kit.fs.replaceFile(path, bytes);
-    }
+    const committed = damageBatches(kit, random);
     repairAll(kit, random);
-    expect([seed, committedOffsets(kit.open())]).toEqual([seed, [...committed]]);
+    expect([seed, committedOffsets(kit.open())]).toEqual([seed, committed]);
+  }
+});
+
+test.each(['afterKill', 'afterPowerLoss'] as const)('a repair that is repeated %s keeps these results too', (after) => {
+  for (let seed = 1; seed <= 8; seed++) {
+    const random = new SeededRandom(seed);
+    const written = new MemoryFileSystem({ simulateCrashes: true });
+    const committed = damageBatches(transactions(random, written), random);
+    const fs = written.copy();
+    const interrupted: MemoryFileSystem[] = [];
+    fs.fault = () => void (random.chance(3) && interrupted.push(fs[after](random)));
+    repairAll(new LogFixture(fs), random);
+    expect(interrupted.some((each) => storedPlan(each, '/data') !== undefined)).toBe(true);
+    for (const each of interrupted) {
+      const again = new LogFixture(each);
+      repairAll(again, random);
+      expect([seed, committedOffsets(again.open())]).toEqual([seed, committed]);
+    }
   }
 });
 

@@ -1,5 +1,7 @@
 import { basename, dirname, join } from 'node:path';
 import {
+  assert,
+  groupBy,
   isFileError,
   makeDurableDirectory,
   runSteps,
@@ -10,25 +12,17 @@ import {
   type Random,
 } from '../../base/index.ts';
 import { offsetsIn, partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
-import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
-import { INCOMPLETE_CHECKPOINT, IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { partitionsOf } from '../directories/segment-inventory.ts';
-import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { finishInterruptedSwap } from '../interrupted-swap.ts';
 import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../misnumbered-batch.ts';
-import { listedIn } from '../segment-list.ts';
-import {
-  fileName,
-  offsetOfFileName,
-  offsetsAmong,
-  parsePartitionDirectoryName,
-  SUFFIX,
-} from '../segments/file-names.ts';
+import { offsetOfFileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { lossOf, type Finding } from './finding.ts';
-import { missingMarkers, type MissingMarker } from './missing-markers.ts';
+import type { Finding } from './finding.ts';
+import type { MissingMarker } from './missing-markers.ts';
+import { planRepair, removePlan, storedPlan, storePlan, withLosses, type RepairPlan } from './repair-plan.ts';
+import { rewriteSegment } from './rewrite-segment.ts';
 import { emptyBatches } from './unreadable-batches.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
 
@@ -81,40 +75,45 @@ export function prepareRepair(fs: FileSystem, directory: string): Repair[] {
  * @throws FileError
  */
 export function repair(findings: readonly Finding[], options: RepairOptions): Repair[] {
-  const { fs } = options;
-  const repairable = findings.filter(
-    ({ remedy, path }) => remedy !== 'none' && basename(dirname(path)) !== METADATA_PARTITION,
-  );
-  const damaged = new Set(repairable.filter(({ remedy }) => remedy === 'cut out').map(({ path }) => path));
-  recordLosses(repairable, options);
-  const recoveryPath = join(options.directory, CHECKPOINT.recoveryPoint);
-  const checkpoints = correctedCheckpoints(repairable, options);
+  const { fs, directory } = options;
+  assert(storedPlan(fs, directory) === undefined, 'an unfinished repair is completed first');
+  const plan = planRepair(fs, directory, findings);
+  if (plan.findings.length === 0) return [];
+  storePlan(fs, directory, plan);
+  return executePlan(plan, options);
+}
+
+/**
+ * Executes a stored plan, and removes it. Each step can be repeated, and skips files that the operator has removed meanwhile.
+ * @throws FileError
+ */
+export function executePlan({ findings, partitions }: RepairPlan, options: RepairOptions): Repair[] {
+  const { fs, directory } = options;
+  const pathsFor = (wanted: Finding['remedy']): Set<string> =>
+    new Set(findings.filter(({ remedy }) => remedy === wanted).map(({ path }) => path));
+  const damaged = pathsFor('cut out');
+  // Tells the broker which logs it must copy from other replicas, because a repaired log looks complete.
+  runSteps(withLosses(fs, directory, findings).writing());
+  const recoveryPath = join(directory, CHECKPOINT.recoveryPoint);
+  const checkpoints = correctedCheckpoints(findings, options);
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
-  const repairs: Repair[] = [];
   acceptGaps(damaged, options);
-  for (const path of damaged) {
-    const cuts = fs.info(path) === undefined ? [] : cutOut(path, options);
-    repairs.push(...(cuts.length > 0 ? cuts : [{ path, done: 'the missing records are recorded as lost' }]));
-  }
-  const partitions = new Set(repairable.map(({ path }) => dirname(path)).filter((path) => path !== options.directory));
-  for (const { lost } of repairable)
-    if (lost !== undefined && lost.partition !== METADATA_PARTITION)
-      partitions.add(join(options.directory, lost.partition));
-  repairs.push(...replaceMarkers(partitions, repairable, options));
-  for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'empty').map((each) => each.path)))
-    repairs.push({ path, done: emptyBatches(fs, path, options.damagedDirectory) });
-  for (const path of new Set(repairable.filter(({ remedy }) => remedy === 'rebuild').map((each) => each.path))) {
+  const repairs = [...rewriteSegments(damaged, partitions, options)];
+  for (const path of pathsFor('empty'))
+    if (fs.info(path) !== undefined) repairs.push({ path, done: emptyBatches(fs, path, options.damagedDirectory) });
+  for (const path of pathsFor('rebuild')) {
     const offsets = checkpoints.get(path);
     if (offsets === undefined) fs.remove(path);
     else runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
     repairs.push({ path, done: 'rebuilt' });
   }
-  for (const partition of partitions) {
-    const point = recoverPartition(partition, damaged, options);
-    if (point !== undefined) recoveryPoints.set(basename(partition), point);
+  for (const { path } of partitions) {
+    const point = recoverPartition(path, damaged, options);
+    if (point !== undefined) recoveryPoints.set(basename(path), point);
   }
   // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
-  if (repairable.length > 0) runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
+  runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
+  removePlan(fs, directory);
   return repairs;
 }
 
@@ -133,18 +132,6 @@ function correctedCheckpoints(
   return checkpoints;
 }
 
-/** Tells the broker which logs it must copy from other replicas, because a repaired log looks complete. */
-function recordLosses(findings: readonly Finding[], options: RepairOptions): void {
-  const incomplete = new IncompleteLogs({ fs: options.fs, logger: silentLogger }, options.directory);
-  for (const finding of findings) {
-    const lost = lossOf(finding);
-    if (lost === undefined) continue;
-    incomplete.add(lost.partition, lost.offset, finding.problem);
-    incomplete.accept(lost.partition);
-  }
-  runSteps(incomplete.writing());
-}
-
 /** Lets reads skip the gaps in the logs of these segments. */
 function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptions): void {
   const path = join(directory, CHECKPOINT.gapless);
@@ -154,83 +141,52 @@ function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptio
   if (offsets.size < size) runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
 }
 
-function* replaceMarkers(
-  partitions: Iterable<string>,
-  findings: readonly Finding[],
+function* rewriteSegments(
+  damaged: ReadonlySet<string>,
+  partitions: RepairPlan['partitions'],
   options: RepairOptions,
 ): Generator<Repair, void, undefined> {
-  const { fs, directory } = options;
-  // Includes the losses of a repair that was interrupted.
-  const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
-  const compacted = offsetsIn(fs, join(directory, CHECKPOINT.cleaner));
-  const shutdown = readCleanShutdown(fs, directory, silentLogger);
-  const shortened = new Set(findings.filter(({ isAtEnd }) => isAtEnd).map(({ path }) => path));
-  const endingEarly = new Set(findings.map(({ lost }) => lost?.partition));
-  for (const folder of partitions) {
-    const name = basename(folder);
-    const offset = losses.get(name);
-    if (offset === undefined || fs.info(folder) === undefined) continue;
-    const listed = shutdown?.segments?.[name]?.map(([baseOffset]) => baseOffset) ?? [
-      ...listedIn(fs, folder).segments.keys(),
-    ];
-    const lastAtShutdown = shutdown?.segments?.[name]?.at(-1)?.[0];
-    if (endingEarly.has(name) && lastAtShutdown !== undefined)
-      shortened.add(join(folder, fileName(lastAtShutdown, SUFFIX.log)));
-    const { markers, uncertain } = missingMarkers(fs, folder, {
-      offset,
-      shortened,
-      endsEarly: endingEarly.has(name),
-      listed,
-      compactedOffset: compacted.get(name) ?? 0,
-    });
-    for (const path of new Set(markers.map((each) => each.path))) {
-      const own = markers.filter((each) => each.path === path);
-      cutOut(path, options, own);
-    }
-    yield* markers;
+  const markers = groupBy(
+    partitions.flatMap((each) => each.markers),
+    ({ path }) => path,
+  );
+  for (const path of new Set([...damaged, ...markers.keys()])) {
+    const own = markers.get(path) ?? [];
+    const exists = options.fs.info(path) !== undefined;
+    const cuts = exists ? cutOut(path, own, options) : [];
+    yield* cuts;
+    if (cuts.length === 0 && damaged.has(path)) yield { path, done: 'the missing records are recorded as lost' };
+    if (exists) yield* own;
+  }
+  for (const { path, uncertain } of partitions)
     for (const producerId of uncertain)
       yield {
-        path: folder,
+        path,
         done: `warning: producer ${producerId} may have lost a marker. Its transaction then stays open, or gets the result of the next one`,
       };
-  }
 }
 
-/** Rewrites the segment with its valid batches only, and with `markers`, which are in offset order. */
-function cutOut(path: string, { fs, damagedDirectory }: RepairOptions, markers: MissingMarker[] = []): Repair[] {
+/** Rewrites the segment with its valid batches only, and with those `markers` whose offsets are still free. */
+function cutOut(path: string, markers: readonly MissingMarker[], { fs, damagedDirectory }: RepairOptions): Repair[] {
   const repairs: Repair[] = [];
-  const repaired = `${path}.repaired`;
-  const source = fs.open(path);
-  const target = fs.open(repaired, { create: true });
-  try {
-    target.truncate(0);
-    let size = 0;
-    const write = (bytes: Buffer): void => {
-      target.write([bytes], size);
-      size += bytes.length;
-    };
-    const baseOffset = offsetOfFileName(basename(path), SUFFIX.log) ?? 0;
-    const endOffset = offsetsAmong(fs.list(dirname(path)), SUFFIX.log).find((each) => each > baseOffset);
+  const baseOffset = offsetOfFileName(basename(path), SUFFIX.log) ?? 0;
+  const endOffset = offsetsAmong(fs.list(dirname(path)), SUFFIX.log).find((each) => each > baseOffset) ?? Infinity;
+  rewriteSegment(fs, path, function* (source) {
+    let next = 0;
     for (const stretch of survivingBatches(source, baseOffset, endOffset)) {
       if (stretch.kind === 'batch') {
-        while ((markers[0]?.offset ?? Infinity) < stretch.batch.baseOffset)
-          write((markers.shift() as MissingMarker).bytes);
-        write(stretch.batch.bytes);
-        continue;
+        const { batch } = stretch;
+        for (let marker = markers[next]; marker && marker.offset < batch.nextOffset; marker = markers[++next])
+          if (marker.offset < batch.baseOffset) yield marker.bytes;
+        yield batch.bytes;
+      } else if (stretch.kind === 'damage') {
+        const kept = join(damagedDirectory, basename(dirname(path)), `${basename(path)}.${stretch.position}`);
+        keep(fs, kept, source, stretch);
+        repairs.push({ path, done: `cut ${stretch.bytes} bytes out at position ${stretch.position}, kept in ${kept}` });
       }
-      if (stretch.kind === 'zeros') continue;
-      const kept = join(damagedDirectory, basename(dirname(path)), `${basename(path)}.${stretch.position}`);
-      keep(fs, kept, source, stretch);
-      repairs.push({ path, done: `cut ${stretch.bytes} bytes out at position ${stretch.position}, kept in ${kept}` });
     }
-    for (const { bytes } of markers) write(bytes);
-    target.sync();
-  } finally {
-    source.close();
-    target.close();
-  }
-  fs.rename(repaired, path);
-  fs.syncDirectory(dirname(path));
+    for (const { offset, bytes } of markers.slice(next)) if (offset < endOffset) yield bytes;
+  });
   return repairs;
 }
 
@@ -279,5 +235,7 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     recoveryPoint: 0,
   });
   log.close();
+  // A removed index must not return after the plan is gone.
+  fs.syncDirectory(directory);
   return log.recoveryPoint;
 }

@@ -11,6 +11,7 @@ import {
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
+import { UNFINISHED_REPAIR } from '../directories/unfinished-commands.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { hasInterruptedSwap } from '../interrupted-swap.ts';
 import { findMisnumberedBatch } from '../misnumbered-batch.ts';
@@ -42,6 +43,14 @@ export function* verifyDirectory(
   directory: string,
   onFinding: Report,
 ): Generator<number, Gap[], undefined> {
+  if (fs.info(join(directory, UNFINISHED_REPAIR)) !== undefined) {
+    onFinding({
+      path: directory,
+      problem: 'cannot be verified before its unfinished repair is run again',
+      remedy: 'rebuild',
+    });
+    return [];
+  }
   // The first known loss of each log. A repair lists its losses, and leaves the clean shutdown marker as it is.
   const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
   const isNew = ({ partition, offset }: Loss): boolean => offset < (losses.get(partition) ?? Infinity);

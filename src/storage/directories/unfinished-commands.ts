@@ -1,0 +1,30 @@
+import { join } from 'node:path';
+import { isFileError, type FileSystem } from '../../base/index.ts';
+import { LogDirectoryError } from './log-directory-error.ts';
+
+/** `ottla clone` keeps a file with this name in each folder until that is complete. */
+export const UNFINISHED_CLONE = 'ottla-clone.unfinished';
+
+/** `ottla log repair` keeps its plan in this file. A partly repaired log can look intact, and give wrong results for transactions. */
+export const UNFINISHED_REPAIR = 'ottla-repair.unfinished';
+
+const PROBLEMS = {
+  [UNFINISHED_CLONE]: 'is an incomplete clone: run the same `ottla clone --execute` until it succeeds',
+  [UNFINISHED_REPAIR]: 'has an unfinished repair: run `ottla log repair` again',
+};
+
+/** Throws LogDirectoryError if a command has not completed its work on the folder. */
+export function refuseUnfinished(fs: FileSystem, folder: string): void {
+  for (const [name, problem] of Object.entries(PROBLEMS))
+    if (exists(fs, join(folder, name))) throw new LogDirectoryError(folder, `${folder} ${problem}`);
+}
+
+function exists(fs: FileSystem, path: string): boolean {
+  try {
+    return fs.info(path) !== undefined;
+  } catch (error) {
+    // Opening the folder reports why it cannot be read.
+    if (isFileError(error)) return false;
+    throw error;
+  }
+}
