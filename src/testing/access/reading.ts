@@ -1,4 +1,3 @@
-import { nextTurn } from '../../base/index.ts';
 import {
   allSucceeded,
   listOffsets,
@@ -13,9 +12,6 @@ import { spreadMetadata } from './settling.ts';
 import type { TestTarget } from './target.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
-
-/** A broker of this process responds within the turn, so reading alone never ends it. */
-const RECORDS_PER_TURN = 5_000;
 
 export type StoredRecord = Pick<
   ConsumedRecord,
@@ -54,13 +50,8 @@ export class TopicReader {
     }));
     const ranges = await stableRanges(target, positions);
     const pieces: StoredRecord[][] = [];
-    let inThisTurn = 0;
-    for await (const records of readRanges(target.client, ranges, COMMITTED)) {
-      pieces.push(records);
-      if ((inThisTurn += records.length) < RECORDS_PER_TURN) continue;
-      inThisTurn = 0;
-      await nextTurn(target.client.clock);
-    }
+    // A pause would let a concurrent `clear` or `reset` cut the result short.
+    for await (const records of readRanges(target.client, ranges, COMMITTED)) pieces.push(records);
     this.#positions = ranges.map(({ end }) => end);
     pieces.sort(([one], [other]) => (one?.partition ?? 0) - (other?.partition ?? 0));
     // `flat` is several times slower.
