@@ -5,13 +5,15 @@ import type { WithheldReplicas, WithheldReplicasOptions } from './withheld-repli
 
 type Options = Pick<WithheldReplicasOptions, 'nodeId' | 'directories' | 'logger'>;
 
+type Replica = Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>;
+
 /** The part of `ReplicaLogs` that a handover needs. */
 interface Logs {
   readonly withheld: WithheldReplicas;
   acceptsLoss(topic: string, image: MetadataImage): boolean;
   checkDirectory(log: PartitionLog, partition: Partition, image: MetadataImage): void;
   /** Makes health checks fail until the operator removes the mark. */
-  markLoss(log: PartitionLog): void;
+  markLoss(replica: Replica): void;
 }
 
 /** The logs of this broker that were elected with a gap. Each hands over to a follower, or reports that consumers skip the gap. */
@@ -40,7 +42,7 @@ export class GapLeaders {
     );
   }
 
-  /** Must be called before the only replica of a partition leads. It is not known here what remote storage has. */
+  /** Must be called before the only replica of a partition leads. A tiered one counts too, because uploads lag. */
   checkOnlyReplica(log: PartitionLog, image: MetadataImage): void {
     const { directories } = this.#options;
     const { topic, partition } = log;
@@ -50,14 +52,14 @@ export class GapLeaders {
     this.reportOnlyReplica(log, 'synced records', image);
   }
 
-  reportOnlyReplica(log: PartitionLog, lost: 'synced records' | 'its log directory', image: MetadataImage): void {
-    const { topic, partition } = log;
+  reportOnlyReplica(replica: Replica, lost: 'synced records' | 'its log directory', image: MetadataImage): void {
+    const { topic, partition } = replica;
     if (this.#logs.acceptsLoss(topic, image)) return;
     this.#options.logger.error(
-      `an only replica has lost ${lost}: health checks fail until you remove its -stray folder`,
+      `an only replica has lost ${lost}: health checks fail until you remove the file "loss" from its -stray folder`,
       { topic, partition },
     );
-    this.#logs.markLoss(log);
+    this.#logs.markLoss(replica);
   }
 
   #leadWithoutHandover(log: PartitionLog, lostFrom: number, holders: readonly number[], image: MetadataImage): void {
@@ -65,7 +67,7 @@ export class GapLeaders {
     if (holders.length === 0 || this.#logs.acceptsLoss(log.topic, image)) return;
     // Before metadata.version 3.7 no replica can be kept out of elections, and the topic does not accept the loss.
     this.#options.logger.error(
-      'a log leads with a gap, because a handover needs metadata.version 3.7: health checks fail until you remove its -stray folder',
+      'a log leads with a gap, because a handover needs metadata.version 3.7: health checks fail until you remove the file "loss" from its -stray folder',
       { topic: log.topic, partition: log.partition },
     );
     this.#logs.markLoss(log);

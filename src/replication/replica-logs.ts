@@ -37,7 +37,7 @@ export interface ReplicaLogsOptions extends WithheldReplicasOptions {
   readonly clock: Clock;
   /** A test broker saves no truncated records: tests lose them on purpose, and cannot remove a folder in memory. */
   readonly isTestBroker?: boolean;
-  /** A broker in memory has a new log directory at each start, which is no accident. */
+  /** A broker in memory has a new log directory at each start, so a missing directory gets no mark. */
   readonly isInMemory?: boolean;
 }
 
@@ -74,8 +74,11 @@ export class ReplicaLogs {
       withheld: this.withheld,
       acceptsLoss: (topic, image) => this.acceptsLoss(topic, image),
       checkDirectory: (log, partition, image) => this.checkDirectory(log, partition, image),
-      markLoss: (log) => {
-        const marked = options.directories.directoryOf(log)?.markLoss(log, this.#isStarting);
+      markLoss: (replica) => {
+        const { directories } = options;
+        const log = directories.log(replica.topic, replica.partition);
+        const directory = log === undefined ? directories.online[0] : directories.directoryOf(log);
+        const marked = directory?.markLoss(replica, this.#isStarting);
         if (marked !== undefined) this.#syncs.push(marked);
       },
     });
@@ -121,7 +124,9 @@ export class ReplicaLogs {
     const directoryId = this.#assignedTo(partition);
     const config = this.#configOf(topic.name, image);
     const onlyCopy = this.#onlyCopy(topic, partition, image);
-    const isGone = onlyCopy === 'certain' && this.#wasInFormerDirectory(topic, partition);
+    // The new folder would hide the loss from the next start, so the mark comes first.
+    if (onlyCopy === 'certain' && this.#wasInFormerDirectory(topic, partition))
+      this.gapLeaders.reportOnlyReplica({ ...where, topicId: topic.id }, 'its log directory', image);
     try {
       const log = directories.openLog({
         topic: topic.name,
@@ -136,7 +141,6 @@ export class ReplicaLogs {
       if (log !== undefined) {
         // The log may have been open without a role, in which it gets no changes of its config.
         log.config = config;
-        if (isGone) this.gapLeaders.reportOnlyReplica(log, 'its log directory', image);
         return log;
       }
       logger.warn('a partition may be in an offline log directory', { ...where, directoryId });
@@ -163,7 +167,7 @@ export class ReplicaLogs {
     const { nodeId, directories, isInMemory } = this.#options;
     if (!this.#isStarting || isInMemory === true || partition.addingReplicas.includes(nodeId)) return false;
     const assigned = this.#assignedTo(partition);
-    if (assigned === UNASSIGNED || assigned === MIGRATING) return false;
+    if (assigned === UNASSIGNED || assigned === MIGRATING || directories.hasOffline) return false;
     return (
       directories.log(name, partition.index) === undefined &&
       directories.online.every(
@@ -242,7 +246,7 @@ export class ReplicaLogs {
     // The log of an only replica may be opened after the start.
     if ((this.#isStarting || partition.replicas.length === 1) && this.#hasSaved(log))
       this.#options.logger.error(
-        "a -stray folder still has saved records that the leader's log lacks, or marks a loss: health checks fail until you remove it",
+        'a -stray folder still has saved records that the leader\'s log lacks, or marks a loss: health checks fail until you remove its file "loss"',
         { topic: log.topic, partition: log.partition },
       );
     if (this.#isStarting) {

@@ -131,7 +131,7 @@ describe('a second log directory that is empty at a start', () => {
       await restart(fs, configs);
       expect([await statusOf('/health'), straysIn(fs)]).toEqual([503, [expect.stringContaining('bills-0')]]);
     }
-    fs.removeTree(straysIn(fs)[0]!);
+    fs.remove(`${straysIn(fs)[0]}/loss`);
     await restart(fs, configs);
     expect(await statusOf('/health')).toBe(200);
   });

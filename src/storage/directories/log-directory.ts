@@ -285,7 +285,7 @@ export class LogDirectory {
   }
 
   /** See `SavedRecords.markingLoss`. A disk failure takes the directory offline. */
-  async markLoss(log: PartitionLog, mayBlock: boolean): Promise<void> {
+  async markLoss(log: Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>, mayBlock: boolean): Promise<void> {
     const steps = this.saved.markingLoss(log);
     if (mayBlock) this.#attempt(() => runSteps(steps));
     else await this.#attemptLater(runStepsLater(steps));
