@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve, sep } from 'node:path';
 import { Command } from 'commander';
 import {
   diskFileSystem as fs,
@@ -11,18 +11,16 @@ import {
   systemRandom,
 } from '../base/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
-import { wasStoppedCleanly } from '../storage/index.ts';
+import { LogDirectoryError, wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,
   dumpFile,
-  executePlan,
   prepareRepair,
   lacksInventory,
   lossOf,
   partitionsOf,
   partlyCopiedLogs,
   repair,
-  storedPlan,
   verifyDirectory,
   type Finding,
   type Gap,
@@ -61,10 +59,12 @@ export function logCommand(): Command {
     )
     .addCommand(
       new Command('repair')
-        .description(
-          'rebuild files where possible and remove damaged batches, after saving their bytes beside the folder',
-        )
+        .description('rebuild files where possible and remove damaged batches, after saving their bytes')
         .argument('<folder...>', 'the data folder of a broker (--data-dir or log.dirs)')
+        .option(
+          '--save-in <folder>',
+          'where to save the removed bytes, outside of the data folder (default: beside it)',
+        )
         .action(withUserErrors(repairFolders)),
     );
 }
@@ -90,6 +90,8 @@ function withUserErrors<A extends unknown[]>(action: (...args: A) => Promise<voi
 
 /** Adds advice to file errors that the user can fix. */
 function explained({ code, path, message }: FileError): string {
+  if (/\.damaged($|[\\/])/.test(path) && code !== 'ENOENT')
+    return `${message}. Choose another folder for the removed bytes with --save-in`;
   switch (code) {
     case 'ELOCKED':
       return `${path} is in use by a broker: stop it first`;
@@ -235,7 +237,8 @@ function inspect(folder: string): { readonly findings: Finding[]; readonly gaps:
   const steps = verifyDirectory(fs, folder, (finding) => {
     findings.push(finding);
     progress.clear();
-    printFinding(finding);
+    const { path, position, problem, remedy } = finding;
+    process.stdout.write(`${path}${position === undefined ? '' : ` at ${position}`}: ${problem} [${remedy}]\n`);
   });
   let done = 0;
   let step = steps.next();
@@ -247,10 +250,6 @@ function inspect(folder: string): { readonly findings: Finding[]; readonly gaps:
   return { findings, gaps: step.value };
 }
 
-function printFinding({ path, position, problem, remedy }: Finding): void {
-  process.stdout.write(`${path}${position === undefined ? '' : ` at ${position}`}: ${problem} [${remedy}]\n`);
-}
-
 const printRepair = ({ path, done }: Repair): void => void process.stdout.write(`${path}: ${done}\n`);
 
 const LOST_SCHEMAS =
@@ -260,25 +259,26 @@ const LOST_SCHEMAS =
 const losesSchemas = (finding: Finding): boolean =>
   (finding.remedy === 'empty' ? basename(dirname(finding.path)) : lossOf(finding)?.partition) === `${SCHEMAS_TOPIC}-0`;
 
-async function repairFolders(folders: string[]): Promise<void> {
+function damagedDirectoryOf(folder: string, saveIn = dirname(resolve(folder))): string {
+  const path = resolve(saveIn, `${basename(resolve(folder))}.damaged`);
+  if (path.startsWith(resolve(folder) + sep))
+    throw new LogDirectoryError(folder, `--save-in must be outside of ${folder}`);
+  return path;
+}
+
+async function repairFolders(folders: string[], { saveIn }: { readonly saveIn?: string }): Promise<void> {
   await prepareAll();
   const logger = consoleLogger();
   let left = 0;
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
+    const damagedDirectory = damagedDirectoryOf(folder, saveIn);
     const lock = claim(folder);
     try {
-      const damagedDirectory = `${resolve(folder)}.damaged`;
-      const options = { fs, clock: systemClock, random: systemRandom, logger, directory: folder, damagedDirectory };
-      const unfinished = storedPlan(fs, folder);
-      if (unfinished !== undefined) {
-        printRepair({ path: folder, done: 'continuing an unfinished repair' });
-        unfinished.findings.forEach(printFinding);
-        executePlan(unfinished, options).forEach(printRepair);
-      }
       prepareRepair(fs, folder).forEach(printRepair);
       const { findings } = inspect(folder);
-      repair(findings, options).forEach(printRepair);
-      if (findings.concat(unfinished?.findings ?? []).some(losesSchemas)) process.stdout.write(LOST_SCHEMAS);
+      const environment = { fs, clock: systemClock, random: systemRandom, logger };
+      repair(findings, { ...environment, directory: folder, damagedDirectory }).forEach(printRepair);
+      if (findings.some(losesSchemas)) process.stdout.write(LOST_SCHEMAS);
       if (findings.length > 0) left += inspect(folder).findings.length;
     } finally {
       lock.release();

@@ -1,5 +1,6 @@
 /** What a clone has. compat-tests/clone does the same with Apache Kafka as the source. */
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { startCluster } from '../../src/testing/index.ts';
 import { broker, client } from '../kit/broker.ts';
@@ -315,6 +316,13 @@ describe('a part', () => {
       /data of a single node, and cannot start a cluster/,
     );
     await expect(broker({ from: `${clone.folder}-misspelt` })).rejects.toThrow(/has no data to start from/);
+  });
+
+  test('a test cluster refuses a folder in which a broker has an unfinished repair', async () => {
+    const { folder } = cloneOf(await broker());
+    mkdirSync(join(folder, 'broker1'), { recursive: true });
+    for (const name of ['meta.properties', 'ottla-repair.unfinished']) writeFileSync(join(folder, 'broker1', name), '');
+    await expect(startCluster({ from: folder })).rejects.toThrow(/broker1 has an unfinished repair/);
   });
 });
 

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import {
   appendFileSync,
   cpSync,
+  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -106,15 +107,28 @@ describe('ottla log', () => {
     directory.close();
   });
 
-  test('a failed repair stops the broker and verify, until it is repeated, also in another place', () => {
+  const segmentAt = (baseOffset: number): string => join('orders-0', `${String(baseOffset).padStart(20, '0')}.log`);
+  const damage = (path: string): void => writeFileSync(path, readFileSync(path).fill(1, 100, 101));
+
+  test('a repair that cannot save the damaged bytes changes nothing, and --save-in chooses another place', () => {
+    const path = withUnreadableBatches(1);
+    damage(join(path, segmentAt(0)));
+    writeFileSync(`${path}.damaged`, 'not a folder');
+    expect(ottlaLog('repair', path)).toMatchObject({ status: 1, stderr: expect.stringContaining('with --save-in') });
+    expect(readdirSync(path).join()).not.toMatch(/unfinished|incomplete/);
+    expect(ottlaLog('repair', path, '--save-in', path).stderr).toContain('must be outside');
+    expect(ottlaLog('repair', path, '--save-in', `${path}-saved`).stdout).toContain(`kept in ${path}-saved`);
+  });
+
+  test('a failed repair stops the broker and verify until it is repeated, also in another place and with new damage', () => {
     const former = withUnreadableBatches(4);
-    const segment = join('orders-0', `${'0'.repeat(20)}.log`);
-    writeFileSync(join(former, segment), readFileSync(join(former, segment)).fill(1, 100, 101));
-    writeFileSync(`${former}.damaged`, 'not a folder');
+    const obstacle = `${segmentAt(2)}.repaired`;
+    mkdirSync(join(former, obstacle));
     expect(ottlaLog('repair', former).status).toBe(1);
     const path = `${former}-moved`;
     renameSync(former, path);
-    expect(readdirSync(join(path, 'orders-0')).join()).not.toContain('.repaired');
+    rmSync(join(path, obstacle), { recursive: true, force: true });
+    damage(join(path, segmentAt(2)));
     expect(ottlaLog('verify', path)).toMatchObject({ status: 3, stdout: expect.stringContaining('unfinished repair') });
     const start = [
       COMMAND,
@@ -128,21 +142,23 @@ describe('ottla log', () => {
       '--stop-with-stdin',
     ];
     expect(spawnSync(process.execPath, start, { encoding: 'utf8' }).stderr).toContain('run `ottla log repair` again');
-    const planPath = join(path, 'ottla-repair.unfinished');
-    const plan = readFileSync(planPath, 'utf8');
-    for (const damaged of ['', plan.replace('orders', 'others')]) {
-      writeFileSync(planPath, damaged);
+    const storedPath = join(path, 'ottla-repair.unfinished');
+    const stored = readFileSync(storedPath, 'utf8');
+    for (const damaged of ['', stored.replace('orders', 'others')]) {
+      writeFileSync(storedPath, damaged);
       expect(ottlaLog('repair', path)).toMatchObject({
         status: 1,
         stderr: expect.stringMatching(/^ottla: .* is damaged/),
       });
     }
-    writeFileSync(planPath, plan);
+    writeFileSync(storedPath, stored);
     expect(ottlaLog('repair', path)).toMatchObject({
       status: 0,
-      stdout: expect.stringContaining(`${join(path, segment)}: cut`),
+      stdout: expect.stringContaining(`${join(path, segmentAt(2))}: cut`),
     });
-    expect(ottlaLog('verify', path).status).toBe(0);
+    const directory = openDirectory(path);
+    expect([...directory.openLog(ORDERS).batches(0)].map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 3, 4, 5]);
+    directory.close();
   });
 
   test('repair keeps other batches that it cannot read', () => {

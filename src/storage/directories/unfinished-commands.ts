@@ -5,7 +5,7 @@ import { LogDirectoryError } from './log-directory-error.ts';
 /** `ottla clone` keeps a file with this name in each folder until that is complete. */
 export const UNFINISHED_CLONE = 'ottla-clone.unfinished';
 
-/** `ottla log repair` keeps its plan in this file. A partly repaired log can look intact, and give wrong results for transactions. */
+/** `ottla log repair` keeps its findings in this file. A partly repaired log can look intact, and give wrong results for transactions. */
 export const UNFINISHED_REPAIR = 'ottla-repair.unfinished';
 
 const PROBLEMS = {

@@ -15,6 +15,8 @@ export interface Finding {
   readonly problem: string;
   /** Whether a segment has lost its own last batches, as opposed to a following segment. */
   readonly isAtEnd?: boolean;
+  /** The folder of the log whose verification has ended at this unreadable file. */
+  readonly unverifiedLog?: string;
   /** Set if a checkpoint shows a loss. */
   readonly lost?: Loss;
   /** The end of a log that is longer than its checkpoint allows. */

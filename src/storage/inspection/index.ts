@@ -1,7 +1,6 @@
 export { dumpFile, type DumpOptions, type Item } from './dump-file.ts';
 export { lossOf, type Finding, type Gap } from './finding.ts';
-export { executePlan, prepareRepair, repair, type Repair } from './repair.ts';
-export { storedPlan } from './repair-plan.ts';
+export { prepareRepair, repair, type Repair } from './repair.ts';
 export { partitionsOf } from '../directories/segment-inventory.ts';
 export { bytesToVerify, lacksInventory, partlyCopiedLogs, verifyDirectory } from './verify-directory.ts';
 export { storedBatches, storedSegments } from './stored-batches.ts';

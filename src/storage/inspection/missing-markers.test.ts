@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom, silentLogger } from '../../base/index.ts';
+import { FileError, MemoryFileSystem, SeededRandom, silentLogger } from '../../base/index.ts';
 import { batchesOf, FIELD } from '../../wire/records/index.ts';
 import { writeCleanShutdown } from '../directories/clean-shutdown.ts';
 import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { fileIn, fileName, SEGMENT_SUFFIXES, SUFFIX } from '../segments/file-names.ts';
-import { executePlan, repair, storedPlan, verifyDirectory, type Finding } from './index.ts';
+import { repair, verifyDirectory, type Finding } from './index.ts';
 
 const PER_SEGMENT = 12;
 const STEPS = 60;
@@ -59,8 +59,7 @@ function findings({ fs }: LogFixture): Finding[] {
 function repairAll(kit: LogFixture, random: SeededRandom): string {
   const { fs, clock } = kit;
   const options = { fs, clock, random, logger: silentLogger, directory: '/data', damagedDirectory: '/damaged' };
-  const unfinished = storedPlan(fs, '/data');
-  const repairs = unfinished === undefined ? repair(findings(kit), options) : executePlan(unfinished, options);
+  const repairs = repair(findings(kit), options);
   expect(findings(kit)).toEqual([]);
   return repairs.map(({ done }) => done).join('\n');
 }
@@ -90,22 +89,46 @@ test('a repair of damaged batches keeps the result of each transaction', () => {
   }
 });
 
-test.each(['afterKill', 'afterPowerLoss'] as const)('a repair that is repeated %s keeps these results too', (after) => {
+function deleteThirdSegment(kit: LogFixture): void {
+  for (const suffix of SEGMENT_SUFFIXES) kit.fs.remove(fileIn(kit.directory, fileName(2 * PER_SEGMENT, suffix)));
+  kit.fs.replaceFile('/data/gapless-offset-checkpoint', '0\n1\norders 0 0\n');
+  kit.fs.remove('/data/.kafka_cleanshutdown');
+}
+
+test.each(['afterKill', 'afterPowerLoss'] as const)('a repair that is repeated %s has the same results', (after) => {
   for (let seed = 1; seed <= 8; seed++) {
     const random = new SeededRandom(seed);
     const written = new MemoryFileSystem({ simulateCrashes: true });
-    const committed = damageBatches(transactions(random, written), random);
-    const fs = written.copy();
-    const interrupted: MemoryFileSystem[] = [];
+    damageBatches(transactions(random, written), random);
+    if (seed % 2 === 0) deleteThirdSegment(new LogFixture(written));
+    const results = (disk: MemoryFileSystem): number[] => {
+      const kit = new LogFixture(disk);
+      repairAll(kit, random);
+      disk.fault = undefined;
+      return committedOffsets(kit.open());
+    };
+    const [fs, interrupted] = [written.copy(), new Array<MemoryFileSystem>()];
     fs.fault = () => void (random.chance(3) && interrupted.push(fs[after](random)));
-    repairAll(new LogFixture(fs), random);
-    expect(interrupted.some((each) => storedPlan(each, '/data') !== undefined)).toBe(true);
-    for (const each of interrupted) {
-      const again = new LogFixture(each);
-      repairAll(again, random);
-      expect([seed, committedOffsets(again.open())]).toEqual([seed, committed]);
-    }
+    const committed = results(fs);
+    expect(interrupted.some((each) => each.info('/data/ottla-repair.unfinished') !== undefined)).toBe(true);
+    for (const each of interrupted) expect([seed, results(each)]).toEqual([seed, committed]);
   }
+});
+
+test('a repair waits until a whole log can be verified, and then keeps its intact batches', () => {
+  const [random, fs] = [new SeededRandom(4), new MemoryFileSystem()];
+  const kit = transactions(random, fs);
+  const committed = damageBatches(kit, random);
+  const unreadable = fileIn(kit.directory, fileName(2 * PER_SEGMENT, SUFFIX.offsetIndex));
+  fs.fault = (operation, path) => {
+    if (path !== unreadable) return;
+    if (operation === 'remove') fs.fault = undefined;
+    else if (operation === 'read') throw new FileError('EIO', operation, path);
+  };
+  expect(() => repairAll(kit, random)).toThrow('cannot be repaired until this file is readable or removed');
+  fs.remove(unreadable);
+  repairAll(kit, random);
+  expect(committedOffsets(kit.open())).toEqual(committed);
 });
 
 test.each(['a new segment', 'a reopened segment'])(
@@ -143,9 +166,7 @@ test('a deleted segment makes no aborted record visible, and a repair names the 
     const random = new SeededRandom(seed);
     const kit = transactions(random);
     const committed = committedOffsets(kit.open());
-    for (const suffix of SEGMENT_SUFFIXES) kit.fs.remove(fileIn(kit.directory, fileName(2 * PER_SEGMENT, suffix)));
-    kit.fs.replaceFile('/data/gapless-offset-checkpoint', '0\n1\norders 0 0\n');
-    kit.fs.remove('/data/.kafka_cleanshutdown');
+    deleteThirdSegment(kit);
     const log = kit.open({}, { gaplessOffset: 0 });
     let isRefused = false;
     try {

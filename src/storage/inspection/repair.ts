@@ -1,30 +1,34 @@
 import { basename, dirname, join } from 'node:path';
 import {
-  assert,
   groupBy,
   isFileError,
   makeDurableDirectory,
   runSteps,
   silentLogger,
   type Clock,
+  type File,
   type FileSystem,
   type Logger,
   type Random,
 } from '../../base/index.ts';
 import { offsetsIn, partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
+import { IncompleteLogs } from '../directories/incomplete-logs.ts';
+import { LogDirectoryError } from '../directories/log-directory-error.ts';
 import { partitionsOf } from '../directories/segment-inventory.ts';
+import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { finishInterruptedSwap } from '../interrupted-swap.ts';
 import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../misnumbered-batch.ts';
 import { offsetOfFileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
-import type { Finding } from './finding.ts';
+import { lossOf, type Finding } from './finding.ts';
 import type { MissingMarker } from './missing-markers.ts';
-import { planRepair, removePlan, storedPlan, storePlan, withLosses, type RepairPlan } from './repair-plan.ts';
+import { repairedLogs, type RepairedLog } from './repaired-logs.ts';
 import { rewriteSegment } from './rewrite-segment.ts';
+import { removeFindings, storeFindings } from './unfinished-repair.ts';
 import { emptyBatches } from './unreadable-batches.ts';
-import { survivingBatches } from '../segments/surviving-batches.ts';
+import { survivingBatches, type SegmentSection } from '../segments/surviving-batches.ts';
 
 export interface RepairOptions {
   readonly fs: FileSystem;
@@ -70,51 +74,62 @@ export function prepareRepair(fs: FileSystem, directory: string): Repair[] {
 }
 
 /**
- * Repairs the problems in `findings` according to their remedies. Damaged bytes are saved before they are removed from a segment.
+ * Repairs the problems according to their remedies. Damaged bytes are saved before they are removed from a segment.
  * Indexes, producer snapshots and leader epochs are rebuilt from the remaining batches. The directory must not be in use.
- * @throws FileError
+ * @param all includes the findings of an unfinished repair. Each step must therefore be repeatable, and skip missing files.
+ * @throws FileError, LogDirectoryError
  */
-export function repair(findings: readonly Finding[], options: RepairOptions): Repair[] {
-  const { fs, directory } = options;
-  assert(storedPlan(fs, directory) === undefined, 'an unfinished repair is completed first');
-  const plan = planRepair(fs, directory, findings);
-  if (plan.findings.length === 0) return [];
-  storePlan(fs, directory, plan);
-  return executePlan(plan, options);
-}
-
-/**
- * Executes a stored plan, and removes it. Each step can be repeated, and skips files that the operator has removed meanwhile.
- * @throws FileError
- */
-export function executePlan({ findings, partitions }: RepairPlan, options: RepairOptions): Repair[] {
-  const { fs, directory } = options;
+export function repair(all: readonly Finding[], options: RepairOptions): Repair[] {
+  const { fs, directory, damagedDirectory } = options;
+  const findings = all.filter(
+    ({ remedy, path }) => remedy !== 'none' && basename(dirname(path)) !== METADATA_PARTITION,
+  );
+  if (findings.length === 0) return [];
   const pathsFor = (wanted: Finding['remedy']): Set<string> =>
     new Set(findings.filter(({ remedy }) => remedy === wanted).map(({ path }) => path));
   const damaged = pathsFor('cut out');
+  const unreadable = [...pathsFor('empty')].filter((path) => fs.info(path) !== undefined);
+  const losses = withLosses(findings, options);
+  const logs = repairedLogs(fs, directory, findings, losses);
+  refuseUnverified(all, logs);
+  const repairs = [...damaged].flatMap((path) => saveDamage(path, options));
+  if (unreadable.length > 0) makeDurableDirectory(fs, damagedDirectory);
+  // After a failure up to here, the directory is unchanged, and a broker can use it.
+  storeFindings(fs, directory, findings);
   // Tells the broker which logs it must copy from other replicas, because a repaired log looks complete.
-  runSteps(withLosses(fs, directory, findings).writing());
+  runSteps(losses.writing());
   const recoveryPath = join(directory, CHECKPOINT.recoveryPoint);
   const checkpoints = correctedCheckpoints(findings, options);
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
   acceptGaps(damaged, options);
-  const repairs = [...rewriteSegments(damaged, partitions, options)];
-  for (const path of pathsFor('empty'))
-    if (fs.info(path) !== undefined) repairs.push({ path, done: emptyBatches(fs, path, options.damagedDirectory) });
+  // Precedes the removal of indexes and snapshots, from which a repeated repair would find the remaining markers.
+  for (const each of rewriteSegments(fs, damaged, logs)) repairs.push(each);
+  for (const path of unreadable) repairs.push({ path, done: emptyBatches(fs, path, damagedDirectory) });
   for (const path of pathsFor('rebuild')) {
     const offsets = checkpoints.get(path);
     if (offsets === undefined) fs.remove(path);
     else runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
     repairs.push({ path, done: 'rebuilt' });
   }
-  for (const { path } of partitions) {
+  for (const { path } of logs) {
     const point = recoverPartition(path, damaged, options);
     if (point !== undefined) recoveryPoints.set(basename(path), point);
   }
   // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
   runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
-  removePlan(fs, directory);
+  removeFindings(fs, directory);
   return repairs;
+}
+
+/** The recovery of a log would truncate it at any damage that the verification has not reached. */
+function refuseUnverified(findings: readonly Finding[], logs: readonly RepairedLog[]): void {
+  const repaired = new Set(logs.map(({ path }) => path));
+  for (const { unverifiedLog, problem } of findings)
+    if (unverifiedLog !== undefined && repaired.has(unverifiedLog))
+      throw new LogDirectoryError(
+        unverifiedLog,
+        `${unverifiedLog} cannot be repaired until this file is readable or removed: ${problem}`,
+      );
 }
 
 /** The new content of the checkpoints whose offsets do not fit the end of a log, by path. The offsets of other logs still hold. */
@@ -141,24 +156,33 @@ function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptio
   if (offsets.size < size) runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
 }
 
+/** The known losses of the directory, and those of the findings, which are not stored yet. */
+function withLosses(findings: readonly Finding[], { fs, directory }: RepairOptions): IncompleteLogs {
+  const incomplete = new IncompleteLogs({ fs, logger: silentLogger }, directory);
+  for (const finding of findings) {
+    const lost = lossOf(finding);
+    if (lost === undefined) continue;
+    incomplete.add(lost.partition, lost.offset, finding.problem);
+    incomplete.accept(lost.partition);
+  }
+  return incomplete;
+}
+
 function* rewriteSegments(
+  fs: FileSystem,
   damaged: ReadonlySet<string>,
-  partitions: RepairPlan['partitions'],
-  options: RepairOptions,
+  logs: readonly RepairedLog[],
 ): Generator<Repair, void, undefined> {
   const markers = groupBy(
-    partitions.flatMap((each) => each.markers),
+    logs.flatMap((each) => each.markers),
     ({ path }) => path,
   );
-  for (const path of new Set([...damaged, ...markers.keys()])) {
+  for (const path of [...new Set([...damaged, ...markers.keys()])].sort()) {
     const own = markers.get(path) ?? [];
-    const exists = options.fs.info(path) !== undefined;
-    const cuts = exists ? cutOut(path, own, options) : [];
-    yield* cuts;
-    if (cuts.length === 0 && damaged.has(path)) yield { path, done: 'the missing records are recorded as lost' };
-    if (exists) yield* own;
+    if (fs.info(path) !== undefined) cutOut(fs, path, own);
+    yield* own;
   }
-  for (const { path, uncertain } of partitions)
+  for (const { path, uncertain } of logs)
     for (const producerId of uncertain)
       yield {
         path,
@@ -166,40 +190,47 @@ function* rewriteSegments(
       };
 }
 
-/** Rewrites the segment with its valid batches only, and with those `markers` whose offsets are still free. */
-function cutOut(path: string, markers: readonly MissingMarker[], { fs, damagedDirectory }: RepairOptions): Repair[] {
-  const repairs: Repair[] = [];
+function sectionsOf(fs: FileSystem, path: string, file: File): Iterable<SegmentSection> {
   const baseOffset = offsetOfFileName(basename(path), SUFFIX.log) ?? 0;
-  const endOffset = offsetsAmong(fs.list(dirname(path)), SUFFIX.log).find((each) => each > baseOffset) ?? Infinity;
-  rewriteSegment(fs, path, function* (source) {
-    let next = 0;
-    for (const stretch of survivingBatches(source, baseOffset, endOffset)) {
-      if (stretch.kind === 'batch') {
-        const { batch } = stretch;
-        for (let marker = markers[next]; marker && marker.offset < batch.nextOffset; marker = markers[++next])
-          if (marker.offset < batch.baseOffset) yield marker.bytes;
-        yield batch.bytes;
-      } else if (stretch.kind === 'damage') {
-        const kept = join(damagedDirectory, basename(dirname(path)), `${basename(path)}.${stretch.position}`);
-        keep(fs, kept, source, stretch);
-        repairs.push({ path, done: `cut ${stretch.bytes} bytes out at position ${stretch.position}, kept in ${kept}` });
-      }
-    }
-    for (const { offset, bytes } of markers.slice(next)) if (offset < endOffset) yield bytes;
-  });
-  return repairs;
+  const endOffset = offsetsAmong(fs.list(dirname(path)), SUFFIX.log).find((each) => each > baseOffset);
+  return survivingBatches(file, baseOffset, endOffset);
 }
 
-function keep(
-  fs: FileSystem,
-  path: string,
-  source: { read(target: Uint8Array, position: number): number },
-  { position, bytes }: { readonly position: number; readonly bytes: number },
-): void {
-  makeDurableDirectory(fs, dirname(path));
-  const content = Buffer.alloc(bytes);
-  source.read(content, position);
-  fs.replaceFile(path, content);
+/** Rewrites the segment with its valid batches only, and with `markers`, which are in offset order. */
+function cutOut(fs: FileSystem, path: string, markers: readonly MissingMarker[]): void {
+  rewriteSegment(fs, path, function* (source) {
+    let next = 0;
+    for (const section of sectionsOf(fs, path, source)) {
+      if (section.kind !== 'batch') continue;
+      for (let marker = markers[next]; marker && marker.offset < section.batch.baseOffset; marker = markers[++next])
+        yield marker.bytes;
+      yield section.batch.bytes;
+    }
+    for (const { bytes } of markers.slice(next)) yield bytes;
+  });
+}
+
+/** Saves the bytes that `cutOut` will remove. Returns the descriptions of both. */
+function saveDamage(path: string, { fs, damagedDirectory }: RepairOptions): Repair[] {
+  const onlyMissing = [{ path, done: 'the missing records are recorded as lost' }];
+  if (fs.info(path) === undefined) return onlyMissing;
+  const repairs: Repair[] = [];
+  const source = fs.open(path);
+  try {
+    for (const section of sectionsOf(fs, path, source)) {
+      if (section.kind !== 'damage') continue;
+      const { position, bytes } = section;
+      const kept = join(damagedDirectory, basename(dirname(path)), `${basename(path)}.${position}`);
+      const content = Buffer.alloc(bytes);
+      source.read(content, position);
+      makeDurableDirectory(fs, dirname(kept));
+      fs.replaceFile(kept, content);
+      repairs.push({ path, done: `cut ${bytes} bytes out at position ${position}, kept in ${kept}` });
+    }
+  } finally {
+    source.close();
+  }
+  return repairs.length > 0 ? repairs : onlyMissing;
 }
 
 /** Runs a full recovery of the log, after removing files that were derived from the removed batches. Returns its recovery point. */
@@ -235,7 +266,7 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     recoveryPoint: 0,
   });
   log.close();
-  // A removed index must not return after the plan is gone.
+  // A removed index must not return after the repair has finished.
   fs.syncDirectory(directory);
   return log.recoveryPoint;
 }

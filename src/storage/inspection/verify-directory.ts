@@ -11,7 +11,6 @@ import {
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
-import { UNFINISHED_REPAIR } from '../directories/unfinished-commands.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { hasInterruptedSwap } from '../interrupted-swap.ts';
 import { findMisnumberedBatch } from '../misnumbered-batch.ts';
@@ -20,6 +19,7 @@ import { kindOfGap } from '../segments/gaps.ts';
 import { CLUSTER_METADATA_TOPIC, offsetOfFormerName, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';
 import { lossOf, type Gap, type Loss, type Report } from './finding.ts';
+import { storedFindings } from './unfinished-repair.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
 
 /** Number of log bytes that `verifyDirectory` will read. */
@@ -36,21 +36,14 @@ export function bytesToVerify(fs: FileSystem, directory: string): number {
 /**
  * Verifies all files of a log directory and reports problems. Yields the number of log bytes processed since the last yield.
  * Returns the gaps below the recovery point that neither compaction nor deletion is known to explain.
- * @throws FileError if the directory itself cannot be read
+ * @throws FileError if the directory itself cannot be read, LogDirectoryError if the file of an unfinished repair is damaged
  */
 export function* verifyDirectory(
   fs: FileSystem,
   directory: string,
   onFinding: Report,
 ): Generator<number, Gap[], undefined> {
-  if (fs.info(join(directory, UNFINISHED_REPAIR)) !== undefined) {
-    onFinding({
-      path: directory,
-      problem: 'cannot be verified before its unfinished repair is run again',
-      remedy: 'rebuild',
-    });
-    return [];
-  }
+  for (const finding of storedFindings(fs, directory)) onFinding(finding);
   // The first known loss of each log. A repair lists its losses, and leaves the clean shutdown marker as it is.
   const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
   const isNew = ({ partition, offset }: Loss): boolean => offset < (losses.get(partition) ?? Infinity);
@@ -80,7 +73,7 @@ export function* verifyDirectory(
       verifySnapshots(fs, path, report);
     } catch (error) {
       if (!isFileError(error)) throw error;
-      report({ path: error.path, problem: error.message, remedy: 'none' });
+      report({ path: error.path, problem: error.message, remedy: 'none', unverifiedLog: path });
     }
   }
   for (const name of Object.values(CHECKPOINT))
