@@ -21,7 +21,7 @@ export interface Environment {
   readonly logger: Logger;
   /** Opens connections to other nodes; by default over TCP, with the configured TLS and SASL. */
   readonly connect?: Connect;
-  /** Whether the user has chosen to lose all files with the process (`--memory`). */
+  /** Whether the broker runs with `--memory`. */
   readonly isInMemory?: boolean;
   /** When the machine booted, ms since the epoch. Earlier writes may be lost in a power loss. Unset for files in memory and for test brokers. */
   readonly bootTimeMs?: (() => number) | undefined;

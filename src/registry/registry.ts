@@ -1,5 +1,5 @@
 /** The operations of the REST API on the state of `_schemas`. */
-import { mapInSlices, type Clock } from '../base/index.ts';
+import { forEachInSlices, type Clock } from '../base/index.ts';
 import { AssociationChanges } from './association-changes.ts';
 import {
   deleteConfig,
@@ -195,7 +195,7 @@ export class SchemaRegistry {
   async subjects(prefix: string, filter: Filter, clock: Clock): Promise<string[]> {
     const state = await this.#store.read();
     const selected: string[] = [];
-    await mapInSlices(clock, state.sortedSubjects(), (subject) => {
+    await forEachInSlices(clock, state.sortedSubjects(), (subject) => {
       // The subject may be deleted between two slices.
       const versions = hasPrefix(subject, prefix) ? state.versions(subject) : [];
       const areDeleted = versions.every(({ isDeleted }) => isDeleted);

@@ -19,12 +19,12 @@ import { partitionsOf } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { finishInterruptedSwap } from '../interrupted-swap.ts';
 import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../misnumbered-batch.ts';
-import { offsetOfFileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
+import { offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
 import { lossOf, type Finding } from './finding.ts';
 import type { MissingMarker } from './missing-markers.ts';
-import { repairedLogs, type RepairedLog } from './repaired-logs.ts';
+import { logsToRepair, type LogToRepair } from './logs-to-repair.ts';
 import { rewriteSegment } from './rewrite-segment.ts';
 import { removeFindings, storeFindings } from './unfinished-repair.ts';
 import { emptyBatches } from './unreadable-batches.ts';
@@ -90,7 +90,7 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
   const damaged = pathsFor('cut out');
   const unreadable = [...pathsFor('empty')].filter((path) => fs.info(path) !== undefined);
   const losses = withLosses(findings, options);
-  const logs = repairedLogs(fs, directory, findings, losses);
+  const logs = logsToRepair(fs, directory, findings, losses);
   refuseUnverified(all, logs);
   const repairs = [...damaged].flatMap((path) => saveDamage(path, options));
   if (unreadable.length > 0) makeDurableDirectory(fs, damagedDirectory);
@@ -111,10 +111,7 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
     else runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
     repairs.push({ path, done: 'rebuilt' });
   }
-  for (const { path } of logs) {
-    const point = recoverPartition(path, damaged, options);
-    if (point !== undefined) recoveryPoints.set(basename(path), point);
-  }
+  for (const log of logs) recoveryPoints.set(basename(log.path), recoverPartition(log, damaged, options));
   // A recovery from an earlier point would take a gap that a repair has left for the end of the log.
   runSteps(writingOffsetCheckpoint(fs, recoveryPath, partitionOffsets(recoveryPoints)));
   removeFindings(fs, directory);
@@ -122,7 +119,7 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
 }
 
 /** The recovery of a log would truncate it at any damage that the verification has not reached. */
-function refuseUnverified(findings: readonly Finding[], logs: readonly RepairedLog[]): void {
+function refuseUnverified(findings: readonly Finding[], logs: readonly LogToRepair[]): void {
   const repaired = new Set(logs.map(({ path }) => path));
   for (const { unverifiedLog, problem } of findings)
     if (unverifiedLog !== undefined && repaired.has(unverifiedLog))
@@ -171,7 +168,7 @@ function withLosses(findings: readonly Finding[], { fs, directory }: RepairOptio
 function* rewriteSegments(
   fs: FileSystem,
   damaged: ReadonlySet<string>,
-  logs: readonly RepairedLog[],
+  logs: readonly LogToRepair[],
 ): Generator<Repair, void, undefined> {
   const markers = groupBy(
     logs.flatMap((each) => each.markers),
@@ -234,10 +231,12 @@ function saveDamage(path: string, { fs, damagedDirectory }: RepairOptions): Repa
 }
 
 /** Runs a full recovery of the log, after removing files that were derived from the removed batches. Returns its recovery point. */
-function recoverPartition(directory: string, damaged: ReadonlySet<string>, options: RepairOptions): number | undefined {
+function recoverPartition(
+  { topic, partition, path: directory }: LogToRepair,
+  damaged: ReadonlySet<string>,
+  options: RepairOptions,
+): number {
   const { fs, clock, random, logger } = options;
-  const name = parsePartitionDirectoryName(basename(directory));
-  if (name === undefined || fs.info(directory) === undefined) return undefined;
   if ([...damaged].some((path) => dirname(path) === directory)) {
     const files = fs.list(directory);
     // The first snapshot and the earlier leader epochs describe records that may be in remote storage. Recovery renews later epochs.
@@ -248,7 +247,8 @@ function recoverPartition(directory: string, damaged: ReadonlySet<string>, optio
     }
   }
   const log = PartitionLog.open({
-    ...name,
+    topic,
+    partition,
     fs,
     clock,
     random,

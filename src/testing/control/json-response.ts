@@ -1,7 +1,7 @@
 import { nextTurn, resultInSlices, type Clock, type Work } from '../../base/index.ts';
 import { exactJson } from '../../serde/index.ts';
 
-/** Longer text would survive garbage collections as millions of small strings. */
+/** Characters in one buffer. V8 keeps the parts of concatenated text, and millions of them slow down garbage collections. */
 const PIECE_LENGTH = 16 * 1024;
 
 /** Writes the lists of the body in slices, because they can have all records of a topic. */

@@ -6,11 +6,11 @@ import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import type { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { listedIn } from '../segment-list.ts';
-import { fileName, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
+import { fileName, parsePartitionDirectoryName, SUFFIX, type PartitionName } from '../segments/file-names.ts';
 import type { Finding } from './finding.ts';
 import { missingMarkers, type MissingMarkers } from './missing-markers.ts';
 
-export interface RepairedLog extends MissingMarkers {
+export interface LogToRepair extends MissingMarkers, PartitionName {
   /** The folder of the partition. */
   readonly path: string;
 }
@@ -20,29 +20,29 @@ export interface RepairedLog extends MissingMarkers {
  * @param losses includes those of the findings
  * @throws FileError
  */
-export function repairedLogs(
+export function logsToRepair(
   fs: FileSystem,
   directory: string,
   findings: readonly Finding[],
   losses: IncompleteLogs,
-): RepairedLog[] {
+): LogToRepair[] {
   const names = new Set(findings.map(({ path }) => relative(directory, dirname(path))));
   const endingEarly = new Set(findings.flatMap(({ lost }) => lost?.partition ?? []));
   for (const name of endingEarly) if (name !== METADATA_PARTITION) names.add(name);
   const compacted = offsetsIn(fs, join(directory, CHECKPOINT.cleaner));
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
   const shortened = new Set(findings.filter(({ isAtEnd }) => isAtEnd).map(({ path }) => path));
-  return [...names].flatMap((name): RepairedLog | [] => {
+  return [...names].flatMap((name): LogToRepair | [] => {
     const path = join(directory, name);
     const parsed = parsePartitionDirectoryName(name);
     if (parsed === undefined || fs.info(path) === undefined) return [];
     const offset = losses.offsetOf(parsed.topic, parsed.partition);
-    if (offset === undefined) return { path, markers: [], uncertain: [] };
+    if (offset === undefined) return { ...parsed, path, markers: [], uncertain: [] };
     const atShutdown = shutdown?.segments?.[name]?.map(([baseOffset]) => baseOffset);
     const listed = atShutdown ?? [...listedIn(fs, path).segments.keys()];
     const [endsEarly, last] = [endingEarly.has(name), atShutdown?.at(-1)];
     if (endsEarly && last !== undefined) shortened.add(join(path, fileName(last, SUFFIX.log)));
     const compactedOffset = compacted.get(name) ?? 0;
-    return { path, ...missingMarkers(fs, path, { offset, shortened, endsEarly, listed, compactedOffset }) };
+    return { ...parsed, path, ...missingMarkers(fs, path, { offset, shortened, endsEarly, listed, compactedOffset }) };
   });
 }
