@@ -115,6 +115,21 @@ test.each(['afterKill', 'afterPowerLoss'] as const)('a repair that is repeated %
   }
 });
 
+test('the verification after an interrupted repair names the transactions that it has aborted', () => {
+  const [random, fs] = [new SeededRandom(2), new MemoryFileSystem()];
+  const kit = transactions(random, fs);
+  deleteThirdSegment(kit);
+  fs.fault = (operation, path) => {
+    if (operation === 'remove' && path.endsWith(SUFFIX.snapshot)) throw new FileError('EIO', operation, path);
+  };
+  expect(() => repairAll(kit, random)).toThrow('EIO');
+  expect(
+    findings(kit)
+      .map(({ problem }) => problem)
+      .join(),
+  ).toContain('is aborted, because its result is unknown');
+});
+
 test('a repair waits until a whole log can be verified, and then keeps its intact batches', () => {
   const [random, fs] = [new SeededRandom(4), new MemoryFileSystem()];
   const kit = transactions(random, fs);

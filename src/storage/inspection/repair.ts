@@ -6,7 +6,6 @@ import {
   runSteps,
   silentLogger,
   type Clock,
-  type File,
   type FileSystem,
   type Logger,
   type Random,
@@ -22,13 +21,11 @@ import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../m
 import { offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
+import { cutOut, trySaving } from './cut-out.ts';
 import { lossOf, type Finding } from './finding.ts';
-import type { MissingMarker } from './missing-markers.ts';
 import { logsToRepair, type LogToRepair } from './logs-to-repair.ts';
-import { rewriteSegment } from './rewrite-segment.ts';
 import { removeFindings, storeFindings } from './unfinished-repair.ts';
 import { emptyBatches } from './unreadable-batches.ts';
-import { survivingBatches, type SegmentSection } from '../segments/surviving-batches.ts';
 
 export interface RepairOptions {
   readonly fs: FileSystem;
@@ -92,10 +89,10 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
   const losses = withLosses(findings, options);
   const logs = logsToRepair(fs, directory, findings, losses);
   refuseUnverified(all, logs);
-  const repairs = [...damaged].flatMap((path) => saveDamage(path, options));
+  for (const path of damaged) if (fs.info(path) !== undefined) trySaving(path, options);
   if (unreadable.length > 0) makeDurableDirectory(fs, damagedDirectory);
   // After a failure up to here, the directory is unchanged, and a broker can use it.
-  storeFindings(fs, directory, findings);
+  storeFindings(fs, directory, findings.concat(logs.flatMap(plannedMarkers)));
   // Tells the broker which logs it must copy from other replicas, because a repaired log looks complete.
   runSteps(losses.writing());
   const recoveryPath = join(directory, CHECKPOINT.recoveryPoint);
@@ -103,7 +100,7 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
   acceptGaps(damaged, options);
   // Precedes the removal of indexes and snapshots, from which a repeated repair would find the remaining markers.
-  for (const each of rewriteSegments(fs, damaged, logs)) repairs.push(each);
+  const repairs = [...rewriteSegments(damaged, logs, options)];
   for (const path of unreadable) repairs.push({ path, done: emptyBatches(fs, path, damagedDirectory) });
   for (const path of pathsFor('rebuild')) {
     const offsets = checkpoints.get(path);
@@ -117,6 +114,10 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
   removeFindings(fs, directory);
   return repairs;
 }
+
+/** Lets a repeated repair report the markers that an interrupted one has already written. */
+const plannedMarkers = ({ markers }: LogToRepair): Finding[] =>
+  markers.map(({ path, done }) => ({ path, problem: `a repair may have ${done}`, remedy: 'none' }));
 
 /** The recovery of a log would truncate it at any damage that the verification has not reached. */
 function refuseUnverified(findings: readonly Finding[], logs: readonly LogToRepair[]): void {
@@ -166,9 +167,9 @@ function withLosses(findings: readonly Finding[], { fs, directory }: RepairOptio
 }
 
 function* rewriteSegments(
-  fs: FileSystem,
   damaged: ReadonlySet<string>,
   logs: readonly LogToRepair[],
+  options: RepairOptions,
 ): Generator<Repair, void, undefined> {
   const markers = groupBy(
     logs.flatMap((each) => each.markers),
@@ -176,7 +177,9 @@ function* rewriteSegments(
   );
   for (const path of [...new Set([...damaged, ...markers.keys()])].sort()) {
     const own = markers.get(path) ?? [];
-    if (fs.info(path) !== undefined) cutOut(fs, path, own);
+    const cuts = options.fs.info(path) === undefined ? [] : cutOut(path, own, options);
+    for (const done of cuts) yield { path, done };
+    if (cuts.length === 0 && damaged.has(path)) yield { path, done: 'the missing records are recorded as lost' };
     yield* own;
   }
   for (const { path, uncertain } of logs)
@@ -185,49 +188,6 @@ function* rewriteSegments(
         path,
         done: `warning: producer ${producerId} may have lost a marker. Its transaction then stays open, or gets the result of the next one`,
       };
-}
-
-function sectionsOf(fs: FileSystem, path: string, file: File): Iterable<SegmentSection> {
-  const baseOffset = offsetOfFileName(basename(path), SUFFIX.log) ?? 0;
-  const endOffset = offsetsAmong(fs.list(dirname(path)), SUFFIX.log).find((each) => each > baseOffset);
-  return survivingBatches(file, baseOffset, endOffset);
-}
-
-/** Rewrites the segment with its valid batches only, and with `markers`, which are in offset order. */
-function cutOut(fs: FileSystem, path: string, markers: readonly MissingMarker[]): void {
-  rewriteSegment(fs, path, function* (source) {
-    let next = 0;
-    for (const section of sectionsOf(fs, path, source)) {
-      if (section.kind !== 'batch') continue;
-      for (let marker = markers[next]; marker && marker.offset < section.batch.baseOffset; marker = markers[++next])
-        yield marker.bytes;
-      yield section.batch.bytes;
-    }
-    for (const { bytes } of markers.slice(next)) yield bytes;
-  });
-}
-
-/** Saves the bytes that `cutOut` will remove. Returns the descriptions of both. */
-function saveDamage(path: string, { fs, damagedDirectory }: RepairOptions): Repair[] {
-  const onlyMissing = [{ path, done: 'the missing records are recorded as lost' }];
-  if (fs.info(path) === undefined) return onlyMissing;
-  const repairs: Repair[] = [];
-  const source = fs.open(path);
-  try {
-    for (const section of sectionsOf(fs, path, source)) {
-      if (section.kind !== 'damage') continue;
-      const { position, bytes } = section;
-      const kept = join(damagedDirectory, basename(dirname(path)), `${basename(path)}.${position}`);
-      const content = Buffer.alloc(bytes);
-      source.read(content, position);
-      makeDurableDirectory(fs, dirname(kept));
-      fs.replaceFile(kept, content);
-      repairs.push({ path, done: `cut ${bytes} bytes out at position ${position}, kept in ${kept}` });
-    }
-  } finally {
-    source.close();
-  }
-  return repairs.length > 0 ? repairs : onlyMissing;
 }
 
 /** Runs a full recovery of the log, after removing files that were derived from the removed batches. Returns its recovery point. */
