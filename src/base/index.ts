@@ -47,6 +47,7 @@ export {
   type WaitingWork,
   type Work,
 } from './in-slices.ts';
+export { isInside } from './is-inside.ts';
 export { countBefore } from './count-before.ts';
 export { bootId, bootTimeMs } from './boot.ts';
 export { holdProcess } from './hold-process.ts';

@@ -1,11 +1,12 @@
 import { once } from 'node:events';
-import { basename, dirname, join, resolve, sep } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { Command } from 'commander';
 import {
   diskFileSystem as fs,
   FileError,
   isError,
   isFileError,
+  isInside,
   Progress,
   systemClock,
   systemRandom,
@@ -261,8 +262,7 @@ const losesSchemas = (finding: Finding): boolean =>
 
 function damagedDirectoryOf(folder: string, saveIn = dirname(resolve(folder))): string {
   const path = resolve(saveIn, `${basename(resolve(folder))}.damaged`);
-  if (path.startsWith(resolve(folder) + sep))
-    throw new LogDirectoryError(folder, `--save-in must be outside of ${folder}`);
+  if (isInside(path, folder)) throw new LogDirectoryError(folder, `--save-in must be outside of ${folder}`);
   return path;
 }
 

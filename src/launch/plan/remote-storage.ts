@@ -1,4 +1,4 @@
-import { isAbsolute, relative, sep } from 'node:path';
+import { isInside } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import { REMOTE_STORAGE, type RemoteStorageSettings } from '../../config/index.ts';
 
@@ -18,11 +18,6 @@ export function refuseRemoteStorage(
   const outer = dataFolders.find((folder) => isInside(location.path, folder));
   if (outer !== undefined)
     refuse(`the remote storage ${location.path} is in the data folder ${outer}: choose a folder outside of it`);
-}
-
-function isInside(path: string, folder: string): boolean {
-  const way = relative(folder, path);
-  return !isAbsolute(way) && way.split(sep)[0] !== '..';
 }
 
 function refuse(message: string): never {
