@@ -18,6 +18,7 @@ import {
   dumpFile,
   prepareRepair,
   lacksInventory,
+  lossMarksIn,
   lossOf,
   partitionsOf,
   partlyCopiedLogs,
@@ -215,6 +216,8 @@ async function verify(folders: string[]): Promise<void> {
         process.stderr.write(
           `warning: ${path} was being copied from its leader after a loss. Its files former-* may have records that its log lacks.\n`,
         );
+      for (const path of lossMarksIn(fs, folder))
+        process.stderr.write(`warning: ${path} marks a partition that has lost records. Remove it to accept that.\n`);
       for (const { path, from, to } of gaps)
         process.stderr.write(
           `warning: no segment has the offsets ${from} to ${to - 1} after ${path}. They are lost, unless the topic was compacted.\n`,

@@ -52,7 +52,7 @@ export class GapLeaders {
     this.reportOnlyReplica(log, 'synced records', image);
   }
 
-  reportOnlyReplica(replica: Replica, lost: 'synced records' | 'its log directory', image: MetadataImage): void {
+  reportOnlyReplica(replica: Replica, lost: string, image: MetadataImage): void {
     const { topic, partition } = replica;
     if (this.#logs.acceptsLoss(topic, image)) return;
     this.#options.logger.error(

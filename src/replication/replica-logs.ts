@@ -19,6 +19,7 @@ import {
 import { ErrorCode } from '../wire/index.ts';
 import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
+import { lossOfDirectory } from './former-directory.ts';
 import { GapLeaders } from './gap-leaders.ts';
 import type { Assignment } from './replica-moves.ts';
 import {
@@ -77,7 +78,9 @@ export class ReplicaLogs {
       markLoss: (replica) => {
         const { directories } = options;
         const log = directories.log(replica.topic, replica.partition);
-        const directory = log === undefined ? directories.online[0] : directories.directoryOf(log);
+        // An unused directory may be the mount point of a missing disk, whose return would cover the mark.
+        const lasting = directories.online.find(({ wasUsed }) => wasUsed) ?? directories.online[0];
+        const directory = log === undefined ? lasting : directories.directoryOf(log);
         const marked = directory?.markLoss(replica, this.#isStarting);
         if (marked !== undefined) this.#syncs.push(marked);
       },
@@ -125,8 +128,7 @@ export class ReplicaLogs {
     const config = this.#configOf(topic.name, image);
     const onlyCopy = this.#onlyCopy(topic, partition, image);
     // The new folder would hide the loss from the next start, so the mark comes first.
-    if (onlyCopy === 'certain' && this.#wasInFormerDirectory(topic, partition))
-      this.gapLeaders.reportOnlyReplica({ ...where, topicId: topic.id }, 'its log directory', image);
+    if (onlyCopy === 'certain') this.#reportLostDirectory(topic, partition, image);
     try {
       const log = directories.openLog({
         topic: topic.name,
@@ -162,18 +164,12 @@ export class ReplicaLogs {
     }
   }
 
-  /** Whether the metadata has the replica in a directory that was replaced, removed or not mounted, and no other one has its folder. */
-  #wasInFormerDirectory({ name }: Topic, partition: Partition): boolean {
+  #reportLostDirectory({ name, id }: Topic, partition: Partition, image: MetadataImage): void {
     const { nodeId, directories, isInMemory } = this.#options;
-    if (!this.#isStarting || isInMemory === true || partition.addingReplicas.includes(nodeId)) return false;
-    const assigned = this.#assignedTo(partition);
-    if (assigned === UNASSIGNED || assigned === MIGRATING || directories.hasOffline) return false;
-    return (
-      directories.log(name, partition.index) === undefined &&
-      directories.online.every(
-        ({ directoryId, unopened }) => directoryId !== assigned && unopened.get(name, partition.index) === undefined,
-      )
-    );
+    if (!this.#isStarting || isInMemory === true || partition.addingReplicas.includes(nodeId)) return;
+    const replica = { topic: name, topicId: id, partition: partition.index };
+    const lost = lossOfDirectory(directories, replica, this.#assignedTo(partition));
+    if (lost !== undefined) this.gapLeaders.reportOnlyReplica(replica, lost, image);
   }
 
   /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */

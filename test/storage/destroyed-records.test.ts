@@ -136,12 +136,37 @@ describe('a second log directory that is empty at a start', () => {
     expect(await statusOf('/health')).toBe(200);
   });
 
-  test('is no loss if its folders were moved', async () => {
+  test.each(['a clean stop', 'a crash'])('fails it again when the disk from %s covers new records', async (end) => {
     const fs = await withSecondDirectory();
-    fs.makeDirectory('/data/bills-0');
-    for (const name of fs.list('/other/bills-0'))
-      fs.replaceFile(`/data/bills-0/${name}`, fs.readFile(`/other/bills-0/${name}`));
+    if (end === 'a crash') fs.remove('/other/.kafka_cleanshutdown');
+    fs.rename('/other', '/unmounted');
+    await restart(fs, { ...configs, 'cordoned.log.dirs': '/data' });
+    await produceTo(wire, 'bills', batchOf(['covered']));
+    await stop();
+    fs.removeTree(straysIn(fs)[0]!);
     fs.removeTree('/other');
+    fs.rename('/unmounted', '/other');
+    await restart(fs, configs);
+    expect([await statusOf('/health'), straysIn(fs)]).toEqual([503, [expect.stringContaining('bills-0')]]);
+    expect(logger.lines.map(({ message }) => message)).toContainEqual(expect.stringContaining('may be an older one'));
+    fs.removeTree(straysIn(fs)[0]!);
+    await restart(fs, configs);
+    expect(await statusOf('/health')).toBe(200);
+  });
+
+  test('gets no marks, which its disk would cover', async () => {
+    const fs = await withSecondDirectory();
+    fs.removeTree('/other');
+    await restart(fs, { 'log.dirs': '/other,/data', 'metadata.log.dir': '/data' });
+    expect(straysIn(fs)).toEqual([expect.stringContaining('/data/bills-0')]);
+  });
+
+  test.each(['/data', '/other'])('is no loss if its folders were moved to %s', async (target) => {
+    const fs = await withSecondDirectory();
+    fs.rename('/other', '/former');
+    fs.makeDirectory(`${target}/bills-0`);
+    for (const name of fs.list('/former/bills-0'))
+      fs.replaceFile(`${target}/bills-0/${name}`, fs.readFile(`/former/bills-0/${name}`));
     await restart(fs, configs);
     expect([await statusOf('/health'), (await fetchFrom(wire, 'bills', 0)).highWatermark]).toEqual([200, 1]);
   });

@@ -1,8 +1,17 @@
 /** Whole batches that are missing at the end of an older segment: no checksum shows them. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';
@@ -344,6 +353,17 @@ test('`log verify` warns that a folder may be incomplete after a crash', async (
   rmSync(join(dataDir(), '.kafka_cleanshutdown'));
   rmSync(pathOf(`${'0'.repeat(20)}.log`));
   expect(ottlaLog('verify').stderr).toContain('is not from a clean stop');
+});
+
+test('`log verify` warns of a loss that a start has marked, until the mark is removed', async () => {
+  await produceNine();
+  // A test broker marks no loss.
+  const mark = join(dataDir(), `orders-0.${'0'.repeat(32)}-stray`, 'loss');
+  mkdirSync(dirname(mark));
+  writeFileSync(mark, '');
+  expect(ottlaLog('verify').stderr).toContain(`warning: ${mark} marks a partition that has lost records`);
+  rmSync(mark);
+  expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
 });
 
 test('`log verify` fails if the metadata log was deleted after a clean stop', async () => {

@@ -77,6 +77,8 @@ export class LogDirectory {
   readonly unopened: UnopenedPartitions;
   /** Whether the directory had no partition at startup. */
   readonly isEmpty: boolean;
+  /** Whether the directory had checkpoints of an earlier run at startup. */
+  readonly wasUsed: boolean;
 
   readonly #fs: FileSystem;
   readonly #clock: Clock;
@@ -135,7 +137,7 @@ export class LogDirectory {
     });
     this.saved = new SavedRecords(fs, path, this.#deleted);
     const folders = this.#deleted.removeLeftovers(fs.list(path));
-    const hadCheckpoints = folders.some((name) => name.endsWith('-checkpoint'));
+    this.wasUsed = folders.some((name) => name.endsWith('-checkpoint'));
     this.unopened = new UnopenedPartitions(
       {
         ...options,
@@ -143,7 +145,7 @@ export class LogDirectory {
         deleted: this.#deleted,
         onDeleted: (partitions) => {
           // A new directory has no offsets to remove, and writing four empty files would delay its start by eight syncs.
-          if (partitions.length === 0 && this.isEmpty && !hadCheckpoints) return;
+          if (partitions.length === 0 && this.isEmpty && !this.wasUsed) return;
           for (const each of partitions) this.#checkpoints.forget(each);
           this.#finishDeletion();
         },

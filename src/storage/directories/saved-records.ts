@@ -79,6 +79,14 @@ export class SavedRecords {
   }
 }
 
+/** The paths of the files in a log directory that mark a loss. @throws FileError */
+export const lossMarksIn = (fs: FileSystem, directory: string): string[] =>
+  fs
+    .list(directory)
+    .filter((name) => parseStrayDirectoryName(name) !== undefined)
+    .map((name) => join(directory, name, LOSS_MARKER))
+    .filter((path) => unlessUnreadable(() => fs.info(path) !== undefined));
+
 const folderName = (replica: Replica): string =>
   strayDirectoryName(replica, Buffer.from(replica.topicId, 'base64url').toString('hex'));
 
