@@ -1,4 +1,4 @@
-import { every, mapInSlices, nextTurn, type Clock } from '../base/index.ts';
+import { every, inSlices, nextTurn, type Clock, type Work } from '../base/index.ts';
 import { LogCleaner, type LogDirectories } from '../storage/index.ts';
 import type { BrokerContext } from './context.ts';
 import { cleanerConfig } from './effective-configs.ts';
@@ -12,6 +12,10 @@ async function startDueFlushes(directories: LogDirectories, clock: Clock): Promi
   let started = 0;
   for (const log of directories.logs())
     if (log.flushIfDue() && ++started % FLUSHES_PER_TURN === 0) await nextTurn(clock);
+}
+
+function* expiringProducers(directories: LogDirectories, clock: Clock): Work {
+  for (const log of directories.logs()) yield* log.expiringProducers(clock.now());
 }
 
 /** Starts the periodic work on logs: flushing, retention, checkpoints, expiry of producers. */
@@ -36,7 +40,7 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
     () => void directories.checkpointLogStartsLater(),
   );
   repeat(started.get('producer.id.expiration.check.interval.ms'), () => {
-    void mapInSlices(clock, directories.logs(), (log) => log.expireProducers(clock.now()));
+    void inSlices(clock, expiringProducers(directories, clock));
   });
 }
 

@@ -1,4 +1,4 @@
-import type { Clock } from '../base/index.ts';
+import { atOnce, type Clock } from '../base/index.ts';
 import { partitionName, type Client, type FetchedPartition, type OffsetRange } from '../client/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { buildBatch, controlRecordKey, endTransactionMarker, type RecordBatch } from '../wire/records/index.ts';
@@ -106,7 +106,7 @@ export class PartitionCopy implements BatchSink {
     this.#bytesSinceExpiration += bytes.length;
     if (this.#bytesSinceExpiration < EXPIRATION_INTERVAL_BYTES) return;
     this.#bytesSinceExpiration = 0;
-    for (const log of this.#logs) log.expireProducers(this.#context.askedAt, PRODUCER_EXPIRATION_MS);
+    for (const log of this.#logs) atOnce(log.expiringProducers(this.#context.askedAt, PRODUCER_EXPIRATION_MS));
   }
 
   deletedBefore(offset: number): void {

@@ -128,7 +128,7 @@ function loadSegments(
   const logStartOffset = isTiered ? startOffset : Math.max(startOffset, first.baseOffset);
   epochs.truncateFromStart(logStartOffset);
   epochs.truncateFromEnd(logEndOffset);
-  producers.expire(clock.now(), options.producerIdExpirationMs());
+  atOnce(producers.expiring(clock.now(), options.producerIdExpirationMs()));
   const bases = new Set(segments.map(({ baseOffset }) => baseOffset));
   snapshots.keep((offset) => bases.has(offset));
   // Without this sync, deleted files could reappear after a crash, behind batches that are written from now on.

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { MemoryFileSystem, SeededRandom } from '../base/index.ts';
+import { atOnce, MemoryFileSystem, SeededRandom } from '../base/index.ts';
 import { CleanerFixture } from './compaction/cleaner-fixture.ts';
 import { append, LogFixture, read } from './log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
@@ -91,7 +91,7 @@ describe('the retry of a batch before the last five', () => {
     const { kit, batch, send } = producing();
     const leader = kit.open();
     send(leader, 0, 10);
-    leader.expireProducers(kit.clock.now() + 86_400_000);
+    atOnce(leader.expiringProducers(kit.clock.now() + 86_400_000));
     send(leader, 12, 20);
     kit.endTurn();
     const follower = new LogFixture().open();

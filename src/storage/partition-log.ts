@@ -1,6 +1,6 @@
 import type { FormerSegments } from './former-segments.ts';
 import { prepareToRead, prepareToScan } from './read-preparation.ts';
-import { type DiskSteps, type Syncable, type WaitingWork } from '../base/index.ts';
+import { type DiskSteps, type Syncable, type WaitingWork, type Work } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
@@ -412,8 +412,8 @@ export class PartitionLog {
   }
 
   /** Removes the state of producers that have been inactive for longer than this, by default `producer.id.expiration.ms`. */
-  expireProducers(now: number, expirationMs = this.#state.producerIdExpirationMs()): void {
-    this.#state.producers.expire(now, expirationMs);
+  expiringProducers(now: number, expirationMs = this.#state.producerIdExpirationMs()): Work {
+    return this.#state.producers.expiring(now, expirationMs);
   }
 
   // Deleting and truncating

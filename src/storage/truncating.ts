@@ -1,4 +1,4 @@
-import { assert, isError, type DiskSteps, type WaitingWork, type Work } from '../base/index.ts';
+import { assert, atOnce, isError, type DiskSteps, type WaitingWork, type Work } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
@@ -209,7 +209,7 @@ function removeFrom(log: LogState, offset: number, keepsRecords: boolean): void 
   }
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = prepared?.endOffset === offset ? prepared : producerStateAt(segments.all, snapshots, offset);
-  log.producers.expire(context.clock.now(), log.producerIdExpirationMs());
+  atOnce(log.producers.expiring(context.clock.now(), log.producerIdExpirationMs()));
 }
 
 /** Implements `PartitionLog.syncTruncation`. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ZERO_UUID } from '../../base/index.ts';
+import { atOnce, ZERO_UUID } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { LeaderFixture } from '../../replication/leader-fixture.ts';
 import type { Replicas } from '../../replication/index.ts';
@@ -70,8 +70,8 @@ test.each([
     let current: ReturnType<Replicas['leader']> = leader;
     const check: TransactionMembership['check'] = () => {
       // A check for expiry ten minutes after the first drops an unused verification.
-      leader.log.expireProducers(0);
-      leader.log.expireProducers(600_000);
+      atOnce(leader.log.expiringProducers(0));
+      atOnce(leader.log.expiringProducers(600_000));
       current = later[after];
       return Promise.resolve(NO_ERRORS);
     };

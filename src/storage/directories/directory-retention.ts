@@ -51,7 +51,7 @@ export class DirectoryRetention {
 
   *#enforcing(now: number): WaitingWork {
     yield* this.#deletingExpired(now);
-    for (const log of this.#options.logs()) yield log.expireProducers(now);
+    for (const log of this.#options.logs()) yield* log.expiringProducers(now);
     for (const log of this.#uncompactedLogs()) {
       if (log.config.tiering !== undefined) this.retiredSegments += yield* awaiting(log.tiers.deleteCopied(now));
       if (log.settled !== undefined) yield log.settled;

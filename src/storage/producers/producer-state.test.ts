@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { atOnce } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { append, LogFixture, refuse } from '../log-fixture.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
@@ -69,11 +70,25 @@ describe('an idempotent producer', () => {
     append(log, send(0));
     append(log, kit.batch(['t'], { producerId: 8, producerEpoch: 0, baseSequence: 0, isTransactional: true }));
     kit.clock.advance(86_400_000);
-    log.expireProducers(kit.clock.now() - 1);
+    atOnce(log.expiringProducers(kit.clock.now() - 1));
     expect(log.producers.length).toBe(2);
-    log.expireProducers(kit.clock.now());
+    atOnce(log.expiringProducers(kit.clock.now()));
     expect(log.producers.length).toBe(1);
     expect(append(log, send(9)).isDuplicate).toBe(false);
+  });
+
+  test('stays if it writes while thousands of others expire in steps', () => {
+    const { kit, log } = producing();
+    const write = (producerId: number, baseSequence: number) =>
+      append(log, kit.batch(['v'], { producerId, producerEpoch: 0, baseSequence }));
+    for (let producerId = 0; producerId < 2500; producerId++) write(producerId, 0);
+    kit.clock.advance(86_400_000);
+    const steps = log.expiringProducers(kit.clock.now());
+    steps.next();
+    expect(log.producers).toHaveLength(1500);
+    write(1000, 1);
+    atOnce(steps);
+    expect(log.producers).toMatchObject([{ producerId: 1000, batches: [{}, {}] }]);
   });
 
   test('cannot write a batch outside of its open transaction', () => {

@@ -1,3 +1,4 @@
+import type { Work } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { AppendOptions, MarkerToCheck, VerificationGuard, UnverifiedBatch } from '../segments/log-types.ts';
@@ -8,6 +9,9 @@ import { markerOf } from './transaction-marker.ts';
 
 /** Longer than any verification. */
 const GUARD_LIFETIME_MS = 300_000;
+
+/** Short-lived idempotent producers can leave 100,000s of entries in one partition (KIP-936). */
+const PRODUCERS_PER_STEP = 1000;
 
 export interface CompletedTransaction {
   readonly producerId: number;
@@ -210,15 +214,18 @@ export class ProducerStates {
   }
 
   /** Removes producers that have been inactive for `expirationMs` and have no open transaction. */
-  expire(now: number, expirationMs: number): void {
+  *expiring(now: number, expirationMs: number): Work {
+    let checked = 0;
     for (const [producerId, entry] of this.#entries) {
       const inactiveMs = now - entry.lastTimestampMs;
       if (entry.currentTransactionFirstOffset < 0 && inactiveMs >= expirationMs) this.#entries.delete(producerId);
+      if (++checked % PRODUCERS_PER_STEP === 0) yield;
     }
     for (const [producerId, guard] of this.#guards) {
       guard.expiresAtMs ??= now + GUARD_LIFETIME_MS;
       if (now >= guard.expiresAtMs) this.#guards.delete(producerId);
     }
+    yield;
   }
 
   /** Removes state that refers to deleted records, after the log start offset has moved. */
