@@ -27,6 +27,8 @@ type Broker struct {
 	process  *process
 	fork     string
 	isClosed atomic.Bool
+	// hasUncheckedReads says that this broker or a fork of it may have a read that CheckReads has not seen.
+	hasUncheckedReads atomic.Bool
 }
 
 func connect(ctx context.Context, process *process, fork string) (*Broker, error) {
@@ -63,19 +65,30 @@ func (b *Broker) Close() error {
 	return mistake
 }
 
-// checkAtEnd ignores other errors than a mistake, because an older executable does not have the operation.
+// checkAtEnd fails for a mistake, and for reads that the process cannot check any more.
 func (b *Broker) checkAtEnd() error {
-	if b.isClosed.Load() || b.process.hasEnded() {
+	hasRead := b.hasUncheckedReads.Swap(false)
+	if b.isClosed.Load() || b.process.isStopped.Load() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), stopLimit)
-	defer cancel()
 	var refusal *Error
-	if errors.As(b.CheckReads(ctx), &refusal) && refusal.Code == "failed" {
-		b.process.mistake.Store(refusal)
-		return refusal
+	if !b.process.hasEnded() {
+		ctx, cancel := context.WithTimeout(context.Background(), stopLimit)
+		defer cancel()
+		err := b.CheckReads(ctx)
+		// An older executable does not have the operation.
+		if err == nil || errors.As(err, &refusal) && refusal.Code != "failed" {
+			return nil
+		}
 	}
-	return nil
+	if refusal == nil {
+		if !hasRead || b.process.isStopped.Load() {
+			return nil
+		}
+		refusal = &Error{"failed", "the reads of the test are not checked, because the broker has died or hangs"}
+	}
+	b.process.mistake.Store(refusal)
+	return refusal
 }
 
 // Log returns the last lines that the broker has printed.
@@ -123,6 +136,7 @@ func (b *Broker) ForkAt(ctx context.Context, snapshot Snapshot) (*Broker, error)
 	if err := b.call(ctx, "fork", object{}.set("snapshot", snapshot.ID), &result); err != nil {
 		return nil, err
 	}
+	b.hasUncheckedReads.Store(true)
 	return connect(ctx, b.process, result.Broker)
 }
 

@@ -83,11 +83,27 @@ func (o object) with(options []WaitOption) object {
 
 // call runs an operation, and decodes its result into result unless that is nil.
 func (b *Broker) call(ctx context.Context, operation string, parameters object, result any) error {
+	return b.callWithin(ctx, limitOf(parameters), operation, parameters, result)
+}
+
+// How long a process may take for an answer, in addition to the time of a wait.
+var answerLimit = 2 * time.Minute
+
+func limitOf(parameters object) time.Duration {
+	timeout, _ := parameters["timeout"].(float64)
+	during, _ := parameters["during"].(float64)
+	// A Duration overflows after 292 years.
+	const maxMilliseconds = 1e12
+	return answerLimit + time.Duration(min(max(timeout+during, 0), maxMilliseconds))*time.Millisecond
+}
+
+func (b *Broker) callWithin(ctx context.Context, limit time.Duration, operation string, parameters object, result any) error {
 	body, err := json.Marshal(parameters)
 	if err != nil {
 		return fmt.Errorf("ottla: %s: %w", operation, err)
 	}
-	ctx, cancel := forCleanup(ctx, operation)
+	silence := fmt.Errorf("the broker has not answered in %v; it may be paused", limit)
+	ctx, cancel := context.WithTimeoutCause(forCleanup(ctx, operation), limit, silence)
 	defer cancel()
 	return b.send(ctx, http.MethodPost, operation, bytes.NewReader(body), result)
 }
@@ -97,11 +113,11 @@ var ofCleanup = strings.Fields(`transcript requests explain records checkReads w
 	findings clearRequests stopTurbulence fault/remove heal broker/resume broker/restart controller/resume controller/restart`)
 
 // forCleanup lets these operations run with a context that is already canceled, as that of a test is in its Cleanup.
-func forCleanup(ctx context.Context, operation string) (context.Context, context.CancelFunc) {
+func forCleanup(ctx context.Context, operation string) context.Context {
 	if errors.Is(ctx.Err(), context.Canceled) && slices.Contains(ofCleanup, operation) {
-		return context.WithTimeout(context.WithoutCancel(ctx), startLimit)
+		return context.WithoutCancel(ctx)
 	}
-	return ctx, func() {}
+	return ctx
 }
 
 func (b *Broker) send(ctx context.Context, method, operation string, body io.Reader, result any) error {

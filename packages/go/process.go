@@ -52,6 +52,7 @@ type process struct {
 	mistake atomic.Pointer[Error]
 	// reporters is the number of running tests that will report the mistake.
 	reporters atomic.Int32
+	isStopped atomic.Bool
 
 	mutex    sync.Mutex
 	lines    []string
@@ -163,6 +164,7 @@ func isClosed(signal chan struct{}) bool {
 
 // stop waits until the process has ended. Closing and killing fail only if it already has.
 func (p *process) stop() error {
+	p.isStopped.Store(true)
 	_ = p.channel.closeInput()
 	select {
 	case <-p.ended:

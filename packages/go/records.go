@@ -148,6 +148,7 @@ func (b *Broker) MatchingRecords(ctx context.Context, topic string, match Record
 // another encoding. The read cannot tell, because the application may still create the topic.
 // [Start], [Broker.ReportTo] and [Broker.Close] call it at the end.
 func (b *Broker) CheckReads(ctx context.Context) error {
+	b.hasUncheckedReads.Store(false)
 	return b.call(ctx, "checkReads", object{}, nil)
 }
 
@@ -212,9 +213,9 @@ func (b *Broker) readWith(ctx context.Context, e encoder, operation string, para
 		Wait      string           `json:"wait"`
 		Questions []question       `json:"questions"`
 	}
-	ctx, cancel := forCleanup(ctx, operation)
-	defer cancel()
+	ctx = forCleanup(ctx, operation)
 	var result step
+	b.hasUncheckedReads.Store(true)
 	err = b.call(ctx, operation, parameters, &result)
 	for err == nil && result.Wait != "" {
 		answers := make([]bool, len(result.Questions))
@@ -223,7 +224,7 @@ func (b *Broker) readWith(ctx context.Context, e encoder, operation string, para
 		}
 		next := object{"wait": result.Wait, "answers": answers}
 		result = step{}
-		err = b.call(ctx, "wait/answer", next, &result)
+		err = b.callWithin(ctx, limitOf(parameters), "wait/answer", next, &result)
 	}
 	return result.Records, err
 }

@@ -14,6 +14,9 @@ import (
 	"time"
 )
 
+// The exit code of the command for a wrong use.
+const unknownFlag = 2
+
 var requestsLine = regexp.MustCompile(`^Ottla takes requests on port (\d+) with the token (\w+)`)
 
 // sharedProcess is "ottla start --on-request". A connection to it is the input and the output of one broker. It has no
@@ -94,9 +97,9 @@ func startShared(ctx context.Context, own *exec.Cmd) (s *sharedProcess, isTooOld
 			return &sharedProcess{command, input, "127.0.0.1:" + found[1], found[2]}, false
 		}
 	}
-	_ = command.Process.Kill()
+	defer context.AfterFunc(ctx, func() { _ = command.Process.Kill() })()
 	_ = command.Wait()
-	return nil, lines.Err() == nil
+	return nil, command.ProcessState.ExitCode() == unknownFlag
 }
 
 // open returns nil if the process has ended, hangs or refuses the request.

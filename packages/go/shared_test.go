@@ -100,3 +100,25 @@ func TestAnOlderExecutableIsAskedOnce(t *testing.T) {
 	log, _ := os.ReadFile(filepath.Join(folder, "ottla.log"))
 	expect(t, string(log) == "asked\n", "the flag is tried once")
 }
+
+func TestAProcessThatDiesDuringItsLaunchIsTriedAgain(t *testing.T) {
+	current, _ := exec.LookPath("ottla")
+	folder := t.TempDir()
+	script := fmt.Sprintf("#!/bin/sh\nmkdir $0.once 2>&- && kill -9 $$\nexec '%s' \"$@\"\n", current)
+	_ = os.WriteFile(filepath.Join(folder, "ottla"), []byte(script), 0o700)
+	t.Setenv("PATH", folder+":"+os.Getenv("PATH"))
+	Start(t)
+	expect(t, pidOf(Start(t)) == pidOf(Start(t)), "later brokers share a process")
+}
+
+func TestASuspendedProcessFailsAWaitAndTheCheckOfItsReads(t *testing.T) {
+	broker := Start(t, WithDataDir(t.TempDir()))
+	_, _ = broker.Records(t.Context(), "orders")
+	defer func(answer, stop time.Duration) { answerLimit, stopLimit = answer, stop }(answerLimit, stopLimit)
+	answerLimit, stopLimit = 10*time.Millisecond, 100*time.Millisecond
+	_ = broker.process.channel.owner.Signal(syscall.SIGSTOP)
+	err := broker.WaitForTopic(t.Context(), "orders", Timeout(200*time.Millisecond))
+	expect(t, strings.Contains(fmt.Sprint(err), "has not answered in 210ms"), "the wait ends")
+	expect(t, strings.Contains(fmt.Sprint(broker.Close()), "are not checked"), "Close fails")
+	expect(t, broker.process.mistake.Swap(nil) != nil, "the test would fail")
+}

@@ -1,4 +1,7 @@
 import asyncio
+import socket
+import threading
+from collections.abc import Awaitable
 
 import pytest
 
@@ -43,3 +46,70 @@ def test_a_blocking_wait_names_the_event_loop(ottla: Broker) -> None:
             ottla.wait_for_records("orders", count=0, during="1 ms")
 
     asyncio.run(scenario())
+
+
+@pytest.mark.parametrize("timeout", ["1 ms", "1 h"])
+def test_a_failed_or_running_task_without_await_fails(timeout: str) -> None:
+    async def scenario() -> None:
+        async with start_async() as broker:
+            await asyncio.wait([asyncio.create_task(broker.wait_for_topic("orders", timeout=timeout))], timeout=0.3)
+
+    with pytest.raises(RuntimeError, match="did not await wait_for_topic"):
+        asyncio.run(scenario())
+
+
+def test_stop_fails_only_for_the_calls_without_await() -> None:
+    async def scenario() -> None:
+        broker = await start_async()
+        await asyncio.gather(broker.wait_for_topic("orders", timeout="1 ms"), return_exceptions=True)
+        broker.wait_for_records("orders").close()
+        with pytest.raises(RuntimeError, match=r"did not await wait_for_records$"):
+            await broker.stop()
+        assert not broker.is_running
+
+    asyncio.run(scenario())
+
+
+def test_a_wrapped_broker_is_checked_at_the_end_of_the_run(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile("""
+        from ottla import AsyncBroker
+
+        def test_it(ottla_session):
+            AsyncBroker(ottla_session).wait_for_records("orders").close()
+    """)
+    pytester.runpytest_subprocess().stdout.fnmatch_lines(["*did not await wait_for_records*", "*1 error*"])
+
+
+def cancel(call: Awaitable[object]) -> set[threading.Thread]:
+    """Returns the thread of the call."""
+
+    async def scenario() -> None:
+        task = asyncio.ensure_future(call)
+        await asyncio.sleep(0)
+        task.cancel()
+
+    before = set(threading.enumerate())
+    asyncio.run(scenario())
+    return {thread for thread in threading.enumerate() if thread.name == "ottla call"} - before
+
+
+def test_a_cancelled_start_frees_its_port() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        address = probe.getsockname()
+    for thread in cancel(start_async(port=address[1])):
+        thread.join()
+    with pytest.raises(ConnectionError):
+        socket.create_connection(address)
+
+
+def test_a_cancelled_wait_gets_no_later_record(ottla_async: AsyncBroker) -> None:
+    seen: list[object] = []
+
+    def note(record: object) -> bool:
+        seen.append(record)
+        return True
+
+    [thread] = cancel(ottla_async.wait_for_records("orders", note, timeout="1 m"))
+    ottla_async.sync.produce("orders", "tea")
+    thread.join()
+    assert seen == []

@@ -80,3 +80,31 @@ with ottla.start() as broker:
 """
     result = subprocess.run([sys.executable, "-Xdev", "-c", program], capture_output=True, text=True, timeout=120)
     assert (result.returncode, result.stderr) == (0, "")
+
+
+@on_posix
+@pytest.mark.parametrize("name", ["SIGKILL", "SIGSTOP"])
+def test_a_test_whose_reads_cannot_be_checked_fails_and_the_next_runs(pytester: pytest.Pytester, name: str) -> None:
+    pytester.makepyfile(f"""
+        import signal
+        from ottla import _control, _shared
+
+        def test_first(ottla):
+            assert ottla.records("orders") == []
+            child = _shared.keeper._shared.child
+            child.send_signal(signal.{name})
+            ottla._process._reader.join(0.5)
+            _control._ANSWER_SECONDS = _shared.STOP_SECONDS = 0.1
+
+            def kill(original=child.kill):
+                _control._ANSWER_SECONDS = _shared.STOP_SECONDS = 60
+                original()
+
+            child.kill = kill
+            if "{name}" == "SIGKILL":
+                kill()
+
+        def test_next(ottla):
+            ottla.produce("orders", "tea")
+    """)
+    pytester.runpytest_subprocess().assert_outcomes(passed=2, errors=1)

@@ -62,7 +62,7 @@ export class RetentionWarning {
     this.#warned.add(topic);
     const text =
       `a new record of ${topic} has the timestamp ${isoTime(timestamp)}, and the broker's time is ${isoTime(now)}: ` +
-      'it is older than retention.ms and will be deleted soon; { stampRecords: true } lets the broker set timestamps';
+      'it is older than retention.ms and will be deleted soon; the config log.message.timestamp.type=LogAppendTime lets the broker set timestamps';
     warn(this.#logger, text);
   }
 }

@@ -6,9 +6,11 @@ import asyncio
 import threading
 from collections.abc import Callable, Coroutine, Generator
 from concurrent.futures import Future
+from contextlib import suppress
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
 from ._broker import Broker, Fault, ModuleNames, Snapshot
+from ._calls import Call, cancellation, check_awaited, open_calls
 from ._start import start
 from ._values import Duration
 from ._warnings import collected, warn
@@ -23,9 +25,11 @@ async def _in_thread(work: Callable[[], _R]) -> _R:
     future: Future[_R] = Future()
     future.set_running_or_notify_cancel()
     warnings: list[Warning] = []
+    is_cancelled = threading.Event()
 
     def run() -> None:
         collected.set(warnings)
+        cancellation.set(is_cancelled)
         try:
             future.set_result(work())
         except BaseException as error:
@@ -34,9 +38,19 @@ async def _in_thread(work: Callable[[], _R]) -> _R:
     threading.Thread(target=run, name="ottla call", daemon=True).start()
     try:
         return await asyncio.wrap_future(future)
+    except asyncio.CancelledError:
+        is_cancelled.set()
+        future.add_done_callback(_stop_if_broker)
+        raise
     finally:
         for warning in warnings.copy():
             warn(warning)
+
+
+def _stop_if_broker(future: Future[Any]) -> None:
+    """The caller of a cancelled start or fork has no way to stop its broker."""
+    if future.exception() is None and isinstance(started := future.result(), AsyncBroker):
+        started.sync.stop()
 
 
 def _awaitable(
@@ -85,15 +99,20 @@ class AsyncBroker(ModuleNames):
         self.missing = broker.missing
         self.security = broker.security
         self.client_config = broker.client_config
-        self._unawaited: list[str] = []
+        self._lineage: tuple[AsyncBroker, ...] = (self,)
 
     async def __aenter__(self) -> AsyncBroker:
         return self
 
     async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:
-        await _in_thread(lambda: self.sync.__exit__(kind, error, trace))
-        if error is None:
-            self._check_awaited()
+        try:
+            await _in_thread(lambda: self.sync.__exit__(kind, error, trace))
+            if error is None:
+                self._check_awaited()
+        finally:
+            # An earlier failure is the better report.
+            with suppress(RuntimeError):
+                self._check_awaited()
 
     def __repr__(self) -> str:
         return f"<ottla.AsyncBroker {self.bootstrap_servers}>"
@@ -107,30 +126,47 @@ class AsyncBroker(ModuleNames):
         return self.sync.log
 
     def _later(self, name: str, work: Callable[[], _R]) -> Coroutine[Any, Any, _R]:
-        async def call() -> _R:
-            __tracebackhide__ = True
-            self._unawaited.remove(name)
-            return await _in_thread(work)
+        call = Call(name, self._lineage)
 
-        self._unawaited.append(name)
-        return call()
+        async def run() -> _R:
+            __tracebackhide__ = True
+            call.task = asyncio.current_task()
+            try:
+                return await _in_thread(work)
+            except Exception as error:
+                call.failure = error
+                raise
+            finally:
+                if call.failure is None:
+                    open_calls.discard(call)
+
+        open_calls.add(call)
+        return run()
 
     def _check_awaited(self) -> None:
-        """A wait without `await` checks nothing."""
-        if self._unawaited:
-            raise RuntimeError(f"the test did not await {', '.join(self._unawaited)}")
+        check_awaited(lambda call: self in call.brokers)
+
+    def stop(self) -> Coroutine[Any, Any, None]:
+        """Like `Broker.stop`. The test can still await the running calls, which fail."""
+
+        def work() -> None:
+            try:
+                check_awaited(lambda call: self in call.brokers and call.name != "stop" and not call.is_running)
+            finally:
+                self.sync.stop()
+
+        return self._later("stop", work)
 
     def fork(self, snapshot: Snapshot | None = None) -> Coroutine[Any, Any, AsyncBroker]:
         def work() -> AsyncBroker:
             fork = AsyncBroker(self.sync.fork(snapshot))
             # The fork can end with this broker, which then checks its calls.
-            fork._unawaited = self._unawaited
+            fork._lineage += self._lineage
             return fork
 
         return self._later("fork", work)
 
     add_fault = _with_fault(Broker.add_fault)
-    stop = _awaitable(Broker.stop)
     clear = _awaitable(Broker.clear)
     reset = _awaitable(Broker.reset)
     snapshot = _awaitable(Broker.snapshot)
@@ -182,7 +218,7 @@ class _Starting:
         return self.__aenter__().__await__()
 
     async def __aenter__(self) -> AsyncBroker:
-        self._broker = AsyncBroker(await _in_thread(self._work))
+        self._broker = await _in_thread(lambda: AsyncBroker(self._work()))
         return self._broker
 
     async def __aexit__(self, kind: object, error: BaseException | None, trace: object) -> None:

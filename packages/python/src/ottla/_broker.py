@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
 
+from ._calls import raise_if_cancelled
 from ._control import BLOCKED, ConditionError, Control, OttlaError, is_in_event_loop, seconds_of, without_none
 from ._findings import Finding, finding
 from ._process import Process
@@ -142,8 +143,8 @@ class Broker(ModuleNames):
 
     def _stop(self) -> None:
         try:
-            if self in unchecked and self.is_running:
-                self.check_reads()
+            if self in unchecked:
+                self._check_at_end()
         finally:
             unchecked.discard(self)
             if self._control.fork is None:
@@ -224,6 +225,15 @@ class Broker(ModuleNames):
         unchecked.discard(self)
         self._control.call("checkReads")
 
+    def _check_at_end(self) -> None:
+        __tracebackhide__ = True
+        has_read = self in unchecked
+        unchecked.discard(self)
+        if self.is_running:
+            self.check_reads()
+        elif has_read and self._process.has_died:
+            raise OttlaError("the reads of the test are not checked, because the broker has died")
+
     def wait_for_records(
         self,
         topic: str,
@@ -269,6 +279,7 @@ class Broker(ModuleNames):
         unchecked.add(self)
         answer = self._control.call(operation, parameters)
         while "questions" in answer:
+            raise_if_cancelled()
             answers = [predicates.answer(each) for each in answer["questions"]]
             step = {"wait": answer["wait"], "answers": answers}
             answer = self._control.call("wait/answer", step, seconds_of(options))

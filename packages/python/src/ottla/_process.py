@@ -73,6 +73,8 @@ class Process:
         flags = [*fixed, *flags]
         variables = {name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)}
         self.control_port = 0
+        self._owner_pid: int | None = os.getpid()
+        """None after `stop`."""
         self._is_ready = False
         try:
             shared = keeper.request(command(), flags, variables)
@@ -90,10 +92,16 @@ class Process:
         return self._reader.is_alive()
 
     @property
+    def has_died(self) -> bool:
+        """A forked copy of this process has no reader, and cannot tell."""
+        return self._owner_pid == os.getpid() and not self.is_running
+
+    @property
     def output(self) -> str:
         return "".join(self._lines.copy())
 
     def stop(self) -> None:
+        self._owner_pid = None
         self._channel.stop(self._reader)
         if self.keys is not None:
             self.keys.cleanup()

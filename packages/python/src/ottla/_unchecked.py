@@ -16,15 +16,8 @@ unchecked: set["Broker"] = set()
 
 def check_all() -> None:
     __tracebackhide__ = True
-    while unchecked:
-        broker = unchecked.pop()
-        try:
-            if broker.is_running:
-                broker.check_reads()
-        except OttlaError as error:
-            # Without this code the broker has not answered, as after Ctrl-C.
-            if error.code == "failed":
-                raise
+    for broker in unchecked.copy():
+        broker._check_at_end()
 
 
 @atexit.register
@@ -32,6 +25,9 @@ def _check_at_exit() -> None:
     try:
         check_all()
     except OttlaError as error:
+        # Ctrl-C ends the broker too.
+        if isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
+            return
         sys.stdout.flush()
         print(f"ottla: {error}", file=sys.stderr, flush=True)
         # An exception would leave the exit code at 0.

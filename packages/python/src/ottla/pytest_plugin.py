@@ -12,10 +12,11 @@ import pytest
 
 from ._async import AsyncBroker
 from ._broker import Broker
+from ._calls import check_awaited, open_calls
 from ._control import OttlaError
 from ._options import OPTIONS, check_options
 from ._start import files_of, start
-from ._unchecked import check_all
+from ._unchecked import check_all, unchecked
 from ._warnings import OttlaWarning
 
 _Options = Mapping[str, Any]
@@ -30,8 +31,7 @@ class _Brokers:
 
     def get(self, options: _Options) -> Broker:
         for known, broker in self._started:
-            if known == options and broker.is_running:
-                broker.reset()
+            if known == options and broker.is_running and _reset_or_stop(broker, options):
                 broker.clear_requests()
                 return broker
         self.make_room(options)
@@ -50,6 +50,18 @@ class _Brokers:
     def stop(self) -> None:
         for _, broker in self._started:
             broker.stop()
+
+
+def _reset_or_stop(broker: Broker, options: _Options) -> bool:
+    """Returns False if the broker does not answer. Every later test would wait for it too."""
+    try:
+        broker.reset()
+    except OttlaError as error:
+        # A new broker on the same folder would find the records of the last test.
+        if error.code is not None or _is_fixed(options):
+            raise
+        broker.stop()
+    return broker.is_running
 
 
 def _is_fixed(options: _Options) -> bool:
@@ -127,6 +139,12 @@ def pytest_runtest_teardown(item: pytest.Item) -> Iterator[None]:
         warnings.warn(OttlaWarning(text), stacklevel=1)
 
 
+def pytest_keyboard_interrupt() -> None:
+    """Ctrl-C ends the brokers too."""
+    unchecked.clear()
+    open_calls.clear()
+
+
 def pytest_runtest_call(item: pytest.Item) -> None:
     is_used = item.stash.setdefault(_IS_MARKER_USED, False)
     fixtures = getattr(item, "funcargs", {})
@@ -159,9 +177,10 @@ def ottla_options(request: pytest.FixtureRequest) -> _Options:
 
 @pytest.fixture(scope="session", autouse=True)
 def _ottla_reads() -> Iterator[None]:
-    """For brokers of `ottla.start` that no test stops."""
+    """For brokers that no test stops, and those that a test has wrapped in `AsyncBroker`."""
     yield
     check_all()
+    check_awaited(lambda call: True)
 
 
 @pytest.fixture(scope="session")
@@ -188,8 +207,7 @@ def ottla(request: pytest.FixtureRequest, ottla_options: _Options, _ottla_broker
         raise TypeError("the fixture ottla takes no parameter; use pytest.param(..., marks=pytest.mark.ottla(...))")
     broker = _ottla_brokers.get(_with_markers(ottla_options, request.node.iter_markers("ottla")))
     yield broker
-    if broker.is_running:
-        broker.check_reads()
+    broker._check_at_end()
 
 
 @pytest.fixture

@@ -112,6 +112,10 @@ final class BrokerProcess {
         return !isStopped && reader.isAlive();
     }
 
+    boolean isStopped() {
+        return isStopped;
+    }
+
     synchronized String output() {
         return String.join("\n", lines);
     }

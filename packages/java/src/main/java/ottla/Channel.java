@@ -64,9 +64,14 @@ record Channel(BufferedReader output, Socket socket, Process owner) {
         } catch (IOException error) {
             // The broker has ended, or another thread is stopping it.
         }
+        // An interrupted start must wait too: the broker may still open its ports and write its keys.
+        boolean wasInterrupted = Thread.interrupted();
         reader.join(TimeUnit.SECONDS.toMillis(STOP_SECONDS));
         if (reader.isAlive()) {
             owner.destroyForcibly().waitFor();
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
         }
     }
 }

@@ -13,6 +13,8 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /**
@@ -54,6 +56,26 @@ record Control(String url, String fork, int answerMs, List<String> warnings) {
         return new Control(url, forked.getString("broker"), answerMs, warnings);
     }
 
+    /** A socket ignores interruptions, so a wait that {@code @Timeout} has ended would continue in the next test. */
+    private static int statusOf(String operation, HttpURLConnection connection) throws IOException {
+        if (!operation.contains("wait")) {
+            return connection.getResponseCode();
+        }
+        FutureTask<Integer> status = new FutureTask<>(connection::getResponseCode);
+        Thread reader = new Thread(status, "ottla-wait");
+        reader.setDaemon(true);
+        reader.start();
+        try {
+            return status.get();
+        } catch (ExecutionException error) {
+            throw error.getCause() instanceof IOException cause ? cause : new IOException(error);
+        } catch (InterruptedException interruption) {
+            connection.disconnect();
+            Thread.currentThread().interrupt();
+            throw new OttlaException("the thread was interrupted during /" + operation, interruption);
+        }
+    }
+
     /** Not with java.net.http, which takes longer to load than the broker to start. */
     private JsonObject send(String operation, byte[] body, int limitMs) {
         try {
@@ -71,7 +93,7 @@ record Control(String url, String fork, int answerMs, List<String> warnings) {
                     output.write(body);
                 }
             }
-            boolean isDone = connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+            boolean isDone = statusOf(operation, connection) == HttpURLConnection.HTTP_OK;
             JsonObject answer;
             try (InputStream input = isDone ? connection.getInputStream() : connection.getErrorStream()) {
                 answer = JsonParser.object().from(new String(input.readAllBytes(), StandardCharsets.UTF_8));

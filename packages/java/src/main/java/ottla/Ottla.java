@@ -44,6 +44,8 @@ public final class Ottla implements AutoCloseable {
     private final Control control;
     private final JsonObject overview;
     private final AtomicBoolean isClosed = new AtomicBoolean();
+    /** Whether this broker or a fork of it may have a read that {@link #checkReads} has not seen. */
+    private final AtomicBoolean hasUncheckedReads = new AtomicBoolean();
 
     Ottla(BrokerProcess process, Control control) {
         this.process = process;
@@ -179,10 +181,12 @@ public final class Ottla implements AutoCloseable {
 
     /** Starts another broker with the same state. */
     public Ottla fork() {
+        hasUncheckedReads.set(true);
         return new Ottla(process, control.of(control.call("fork")));
     }
 
     public Ottla fork(Snapshot snapshot) {
+        hasUncheckedReads.set(true);
         return new Ottla(process, control.of(control.call("fork", Json.of("snapshot", snapshot.id()))));
     }
 
@@ -222,6 +226,7 @@ public final class Ottla implements AutoCloseable {
 
     /** The committed records of a topic, by partition and offset. */
     public List<ReceivedRecord> records(String topic) {
+        hasUncheckedReads.set(true);
         return Json.list(control.call("records", Json.of("topic", topic)), "records", ReceivedRecord::of);
     }
 
@@ -234,6 +239,7 @@ public final class Ottla implements AutoCloseable {
      * cannot tell at once, because the application may still create the topic. The end of a test calls this.
      */
     public void checkReads() {
+        hasUncheckedReads.set(false);
         control.call("checkReads");
     }
 
@@ -334,16 +340,28 @@ public final class Ottla implements AutoCloseable {
         control.call("clearRequests");
     }
 
-    /** Throws only for a mistake: the broker can be ending, and an older executable does not have the operation. */
+    /** Throws for a mistake, and for reads that the process cannot check any more. */
     void checkAtEnd() {
+        boolean hasRead = hasUncheckedReads.getAndSet(false);
+        if (isClosed.get() || process.isStopped()) {
+            return;
+        }
         try {
-            if (!isClosed.get() && process.isRunning()) {
+            if (process.isRunning()) {
                 checkReads();
+                return;
             }
         } catch (OttlaException error) {
-            if (error.getCause() == null && error.code().equals("failed")) {
-                throw error;
+            if (error.getCause() == null) {
+                if (error.code().equals("failed")) {
+                    throw error;
+                }
+                // An older executable does not have the operation.
+                return;
             }
+        }
+        if (hasRead && !process.isStopped()) {
+            throw new OttlaException("the reads of the test are not checked, because the broker has died or hangs");
         }
     }
 
@@ -355,6 +373,7 @@ public final class Ottla implements AutoCloseable {
     private List<ReceivedRecord> read(String operation, Json parameters, Function<Predicates, Object> match) {
         Predicates predicates = new Predicates();
         Json request = predicates.addTo(parameters.with("match", match.apply(predicates)));
+        hasUncheckedReads.set(true);
         JsonObject answer = control.call(operation, request);
         while (answer.has("questions")) {
             List<Boolean> answers = Json.list(answer, "questions", predicates::answer);

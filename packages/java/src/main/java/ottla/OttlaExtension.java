@@ -1,7 +1,10 @@
 package ottla;
 
 import java.lang.reflect.Method;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -11,6 +14,8 @@ import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
+import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * A broker for JUnit 5, which tests get as a parameter of the type {@link Ottla}.
@@ -20,7 +25,10 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
  * stays. In an instance field, each test has its own broker, so tests can run in parallel.
  */
 public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback,
-        InvocationInterceptor, ParameterResolver {
+        InvocationInterceptor, ParameterResolver, TestInstancePreDestroyCallback {
+    /** The extensions of the running classes. */
+    private static final Set<OttlaExtension> SHARED = ConcurrentHashMap.newKeySet();
+
     private final OttlaBuilder options;
     private final boolean restores;
     /** Parallel tests that share the broker run one after the other, or they would see each other's records. */
@@ -29,8 +37,8 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
     /** Null unless several tests share the broker and it is restored between them. */
     private volatile SharedState state;
     private Ottla.Snapshot beforeTest;
-    /** The outermost class or test that uses this extension. The broker ends with it. */
-    private ExtensionContext owner;
+    /** The ids of the running classes that share the broker. It ends with the last one, or else with its test. */
+    private final Set<String> classes = ConcurrentHashMap.newKeySet();
 
     public OttlaExtension() {
         this(Ottla.builder());
@@ -60,9 +68,23 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
-        if (owner == null) {
-            owner = context;
-            state = restores ? new SharedState(this::broker, context) : null;
+        if (SHARED.add(this)) {
+            state = restores ? new SharedState(this::broker, context.getUniqueId()) : null;
+        }
+        classes.add(context.getUniqueId());
+    }
+
+    /** Precedes the setup of an invocation of a parameterized class. */
+    static void beginInvocation(String id) {
+        for (OttlaExtension each : SHARED) {
+            if (each.classes.contains(SharedState.parentOf(id)) && each.state != null) {
+                each.turn.lock();
+                try {
+                    each.state.change(id);
+                } finally {
+                    each.turn.unlock();
+                }
+            }
         }
     }
 
@@ -82,14 +104,9 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        synchronized (this) {
-            if (owner == null) {
-                owner = context;
-            }
-        }
+        turn.lock();
         if (state != null) {
-            turn.lock();
-            beforeTest = state.use(classOf(context));
+            beforeTest = state.use(classOf(context).getUniqueId());
             broker().clearRequests();
         }
     }
@@ -102,20 +119,31 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
             if (turn.isHeldByCurrentThread()) {
                 turn.unlock();
             }
-            afterAll(context);
+            closeIfUnused();
         }
     }
 
     @Override
     public synchronized void afterAll(ExtensionContext context) {
-        if (owner != context) {
+        classes.remove(context.getUniqueId());
+        closeIfUnused();
+    }
+
+    /** A disabled test has no other callback, and the initializer of a field may have started its broker. */
+    @Override
+    public void preDestroyTestInstance(ExtensionContext context) {
+        closeIfUnused();
+    }
+
+    private synchronized void closeIfUnused() {
+        if (!classes.isEmpty()) {
             return;
         }
+        SHARED.remove(this);
         Ottla started = broker;
         broker = null;
         state = null;
         beforeTest = null;
-        owner = null;
         if (started != null) {
             started.close();
         }
@@ -137,7 +165,7 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         turn.lock();
         try {
             if (state != null) {
-                state.change(context);
+                state.change(context.getUniqueId());
             }
             method.proceed();
         } finally {
@@ -157,6 +185,13 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public Ottla resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        boolean isOfInvocation = Stream.of(parameter.getDeclaringExecutable().getAnnotations())
+                .anyMatch(each -> each.annotationType().getName().endsWith("ParameterizedClassInvocation"));
+        // JUnit lets no extension intercept such a method, so it cannot wait for its turn.
+        if (isOfInvocation && state != null && context.getExecutionMode() == ExecutionMode.CONCURRENT) {
+            throw new IllegalStateException("parallel invocations of a @ParameterizedClass cannot set up the broker"
+                    + " that they share; use @BeforeEach or @Execution(SAME_THREAD)");
+        }
         return broker();
     }
 }

@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
  */
 record SharedProcess(Process child, int port, String token) {
     private static final Pattern READY = Pattern.compile("Ottla takes requests on port (\\d+) with the token (\\w+)");
+    /** The exit code of the command for a wrong use. */
+    private static final int UNKNOWN_FLAG = 2;
 
     /** The process for the next start. */
     private static SharedProcess kept;
@@ -61,7 +63,8 @@ record SharedProcess(Process child, int port, String token) {
         SharedProcess started = null;
         try {
             started = reading.get(Channel.STOP_SECONDS, TimeUnit.SECONDS);
-            isTooOld = started == null;
+            isTooOld = started == null && child.waitFor(Channel.STOP_SECONDS, TimeUnit.SECONDS)
+                    && child.exitValue() == UNKNOWN_FLAG;
             return started;
         } catch (ExecutionException | TimeoutException error) {
             return null;

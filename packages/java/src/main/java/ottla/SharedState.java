@@ -3,48 +3,57 @@ package ottla;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
-import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Gives each test class of one broker its own state: that of its enclosing class, and what its {@code @BeforeAll}
- * methods have added. The caller lets only one thread use it at a time.
+ * methods have added. A class is named by its unique id in JUnit. The caller lets only one thread use this at a time.
  */
 final class SharedState {
     private final Supplier<Ottla> broker;
-    private final Map<ExtensionContext, Ottla.Snapshot> saved = new HashMap<>();
+    private final Map<String, Ottla.Snapshot> saved = new HashMap<>();
     /** The class whose state the broker has. */
-    private ExtensionContext current;
+    private String current;
 
-    SharedState(Supplier<Ottla> broker, ExtensionContext outermost) {
+    SharedState(Supplier<Ottla> broker, String outermost) {
         this.broker = broker;
         current = outermost;
     }
 
+    /** The id of the enclosing node; empty for the engine. JUnit encodes the slashes within a segment. */
+    static String parentOf(String id) {
+        return id.substring(0, Math.max(id.lastIndexOf('/'), 0));
+    }
+
     /** Gives the broker the state of this class, which the caller then changes. */
-    void change(ExtensionContext testClass) {
+    void change(String testClass) {
         enter(testClass);
         saved.remove(testClass);
     }
 
     /** Gives the broker the state of this class. Returns the snapshot to restore after a test. */
-    Ottla.Snapshot use(ExtensionContext testClass) {
+    Ottla.Snapshot use(String testClass) {
         enter(testClass);
         return saveCurrent();
     }
 
-    private void enter(ExtensionContext testClass) {
-        if (current == testClass) {
+    private void enter(String testClass) {
+        if (current.equals(testClass)) {
             return;
         }
         Ottla.Snapshot present = saveCurrent();
-        ExtensionContext nearest = testClass;
-        while (!saved.containsKey(nearest)) {
-            nearest = nearest.getParent().orElseThrow();
+        Ottla.Snapshot nearest = null;
+        for (String id = testClass; nearest == null && !id.isEmpty(); id = parentOf(id)) {
+            nearest = saved.get(id);
         }
-        if (saved.get(nearest) != present) {
-            broker.get().restore(saved.get(nearest));
+        if (nearest == null) {
+            // A parallel class has inherited the same extension.
+            broker.get().reset();
+        } else {
+            if (nearest != present) {
+                broker.get().restore(nearest);
+            }
+            saved.put(testClass, nearest);
         }
-        saved.put(testClass, saved.get(nearest));
         current = testClass;
     }
 

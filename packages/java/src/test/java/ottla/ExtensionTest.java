@@ -1,19 +1,33 @@
 package ottla;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ExtensionTest {
+    private static final String PREFIX = "junit.jupiter.execution.parallel.";
+    private static final Map<String, String> PARALLEL = Map.of(PREFIX + "enabled", "true",
+            PREFIX + "mode.default", "concurrent",
+            PREFIX + "config.strategy", "fixed", PREFIX + "config.fixed.parallelism", "4");
+
     @ExtendWith(OttlaExtension.class)
     static class Shared {
         static void addAndExpect(Ottla ottla, String... before) {
@@ -80,6 +94,100 @@ class ExtensionTest {
         }
     }
 
+    @ExtendWith(OttlaExtension.class)
+    @ParameterizedClass
+    @ValueSource(strings = {"tea", "milk"})
+    static class Invoked {
+        @Parameter
+        String drink;
+
+        @BeforeAll
+        static void fill(Ottla ottla) {
+            ottla.produce("menu", "outer");
+        }
+
+        @BeforeParameterizedClassInvocation
+        static void add(String drink, Ottla ottla) {
+            ottla.produce("menu", drink);
+        }
+
+        @RepeatedTest(2)
+        void reads(Ottla ottla) {
+            Shared.addAndExpect(ottla, "outer", drink);
+        }
+    }
+
+    static class Kept {
+        @RegisterExtension
+        static final OttlaExtension KAFKA = new OttlaExtension().keepingState();
+
+        @RepeatedTest(4)
+        void reads(Ottla ottla) {
+            ottla.clear();
+            ottla.produce("menu", "tea");
+            Shared.addAndExpect(ottla, "tea");
+        }
+    }
+
+    static class Base {
+        static final CountDownLatch BEGUN = new CountDownLatch(2);
+        @RegisterExtension
+        static final OttlaExtension KAFKA = new OttlaExtension();
+        @RegisterExtension
+        static final BeforeAllCallback OVERLAP = context -> {
+            BEGUN.countDown();
+            assertTrue(BEGUN.await(1, TimeUnit.MINUTES));
+        };
+
+        @BeforeAll
+        static void fill(Ottla ottla) {
+            ottla.produce("menu", "once");
+        }
+
+        @RepeatedTest(2)
+        void reads(Ottla ottla) {
+            Shared.addAndExpect(ottla, "once");
+        }
+    }
+
+    static class Derived extends Base {}
+
+    static class Skipped {
+        static Ottla started;
+        @RegisterExtension
+        final OttlaExtension kafka = new OttlaExtension();
+
+        Skipped() {
+            started = kafka.broker();
+        }
+
+        @Disabled
+        @Test
+        void skipped() {}
+    }
+
+    @Test
+    void eachInvocationOfAParameterizedClassHasItsOwnSetup() {
+        assertEquals(new Launch(4, List.of()), Launch.of(Map.of(), Invoked.class));
+        assertTrue(Launch.of(PARALLEL, Invoked.class).failures().get(0).getMessage().contains("SAME_THREAD"));
+    }
+
+    @Test
+    void parallelTestsThatKeepTheStateRunOneAfterTheOther() {
+        assertEquals(new Launch(4, List.of()), Launch.of(PARALLEL, Kept.class));
+    }
+
+    @Test
+    void parallelClassesCanInheritAnExtension() {
+        assertEquals(new Launch(4, List.of()), Launch.of(PARALLEL, Base.class, Derived.class));
+    }
+
+    @Test
+    void theBrokerOfADisabledTestEnds() {
+        Launch.of(Map.of(), Skipped.class);
+        assertThrows(OttlaException.class, Skipped.started::reset);
+    }
+
     @Test
     void aReadInAnotherEncodingFailsEachTest() {
         List<Throwable> failures = Launch.of(Map.of(), Misread.class).failures();
@@ -88,10 +196,7 @@ class ExtensionTest {
 
     @Test
     void parallelTestsAndNestedClassesSeeOnlyTheirOwnRecords() {
-        String prefix = "junit.jupiter.execution.parallel.";
-        Map<String, String> parallel = Map.of(prefix + "enabled", "true", prefix + "mode.default", "concurrent",
-                prefix + "config.strategy", "fixed", prefix + "config.fixed.parallelism", "4");
-        assertEquals(new Launch(6, List.of()), Launch.of(parallel, Shared.class));
+        assertEquals(new Launch(6, List.of()), Launch.of(PARALLEL, Shared.class));
     }
 
     @Test

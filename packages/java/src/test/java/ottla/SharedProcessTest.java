@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -34,8 +35,31 @@ class SharedProcessTest {
             Thread.currentThread().interrupt();
             closed.close();
             assertTrue(Thread.interrupted());
+            assertTrue(closed.log().contains("Stopping"));
             other.reset();
         }
+    }
+
+    @Test
+    void anInterruptionEndsAWait() {
+        try (Ottla ottla = Ottla.start()) {
+            Thread.currentThread().interrupt();
+            assertThrows(OttlaException.class, () -> ottla.waitForTopic("menu", Wait.timeout(Duration.ofSeconds(20))));
+            assertTrue(Thread.interrupted());
+        }
+    }
+
+    @Test
+    void theCloseOfAKilledBrokerFailsOnceForItsUncheckedReads(@TempDir Path folder) {
+        Ottla ottla = Ottla.builder().dataDir(folder).start();
+        ottla.records("orders");
+        ProcessHandle process = ProcessHandle.current().children()
+                .filter(each -> each.info().commandLine().orElse("").contains(folder.toString()))
+                .findAny().orElseThrow();
+        process.destroyForcibly();
+        process.onExit().join();
+        assertTrue(assertThrows(OttlaException.class, ottla::close).getMessage().contains("are not checked"));
+        ottla.close();
     }
 
     @Test
