@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isError, randomUuid } from '../base/index.ts';
-import { describeTopics, partitionName, type Client, type TopicPartition } from '../client/index.ts';
+import { describeTopics, partitionName, type Client, type OffsetRange, type TopicPartition } from '../client/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from '../metadata/index.ts';
 import { SKIPPED, writeFirstLog } from '../metadata/rebuild/index.ts';
 import { appendRecord, NewBroker, type FolderServices } from '../new-cluster/index.ts';
@@ -21,7 +21,7 @@ import { INT32_MAX, PartitionCopy, type CopyContext } from './partition-copy.ts'
 import type { ClonePlan, PlannedPartition } from './plan.ts';
 import { readBatches } from './source/read-batches.ts';
 import { hasRetention, numberOf } from './source/topic-configs.ts';
-import { idOf } from './source/topics.ts';
+import { idOf, offsetsOf } from './source/topics.ts';
 import { Transfer, type TransferOptions } from './transfer.ts';
 
 /** After a kill, the next run repeats at most this much of the work. */
@@ -48,6 +48,8 @@ interface Cloned {
   readonly bytes: number;
   /** The compacted partitions in which the source may have removed a tombstone before it was read. */
   readonly unconfirmed: readonly string[];
+  /** The compacted partitions that may lack keys, because their new values are after the end of the copy. */
+  readonly overtaken: readonly string[];
 }
 
 /**
@@ -77,6 +79,7 @@ class CloneWriter {
   readonly #brokers = new Map<number, NewBroker>();
   readonly #logEnds: Record<string, number> = {};
   readonly #unconfirmed: string[] = [];
+  readonly #compacted: OffsetRange[] = [];
   #leaderEpoch = 0;
   #savedAt = 0;
 
@@ -122,6 +125,7 @@ class CloneWriter {
       now,
     );
     let bytes: number;
+    let overtaken: string[];
     try {
       for (const node of brokers)
         this.#brokers.set(
@@ -130,6 +134,7 @@ class CloneWriter {
         );
       bytes = await this.#copyRecords(options);
       await this.#refuseRecreated();
+      overtaken = await this.#overtaken();
       for (const topic of generated) this.#writeGenerated(topic);
       // Every log is complete again, also one whose files were lost.
       for (const { directory } of this.#brokers.values()) directory.incomplete.remove(() => true);
@@ -158,7 +163,7 @@ class CloneWriter {
       logEnds: this.#logEnds,
     };
     folder.markFinished({ ...this.#progress, finished });
-    return { bytes, unconfirmed: this.#unconfirmed };
+    return { bytes, unconfirmed: this.#unconfirmed, overtaken };
   }
 
   /** Removes the metadata log, its copies, and every log that is not continued. */
@@ -212,6 +217,7 @@ class CloneWriter {
       },
       finished: (log) => this.#finished(log),
       unconfirmed: (name) => this.#unconfirmed.push(name),
+      compacted: (range) => this.#compacted.push(range),
       checkDisks: () => this.#checkDisks(),
     };
     const open = (each: (typeof all)[number]): PartitionCopy =>
@@ -236,6 +242,12 @@ class CloneWriter {
     const ids = new Map((await describeTopics(this.#client)).map((topic) => [topic.name, idOf(topic)]));
     const changed = this.#plan.topics.find(({ name, sourceId }) => ids.get(name) !== sourceId);
     if (changed !== undefined) throw new CloneError(`the topic ${changed.name} was deleted during the copy`);
+  }
+
+  /** No request tells when the cleaner has run. It cannot pass the last stable offset. */
+  async #overtaken(): Promise<string[]> {
+    const lastStable = await offsetsOf(this.#client, this.#compacted, 'latest', 'read_committed');
+    return this.#compacted.filter((range) => lastStable(range) > range.end).map(partitionName);
   }
 
   #writeGenerated({ name: topic, id, partitions, records }: GeneratedTopic): void {

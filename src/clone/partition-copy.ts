@@ -22,6 +22,8 @@ export interface CopyContext {
   readonly finished: (log: PartitionLog) => void;
   /** Called for a partition that was read so late that a tombstone may have come and gone. */
   readonly unconfirmed: (name: string) => void;
+  /** Called for a partition in which compaction has removed records that this run would have read. */
+  readonly compacted: (range: OffsetRange) => void;
   /** Throws the error of a failed write. */
   readonly checkDisks: () => void;
 }
@@ -54,6 +56,7 @@ export class PartitionCopy implements BatchSink {
   readonly #first: PartitionLog;
   readonly #context: CopyContext;
   #bytesSinceExpiration = 0;
+  #hasGaps = false;
 
   constructor(
     planned: PlannedPartition & TopicRules,
@@ -100,6 +103,8 @@ export class PartitionCopy implements BatchSink {
     if (!this.#maySplit) this.#refuseSplit(bytes.length, last.lastOffset);
     this.#context.beforeAppend(batches);
     this.#append(bytes);
+    const offsets = last.nextOffset - Math.min(copied?.end ?? start, first.baseOffset);
+    this.#hasGaps ||= batches.reduce((sum, { recordCount }) => sum + recordCount, 0) !== offsets;
     const behindSince = copied?.behindSince ?? this.#context.askedAt;
     this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince };
     this.#context.advanced(last.nextOffset - (copied?.end ?? start));
@@ -129,6 +134,7 @@ export class PartitionCopy implements BatchSink {
       );
     const isLate = this.#context.clock.now() - this.#exposedSince > this.#deleteRetentionMs;
     if (this.#mayBeCompacted && isLate && this.range.offset < end) this.#context.unconfirmed(this.#name);
+    if (this.#mayBeCompacted && (this.#hasGaps || (copied?.end ?? start) < end)) this.#context.compacted(this.range);
     if (copied === undefined) this.#startAt(start);
     const markers = await this.#openTransactions();
     const partitionLeaderEpoch = Math.max(0, this.#first.latestEpoch);

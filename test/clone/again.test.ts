@@ -162,6 +162,24 @@ describe('compaction', () => {
     expect(await clone.run('--verify')).toMatchObject(EQUAL);
   });
 
+  test.each([
+    ['another pass reads their new values', 1, { code: 0, err: '' }],
+    ['the third pass names the partition', 3, failure(/keys may be missing in orders-0/)],
+  ])('if keys are compacted away before they are read, %s', async (_, compactions, result) => {
+    const { source, produce, compact, clone } = await compacted(10 ** 12);
+    await produce('a1', 'b1');
+    let left = compactions;
+    // A pass prints its preview between its plan and its reads.
+    const beforeOutput = async (text: string): Promise<void> => {
+      if (!text.includes('From cluster') || left-- <= 0) return;
+      await produce('a2');
+      await compact();
+    };
+    expect(await clone.run('--execute', { beforeOutput })).toMatchObject(result);
+    if (compactions === 3) await clone.execute();
+    await expectEqual(clone, source);
+  });
+
   test('a partition is copied again if a tombstone may have come and gone', async () => {
     const { source, produce, compact, clone } = await compacted(0);
     await produce('a1', 'b1');

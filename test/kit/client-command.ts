@@ -1,6 +1,6 @@
 /** Runs `ottla topics` and the other client commands in this process, which is much faster than `command.ts`. */
 import { tmpdir } from 'node:os';
-import { PassThrough, Readable } from 'node:stream';
+import { PassThrough, Readable, Transform } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect } from '@jest/globals';
 import { CommanderError, type Command } from 'commander';
@@ -16,6 +16,8 @@ export interface Surroundings extends Partial<Pick<Terminal, 'env' | 'cwd' | 'on
   /** Whether stdout is a terminal. */
   readonly isTerminal?: boolean;
   readonly input?: string | Buffer;
+  /** Each write to stdout waits for this. */
+  readonly beforeOutput?: (text: string) => Promise<void>;
 }
 
 /** @param line split at spaces */
@@ -37,9 +39,14 @@ export const runCommand = (line: string, surroundings?: Surroundings): Promise<R
 /** Collects the output and the exit code of `run`. */
 export async function onTerminal(
   run: (terminal: Terminal) => Promise<void>,
-  { input = '', isTerminal = false, ...surroundings }: Surroundings = {},
+  { input = '', isTerminal = false, beforeOutput, ...surroundings }: Surroundings = {},
 ): Promise<Ran> {
-  const [stdout, stderr] = [Object.assign(new PassThrough(), { isTTY: isTerminal }), new PassThrough()];
+  const delayed =
+    beforeOutput &&
+    new Transform({
+      transform: (chunk: Buffer, _, done) => void beforeOutput(chunk.toString()).then(() => done(null, chunk), done),
+    });
+  const [stdout, stderr] = [Object.assign(delayed ?? new PassThrough(), { isTTY: isTerminal }), new PassThrough()];
   const printed = Promise.all([text(stdout), text(stderr)]);
   const stdin = Readable.from([Buffer.from(input)]);
   const terminal: Terminal = { stdin, stdout, stderr, env: {}, cwd: tmpdir, once: () => {}, ...surroundings };

@@ -41,6 +41,8 @@ export interface CloneOptions {
 
 /** Without a terminal, the progress is a line at this interval. */
 const LOG_INTERVAL_MS = 10_000;
+/** The second pass of a run reads only new records, which compaction rarely reaches first. */
+const MAX_PASSES = 3;
 
 interface Run {
   readonly session: Commands.Session;
@@ -63,7 +65,9 @@ export async function runClone(
   const records = recordsOf(options, (text) => commands.pointInTime(text, clock.now()));
   const path = resolve(session.terminal.cwd(), options.dataDir ?? DEFAULT_DATA_DIR);
   refuseFile(fs, path);
-  const folder = new CloneFolder(session.environment, path, options.brokers, (brokers) => nodesIn(path, brokers));
+  const open = (): CloneFolder =>
+    new CloneFolder(session.environment, path, options.brokers, (brokers) => nodesIn(path, brokers));
+  let folder = open();
   try {
     const selection = {
       topics: options.topic ?? [],
@@ -79,7 +83,13 @@ export async function runClone(
     const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;
     const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
     const run = { session, commands, options, source: { client: await session.client(), registry }, folder, selection };
-    await (options.verify === true ? verify(run) : copy(run));
+    if (options.verify === true) return await verify(run);
+    let earlier = await copy(run, undefined);
+    while (earlier !== undefined) {
+      folder.close();
+      folder = open();
+      earlier = await copy({ ...run, folder }, earlier);
+    }
   } finally {
     folder.close();
   }
@@ -97,7 +107,17 @@ function nodesIn(folder: string, brokers: number | undefined): NewFolders {
   return { brokers: folders.brokers, controller: { nodeId: CONTROLLER_ID, folder: folders.controller } };
 }
 
-async function copy(run: Run): Promise<void> {
+type Cloned = Awaited<ReturnType<typeof executeClone>>;
+
+/** The completed passes of a run. */
+interface Passes {
+  readonly count: number;
+  readonly bytes: number;
+  readonly startedMs: number;
+}
+
+/** Makes one pass. Resolves to undefined unless the folder needs another one. */
+async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | undefined> {
   const { session, options, source, folder, selection } = run;
   const { output, environment } = session;
   const { bytesText } = run.commands;
@@ -115,12 +135,15 @@ async function copy(run: Run): Promise<void> {
   const preview = [heading, rows, ...previewSections(plan)];
   const name = shellWord(options.dataDir ?? DEFAULT_DATA_DIR);
   const flags = plan.omissions.denied.size > 0 && !selection.skipsDenied ? '--execute --skip-denied' : '--execute';
-  if (options.execute !== true)
-    return output.result(summary, ...preview, `Nothing was changed. Add ${flags} to write ${name}.`);
+  if (options.execute !== true) {
+    await output.result(summary, ...preview, `Nothing was changed. Add ${flags} to write ${name}.`);
+    return undefined;
+  }
+  if (earlier !== undefined) preview.unshift('\nAnother pass reads the records that may have replaced compacted ones.');
   if (!output.isJson) await output.result(summary, ...preview);
   else if (plan.omissions.denied.size > 0) output.note(omissionSections(plan).join('\n'));
-  const startedMs = environment.clock.elapsed();
-  let cloned: Awaited<ReturnType<typeof executeClone>>;
+  const startedMs = earlier?.startedMs ?? environment.clock.elapsed();
+  let cloned: Cloned;
   try {
     cloned = await executeClone(source.client, plan, folder, environment, transferOptions(run, 'Copied'));
   } catch (error) {
@@ -129,19 +152,37 @@ async function copy(run: Run): Promise<void> {
     output.fail(
       `${messageOf(error)}\n${name} is incomplete, and no broker starts from it until a run succeeds. The same command continues; --exclude-topic leaves out a topic that keeps failing.`,
     );
-    return session.reportInterruption();
+    session.reportInterruption();
+    return undefined;
   }
   session.progress.clear();
-  const { bytes, unconfirmed } = cloned;
+  const passes = { count: (earlier?.count ?? 0) + 1, bytes: (earlier?.bytes ?? 0) + cloned.bytes, startedMs };
+  // An unconfirmed partition would be copied again from its start.
+  if (cloned.overtaken.length > 0 && cloned.unconfirmed.length === 0 && passes.count < MAX_PASSES) return passes;
+  await reportCopy(run, summary, cloned, passes);
+  return undefined;
+}
+
+async function reportCopy(
+  { session: { output, environment }, commands: { bytesText }, options, folder }: Run,
+  summary: ReturnType<typeof summarize>,
+  { unconfirmed, overtaken }: Cloned,
+  { bytes, startedMs }: Passes,
+): Promise<void> {
+  const name = shellWord(options.dataDir ?? DEFAULT_DATA_DIR);
   const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
   const brokers = folder.brokers === undefined ? '' : ` --brokers ${folder.brokers}`;
   await output.result(
-    { ...summary, copiedBytes: bytes, unconfirmed },
+    { ...summary, copiedBytes: bytes, unconfirmed, overtaken },
     `\nCopied ${bytesText(bytes)} in ${seconds} s. Run the same command for newer records, or start the cluster:\n  ottla start --data-dir ${name}${brokers}`,
   );
   if (unconfirmed.length > 0)
     output.fail(
       `tombstones may be missing in ${shortened(unconfirmed).join(', ')}, which took longer to read than delete.retention.ms: --verify finds that`,
+    );
+  if (overtaken.length > 0)
+    output.fail(
+      `keys may be missing in ${shortened(overtaken).join(', ')}, because compaction may have replaced them by records after the copy: run the command again`,
     );
 }
 
