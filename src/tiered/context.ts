@@ -18,6 +18,8 @@ export interface Ownership {
   readonly isConfirmed: boolean;
   /** Whether deletions wait, because a copy of this cluster may need the objects. */
   isHeld(): Promise<boolean>;
+  /** Whether this cluster would write to the store, but cannot confirm that it is the one with its segments. */
+  mayBeWrongLocation(): Promise<boolean>;
   /** The time from the start of a segment's deletion until its objects may be deleted, ms. */
   deletionDelayMs(): Promise<Outcome<number>>;
   /** The ids of segments that another writer has left. Fails if the location may be the wrong one. */
@@ -30,6 +32,7 @@ export const SOLE_OWNER: Ownership = {
   checkUnchanged: () => Promise.resolve(DONE),
   isConfirmed: true,
   isHeld: () => Promise.resolve(false),
+  mayBeWrongLocation: () => Promise.resolve(false),
   deletionDelayMs: () => Promise.resolve(success(0)),
   foreignSegments: () => Promise.resolve(success(new Set())),
 };

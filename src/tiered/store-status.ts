@@ -12,6 +12,13 @@ export interface WorkCounts {
 
 export type TopicCounts = Readonly<Record<StoreWork, WorkCounts>>;
 
+interface Failing {
+  readonly failure: StoreFailure;
+  readonly atMs: number;
+  /** Whether a round has ended since. That one may only have waited for the failed task. */
+  hasSeenRound?: boolean;
+}
+
 /** A read can succeed from the cache while the store is away, so it ends a failure only after this time without another. */
 const QUIET_MS = 10_000;
 
@@ -27,7 +34,7 @@ export class StoreStatus {
   readonly counts = new Map<string, TopicCounts>();
   readonly #clock: Clock;
   readonly #logger: Logger;
-  readonly #failing = new Map<StoreWork | 'snapshot', { readonly failure: StoreFailure; readonly atMs: number }>();
+  readonly #failing = new Map<StoreWork | 'snapshot', Failing>();
   /** The segments whose damage or absence was logged. */
   readonly #reported = new WeakSet<RemoteSegment>();
 
@@ -50,6 +57,24 @@ export class StoreStatus {
   ofSnapshot(failure: StoreFailure | undefined): void {
     if (failure === undefined) this.#works('snapshot');
     else this.#fails('snapshot', failure);
+  }
+
+  /**
+   * Must precede the tasks of a round; the result must follow them. It ends a failure whose work was not repeated, because its topic
+   * is deleted or its partition has another leader.
+   */
+  beginRound(): (isUsable: () => Promise<boolean>) => Promise<void> {
+    const before = (['copy', 'delete'] as const).flatMap((work) => {
+      const failing = this.#failing.get(work);
+      return failing === undefined ? [] : { work, failing, isDue: failing.hasSeenRound === true };
+    });
+    return async (isUsable) => {
+      for (const { work, failing, isDue } of before) {
+        failing.hasSeenRound = true;
+        const isLast = (): boolean => this.#failing.get(work) === failing;
+        if (isDue && isLast() && (await isUsable()) && isLast()) this.#works(work);
+      }
+    };
   }
 
   #works(work: StoreWork | 'snapshot'): void {

@@ -231,6 +231,8 @@ export class TieredStorage {
   async #round(): Promise<void> {
     await this.#task('create', () => this.#createTopic());
     if (this.#isClosed) return;
+    const { status, metadata, ownership } = this.#context;
+    const endRound = status.beginRound();
     const tasks = await mapInSlices(this.#options.clock, this.#leaders(), (leader) => [
       this.#task(`copy ${keyOf(leader.log)}`, async () => {
         // A copy with a gap would replace the records that a follower still has.
@@ -241,6 +243,7 @@ export class TieredStorage {
     ]);
     if (this.#isClosed) return;
     await Promise.all([...tasks.flat(), this.#task('mark', () => this.#markAllCopied()), this.#sweepDeletedTopics()]);
+    await endRound(async () => metadata.isComplete && (await ownership.check()).ok);
   }
 
   async #markAllCopied(): Promise<void> {
@@ -281,10 +284,13 @@ export class TieredStorage {
     const { metadata, coverages, ownership, clock, logger } = this.#context;
     const mayAct = (): boolean => this.#isLeading(leader) && metadata.isLoaded(leader.log);
     const entries = (): CatalogEntry[] => [...(metadata.catalog.of(leader.log)?.entries.values() ?? [])];
+    let keepsNewest = false;
     const wantedStart = ({ log } = leader): number => {
       if (log.config.tiering === undefined) return log.logStartOffset;
       const stored = metadata.isComplete && this.#finder.isSettled(log) ? firstStoredOffset(log, entries()) : 0;
-      return Math.max(stored, startAfterRetention(log, coverages.of(log), clock.now()));
+      const coverage = coverages.of(log);
+      const limit = (keepsNewest ? coverage.spans.at(-1)?.from : undefined) ?? Infinity;
+      return Math.max(stored, Math.min(limit, startAfterRetention(log, coverage, clock.now())));
     };
     const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] => {
       const [coverage, now] = [coverages.of(log), clock.now()];
@@ -294,7 +300,9 @@ export class TieredStorage {
     const known = entries();
     if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
     const isHeld = await ownership.isHeld();
-    if (isHeld && wantedStart() <= leader.logStartOffset) return;
+    // Only the absence of the newest segment tells an empty mount point, or an older copy, from the right store.
+    keepsNewest = await ownership.mayBeWrongLocation();
+    if (wantedStart() <= leader.logStartOffset && (isHeld || obsolete(known).length === 0)) return;
     // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.
     if ((await this.#askController(leader.log, leader.leaderEpoch)) !== ErrorCode.INVALID_UPDATE_VERSION || !mayAct())
       return;

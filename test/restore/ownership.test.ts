@@ -230,6 +230,39 @@ test('a folder that is replaced by an empty one just after an upload takes no re
   expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4));
 });
 
+test('an empty mount point gets no segments when all remote ones have passed their retention', async () => {
+  const [{ store, dataDir }, away, logger] = [await stopped(), newFolder(), new RecordingLogger()];
+  renameSync(store, away);
+  mkdirSync(store);
+  const broker = await start(store, { dataDir, logger });
+  await broker.createTopics({ name: 'bills', config: { ...TIERED, 'retention.ms': -1 } });
+  await append(broker, 'bills', [0, 1]);
+  await broker.clock.advance('8 d');
+  await until(() => warnings(logger).includes('moved the start of a tiered log'));
+  await broker.clock.advance('10 min');
+  expect(objectsOf(store, 'bills')).toEqual([]);
+  rmSync(store, { recursive: true });
+  renameSync(away, store);
+  await broker.clock.advance('10 min');
+  await until(() => objectsOf(store, 'bills').length === 1 && objectsOf(store, 'orders').length === 0);
+  expect(await valuesOf(broker, 'bills')).toEqual(valuesAt(0, 1));
+});
+
+test('a failed upload of a deleted topic counts until the store is back', async () => {
+  const [{ store, dataDir }, away, logger] = [await stopped(), newFolder(), new RecordingLogger()];
+  renameSync(store, away);
+  const broker = await start(store, { dataDir, logger });
+  await broker.createTopics({ name: 'bills', config: TIERED });
+  await append(broker, 'bills', [0, 1]);
+  await broker.clock.advance('1 min');
+  await (await new Clients(broker).admin()).deleteTopics({ topics: ['bills'] });
+  await broker.clock.advance('1 min');
+  expect(warnings(logger)).not.toContain('works again');
+  rmSync(store, { recursive: true, force: true });
+  renameSync(away, store);
+  await until(() => warnings(logger).includes('remote storage works again'));
+});
+
 describe('an older copy of the store', () => {
   /** A running broker with the offsets 0 to 4, and a copy of its store that ends with offset 1. */
   async function withOlderCopy(

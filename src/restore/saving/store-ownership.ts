@@ -127,6 +127,14 @@ export class StoreOwnership implements Ownership {
     return hold.ok && hold.value === 'full';
   }
 
+  async mayBeWrongLocation(): Promise<boolean> {
+    const { store, origin, metadata } = this.#options;
+    if (this.#isReadOnly || origin.isRehearsal || (await this.check()).ok) return false;
+    const claim = await readClaim(store);
+    // A cluster that has lost the claim must follow the retention of the one that has it.
+    return !claim.ok || claim.value === undefined || metadata().holders?.includes(claim.value.holder ?? '') !== false;
+  }
+
   async deletionDelayMs(): Promise<Outcome<number>> {
     const hold = await this.#readHold();
     return hold.ok ? success(hold.value === undefined ? 0 : DELAY_MS) : hold;
