@@ -1,4 +1,4 @@
-import { makeDurableDirectory, randomUuid } from '../base/index.ts';
+import { isFileError, makeDurableDirectory, randomUuid } from '../base/index.ts';
 import { writeFirstLog } from '../metadata/rebuild/index.ts';
 import {
   appendRecord,
@@ -20,7 +20,7 @@ import { READ_ONLY_CONFIG } from './cluster-objects.ts';
 import { internalRecords } from './internal-records.ts';
 import { newTopics, restoredMetadata, type NewPartition, type RestoredTopic } from './new-cluster.ts';
 import type { RestorePlan } from './plan.ts';
-import type { Takeover } from './takeover.ts';
+import { failedAfterClaim, type Takeover } from './takeover.ts';
 import { REWRITTEN_TOPICS } from './topic-names.ts';
 
 /** The folders are empty. */
@@ -59,7 +59,11 @@ export async function executeRestore(plan: RestorePlan, target: RestoreTarget): 
   checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
   const metadataTopicId = topics.find(({ name }) => name === REMOTE_METADATA_TOPIC)?.id ?? '';
   await takeOver?.({ clusterId, metadataTopicId });
-  writeFirstLog(fs, controller.folder, restoredMetadata(plan, topics, directories, random), content.now);
+  try {
+    writeFirstLog(fs, controller.folder, restoredMetadata(plan, topics, directories, random), content.now);
+  } catch (error) {
+    throw takeOver !== undefined && isFileError(error) ? failedAfterClaim(error.message) : error;
+  }
   return clusterId;
 }
 

@@ -18,6 +18,11 @@ const POLL_MS = 250;
 /** Gives the store to a restored cluster. Throws RestoreError if the old cluster has run since `prepareTakeover`. */
 export type Takeover = (claim: Claim) => Promise<void>;
 
+export const failedAfterClaim = (reason: string): RestoreError =>
+  new RestoreError(
+    `${reason}\nThe restore has already claimed the storage, so the old cluster cannot upload. Repeat the restore, or delete ${CLAIM_KEY} to return to the old cluster`,
+  );
+
 /**
  * Throws RestoreError if the cluster of the store still runs. After a recent crash, it waits until the next heartbeat is overdue.
  * @param onWait called with the longest time of that wait, ms
@@ -65,6 +70,7 @@ export async function prepareTakeover(
     if (!written.ok && written.kind === 'conflict') throw running();
     valueOf(written);
     // Otherwise the new cluster would wait for this heartbeat again.
-    if (heartbeat !== undefined) valueOf(await store.put(HEARTBEAT_KEY, jsonBytes({ at: heartbeat.at, nextInMs: 0 })));
+    const ended = heartbeat && (await store.put(HEARTBEAT_KEY, jsonBytes({ at: heartbeat.at, nextInMs: 0 })));
+    if (ended?.ok === false) throw failedAfterClaim(ended.message);
   };
 }

@@ -51,6 +51,6 @@ export { TransactionIndex } from './segments/transaction-index.ts';
 export { firstRecord } from './timestamp-search.ts';
 export type { ProducerEntry } from './producers/producer-entry.ts';
 export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer-snapshot.ts';
-export { refuseUnfinished, UNFINISHED_CLONE } from './directories/unfinished-commands.ts';
+export { refuseUnfinished, UNFINISHED_CLONE, UNFINISHED_RESTORE } from './directories/unfinished-commands.ts';
 export { readOffsetCheckpoint } from './checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';

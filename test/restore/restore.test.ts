@@ -6,7 +6,7 @@ import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
-import { ottla, ready } from '../kit/command.ts';
+import { ottla, ready, type Run } from '../kit/command.ts';
 import { Clients, disconnectAll, PATIENT, send } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 import {
@@ -408,6 +408,41 @@ describe('two clusters and one storage', () => {
     await commandsFor(broker.bootstrapServers).json('topics empty orders --partition 0 --before 5');
     await until(() => objectsOf(wrong, 'orders').length === 2);
     expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(5, 6, 7));
+  });
+
+  /** Runs `ottla restore --execute`, and this statement before it creates a folder whose path has this part. */
+  function interrupted(store: string, dataDir: string, part: string, statement: string): Run {
+    const preload = `${newFolder()}.cjs`;
+    const replacement = `(path, ...rest) => { if (path.includes('${part}')) ${statement}; return mkdirSync(path, ...rest); }`;
+    writeFileSync(preload, `const fs = require('fs'), { mkdirSync } = fs; fs.mkdirSync = ${replacement};`);
+    const env = { NODE_OPTIONS: `--require ${preload}` };
+    return ottla(['restore', '--remote-storage', store, '--data-dir', dataDir, '--execute'], { env });
+  }
+
+  test('no broker starts from the folder of a killed restore', async () => {
+    const dataDir = newFolder();
+    await interrupted(lostStore(), dataDir, 'orders-0', 'process.kill(process.pid, 9)').ended;
+    await expect(start(newFolder(), { dataDir })).rejects.toThrow('is an incomplete restore');
+  });
+
+  test('a restore that fails after its claim says how the old cluster gets that back', async () => {
+    const [store, dataDir] = [lostStore(), newFolder()];
+    const old = await restored(store);
+    const [lastSaved, broker] = [savedAt(store), await start(store, { dataDir: old.dataDir })];
+    await until(() => savedAt(store) !== lastSaved);
+    await broker.stop();
+    const run = interrupted(
+      store,
+      dataDir,
+      '__cluster_metadata',
+      'throw Object.assign(new Error(), { code: "ENOSPC" })',
+    );
+    expect([await run.ended, filesIn(dataDir)]).toEqual([1, []]);
+    expect(run.output()).toContain('delete _cluster/claim.json to return to the old cluster');
+    rmSync(join(store, '_cluster/claim.json'));
+    const before = objectsOf(store, 'orders').length;
+    await append(await start(store, { dataDir: old.dataDir }), 'orders', [5, 6]);
+    await until(() => objectsOf(store, 'orders').length > before);
   });
 
   test('a data folder with files is refused before the storage changes', async () => {

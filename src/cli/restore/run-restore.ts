@@ -2,6 +2,7 @@ import {
   diskFileSystem as fs,
   holdProcess,
   isError,
+  makeDurableDirectory,
   systemClock as clock,
   systemRandom as random,
 } from '../../base/index.ts';
@@ -28,6 +29,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
+import { UNFINISHED_RESTORE } from '../../storage/index.ts';
 import { shellWord } from '../shell-word.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
@@ -99,17 +101,32 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   print([...preview(plan, brokers ?? 1, clock.now()), '']);
   if (execute !== true) return print([`Nothing was changed. Add --execute to write ${target.folder}.`]);
   refuseUsedFolder(target.folder);
-  const clusterId = await executeRestore(plan, { fs, clock, random, takeOver, ...nodesOf(target, brokers) }).catch(
-    async (error: unknown) => {
-      // The folder was empty, so all of its content is from this attempt.
-      for (const name of contentOf(target.folder)) await fs.removeLater(`${target.folder}/${name}`);
-      throw error;
-    },
+  const nodes = nodesOf(target, brokers);
+  const clusterId = await fillFolder(target.folder, () =>
+    executeRestore(plan, { fs, clock, random, takeOver, ...nodes }),
   );
   print([
     `Restored cluster ${clusterId} in ${target.folder}. It ${readOnly === true ? 'only reads' : 'now owns'} ${store.name}. Start it with`,
     `  ${startCommandLine(options, target)}${options.config === undefined ? '' : ', and the same --config'}`,
   ]);
+}
+
+/** Marks the empty folder as unfinished during `write`, and empties it again if that fails. */
+async function fillFolder(folder: string, write: () => Promise<string>): Promise<string> {
+  const marker = `${folder}/${UNFINISHED_RESTORE}`;
+  let clusterId: string;
+  makeDurableDirectory(fs, folder);
+  try {
+    fs.replaceFile(marker, 'Empty this folder, and run `ottla restore` again.\n');
+    clusterId = await write();
+  } catch (error) {
+    for (const name of contentOf(folder)) if (name !== UNFINISHED_RESTORE) await fs.removeLater(`${folder}/${name}`);
+    fs.remove(marker);
+    throw error;
+  }
+  fs.remove(marker);
+  fs.syncDirectory(folder);
+  return clusterId;
 }
 
 /** The root of a new volume has a folder `lost+found`. */

@@ -8,7 +8,11 @@ export const UNFINISHED_CLONE = 'ottla-clone.unfinished';
 /** `ottla log repair` keeps its findings in this file. A partly repaired log can look intact, and give wrong results for transactions. */
 export const UNFINISHED_REPAIR = 'ottla-repair.unfinished';
 
+/** The folder of an early kill of `ottla restore` would start as an empty cluster. */
+export const UNFINISHED_RESTORE = 'ottla-restore.unfinished';
+
 const PROBLEMS = {
+  [UNFINISHED_RESTORE]: 'is an incomplete restore: empty it, and run `ottla restore` again',
   [UNFINISHED_CLONE]: 'is an incomplete clone: run the same `ottla clone --execute` until it succeeds',
   [UNFINISHED_REPAIR]: 'has an unfinished repair: run `ottla log repair` again',
 };
