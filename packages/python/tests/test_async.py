@@ -48,11 +48,10 @@ def test_a_blocking_wait_names_the_event_loop(ottla: Broker) -> None:
     asyncio.run(scenario())
 
 
-@pytest.mark.parametrize("timeout", ["1 ms", "1 h"])
-def test_a_failed_or_running_task_without_await_fails(timeout: str) -> None:
+def test_a_failed_task_without_await_fails() -> None:
     async def scenario() -> None:
         async with start_async() as broker:
-            await asyncio.wait([asyncio.create_task(broker.wait_for_topic("orders", timeout=timeout))], timeout=0.3)
+            await asyncio.wait([asyncio.create_task(broker.wait_for_topic("orders", timeout="1 ms"))])
 
     with pytest.raises(RuntimeError, match="did not await wait_for_topic"):
         asyncio.run(scenario())

@@ -11,6 +11,7 @@ from typing import Any, Concatenate, ParamSpec, TypeVar
 
 from ._broker import Broker, Fault, ModuleNames, Snapshot
 from ._calls import Call, cancellation, check_awaited, open_calls
+from ._control import ConditionError
 from ._start import start
 from ._values import Duration
 from ._warnings import collected, warn
@@ -131,14 +132,12 @@ class AsyncBroker(ModuleNames):
         async def run() -> _R:
             __tracebackhide__ = True
             call.task = asyncio.current_task()
+            open_calls.discard(call)
             try:
                 return await _in_thread(work)
-            except Exception as error:
-                call.failure = error
+            except ConditionError:
+                open_calls.add(call)
                 raise
-            finally:
-                if call.failure is None:
-                    open_calls.discard(call)
 
         open_calls.add(call)
         return run()
@@ -147,13 +146,11 @@ class AsyncBroker(ModuleNames):
         check_awaited(lambda call: self in call.brokers)
 
     def stop(self) -> Coroutine[Any, Any, None]:
-        """Like `Broker.stop`. The test can still await the running calls, which fail."""
+        """Like `Broker.stop`. The test can still await the calls that have begun."""
 
         def work() -> None:
-            try:
-                check_awaited(lambda call: self in call.brokers and call.name != "stop" and not call.is_running)
-            finally:
-                self.sync.stop()
+            self.sync.stop()
+            check_awaited(lambda call: self in call.brokers and call.task is None)
 
         return self._later("stop", work)
 

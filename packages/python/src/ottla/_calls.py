@@ -24,37 +24,23 @@ class Call:
     """The broker of the call, and those that it is a fork of."""
     task: asyncio.Task[Any] | None = None
     """None until the call begins."""
-    failure: Exception | None = None
 
     @property
-    def is_running(self) -> bool:
-        return self.task is not None and self.failure is None
-
-    @property
-    def has_delivered_failure(self) -> bool:
+    def is_ignored(self) -> bool:
         # asyncio has no public way to ask whether the exception of a task was retrieved.
-        return self.failure is not None and not getattr(self.task, "_log_traceback", False)
-
-    def silence(self) -> None:
-        """Otherwise asyncio logs the failure again, in the test during which the task is collected."""
-        if self.task is None:
-            return
-        if not self.task.done():
-            self.task.add_done_callback(lambda _: self.silence())
-        elif not self.task.cancelled():
-            self.task.exception()
+        return self.task is None or getattr(self.task, "_log_traceback", False)
 
 
 open_calls: set[Call] = set()
-"""Those that have not begun, are running or have failed."""
+"""Those that have not begun, and those whose condition was false. A test can still await or cancel a running one."""
 
 
 def check_awaited(is_due: Callable[[Call], bool]) -> None:
     __tracebackhide__ = True
     due = list(filter(is_due, open_calls.copy()))
     open_calls.difference_update(due)
-    if ignored := [call for call in due if not call.has_delivered_failure]:
-        for call in ignored:
-            call.silence()
-        cause = next((call.failure for call in ignored if call.failure is not None), None)
-        raise RuntimeError(f"the test did not await {', '.join(sorted(call.name for call in ignored))}") from cause
+    if ignored := [call for call in due if call.is_ignored]:
+        # This also keeps asyncio from logging the failures in a later test.
+        causes = [call.task.exception() for call in ignored if call.task is not None]
+        names = ", ".join(sorted(call.name for call in ignored))
+        raise RuntimeError(f"the test did not await {names}") from next(iter(causes), None)

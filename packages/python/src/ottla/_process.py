@@ -17,6 +17,8 @@ from ._shared import STOP_SECONDS, Connection, keeper
 
 _START_SECONDS = 120
 _KEPT_LINES = 200
+# The exit codes after SIGINT: with a clean stop, without one, and without a handler.
+_INTERRUPTED = (0, 130, -2)
 # Variables of the application under test, which the broker would read as its own settings.
 _SETTINGS = re.compile(r"(KAFKA_|OTTLA_|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS")
 
@@ -35,7 +37,7 @@ class _OwnProcess:
     """The input and the output of a broker that cannot share a process."""
 
     def __init__(self, flags: Sequence[str], variables: Mapping[str, str]) -> None:
-        self._child = subprocess.Popen(
+        self.child = subprocess.Popen(
             [*command(), "start", *flags],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -44,20 +46,20 @@ class _OwnProcess:
             encoding="utf-8",
             errors="replace",
         )
-        assert self._child.stdout is not None
-        self.output = self._child.stdout
+        assert self.child.stdout is not None
+        self.output = self.child.stdout
 
     def stop(self, reader: threading.Thread) -> None:
         if sys.platform != "win32":
             # A forked copy of this process would keep the input open.
-            self._child.terminate()
-        if self._child.stdin is not None:
-            self._child.stdin.close()
+            self.child.terminate()
+        if self.child.stdin is not None:
+            self.child.stdin.close()
         try:
-            self._child.wait(STOP_SECONDS)
+            self.child.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
-            self._child.kill()
-            self._child.wait()
+            self.child.kill()
+            self.child.wait()
         reader.join()
 
 
@@ -93,8 +95,12 @@ class Process:
 
     @property
     def has_died(self) -> bool:
-        """A forked copy of this process has no reader, and cannot tell."""
-        return self._owner_pid == os.getpid() and not self.is_running
+        """False after Ctrl-C, which ends the broker too, and in a forked copy of this process, which has no reader."""
+        if self._owner_pid != os.getpid() or self.is_running:
+            return False
+        with suppress(subprocess.TimeoutExpired):
+            return self._channel.child.wait(1) not in _INTERRUPTED
+        return True
 
     @property
     def output(self) -> str:

@@ -26,7 +26,7 @@ class Connection:
     def __init__(self, channel: socket.socket, owner: _Child) -> None:
         self.output: TextIO = channel.makefile(encoding="utf-8", errors="replace")
         self._channel = channel
-        self._owner = owner
+        self.child = owner
         self._pid = os.getpid()
 
     def stop(self, reader: threading.Thread) -> None:
@@ -37,7 +37,7 @@ class Connection:
                 self._channel.shutdown(socket.SHUT_WR)
             reader.join(STOP_SECONDS)
             if reader.is_alive():
-                self._owner.kill()
+                self.child.kill()
                 reader.join()
         self._channel.close()
 

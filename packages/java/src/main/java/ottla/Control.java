@@ -58,7 +58,8 @@ record Control(String url, String fork, int answerMs, List<String> warnings) {
 
     /** A socket ignores interruptions, so a wait that {@code @Timeout} has ended would continue in the next test. */
     private static int statusOf(String operation, HttpURLConnection connection) throws IOException {
-        if (!operation.contains("wait")) {
+        // The code under test may have left the flag set.
+        if (!operation.contains("wait") || Thread.currentThread().isInterrupted()) {
             return connection.getResponseCode();
         }
         FutureTask<Integer> status = new FutureTask<>(connection::getResponseCode);

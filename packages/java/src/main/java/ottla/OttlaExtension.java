@@ -26,9 +26,6 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
  */
 public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback,
         InvocationInterceptor, ParameterResolver, TestInstancePreDestroyCallback {
-    /** The extensions of the running classes. */
-    private static final Set<OttlaExtension> SHARED = ConcurrentHashMap.newKeySet();
-
     private final OttlaBuilder options;
     private final boolean restores;
     /** Parallel tests that share the broker run one after the other, or they would see each other's records. */
@@ -68,24 +65,10 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
-        if (SHARED.add(this)) {
+        if (classes.isEmpty()) {
             state = restores ? new SharedState(this::broker, context.getUniqueId()) : null;
         }
         classes.add(context.getUniqueId());
-    }
-
-    /** Precedes the setup of an invocation of a parameterized class. */
-    static void beginInvocation(String id) {
-        for (OttlaExtension each : SHARED) {
-            if (each.classes.contains(SharedState.parentOf(id)) && each.state != null) {
-                each.turn.lock();
-                try {
-                    each.state.change(id);
-                } finally {
-                    each.turn.unlock();
-                }
-            }
-        }
     }
 
     @Override
@@ -104,8 +87,8 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        turn.lock();
         if (state != null) {
+            turn.lock();
             beforeTest = state.use(classOf(context).getUniqueId());
             broker().clearRequests();
         }
@@ -139,7 +122,6 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         if (!classes.isEmpty()) {
             return;
         }
-        SHARED.remove(this);
         Ottla started = broker;
         broker = null;
         state = null;
@@ -173,6 +155,23 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         }
     }
 
+    /** JUnit lets no extension intercept the setup of an invocation, so that cannot wait for its turn. */
+    private void beginInvocation(ExtensionContext context) {
+        boolean isParallel = context.getConfigurationParameter("junit.jupiter.execution.parallel.enabled")
+                .map(Boolean::parseBoolean).orElse(false);
+        if (isParallel && context.getExecutionMode() == ExecutionMode.CONCURRENT) {
+            System.getLogger("ottla").log(System.Logger.Level.WARNING,
+                    "parallel invocations of a @ParameterizedClass mix their setup of the broker; use @BeforeEach");
+            return;
+        }
+        turn.lock();
+        try {
+            state.change(context.getUniqueId());
+        } finally {
+            turn.unlock();
+        }
+    }
+
     /** A repeated or parameterized test has another context between itself and its class. */
     private static ExtensionContext classOf(ExtensionContext context) {
         return context.getTestMethod().isPresent() ? classOf(context.getParent().orElseThrow()) : context;
@@ -185,12 +184,11 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public Ottla resolveParameter(ParameterContext parameter, ExtensionContext context) {
+        // By name, and not by a callback for class templates, because JUnit before 5.13 has neither type.
         boolean isOfInvocation = Stream.of(parameter.getDeclaringExecutable().getAnnotations())
-                .anyMatch(each -> each.annotationType().getName().endsWith("ParameterizedClassInvocation"));
-        // JUnit lets no extension intercept such a method, so it cannot wait for its turn.
-        if (isOfInvocation && state != null && context.getExecutionMode() == ExecutionMode.CONCURRENT) {
-            throw new IllegalStateException("parallel invocations of a @ParameterizedClass cannot set up the broker"
-                    + " that they share; use @BeforeEach or @Execution(SAME_THREAD)");
+                .anyMatch(each -> each.annotationType().getName().endsWith("BeforeParameterizedClassInvocation"));
+        if (isOfInvocation && state != null) {
+            beginInvocation(context);
         }
         return broker();
     }

@@ -117,18 +117,6 @@ class ExtensionTest {
         }
     }
 
-    static class Kept {
-        @RegisterExtension
-        static final OttlaExtension KAFKA = new OttlaExtension().keepingState();
-
-        @RepeatedTest(4)
-        void reads(Ottla ottla) {
-            ottla.clear();
-            ottla.produce("menu", "tea");
-            Shared.addAndExpect(ottla, "tea");
-        }
-    }
-
     static class Base {
         static final CountDownLatch BEGUN = new CountDownLatch(2);
         @RegisterExtension
@@ -169,12 +157,6 @@ class ExtensionTest {
     @Test
     void eachInvocationOfAParameterizedClassHasItsOwnSetup() {
         assertEquals(new Launch(4, List.of()), Launch.of(Map.of(), Invoked.class));
-        assertTrue(Launch.of(PARALLEL, Invoked.class).failures().get(0).getMessage().contains("SAME_THREAD"));
-    }
-
-    @Test
-    void parallelTestsThatKeepTheStateRunOneAfterTheOther() {
-        assertEquals(new Launch(4, List.of()), Launch.of(PARALLEL, Kept.class));
     }
 
     @Test

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,7 +45,13 @@ class SharedProcessTest {
     @Test
     void anInterruptionEndsAWait() {
         try (Ottla ottla = Ottla.start()) {
-            Thread.currentThread().interrupt();
+            Thread test = Thread.currentThread();
+            new Thread(() -> {
+                while (test.isAlive() && !(LockSupport.getBlocker(test) instanceof Future)) {
+                    Thread.yield();
+                }
+                test.interrupt();
+            }).start();
             assertThrows(OttlaException.class, () -> ottla.waitForTopic("menu", Wait.timeout(Duration.ofSeconds(20))));
             assertTrue(Thread.interrupted());
         }
