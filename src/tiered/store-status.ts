@@ -15,6 +15,7 @@ export type TopicCounts = Readonly<Record<StoreWork, WorkCounts>>;
 interface Failing {
   readonly failure: StoreFailure;
   readonly atMs: number;
+  readonly topic: string | undefined;
   /** Whether a round has ended since. That one may only have waited for the failed task. */
   hasSeenRound?: boolean;
 }
@@ -50,7 +51,8 @@ export class StoreStatus {
 
   succeeded(work: StoreWork, topic: string, bytes: number): void {
     this.#count(work, topic).bytes += bytes;
-    this.#works(work);
+    // A policy can deny the objects of one topic only.
+    if (work === 'fetch' || (this.#failing.get(work)?.topic ?? topic) === topic) this.#works(work);
   }
 
   /** @param failure undefined if the snapshot for a restore was saved, or is the job of another broker */
@@ -93,12 +95,12 @@ export class StoreStatus {
   /** A failure of the store, or of the claim on it. */
   refused(work: StoreWork, topic: string, failure: StoreFailure): void {
     this.#count(work, topic).errors++;
-    this.#fails(work, failure);
+    this.#fails(work, failure, topic);
   }
 
-  #fails(work: StoreWork | 'snapshot', failure: StoreFailure): void {
+  #fails(work: StoreWork | 'snapshot', failure: StoreFailure, topic?: string): void {
     const isKnown = [...this.#failing.values()].some((each) => each.failure.kind === failure.kind);
-    this.#failing.set(work, { failure, atMs: this.#clock.elapsed() });
+    this.#failing.set(work, { failure, topic, atMs: this.#clock.elapsed() });
     if (!isKnown)
       this.#logger.warn(
         `remote storage fails: ${failure.message}; records stay on the local disk until they are copied`,
