@@ -12,7 +12,7 @@ import {
   systemRandom,
 } from '../base/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
-import { LogDirectoryError, wasStoppedCleanly } from '../storage/index.ts';
+import { LogDirectoryError, UNFINISHED_CLONE, UNFINISHED_RESTORE, wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,
   dumpFile,
@@ -202,6 +202,13 @@ function json(value: unknown): string {
 async function verify(folders: string[]): Promise<void> {
   await prepareAll();
   let [found, unexplained] = [0, 0];
+  for (const path of folders.flatMap((each) =>
+    [UNFINISHED_CLONE, UNFINISHED_RESTORE].map((name) => join(each, name)),
+  )) {
+    if (fs.info(dirname(path))?.isDirectory !== true || fs.info(path) === undefined) continue;
+    process.stdout.write(`${path}: the command that writes this folder has not finished\n`);
+    found++;
+  }
   for (const folder of folders.flatMap((each) => dataFoldersIn(fs, each))) {
     const lock = claim(folder);
     try {

@@ -50,6 +50,12 @@ interface Cloned {
   readonly unconfirmed: readonly string[];
   /** The compacted partitions that may lack keys, because their new values are after the end of the copy. */
   readonly overtaken: readonly string[];
+  /** False if the folder stays marked for another pass. */
+  readonly isFinished: boolean;
+}
+
+interface PassOptions extends TransferOptions {
+  readonly isLastPass: boolean;
 }
 
 /**
@@ -61,7 +67,7 @@ export async function executeClone(
   plan: ClonePlan,
   folder: CloneFolder,
   services: FolderServices,
-  options: TransferOptions,
+  options: PassOptions,
 ): Promise<Cloned> {
   if (plan.omissions.denied.size > 0 && !plan.selection.skipsDenied)
     throw new CloneError(
@@ -110,7 +116,7 @@ class CloneWriter {
     };
   }
 
-  async write(options: TransferOptions): Promise<Cloned> {
+  async write(options: PassOptions): Promise<Cloned> {
     const { fs, clock, random } = this.#services;
     const folder = this.#folder;
     const { brokers, controller } = folder.nodes;
@@ -144,6 +150,10 @@ class CloneWriter {
       this.#save();
     }
     this.#checkDisks();
+    const result = { bytes, unconfirmed: this.#unconfirmed, overtaken };
+    // Another pass would copy an unconfirmed partition again from its start.
+    if (overtaken.length > 0 && this.#unconfirmed.length === 0 && !options.isLastPass)
+      return { ...result, isFinished: false };
     const directories = new Map([...this.#brokers].map(([nodeId, { directory }]) => [nodeId, directory.directoryId]));
     const written = {
       generated,
@@ -163,7 +173,7 @@ class CloneWriter {
       logEnds: this.#logEnds,
     };
     folder.markFinished({ ...this.#progress, finished });
-    return { bytes, unconfirmed: this.#unconfirmed, overtaken };
+    return { ...result, isFinished: true };
   }
 
   /** Removes the metadata log, its copies, and every log that is not continued. */

@@ -169,13 +169,16 @@ describe('compaction', () => {
     const { source, produce, compact, clone } = await compacted(10 ** 12);
     await produce('a1', 'b1');
     let left = compactions;
+    const marks: boolean[] = [];
     // A pass prints its preview between its plan and its reads.
     const beforeOutput = async (text: string): Promise<void> => {
+      if (text.includes('Another pass')) marks.push(readdirSync(clone.folder).includes('ottla-clone.unfinished'));
       if (!text.includes('From cluster') || left-- <= 0) return;
       await produce('a2');
       await compact();
     };
     expect(await clone.run('--execute', { beforeOutput })).toMatchObject(result);
+    expect(new Set(marks)).toEqual(new Set([true]));
     if (compactions === 3) await clone.execute();
     await expectEqual(clone, source);
   });

@@ -423,6 +423,8 @@ describe('two clusters and one storage', () => {
     const dataDir = newFolder();
     await interrupted(lostStore(), dataDir, 'orders-0', 'process.kill(process.pid, 9)').ended;
     await expect(start(newFolder(), { dataDir })).rejects.toThrow('is an incomplete restore');
+    const verified = ottla(['log', 'verify', dataDir]);
+    expect([await verified.ended, verified.output()]).toEqual([3, expect.stringContaining('has not finished')]);
   });
 
   test('a restore that fails after its claim says how the old cluster gets that back', async () => {

@@ -143,9 +143,11 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   if (!output.isJson) await output.result(summary, ...preview);
   else if (plan.omissions.denied.size > 0) output.note(omissionSections(plan).join('\n'));
   const startedMs = earlier?.startedMs ?? environment.clock.elapsed();
+  const count = (earlier?.count ?? 0) + 1;
+  const pass = { ...transferOptions(run, 'Copied'), isLastPass: count === MAX_PASSES };
   let cloned: Cloned;
   try {
-    cloned = await executeClone(source.client, plan, folder, environment, transferOptions(run, 'Copied'));
+    cloned = await executeClone(source.client, plan, folder, environment, pass);
   } catch (error) {
     if (!folder.isMarkedUnfinished || isError(error, 'InvariantError', 'TypeError')) throw error;
     session.progress.clear();
@@ -156,9 +158,8 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
     return undefined;
   }
   session.progress.clear();
-  const passes = { count: (earlier?.count ?? 0) + 1, bytes: (earlier?.bytes ?? 0) + cloned.bytes, startedMs };
-  // An unconfirmed partition would be copied again from its start.
-  if (cloned.overtaken.length > 0 && cloned.unconfirmed.length === 0 && passes.count < MAX_PASSES) return passes;
+  const passes = { count, bytes: (earlier?.bytes ?? 0) + cloned.bytes, startedMs };
+  if (!cloned.isFinished) return passes;
   await reportCopy(run, summary, cloned, passes);
   return undefined;
 }
@@ -182,7 +183,7 @@ async function reportCopy(
     );
   if (overtaken.length > 0)
     output.fail(
-      `keys may be missing in ${shortened(overtaken).join(', ')}, because compaction may have replaced them by records after the copy: run the command again`,
+      `keys may be missing in ${shortened(overtaken).join(', ')}, because compaction may have replaced them by records after the copy: run the command again, if necessary with a longer delete.retention.ms or without producers`,
     );
 }
 

@@ -117,7 +117,8 @@ async function fillFolder(folder: string, write: () => Promise<string>): Promise
   let clusterId: string;
   makeDurableDirectory(fs, folder);
   try {
-    fs.replaceFile(marker, 'Empty this folder, and run `ottla restore` again.\n');
+    fs.open(marker, { create: true }).close();
+    fs.syncDirectory(folder);
     clusterId = await write();
   } catch (error) {
     for (const name of contentOf(folder)) if (name !== UNFINISHED_RESTORE) await fs.removeLater(`${folder}/${name}`);
