@@ -125,7 +125,10 @@ async function migrate(release: string, source: Source, folder: string, registry
       await printed(copying, 'Retention goes on');
       await source.kill(1);
     }
-    await ended(copying);
+    // The source compacts `table` twice a second, which can overtake every pass. The last run must succeed.
+    await copying.ended(LIMIT_MS);
+    const isOvertaken = copying.lastOutput.includes('keys may be missing in table-0, because');
+    assert.match(await ended(copying, isOvertaken ? 1 : 0), /or start the cluster/);
     const differences = await ended(clone('--verify'), 1);
     assert.ok(differences.includes('to update it'), differences.slice(-550));
   });

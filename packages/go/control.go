@@ -83,7 +83,7 @@ func (o object) with(options []WaitOption) object {
 
 // call runs an operation, and decodes its result into result unless that is nil.
 func (b *Broker) call(ctx context.Context, operation string, parameters object, result any) error {
-	return b.callWithin(ctx, limitOf(parameters), operation, parameters, result)
+	return b.callWithin(ctx, operation, limitOf(parameters), parameters, result)
 }
 
 // How long a process may take for an answer, in addition to the time of a wait.
@@ -97,7 +97,7 @@ func limitOf(parameters object) time.Duration {
 	return answerLimit + time.Duration(min(max(timeout+during, 0), maxMilliseconds))*time.Millisecond
 }
 
-func (b *Broker) callWithin(ctx context.Context, limit time.Duration, operation string, parameters object, result any) error {
+func (b *Broker) callWithin(ctx context.Context, operation string, limit time.Duration, parameters object, result any) error {
 	body, err := json.Marshal(parameters)
 	if err != nil {
 		return fmt.Errorf("ottla: %s: %w", operation, err)

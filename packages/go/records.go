@@ -224,7 +224,7 @@ func (b *Broker) readWith(ctx context.Context, e encoder, operation string, para
 		}
 		next := object{"wait": result.Wait, "answers": answers}
 		result = step{}
-		err = b.callWithin(ctx, limitOf(parameters), "wait/answer", next, &result)
+		err = b.callWithin(ctx, "wait/answer", limitOf(parameters), next, &result)
 	}
 	return result.Records, err
 }

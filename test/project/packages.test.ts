@@ -25,7 +25,7 @@ const namesIn = (schema: Schema): string[] =>
 /** The operations that the sources never call, and the parameters and results that they never name. */
 function missingIn(sources: string, all: Operations): string[] {
   return Object.entries(all).flatMap(([name, { request, gives, mayGive }]) => {
-    if (!new RegExp(`(call|read|send)\\(([\\w.()]+, )?"${name}"`).test(sources)) return [name];
+    if (!new RegExp(`(call|callWithin|read|send)\\(([\\w.()]+, )?"${name}"`).test(sources)) return [name];
     const names = new Set([...Object.keys(request.properties ?? {}), ...namesIn(object(gives, mayGive))]);
     return [...names].filter((each) => !new RegExp(`"${each}[",]`).test(sources)).map((each) => `${each} of ${name}`);
   });
