@@ -90,23 +90,25 @@ func TestRelativePathsFollowTheWorkingDirectory(t *testing.T) {
 	expect(t, Start(t, WithContents("kafka.json")).WaitForTopic(t.Context(), "menu") == nil, "the topic exists")
 }
 
-func TestAnOlderExecutableIsAskedOnce(t *testing.T) {
+// wrapExecutable puts a script on the path that runs this line before Ottla. It returns the folder of the script.
+func wrapExecutable(t *testing.T, line string) string {
 	current, _ := exec.LookPath("ottla")
 	folder := t.TempDir()
-	script := fmt.Sprintf("#!/bin/sh\n[ $2 = --on-request ] && echo asked >>$0.log && exit 2\nexec '%s' \"$@\"\n", current)
+	script := fmt.Sprintf("#!/bin/sh\n%s\nexec '%s' \"$@\"\n", line, current)
 	_ = os.WriteFile(filepath.Join(folder, "ottla"), []byte(script), 0o700)
 	t.Setenv("PATH", folder+":"+os.Getenv("PATH"))
+	return folder
+}
+
+func TestAnOlderExecutableIsAskedOnce(t *testing.T) {
+	folder := wrapExecutable(t, "[ $2 = --on-request ] && echo asked >>$0.log && exit 2")
 	expect(t, pidOf(Start(t)) != pidOf(Start(t)), "each broker has its own process")
 	log, _ := os.ReadFile(filepath.Join(folder, "ottla.log"))
 	expect(t, string(log) == "asked\n", "the flag is tried once")
 }
 
 func TestAProcessThatDiesDuringItsLaunchIsTriedAgain(t *testing.T) {
-	current, _ := exec.LookPath("ottla")
-	folder := t.TempDir()
-	script := fmt.Sprintf("#!/bin/sh\nmkdir $0.once 2>&- && kill -9 $$\nexec '%s' \"$@\"\n", current)
-	_ = os.WriteFile(filepath.Join(folder, "ottla"), []byte(script), 0o700)
-	t.Setenv("PATH", folder+":"+os.Getenv("PATH"))
+	wrapExecutable(t, "mkdir $0.once 2>&- && kill -9 $$")
 	Start(t)
 	expect(t, pidOf(Start(t)) == pidOf(Start(t)), "later brokers share a process")
 }

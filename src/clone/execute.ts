@@ -254,7 +254,7 @@ class CloneWriter {
     if (changed !== undefined) throw new CloneError(`the topic ${changed.name} was deleted during the copy`);
   }
 
-  /** No request tells when the cleaner has run. It cannot pass the last stable offset. */
+  /** The partitions with gaps whose last stable offset has passed the end of the copy. The cleaner reads only up to that offset. */
   async #overtaken(): Promise<string[]> {
     const lastStable = await offsetsOf(this.#client, this.#compacted, 'latest', 'read_committed');
     return this.#compacted.filter((range) => lastStable(range) > range.end).map(partitionName);

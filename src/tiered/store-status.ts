@@ -62,8 +62,8 @@ export class StoreStatus {
   }
 
   /**
-   * Must precede the tasks of a round; the result must follow them. It ends a failure whose work was not repeated, because its topic
-   * is deleted or its partition has another leader.
+   * Call this before the tasks of a round, and the returned function after them. That function ends a failure whose work was not
+   * repeated, because its topic is deleted or its partition has another leader.
    */
   beginRound(): (isUsable: () => Promise<boolean>) => Promise<void> {
     const before = (['copy', 'delete'] as const).flatMap((work) => {

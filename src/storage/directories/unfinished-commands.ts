@@ -8,7 +8,7 @@ export const UNFINISHED_CLONE = 'ottla-clone.unfinished';
 /** `ottla log repair` keeps its findings in this file. A partly repaired log can look intact, and give wrong results for transactions. */
 export const UNFINISHED_REPAIR = 'ottla-repair.unfinished';
 
-/** The folder of an early kill of `ottla restore` would start as an empty cluster. */
+/** `ottla restore` keeps this file until the folder is complete. A partly written folder could start as an empty cluster. */
 export const UNFINISHED_RESTORE = 'ottla-restore.unfinished';
 
 const PROBLEMS = {
