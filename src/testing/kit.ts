@@ -7,6 +7,7 @@ import type { Contents } from './api/index.ts';
 import { ContentsError } from './contents/contents-input.ts';
 import { fill, warnOfIgnored } from './contents/fill.ts';
 import { Events } from './faults/events.ts';
+import { warn } from './input/warnings.ts';
 import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from './nodes/replication.ts';
@@ -42,6 +43,7 @@ export class Kit {
       outage: () => this.#outage(),
       isImpaired: () => this.nodes.hasCutLinks || missingReplicas(this.nodes) !== undefined,
       turbulenceSeed: () => this.traffic.faults.turbulence?.seed,
+      warn: (text) => warn(settings.logger, text),
     });
     this.traffic = new Traffic({
       settings,
@@ -108,6 +110,7 @@ export class Kit {
 
   restore(saved: SavedNodes): Promise<void> {
     const { faults, history, consumers, returning, emptyReads } = this.traffic;
+    this.activity.endTest();
     return this.nodes.exclusively(async () => {
       this.nodes.checkFits(saved);
       await this.traffic.findings.keep();
@@ -129,6 +132,7 @@ export class Kit {
 
   clear(): Promise<void> {
     const { nodes, traffic } = this;
+    this.activity.endTest();
     return nodes.exclusively(async () => {
       await traffic.findings.keep();
       // First, because consumers that a fault has kept waiting would read the old records when it ends.

@@ -1,4 +1,4 @@
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { controlApp } from '../../src/testing/control/control-app.ts';
 import {
@@ -250,4 +250,37 @@ test('an unknown property of a record or topic gets a warning', async () => {
   await started.createTopics(topic);
   for (const text of ['drink is ignored in the records for o', 'produce ignores drink', 'ignores replicationFactor'])
     expect(JSON.stringify(logger)).toContain(text);
+});
+
+describe.each(['clear', 'reset'] as const)('a wait that outlasts %s', (method) => {
+  const timeout = 300;
+
+  test('does not excuse a wrong name in the next test', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const earlier = started.waitForRecords('orders', 'tea');
+    await started[method]();
+    await produceTo(await client(started), 'orders', batchOf(['tea']));
+    await started.records('order');
+    await earlier;
+    expect(() => started.checkReads()).toThrow('nobody has read');
+  });
+
+  test('does not fail the next test by its own names', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const waits = [started.waitForRecords('order', 'tea', { timeout }), started.waitForTopic('order', { timeout })];
+    const earlier = Promise.allSettled(waits);
+    await started[method]();
+    await produceTo(await client(started), 'orders', batchOf(['tea']));
+    await earlier;
+    expect(() => started.checkReads()).not.toThrow();
+  });
+
+  test('passes with a warning, unlike one that begins during that call', async () => {
+    const logger = new RecordingLogger();
+    const started = await broker({ logger });
+    const calls = [started.waitForRecords('orders'), started[method](), started.waitForTopic('orders')];
+    await started.produce('orders', 'tea');
+    await Promise.all(calls);
+    expect(JSON.stringify(logger).match(/a wait for .*? began/g)).toEqual(['a wait for records in orders began']);
+  });
 });

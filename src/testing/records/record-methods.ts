@@ -44,6 +44,11 @@ export function recordMethods(
 ): RecordMethods {
   const readerOf = (topic: string): TopicReader =>
     new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
+  /** A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to. */
+  const readsOfTest = (): (() => EmptyReads | undefined) => {
+    const isSameTest = activity.currentTest();
+    return () => (isSameTest() ? emptyReads : undefined);
+  };
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
@@ -54,8 +59,9 @@ export function recordMethods(
       return appendRecords(target, topic, encoded);
     },
     async records(topic) {
+      const reads = readsOfTest();
       const records = await decodeRecords(target, await readerOf(topic).next(target));
-      emptyReads.noteRead(topic);
+      reads()?.noteRead(topic);
       return mapInSlices(systemClock, records, received);
     },
     checkReads: emptyReads.check,
@@ -65,6 +71,7 @@ export function recordMethods(
       const watchMs = milliseconds(during ?? 0);
       if (watchMs > 0 && options.exact === false) throw new Error('during watches for more records, so it needs exact');
       const reader = readerOf(topic);
+      const reads = readsOfTest();
       const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options, (text) =>
         warn(logger, text),
       );
@@ -82,17 +89,21 @@ export function recordMethods(
       // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
       const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
       try {
-        const found = await activity.until(check, { timeout, missing: () => expected.missing() });
+        const found = await activity.until(check, {
+          timeout,
+          subject: `records in ${topic}`,
+          missing: () => expected.missing(),
+        });
         if (watchMs > 0) await activity.watch(check, watchMs);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
-        emptyReads.noteRead(topic);
+        reads()?.noteRead(topic);
         const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
-        for (const each of [match].flat()) emptyReads.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
+        for (const each of [match].flat()) reads()?.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
         return await mapInSlices(systemClock, found, received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;
-        emptyReads.noteRead(topic);
+        reads()?.noteRead(topic);
         // Not a WaitTimeoutError, which a test could take for the absence of records.
         const doubt = isUndecided() ? UNDECODED : await expected.doubt();
         throw doubt === undefined ? cause : new Error(`${cause.message}\n${doubt}`, { cause });

@@ -11,10 +11,11 @@ interface Names {
 
 /** Turns the timeout of a wait into another error if a name is misspelt, and warns if it may be. */
 export async function withCheckedNames<T>(kit: Kit, { group, topics = [] }: Names, wait: Promise<T>): Promise<T> {
+  const isSameTest = kit.activity.currentTest();
   try {
     return await wait;
   } catch (cause) {
-    if (!isError(cause, 'WaitTimeoutError')) throw cause;
+    if (!isError(cause, 'WaitTimeoutError') || !isSameTest()) throw cause;
     try {
       for (const topic of topics) kit.traffic.emptyReads.noteUse(topic, `a wait for ${topic} has timed out`);
       if (group !== undefined) await checkGroup(kit, group);

@@ -13,6 +13,7 @@ async function waitForWork(neededChecks: number, isImpaired: boolean): Promise<n
     outage: () => undefined,
     isImpaired: () => isImpaired,
     turbulenceSeed: () => undefined,
+    warn: () => {},
   });
   await activity.untilDone(async () => (++checks < neededChecks ? 'markers are missing' : undefined));
   return checks;

@@ -36,9 +36,12 @@ export interface Watched {
   isImpaired(): boolean;
   /** Undefined without turbulence. */
   turbulenceSeed(): number | undefined;
+  warn(text: string): void;
 }
 
 export interface UntilOptions {
+  /** What the test waits for, if another test can bring it about. */
+  readonly subject?: string;
   readonly timeout?: string | number | undefined;
   /** Describes what was still missing at the timeout. */
   readonly missing: (timeoutMs: number) => Promise<string> | string;
@@ -48,6 +51,7 @@ export interface UntilOptions {
 export class Activity {
   readonly #waiting = new Set<() => void>();
   readonly #watched: Watched;
+  #endedTests = 0;
 
   constructor(watched: Watched) {
     this.#watched = watched;
@@ -56,6 +60,17 @@ export class Activity {
   readonly changed = (): void => {
     for (const wake of this.#waiting) wake();
   };
+
+  /** Call it when a clear or restore is requested. Waits continue, because a test may await one afterwards. */
+  endTest(): void {
+    this.#endedTests++;
+  }
+
+  /** Returns a function that tells whether the current test still runs. */
+  currentTest(): () => boolean {
+    const endedTests = this.#endedTests;
+    return () => this.#endedTests === endedTests;
+  }
 
   /** Wakes waiting tests after each answered request. */
   observed(next: Interceptor): Interceptor {
@@ -75,11 +90,12 @@ export class Activity {
    */
   async until<T>(
     check: () => Promise<T | undefined>,
-    { timeout = DEFAULT_TIMEOUT_MS, missing }: UntilOptions,
+    { timeout = DEFAULT_TIMEOUT_MS, subject, missing }: UntilOptions,
   ): Promise<T> {
     const timeoutMs = milliseconds(timeout);
     const end = systemClock.elapsed() + timeoutMs;
     const after = `after ${timeoutMs} ms`;
+    const isSameTest = this.currentTest();
     for (;;) {
       await this.#watched.ready();
       const result = await this.#unlessStuck(check(), end, after).catch(async (error: unknown) => {
@@ -89,6 +105,10 @@ export class Activity {
           return undefined;
         throw error;
       });
+      if (result !== undefined && subject !== undefined && !isSameTest())
+        this.#watched.warn(
+          `a wait for ${subject} began before a clear, reset or restore, and has passed after it: a test may lack an await`,
+        );
       if (result !== undefined) return result;
       if (systemClock.elapsed() >= end) break;
       await this.#next();

@@ -21,6 +21,7 @@ async function waitForTopic({ nodes, activity }: Kit, topic: string, options: Wa
   checkWaitOptions('waitForTopic', options);
   await activity.until(async () => nodes.image().topics.byName(topic), {
     timeout: options.timeout,
+    subject: `topic ${topic}`,
     missing: () => `topic ${topic} does not exist`,
   });
   await spreadMetadata(nodes);
@@ -51,6 +52,7 @@ async function waitForGroup(
     },
     {
       timeout,
+      subject: `group ${groupId}`,
       missing: () => [`group ${groupId} ${found}, not ${wanted}`, ...traffic.history.explain(groupId)].join('\n'),
     },
   );
@@ -72,6 +74,10 @@ async function waitForTransaction(
         : (last?.state ?? 'unknown');
       return state === 'CompleteCommit' ? 'committed' : state === 'CompleteAbort' ? 'aborted' : undefined;
     },
-    { timeout: options.timeout, missing: () => `the transaction of ${id} has not ended: ${state}` },
+    {
+      timeout: options.timeout,
+      subject: `the transaction of ${id}`,
+      missing: () => `the transaction of ${id} has not ended: ${state}`,
+    },
   );
 }

@@ -43,7 +43,11 @@ export async function waitForZeroLag(
       await unread.return();
       return done ? true : undefined;
     },
-    { timeout, missing: (timeoutMs) => progress.problem ?? describeLag(kit, groupId, progress, timeoutMs) },
+    {
+      timeout,
+      subject: `zero lag of group ${groupId}`,
+      missing: (timeoutMs) => progress.problem ?? describeLag(kit, groupId, progress, timeoutMs),
+    },
   );
   await withCheckedNames(kit, { group: groupId, topics }, wait);
 }
