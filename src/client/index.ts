@@ -188,6 +188,7 @@ export type { ConsumedRecord, FetchedPartition, OffsetRange } from './consumer/f
 export { ReadSamples } from './consumer/read-samples.ts';
 export { offsetsAt, type Position } from './consumer/positions.ts';
 export { readRanges, type ReaderOptions } from './consumer/reader.ts';
+export { readAllKeys, Replacements } from './consumer/replacements.ts';
 export { ClassicMember } from './group/classic-member.ts';
 export { PARTITIONERS, partitionOfKey } from './producer/partitioner.ts';
 export { Producer, type ProducerOptions, type ProducerRecord } from './producer/producer.ts';

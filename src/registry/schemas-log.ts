@@ -1,5 +1,13 @@
 import type { Clock } from '../base/index.ts';
-import { allSucceeded, listOffsets, Producer, readRanges, type Client, type ConsumedRecord } from '../client/index.ts';
+import {
+  allSucceeded,
+  listOffsets,
+  Producer,
+  readAllKeys,
+  readRanges,
+  type Client,
+  type ConsumedRecord,
+} from '../client/index.ts';
 import { registryRecordSerializer, type RegistryRecord } from './records.ts';
 import { SCHEMAS_TOPIC } from './topic.ts';
 
@@ -50,12 +58,14 @@ export class SchemasLog {
 
   /** Whether the log still has a record. The same offset and leader epoch imply the same earlier records (KIP-101). */
   async has({ offset, leaderEpoch }: RecordId): Promise<boolean> {
-    for await (const [record] of this.read(offset, offset + 1)) if (record?.leaderEpoch === leaderEpoch) return true;
+    for await (const [record] of readRanges(this.#client, [{ ...PARTITION, offset, end: offset + 1 }]))
+      if (record?.leaderEpoch === leaderEpoch) return true;
     return false;
   }
 
+  /** Continues after `end` if compaction may have replaced records meanwhile. */
   read(offset: number, end: number): AsyncIterable<readonly ConsumedRecord[]> {
-    return readRanges(this.#client, [{ ...PARTITION, offset, end }]);
+    return readAllKeys(this.#client, [{ ...PARTITION, offset, end }]);
   }
 
   /** Resolves when the records are committed. After a refused record, no later one is written. */

@@ -136,6 +136,19 @@ test('an export names the records that were deleted between two of its steps', a
   expect(step).toMatchObject({ count: 0, gaps: [expect.stringContaining('before offset 2')] });
 });
 
+test('an export has the keys that are compacted between two of its steps', async () => {
+  await start({ topics: [{ name: 'prices', config: { 'cleanup.policy': 'compact' } }] });
+  await broker.produce(
+    'prices',
+    ['tea', 'cake', 'tea'].map((key) => ({ key, value: '1' })),
+  );
+  await broker.clock.advance('30 days');
+  const step = await call('exportRecords', { topic: 'prices', rest: [{ partition: 0, offset: 0, end: 2 }] });
+  expect(step.count).toBe(1);
+  const last = await call('exportRecords', { topic: 'prices', rest: step.rest });
+  expect(last).toMatchObject({ count: 1, text: expect.stringContaining('tea'), rest: [] });
+});
+
 test('a compacted topic that cannot be emptied names the config', async () => {
   await start({});
   await call('createTopic', { topic: 'prices', configs: { 'cleanup.policy': 'compact' } });

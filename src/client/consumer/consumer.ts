@@ -143,6 +143,14 @@ export class Consumer {
     if (offset + 1 >= this.#unprocessed.end) this.#handBack();
   }
 
+  /**
+   * Moves the ends of partitions. Call it only while `isAtEnd`.
+   * @param after returns the ranges that follow those that were read
+   */
+  readOn(after: (read: readonly OffsetRange[]) => readonly OffsetRange[]): void {
+    this.#reader.add(after(this.#reader.positions));
+  }
+
   /** Ends the current or the next `poll`. */
   interrupt(): void {
     this.#isInterrupted = true;

@@ -57,6 +57,8 @@ export interface DecodeOptions {
    * the caller sees the progress.
    */
   readonly sieve?: ((record: RecordCursor) => boolean) | undefined;
+  /** Called if offsets of the range have no record, as after compaction. Gets the last stable offset of that response. */
+  readonly onGap?: ((stableEnd: PartitionOffset) => void) | undefined;
 }
 
 /** Limits of one piece. They bound the memory, also for highly compressed batches. */
@@ -67,16 +69,17 @@ const READING: ReadOptions = { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any o
 
 /** Decodes the records of a range piece by piece, without markers and aborted transactions (CompletedFetch). */
 export async function* decodeFetched(
-  fetched: Pick<FetchedPartition, 'records' | 'abortedTransactions'>,
+  fetched: Pick<FetchedPartition, 'records' | 'abortedTransactions'> & { readonly lastStableOffset?: number },
   range: OffsetRange,
   clock: Clock,
-  { keepsAborted = false, sieve }: DecodeOptions = {},
+  { keepsAborted = false, sieve, onGap }: DecodeOptions = {},
 ): AsyncGenerator<Decoded, void> {
   const aborted = new AbortedTransactions(fetched);
   let records: ConsumedRecord[] = [];
   let { offset: next, leaderEpoch = -1 } = range;
   let bytes = 0;
   let seen = 0;
+  let awaitsGap = onGap !== undefined;
   /** Returns true if the piece is full, and false at the end of the batch or range. */
   const fill = (cursor: RecordCursor, batch: RecordBatch, isVisible: boolean): boolean => {
     const { topic, partition } = range;
@@ -97,6 +100,10 @@ export async function* decodeFetched(
     for (const batch of batchesOf(fetched.records ?? Buffer.alloc(0))) {
       if (!batch.isValid()) throw new Error('the checksum is wrong');
       if (!isCompressionReady(batch.compressionType)) await prepareCompression(batch.compressionType);
+      if (awaitsGap && (batch.baseOffset > next || batch.recordCount < batch.nextOffset - batch.baseOffset)) {
+        awaitsGap = false;
+        onGap?.({ ...range, offset: fetched.lastStableOffset ?? -1 });
+      }
       const isVisible = aborted.isVisible(batch);
       if (isVisible || (keepsAborted && !batch.isControl)) {
         // The console shares the broker's event loop.

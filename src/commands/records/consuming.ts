@@ -10,6 +10,7 @@ import {
   partitionName,
   readRanges,
   ReadSamples,
+  Replacements,
   type Client,
   type ConsumedRecord,
   type OffsetRange,
@@ -41,6 +42,9 @@ const WARNING_MS = 60_000;
 /** With --idle, the time between two checks whether the consumer has reached the end, ms. */
 const CATCH_UP_MS = 250;
 
+/** Limit of the reads after the original end. A reader that is slower than the producers of a compacted topic would never end. */
+const MAX_FURTHER_READS = 5;
+
 type Partition = TopicPartition & { readonly topicId: string };
 
 const MAX_NAMED = 10;
@@ -59,6 +63,8 @@ export class Consuming {
   readonly #selection: Select;
   readonly #samples: ReadSamples;
   readonly #warnedAt = new Map<string, number>();
+  readonly #replacements = new Replacements();
+  #furtherReads = 0;
   #showsProgress = true;
   #read = 0;
   #printed = 0;
@@ -68,9 +74,13 @@ export class Consuming {
     this.#client = client;
     this.#options = options;
     this.#samples = new ReadSamples(client);
+    const reading = readingOf(options, properties, client.clock.now(), session.output);
+    // The next run of a group gets the replacements.
+    const needsAllKeys = reading.end !== undefined && options.until === undefined && options.group === undefined;
     this.#reading = {
-      ...readingOf(options, properties, client.clock.now(), session.output),
+      ...reading,
       onIncident: session.report,
+      onGap: needsAllKeys ? this.#replacements.onGap : undefined,
     };
     const { json, long, format = long === true ? LONG_FORMAT : '%v\n', raw, group } = options;
     const isTerminal = session.terminal.stdout.isTTY === true;
@@ -179,19 +189,9 @@ export class Consuming {
       offset: Math.max(starts[at] ?? 0, logStarts[at] ?? 0),
       end: ends[at] ?? 0,
     }));
-    const partitionOf = byPartition(partitions);
-    const read = (parts: readonly OffsetRange[]) =>
-      readRanges(
-        this.#client,
-        parts.map((each) => ({ ...each, topicId: partitionOf(each)?.topicId })),
-        this.#reading,
-      );
-    for await (const outputs of lastRecords({ read, select: this.#select, stop }, ranges, count, (record) =>
-      this.#format([record]),
-    )) {
-      const wanted = outputs.slice(0, this.#left);
-      if (!(await this.#print(Buffer.concat(wanted), wanted.length)) || this.#left === 0) break;
-    }
+    let rest: readonly OffsetRange[] = ranges;
+    while (rest.length > 0 && (await this.#printNewest(rest, count - this.#printed, stop)) && this.#printed < count)
+      rest = this.#replacementsAfter(rest);
     const { offset = 0 } = this.#options;
     const deleted = partitions.flatMap((each, at) => {
       const logStart = logStarts[at] ?? 0;
@@ -201,6 +201,32 @@ export class Consuming {
       this.#session.output.fail(`the records of ${some(deleted)} were deleted before they were read`);
     return { offsets: ranges.map((range) => ({ ...range, offset: range.end })) };
   }
+
+  /** Resolves to whether the command may print more. */
+  async #printNewest(ranges: readonly OffsetRange[], count: number, stop: AbortSignal): Promise<boolean> {
+    const rangeOf = byPartition(ranges);
+    const read = (parts: readonly OffsetRange[]) =>
+      readRanges(
+        this.#client,
+        parts.map((each) => ({ ...each, topicId: rangeOf(each)?.topicId })),
+        this.#reading,
+      );
+    for await (const outputs of lastRecords({ read, select: this.#select, stop }, ranges, count, (record) =>
+      this.#format([record]),
+    )) {
+      const wanted = outputs.slice(0, this.#left);
+      if (!(await this.#print(Buffer.concat(wanted), wanted.length)) || this.#left === 0) return false;
+    }
+    return !stop.aborted;
+  }
+
+  readonly #replacementsAfter = (ranges: readonly OffsetRange[]): OffsetRange[] => {
+    const rest = this.#replacements.takeAfter(ranges);
+    if (rest.length === 0 || this.#furtherReads++ < MAX_FURTHER_READS) return rest;
+    const message = `keys may be missing in ${some(rest.map(partitionName))}, because compaction replaces records faster than they are read`;
+    this.#session.report({ kind: 'lost', message });
+    return [];
+  };
 
   async #printFrom(
     partitions: readonly TopicPartition[],
@@ -224,9 +250,10 @@ export class Consuming {
     try {
       // The time that a group needs to assign partitions is not idle time.
       await consumer.assigned();
-      while (this.#left > 0 && !stop.aborted && !consumer.isAtEnd) {
+      while (this.#left > 0 && !stop.aborted && !this.#endsHere(consumer)) {
         const records = await this.#poll(consumer, stop);
         const last = records.at(-1);
+        if (last === undefined && consumer.isAtEnd) continue;
         if (last === undefined) break;
         const shown = (await this.#select(records)).slice(0, this.#left);
         if (shown.length > 0 && !(await this.#print(this.#format(shown), shown.length))) break;
@@ -241,6 +268,11 @@ export class Consuming {
       throw error;
     }
     await consumer.close();
+  }
+
+  #endsHere(consumer: Consumer): boolean {
+    if (consumer.isAtEnd) consumer.readOn(this.#replacementsAfter);
+    return consumer.isAtEnd;
   }
 
   async #confirmSamples(): Promise<void> {

@@ -13,6 +13,7 @@ import {
   type PartitionDescription,
   type Position,
   type ReaderOptions,
+  type Replacements,
 } from '../../client/index.ts';
 import {
   KEY_HASHES,
@@ -176,10 +177,12 @@ export function stopOf({ clock }: Client, minRounds = MIN_ROUNDS): RecordSource[
 /**
  * One step through the selected records. Like `ottla consume`, it leaves out aborted and pending ones.
  * @param use resolves to whether the step can take more
+ * @param replacements makes the next steps read on until no key of a compacted topic can be missing
  */
 export async function stepThroughCommitted(
   { client, gaps, reading, ...scan }: Scan,
   use: (records: readonly ShownRecord[]) => boolean | Promise<boolean>,
+  replacements?: Replacements,
 ): Promise<RecordStep> {
   const ranges = scan.ranges.map((each) => ({ ...each, end: Math.min(each.end, scan.stableEnd(each.partition)) }));
   for (const { partition, offset, end } of scan.ranges)
@@ -188,13 +191,18 @@ export async function stepThroughCommitted(
         `An open transaction hides the records of partition ${partition} from offset ${scan.stableEnd(partition)} on`,
       );
   const stop = stopOf(client);
+  const options = { ...reading, isolation: 'read_committed', onGap: replacements?.onGap } as const;
   const next = new Map<number, number>();
-  for await (const records of readRanges(client, ranges, { ...reading, isolation: 'read_committed' })) {
+  for await (const records of readRanges(client, ranges, options)) {
     const hasRoom = await use(await scan.select(records));
     for (const { partition, offset } of records.slice(-1)) next.set(partition, offset + 1);
     if (hasRoom && !stop.aborted) continue;
-    const rest = ranges.map((each) => ({ ...each, offset: next.get(each.partition) ?? each.offset }));
+    const rest = ranges.map((each) => ({
+      ...each,
+      offset: next.get(each.partition) ?? each.offset,
+      end: replacements?.endOf(each) ?? each.end,
+    }));
     return scan.step(rest.filter(({ offset, end }) => offset < end));
   }
-  return scan.step([]);
+  return scan.step(replacements?.takeAfter(ranges) ?? []);
 }

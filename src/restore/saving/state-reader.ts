@@ -7,7 +7,7 @@ import {
   isKafkaError,
   listAvailableGroups,
   listOffsets,
-  readRanges,
+  readAllKeys,
   type Client,
   type TopicPartition,
 } from '../../client/index.ts';
@@ -155,7 +155,7 @@ async function readSchemas(
   if (before !== undefined && known?.id === topic?.id && known?.partitions[0]?.end === end) return before.schemas;
   const saved: SavedRecord[] = [];
   const ranges = start < end ? [{ topic: SCHEMAS_TOPIC, partition: 0, offset: start, end }] : [];
-  for await (const records of readRanges(client, ranges))
+  for await (const records of readAllKeys(client, ranges))
     for (const { timestampMs, key, value } of records)
       saved.push({ timestampMs, key: key && key.toString('base64'), value: value && value.toString('base64') });
   return saved;

@@ -1,6 +1,8 @@
 import {
   allSucceeded,
+  byPartition,
   listOffsets,
+  readAllKeys,
   readRanges,
   type ConsumedRecord,
   type OffsetRange,
@@ -51,8 +53,9 @@ export class TopicReader {
     const ranges = await stableRanges(target, positions);
     const pieces: StoredRecord[][] = [];
     // A pause would let a concurrent `clear` or `reset` cut the result short.
-    for await (const records of readRanges(target.client, ranges, COMMITTED)) pieces.push(records);
-    this.#positions = ranges.map(({ end }) => end);
+    for await (const records of readAllKeys(target.client, ranges, COMMITTED)) pieces.push(records);
+    const lastOf = byPartition(pieces.flatMap((piece) => piece.slice(-1)));
+    this.#positions = ranges.map((each) => Math.max(each.end, (lastOf(each)?.offset ?? -1) + 1));
     pieces.sort(([one], [other]) => (one?.partition ?? 0) - (other?.partition ?? 0));
     // `flat` is several times slower.
     const all: StoredRecord[] = [];

@@ -1,3 +1,4 @@
+import { Replacements } from '../../../client/index.ts';
 import {
   csvOf,
   findLast,
@@ -64,11 +65,16 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
     const lineOf = csv?.line ?? ((record: ViewedRecord): string => `${jsonOf(record.stored ?? record)}\n`);
     let text = input.has('rest') ? '' : (csv?.head ?? '');
     let count = 0;
-    const step = await stepThroughCommitted(await scanOf(session, input, session.actionClient), (records) => {
+    const append = (records: readonly ViewedRecord[]): boolean => {
       text += records.map(lineOf).join('');
       count += records.length;
       return text.length < EXPORT_STEP_LENGTH;
-    });
+    };
+    const step = await stepThroughCommitted(
+      await scanOf(session, input, session.actionClient),
+      append,
+      new Replacements(),
+    );
     return { ...step, text, count };
   },
 };
