@@ -193,7 +193,7 @@ export class RemoteReads implements RemoteTier {
       const bytes = last === undefined ? 0 : last.at + last.sizeInBytes;
       if (last === undefined || (bytes > maxBytes && !minOneBatch)) return noRecords(from);
       const aborted = needsAborted ? await this.#aborted(log, span.from, last.nextOffset) : [];
-      status.succeeded('fetch', log.topic, bytes);
+      status.succeeded('fetch', log, bytes);
       return { records: found.bytes.subarray(0, bytes), endOffset: last.nextOffset, aborted };
     }
   }

@@ -81,7 +81,7 @@ export class SegmentCopier {
     const claimed = await ownership.check();
     if (!isWanted()) return false;
     if (!claimed.ok) {
-      status.refused('copy', leader.log.topic, claimed);
+      status.refused('copy', leader.log, claimed);
       return false;
     }
     const indexes = local.indexes();
@@ -157,7 +157,7 @@ export class SegmentCopier {
       const copied = await remote.copy(segment, { log: this.#sourceOf(log, local, segment, goesOn), indexes });
       // The store may have been emptied or replaced since the last check, and replicas delete a segment whose copy is recorded.
       const outcome = copied.ok ? await ownership.checkUnchanged(claimedAt) : copied;
-      if (outcome.ok) status.succeeded('copy', segment.topic, segment.sizeInBytes);
+      if (outcome.ok) status.succeeded('copy', segment, segment.sizeInBytes);
       else if (goesOn()) status.failed('copy', segment, outcome);
       return outcome.ok;
     } catch (error) {

@@ -57,7 +57,7 @@ export class SegmentRemover {
         hasFailed = true;
         break;
       }
-      status.succeeded('delete', segment.topic, segment.sizeInBytes);
+      status.succeeded('delete', segment, segment.sizeInBytes);
       if (isSettled) finished.push(entry);
       else this.#swept.add(entry);
     }

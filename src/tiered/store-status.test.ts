@@ -3,11 +3,12 @@ import { silentLogger, systemClock } from '../base/index.ts';
 import { failure } from '../object-store/index.ts';
 import { StoreStatus } from './store-status.ts';
 
-test.each(['copy', 'delete'] as const)('a failed %s counts until that of its own topic succeeds', (work) => {
+test.each(['copy', 'delete'] as const)('a failed %s counts until that of its own partition succeeds', (work) => {
   const status = new StoreStatus(systemClock, silentLogger);
-  status.refused(work, 'orders', failure('denied', 'no access'));
-  status.succeeded(work, 'bills', 1);
+  status.refused(work, { topic: 'orders', partition: 0 }, failure('denied', 'no access'));
+  status.succeeded(work, { topic: 'bills', partition: 0 }, 1);
+  status.succeeded(work, { topic: 'orders', partition: 1 }, 1);
   expect(status.failure?.kind).toBe('denied');
-  status.succeeded(work, 'orders', 1);
+  status.succeeded(work, { topic: 'orders', partition: 0 }, 1);
   expect(status.failure).toBeUndefined();
 });

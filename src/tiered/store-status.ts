@@ -12,10 +12,12 @@ export interface WorkCounts {
 
 export type TopicCounts = Readonly<Record<StoreWork, WorkCounts>>;
 
+type Partition = Pick<RemoteSegment, 'topic' | 'partition'>;
+
 interface Failing {
   readonly failure: StoreFailure;
   readonly atMs: number;
-  readonly topic: string | undefined;
+  readonly of: Partition | undefined;
   /** Whether a round has ended since. That one may only have waited for the failed task. */
   hasSeenRound?: boolean;
 }
@@ -49,10 +51,11 @@ export class StoreStatus {
     return [...this.#failing.values()][0]?.failure;
   }
 
-  succeeded(work: StoreWork, topic: string, bytes: number): void {
+  succeeded(work: StoreWork, { topic, partition }: Partition, bytes: number): void {
     this.#count(work, topic).bytes += bytes;
-    // A policy can deny the objects of one topic only.
-    if (work === 'fetch' || (this.#failing.get(work)?.topic ?? topic) === topic) this.#works(work);
+    // A policy, or the rights of a folder, can deny the objects of one partition only.
+    const failed = work === 'fetch' ? undefined : this.#failing.get(work)?.of;
+    if (failed === undefined || (failed.topic === topic && failed.partition === partition)) this.#works(work);
   }
 
   /** @param failure undefined if the snapshot for a restore was saved, or is the job of another broker */
@@ -89,18 +92,18 @@ export class StoreStatus {
   failed(work: StoreWork, segment: RemoteSegment, failure: StoreFailure): void {
     if (work === 'fetch' && (failure.kind === 'damaged' || failure.kind === 'absent'))
       return this.unusable(work, segment, `remote records cannot be served: ${failure.message}`);
-    this.refused(work, segment.topic, failure);
+    this.refused(work, segment, failure);
   }
 
   /** A failure of the store, or of the claim on it. */
-  refused(work: StoreWork, topic: string, failure: StoreFailure): void {
+  refused(work: StoreWork, { topic, partition }: Partition, failure: StoreFailure): void {
     this.#count(work, topic).errors++;
-    this.#fails(work, failure, topic);
+    this.#fails(work, failure, { topic, partition });
   }
 
-  #fails(work: StoreWork | 'snapshot', failure: StoreFailure, topic?: string): void {
+  #fails(work: StoreWork | 'snapshot', failure: StoreFailure, of?: Partition): void {
     const isKnown = [...this.#failing.values()].some((each) => each.failure.kind === failure.kind);
-    this.#failing.set(work, { failure, topic, atMs: this.#clock.elapsed() });
+    this.#failing.set(work, { failure, of, atMs: this.#clock.elapsed() });
     if (!isKnown)
       this.#logger.warn(
         `remote storage fails: ${failure.message}; records stay on the local disk until they are copied`,
