@@ -1,5 +1,6 @@
 import { clientMetricsConfigs, groupConfigs, topicConfigs } from '../config/index.ts';
 import { ImmutableMap } from './immutable-map.ts';
+import { METADATA_TOPIC } from './topic-name.ts';
 
 /** Types of resources that have dynamic configs, with the codes of Kafka's ConfigResource.Type. */
 export const ConfigResourceType = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 } as const;
@@ -74,10 +75,10 @@ export class ConfigsDelta {
 
   /**
    * A null value removes the config. Ignores configs that no longer exist, such as message.format.version in logs from
-   * before Kafka 4, because a resource with such a config could not be altered.
+   * before Kafka 4, because a resource with such a config could not be altered. The metadata topic has those of `skipped-offsets.ts`.
    */
   set(type: number, name: string, key: string, value: string | null): void {
-    if (configsByType.get(type)?.has(key) === false) return;
+    if (configsByType.get(type)?.has(key) === false && name !== METADATA_TOPIC) return;
     const { values } = this.#draft(type, name);
     if (value === null) values.delete(key);
     else values.set(key, value);

@@ -53,7 +53,7 @@ export class LogReaders {
     const { directory, onLost, logger } = this.#options;
     const message =
       `broker ${brokerId} has metadata up to offset ${endOffset} that ${directory} lacks: the folder of this controller ` +
-      'was lost, or is an older backup. Put the current folder back, or run `ottla controller rebuild`. ' +
+      'was lost, is an older backup, or was rebuilt without this copy. Put the current folder back, or run `ottla controller rebuild`. ' +
       "To give up that metadata instead, stop the broker and remove the broker's folder __cluster_metadata-0";
     // One broker with a wrong folder must not stop a controller that others follow.
     if (this.#admitted.size > 0) logger.error(message);

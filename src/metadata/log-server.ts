@@ -10,6 +10,7 @@ import type { QuorumReplica } from './cluster.ts';
 import { LogReaders, type LogReadersOptions } from './log-readers.ts';
 import type { MetadataLogEnd } from './metadata-log.ts';
 import type { MetadataStore } from './metadata-store.ts';
+import { endsInSkippedOffsets } from './skipped-offsets.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from './topic-name.ts';
 
 type FetchAnswer = Input<typeof FetchResponse>;
@@ -185,7 +186,10 @@ export class LogServer {
       this.#readers.add(-1);
       return true;
     }
-    const diverges = (): boolean => this.#snapshotFor(wanted) === undefined && this.#divergence(wanted) !== undefined;
+    const diverges = (): boolean =>
+      this.#snapshotFor(wanted) === undefined
+        ? this.#divergence(wanted) !== undefined
+        : endsInSkippedOffsets(this.#options.store.publisher.image, endOffset);
     return this.#readers.admit(brokerIdOf(request), { endOffset, diverges });
   }
 

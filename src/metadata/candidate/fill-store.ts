@@ -1,11 +1,12 @@
 /** The first content of a store: the metadata of a new cluster, or of the controller that the cluster had so far. */
 import { join } from 'node:path';
-import { assert, randomUuid } from '../../base/index.ts';
+import { assert, randomUuid, silentLogger } from '../../base/index.ts';
 import { checkMetaProperties, wasStoppedCleanly } from '../../storage/index.ts';
 import { hasCandidateFolder } from '../candidate-folder.ts';
 import { METADATA_VERSION } from '../features.ts';
 import { LocalController } from '../local-controller.ts';
 import { METADATA_FOLDER, refuseMissingLog } from '../log-files.ts';
+import { readQuorumState } from '../quorum-state.ts';
 import { readCopy } from '../rebuild/copy.ts';
 import { recordsOfImage } from '../snapshot-records.ts';
 import { encodeSnapshot } from '../snapshot.ts';
@@ -20,7 +21,7 @@ const IF_LOST =
 
 /** Returns why this node must not fill the empty store; undefined if it may. */
 export function obstacleToFilling(
-  { nodeId, voters, store }: CandidateOptions,
+  { nodeId, voters, store, fs, folder }: CandidateOptions,
   copy: LogCopy,
   others: readonly OtherVoter[],
 ): string | undefined {
@@ -29,9 +30,11 @@ export function obstacleToFilling(
   if (copy.wasOnlyController) {
     const unasked = others.find(({ state }) => state === 'not asked');
     if (unasked !== undefined) return `${empty}, and this node waits for ${unasked.name}`;
+    // A rebuilt log ends far after the copies from which it was made.
+    const { unreadFrom = Infinity } = readQuorumState(fs, join(folder, METADATA_FOLDER), silentLogger);
+    const knownEnd = Math.min(unreadFrom, own.folderEndOffset);
     const ahead = others.find(
-      ({ last }) =>
-        last?.clusterId === own.clusterId && Math.max(last.endOffset, last.folderEndOffset) > own.folderEndOffset,
+      ({ last }) => last?.clusterId === own.clusterId && Math.max(last.endOffset, last.folderEndOffset) > knownEnd,
     );
     return ahead && `${empty}, and ${ahead.name} has newer metadata than this node: ${IF_LOST}`;
   }

@@ -8,6 +8,7 @@ import { METADATA_FOLDER, segmentsFrom } from '../log-files.ts';
 import { decodeBatch, type MetadataBatch } from '../metadata-batch.ts';
 import { readLatestSnapshot } from '../metadata-store.ts';
 import { withControlRecord, type QuorumVoters } from '../quorum-voters.ts';
+import { endsInSkippedOffsets } from '../skipped-offsets.ts';
 
 /** A folder with `meta.properties` and the metadata log: `metadata.log.dir`, by default the first of `log.dirs`. */
 export interface DataFolder {
@@ -95,6 +96,7 @@ function* validBatches(fs: FileSystem, directory: string, from: number, onCut: (
 export function contains(copy: MetadataCopy, other: MetadataCopy): boolean | undefined {
   if (other.endOffset > copy.endOffset || other.epoch > copy.epoch) return false;
   if (other.endOffset === copy.endOffset && other.epoch !== copy.epoch) return false;
+  if (endsInSkippedOffsets(copy.image, other.endOffset)) return false;
   const checksum = other.checksums.get(other.endOffset);
   if (checksum === undefined || other.endOffset <= copy.snapshotOffset) return undefined;
   return copy.checksums.get(other.endOffset) === checksum;

@@ -7,6 +7,7 @@ import { METADATA_FOLDER } from '../log-files.ts';
 import { writingQuorumState } from '../quorum-state.ts';
 import { STATIC_VOTERS } from '../quorum-voters.ts';
 import type { MetadataRecord } from '../record.ts';
+import { skippedOffsetsRecord } from '../skipped-offsets.ts';
 import { recordsOfImage } from '../snapshot-records.ts';
 import { encodeSnapshot, snapshotFileName } from '../snapshot.ts';
 import { METADATA_TOPIC } from '../topic-name.ts';
@@ -74,7 +75,12 @@ function writeLog(plan: RebuildPlan, directory: string, now: number): void {
   );
 }
 
-function* recordsOf({ newest: { image }, nextProducerId, skippedEpochs }: RebuildPlan): Generator<MetadataRecord> {
+function* recordsOf({
+  newest: { image, endOffset },
+  snapshot,
+  nextProducerId,
+  skippedEpochs,
+}: RebuildPlan): Generator<MetadataRecord> {
   for (const record of recordsOfImage({ ...image, producerIds: { ...image.producerIds, next: nextProducerId } })) {
     if (record.type === 'PartitionRecord') {
       const leaderEpoch = record.value.leaderEpoch + skippedEpochs;
@@ -82,4 +88,5 @@ function* recordsOf({ newest: { image }, nextProducerId, skippedEpochs }: Rebuil
       yield { ...record, value: { ...record.value, leaderEpoch, partitionEpoch } };
     } else yield record;
   }
+  yield skippedOffsetsRecord(endOffset, snapshot.endOffset);
 }

@@ -333,3 +333,46 @@ test('the only controller moves into a store and out again, while its brokers ru
     await cluster.time.sleep(3_000);
     expect(cluster.brokers.map((broker) => topicsOf(broker).sort())).toEqual(Array(3).fill(['alone', TOPIC, 'shared']));
   }));
+
+describe('a rebuild from outdated copies', () => {
+  /** Resolves to the rebuilt voter, which is stopped and lacks the topic `newer`. */
+  async function outdated(cluster: FailoverCluster): Promise<Machine> {
+    await leaderOf(cluster);
+    const [target] = standbysOf(cluster);
+    await cluster.down(target);
+    const sources = cluster.brokers.map(({ fs }) => ({ fs: fs.copy(), path: FOLDER }));
+    await createTopic(cluster, 'newer');
+    await cluster.time.sleep(3_000);
+    cluster.quorum.empty();
+    const plan = planRebuild({ target: { fs: target.fs, path: FOLDER }, nodeId: target.nodeId, sources, without: [] });
+    executeRebuild(plan, { clock: cluster.time.clock, random: cluster.random });
+    return target;
+  }
+
+  test('does not fill the store beside a newer voter, and can be repeated', () =>
+    run({}, async (cluster) => {
+      const target = await outdated(cluster);
+      await cluster.up(target);
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)).toContainEqual(expect.stringContaining('has newer metadata than this node'));
+      await cluster.down(target);
+      rebuild(cluster, target);
+      await cluster.up(target);
+      expect(await createTopic(cluster, 'newer')).toBe(ErrorCode.TOPIC_ALREADY_EXISTS);
+    }));
+
+  test('takes no topic from the brokers if the other voters start later, nor does a second rebuild', () =>
+    run({}, async (cluster) => {
+      const target = await outdated(cluster);
+      const others = cluster.voters.filter((voter) => voter !== target);
+      for (const voter of others) cluster.kill(voter);
+      await cluster.up(target);
+      await cluster.time.sleep(LONG_MS);
+      for (const voter of others) await cluster.up(voter);
+      await leaderOf(cluster);
+      await cluster.time.sleep(LONG_MS);
+      for (const broker of cluster.brokers) expect(topicsOf(broker)).toContain('newer');
+      await cluster.down(target);
+      expect(() => rebuild(cluster, target)).toThrow('contradict each other');
+    }));
+});
