@@ -38,7 +38,8 @@ const CONTINUED = '<IsTruncated>true</IsTruncated><NextContinuationToken>next</N
 
 test('a server that refuses conditions gets writes without them', async () => {
   const conditions: unknown[] = [];
-  const store = await storeOn(({ headers }) => {
+  const store = await storeOn(({ headers, method }) => {
+    if (method === 'GET') return [200, 'x'];
     conditions.push(headers['if-none-match']);
     return headers['if-none-match'] === undefined ? [200, ''] : [501, error('NotImplemented')];
   });
@@ -75,3 +76,11 @@ test('with retries, a read outlasts SlowDown, and fails at once if access is den
   );
   expect([String(valueOf(await store.get('a')).bytes), kindOf(await store.get('secret'))]).toEqual(['x', 'denied']);
 });
+
+test.each([`${error('InternalError')}\n`, '<html><body>Welcome</body></html>'])(
+  'a write that stores nothing fails, although it gets status 200 with %j',
+  async (body) => {
+    const store = await storeOn(({ method }) => (method === 'PUT' ? [200, body] : [404, error('NoSuchKey')]));
+    expect(kindOf(await store.put('a', Buffer.from('x')))).toBe('unreachable');
+  },
+);

@@ -95,10 +95,13 @@ class S3Store implements ObjectStore {
       },
     );
     if (!written.ok && sent !== undefined && this.#refusesConditions) return this.put(key, bytes);
-    if (written.ok || written.kind !== 'conflict' || !wasRepeated) return written;
-    // The other writer may be the first attempt of this call, whose response was lost.
+    // The SDK takes an error or the page of a proxy with status 200 for a success, without an ETag. And the other writer of a conflict
+    // may be the first attempt of this call, whose response was lost.
+    const isInDoubt = written.ok ? written.value === '' : written.kind === 'conflict' && wasRepeated;
+    if (!isInDoubt) return written;
     const current = await this.get(key);
-    return current.ok && current.value.bytes.equals(bytes) ? success(current.value.version) : written;
+    if (current.ok && current.value.bytes.equals(bytes)) return success(current.value.version);
+    return written.ok ? failure('unreachable', `${this.name} has not confirmed the write of ${key}`) : written;
   }
 
   async upload(key: string, source: ByteSource): Promise<Outcome> {
@@ -251,7 +254,7 @@ class S3Store implements ObjectStore {
     );
     if (!created.ok) return created;
     const { UploadId } = created.value;
-    let completed: Outcome<unknown> | undefined;
+    let completed: Outcome<{ readonly ETag?: string | undefined }> | undefined;
     try {
       const parts = await this.#sendParts(key, UploadId, source);
       if (!parts.ok) return parts;
@@ -263,7 +266,7 @@ class S3Store implements ObjectStore {
       return (completed = await this.#call((call) => this.#client.send(command, call)));
     } finally {
       // If this fails too, `abortUploads` removes the parts.
-      if (completed?.ok !== true) await this.#abort(key, UploadId);
+      if (completed?.ok !== true || completed.value.ETag === undefined) await this.#abort(key, UploadId);
     }
   }
 
