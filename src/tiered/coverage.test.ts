@@ -3,6 +3,7 @@ import { fc } from '../../test/kit/fast-check.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { Coverage } from './coverage.ts';
 import { ReadableSegments } from './metadata/readable-segments.ts';
+import { expiredSpans } from './remote-retention.ts';
 
 const EPOCHS = [
   { epoch: 0, startOffset: 0 },
@@ -53,4 +54,12 @@ test('an upload does not look at each earlier segment', () => {
   readable.add(segmentOf(2_000, 1));
   coverage.update(readable.changedSince(version) ?? [], EPOCHS, 1);
   expect([coverage.endFrom(1_999), seen.size < 50]).toEqual([2_001, true]);
+});
+
+test('retention.bytes counts the records of overlapping segments once', () => {
+  const segments = [0, 10, 12].map((start) => ({ ...segmentOf(start, 10), sizeInBytes: 100 }));
+  const { spans } = new Coverage(segments, EPOCHS, 0);
+  const expired = (retentionBytes: number) =>
+    [...expiredSpans(spans, { retentionMs: -1, retentionBytes }, 0, 0)].length;
+  expect([expired(120), expired(121)]).toEqual([1, 0]);
 });

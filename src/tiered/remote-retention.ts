@@ -3,6 +3,10 @@ import type { LogConfig, PartitionLog } from '../storage/index.ts';
 import type { Coverage, Span } from './coverage.ts';
 import type { CatalogEntry } from './metadata/segment-catalog.ts';
 
+/** Estimated by the share of the offsets, because the segments of different leaders overlap. */
+const bytesOf = ({ segment, from, to }: Span): number =>
+  Math.floor(segment.sizeInBytes * ((to - from) / (segment.endOffset + 1 - segment.startOffset)));
+
 /** The oldest spans that are beyond `retention.ms` or `retention.bytes`, in a log that has `otherBytes` after its spans. */
 export function* expiredSpans(
   spans: readonly Span[],
@@ -10,9 +14,9 @@ export function* expiredSpans(
   otherBytes: number,
   now: number,
 ): Generator<Span, void, undefined> {
-  let bytes = spans.reduce((sum, { segment }) => sum + segment.sizeInBytes, otherBytes);
+  let bytes = spans.reduce((sum, span) => sum + bytesOf(span), otherBytes);
   for (const span of spans) {
-    bytes -= span.segment.sizeInBytes;
+    bytes -= bytesOf(span);
     const isTooOld = retentionMs >= 0 && now - span.segment.maxTimestampMs > retentionMs;
     if (!isTooOld && !(retentionBytes >= 0 && bytes >= retentionBytes)) return;
     yield span;
