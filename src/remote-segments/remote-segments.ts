@@ -126,6 +126,15 @@ export class RemoteSegments {
     return manifest.ok ? success(manifest.value.segment) : manifest;
   }
 
+  /** Fails with `absent` if the store lacks an object of the segment. Uses no cache. */
+  async checkObjects(segment: SegmentName): Promise<Outcome> {
+    for (const kind of ['log', 'indexes', 'rsm-manifest'] as const) {
+      const found = await this.store.head(keyOf(segment, kind));
+      if (!found.ok) return found;
+    }
+    return DONE;
+  }
+
   /** The segments whose keys start with `prefix`, by partition and start offset. Other objects are left out. */
   async list(prefix: string): Promise<Outcome<ListedSegment[]>> {
     const found = new Map<string, Omit<ListedSegment, 'isComplete'> & { objects: number }>();

@@ -62,6 +62,8 @@ export class LogState {
   formerHighWatermark: number | undefined;
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
+  /** See `LogTiers.checkCopiesWith`. */
+  storedEnd: ((end: number) => Promise<number>) | undefined;
   isClosed = false;
   /** True from a recovery until the first append. A power failure would undo such a truncation, and leave old batches behind new ones. */
   mayHaveUnsyncedTruncation: boolean;

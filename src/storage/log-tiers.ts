@@ -9,7 +9,7 @@ import { retentionTimestamp } from './retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { Segment } from './segments/segment.ts';
-import { deleteCopied, deleteLocalBefore, startAfter } from './truncating.ts';
+import { deleteCopied, deleteLocalBefore, nextLocalStart, startAfter } from './truncating.ts';
 
 /** A segment that no longer grows. */
 export interface ClosedSegment {
@@ -88,9 +88,22 @@ export class LogTiers {
     });
   }
 
+  /** @param storedEnd resolves to the offset up to which remote storage still has the local records before `end` */
+  checkCopiesWith(storedEnd: (end: number) => Promise<number>): void {
+    this.#log.storedEnd = storedEnd;
+  }
+
+  /** Checks the copies of the segments that are due. Resolves to the limit for `deleteCopied`. */
+  async checkCopies(now: number): Promise<number> {
+    const { storedEnd } = this.#log;
+    if (storedEnd === undefined) return this.copiedEndOffset;
+    const end = await nextLocalStart(this.#log, now);
+    return end > this.#log.segments.first.baseOffset ? storedEnd(end) : end;
+  }
+
   /** Applies the local retention. Resolves to the number of deleted segments. */
-  deleteCopied(now: number): Promise<number> {
-    return deleteCopied(this.#log, now);
+  deleteCopied(now: number, upTo: number): Promise<number> {
+    return deleteCopied(this.#log, now, upTo);
   }
 
   /** Deletes the segments before the one with this base offset, which must all be copied. Resolves to their number. */

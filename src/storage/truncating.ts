@@ -55,12 +55,17 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number, maxC
   return count;
 }
 
-/** Applies the local retention of a tiered log to the segments that are in remote storage. Resolves to their number. */
-export async function deleteCopied(log: LogState, now: number): Promise<number> {
+/** The local start offset after the local retention of a tiered log; -1 if that is unavailable. */
+export async function nextLocalStart(log: LogState, now: number): Promise<number> {
   const preparation = log.context.scans.preparation(() => segmentsPastLocalRetention(log, log.segments.all, now));
   if (preparation !== undefined) await preparation;
-  if (log.isUnavailable) return 0;
-  const localStart = log.disk.attempt(() => localStartAfterRetention(log, now)) ?? -1;
+  return log.isUnavailable ? -1 : (log.disk.attempt(() => localStartAfterRetention(log, now)) ?? -1);
+}
+
+/** Applies the local retention to the segments that are in remote storage and end at `upTo` at the latest. Resolves to their number. */
+export async function deleteCopied(log: LogState, now: number, upTo: number): Promise<number> {
+  const end = Math.min(await nextLocalStart(log, now), upTo);
+  const localStart = log.segments.all.findLast(({ baseOffset }) => baseOffset <= end)?.baseOffset ?? -1;
   return deleteLocalBefore(log, localStart, () => log.copiedEndOffset >= localStart);
 }
 

@@ -5,7 +5,8 @@ import type { StoreFailure } from '../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC, type PartitionLeader, type RemoteTier, type Replicas } from '../replication/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
-import type { TieredContext } from './context.ts';
+import { SOLE_OWNER, type TieredContext } from './context.ts';
+import { CopyChecks } from './copy-checks.ts';
 import { Coverages, hasDiverged, readableSegments } from './coverage.ts';
 import { isLocalFailure } from './failures.ts';
 import { LogResumption } from './log-resumption.ts';
@@ -61,6 +62,7 @@ export class TieredStorage {
   readonly #options: TieredStorageOptions;
   readonly #context: TieredContext;
   readonly #copier: SegmentCopier;
+  readonly #checks: CopyChecks;
   readonly #remover: SegmentRemover;
   readonly #finder: SegmentFinder;
   readonly #expirySlots: Slots;
@@ -97,6 +99,7 @@ export class TieredStorage {
     this.reads = new RemoteReads(context, this.#finder);
     this.resumption = new LogResumption(context, this.#finder, () => options.replicas.checkpointLogStartsLater());
     this.#copier = new SegmentCopier(context);
+    this.#checks = new CopyChecks(context);
     this.#remover = new SegmentRemover(context);
     this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
   }
@@ -226,6 +229,8 @@ export class TieredStorage {
     const { metadata, coverages, ownership } = this.#context;
     // A broker with another location than the uploading one could not read the segments back.
     log.tiers.copiedEndOffset = metadata.isLoaded(log) && ownership.isConfirmed ? coverages.copiedEndOf(log) : 0;
+    // A store in memory loses nothing, and the requests would use up the faults of a test.
+    if (ownership !== SOLE_OWNER) log.tiers.checkCopiesWith((end) => this.#checks.storedEnd(log, end));
   }
 
   async #round(): Promise<void> {
@@ -294,7 +299,10 @@ export class TieredStorage {
     };
     const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] => {
       const [coverage, now] = [coverages.of(log), clock.now()];
-      return this.#removable(known).filter((entry) => isObsolete(log, coverage, entry, now));
+      return this.#removable(known).filter(
+        (entry) =>
+          isObsolete(log, coverage, entry, now) || (!keepsNewest && this.#checks.isReplaceable(log, entry.segment)),
+      );
     };
     if (mayAct() && metadata.isComplete) await this.#finder.settle(leader.log);
     const known = entries();

@@ -297,6 +297,15 @@ describe('an older copy of the store', () => {
     expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3, 4, 5, 6));
   });
 
+  test('is refused if it was made before the manifest of the last upload', async () => {
+    const logger = new RecordingLogger();
+    const { broker, store, dataDir, older } = await withOlderCopy(logger);
+    await broker.stop();
+    for (const name of objectsOf(store, 'orders', '.log')) cpSync(join(store, name), join(older, name));
+    await start(older, { dataDir, logger });
+    await until(() => warnings(logger).includes('is an older copy'));
+  });
+
   test('is refused at a start, until the operator deletes its heartbeat', async () => {
     const logger = new RecordingLogger();
     const { broker: first, dataDir, older } = await withOlderCopy(logger);
@@ -311,6 +320,25 @@ describe('an older copy of the store', () => {
     await until(() => objectsOf(older, 'orders').length === 3);
   });
 });
+
+test.each(['.log', '.indexes', '.rsm-manifest'])(
+  'a segment whose %s the store has lost is uploaded again before it leaves the disk',
+  async (suffix) => {
+    const [store, dataDir, logger] = [newFolder(), newFolder(), new RecordingLogger()];
+    const config = { ...TIERED, 'local.retention.bytes': -2, 'local.retention.ms': 3_600_000 };
+    const broker = await start(store, { dataDir, logger, topics: [{ name: 'orders', config }] });
+    await append(broker, 'orders', [0, 1, 2, 3]);
+    await broker.clock.advance('1 min');
+    await until(() => objectsOf(store, 'orders').length === 3);
+    for (const name of objectsOf(store, 'orders', suffix).slice(0, 2)) rmSync(join(store, name));
+    await until(async () => {
+      await broker.clock.advance('1 h');
+      return filesIn(join(dataDir, 'orders-0')).filter((name) => name.endsWith('.log')).length === 1;
+    });
+    expect(warnings(logger)).toContain('must be copied again');
+    expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3));
+  },
+);
 
 test('a cluster without remote segments warns when it claims a second location', async () => {
   const [first, second, dataDir, logger] = [newFolder(), newFolder(), newFolder(), new RecordingLogger()];

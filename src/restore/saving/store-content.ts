@@ -81,12 +81,15 @@ export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>
 export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterView['metadata']): Promise<Outcome> {
   const { catalog } = metadata;
   let last: RemoteSegment | undefined;
+  const finishedAt = (segment: RemoteSegment | undefined): number =>
+    (segment && catalog.entryOf(segment)?.changedMs) ?? -Infinity;
   for (const { readable } of catalog.partitions()) {
     const segment = readable.sorted.at(-1);
-    if (segment !== undefined && segment.eventTimestampMs > (last?.eventTimestampMs ?? -Infinity)) last = segment;
+    if (finishedAt(segment) > finishedAt(last)) last = segment;
   }
   if (last === undefined) return DONE;
-  const key = keyOf(last, 'log');
+  // An upload writes the manifest last.
+  const key = keyOf(last, 'rsm-manifest');
   const found = await store.head(key);
   if (found.ok) return DONE;
   if (found.kind !== 'absent') return found;

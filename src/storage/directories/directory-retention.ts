@@ -52,8 +52,15 @@ export class DirectoryRetention {
   *#enforcing(now: number): WaitingWork {
     yield* this.#deletingExpired(now);
     for (const log of this.#options.logs()) yield* log.expiringProducers(now);
+    // The requests to remote storage run concurrently.
+    const checks = new Map<PartitionLog, Promise<number>>();
     for (const log of this.#uncompactedLogs()) {
-      if (log.config.tiering !== undefined) this.retiredSegments += yield* awaiting(log.tiers.deleteCopied(now));
+      if (log.config.tiering !== undefined) checks.set(log, log.tiers.checkCopies(now));
+      yield;
+    }
+    for (const log of this.#uncompactedLogs()) {
+      const deletion = checks.get(log)?.then((upTo) => log.tiers.deleteCopied(now, upTo));
+      if (deletion !== undefined) this.retiredSegments += yield* awaiting(deletion);
       if (log.settled !== undefined) yield log.settled;
       yield;
     }
