@@ -275,6 +275,21 @@ describe.each(['clear', 'reset'] as const)('a wait that outlasts %s', (method) =
     expect(() => started.checkReads()).not.toThrow();
   });
 
+  test('still refuses a typing error, and warns if it watches for no records', async () => {
+    const logger = new RecordingLogger();
+    const started = await broker({ logger, topics: ['orders'] });
+    const waits = Promise.allSettled(
+      ['orders', 'Orders'].map((topic) => started.waitForRecords(topic, {}, { count: 0, timeout: 2_000 })),
+    );
+    await started.waitForRecords('orders', {}, { count: 0, timeout: 20 });
+    await started[method]();
+    expect(await waits).toMatchObject([
+      { value: [] },
+      { reason: { message: expect.stringContaining('but orders does') } },
+    ]);
+    expect(JSON.stringify(logger)).toContain('a wait for records in orders began before');
+  });
+
   test('passes with a warning, unlike one that begins during that call', async () => {
     const logger = new RecordingLogger();
     const started = await broker({ logger });

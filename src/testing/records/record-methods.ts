@@ -45,10 +45,8 @@ export function recordMethods(
   const readerOf = (topic: string): TopicReader =>
     new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
   /** A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to. */
-  const readsOfTest = (): (() => EmptyReads | undefined) => {
-    const isSameTest = activity.currentTest();
-    return () => (isSameTest() ? emptyReads : undefined);
-  };
+  const noteRead = (topic: string, isSameTest: boolean): void =>
+    isSameTest ? emptyReads.noteRead(topic) : void emptyReads.checkName(topic);
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
@@ -59,9 +57,9 @@ export function recordMethods(
       return appendRecords(target, topic, encoded);
     },
     async records(topic) {
-      const reads = readsOfTest();
+      const isSameTest = activity.currentTest();
       const records = await decodeRecords(target, await readerOf(topic).next(target));
-      reads()?.noteRead(topic);
+      noteRead(topic, isSameTest());
       return mapInSlices(systemClock, records, received);
     },
     checkReads: emptyReads.check,
@@ -71,7 +69,7 @@ export function recordMethods(
       const watchMs = milliseconds(during ?? 0);
       if (watchMs > 0 && options.exact === false) throw new Error('during watches for more records, so it needs exact');
       const reader = readerOf(topic);
-      const reads = readsOfTest();
+      const isSameTest = activity.currentTest();
       const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options, (text) =>
         warn(logger, text),
       );
@@ -88,22 +86,24 @@ export function recordMethods(
       };
       // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
       const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
+      const subject = `records in ${topic}`;
       try {
         const found = await activity.until(check, {
           timeout,
-          subject: `records in ${topic}`,
+          subject,
           missing: () => expected.missing(),
         });
-        if (watchMs > 0) await activity.watch(check, watchMs);
+        if (watchMs > 0) await activity.watch(check, watchMs, subject);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
-        reads()?.noteRead(topic);
+        noteRead(topic, isSameTest());
         const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
-        for (const each of [match].flat()) reads()?.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
+        if (isSameTest())
+          for (const each of [match].flat()) emptyReads.noteMatch(`${topic} ${describeMatch(each)}`, doubt);
         return await mapInSlices(systemClock, found, received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;
-        reads()?.noteRead(topic);
+        noteRead(topic, isSameTest());
         // Not a WaitTimeoutError, which a test could take for the absence of records.
         const doubt = isUndecided() ? UNDECODED : await expected.doubt();
         throw doubt === undefined ? cause : new Error(`${cause.message}\n${doubt}`, { cause });

@@ -67,13 +67,19 @@ export class EmptyReads {
    */
   noteUse(topic: string, what: string): void {
     if (this.#isKnown(topic)) return;
-    const doubt = this.#doubtOf(topic);
-    if (doubt?.meant === 'never') throw new Error(doubt.text);
+    const doubt = this.checkName(topic);
     if (this.#missing.has(topic)) return;
     if (doubt !== undefined) warn(this.#logger, doubt.text);
     // The similar topic can be created later.
     if (this.#missing.size < MAX_MISSING) this.#missing.set(topic, new Error(what));
     this.#checks = uncheckedReads().add(this.check);
+  }
+
+  /** Throws if the topic is certainly misspelt. Returns a lesser doubt. */
+  checkName(topic: string): NameDoubt | undefined {
+    const doubt = this.#doubtOf(topic);
+    if (doubt?.meant === 'never') throw new Error(doubt.text);
+    return doubt;
   }
 
   /** @param read names the topic and the match */

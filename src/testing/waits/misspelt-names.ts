@@ -15,9 +15,11 @@ export async function withCheckedNames<T>(kit: Kit, { group, topics = [] }: Name
   try {
     return await wait;
   } catch (cause) {
-    if (!isError(cause, 'WaitTimeoutError') || !isSameTest()) throw cause;
+    if (!isError(cause, 'WaitTimeoutError')) throw cause;
     try {
-      for (const topic of topics) kit.traffic.emptyReads.noteUse(topic, `a wait for ${topic} has timed out`);
+      for (const topic of topics)
+        if (isSameTest()) kit.traffic.emptyReads.noteUse(topic, `a wait for ${topic} has timed out`);
+        else kit.traffic.emptyReads.checkName(topic);
       if (group !== undefined) await checkGroup(kit, group);
     } catch (mistake) {
       throw new Error(`${cause.message}\n${messageOf(mistake)}`, { cause: mistake });

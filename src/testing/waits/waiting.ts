@@ -105,10 +105,7 @@ export class Activity {
           return undefined;
         throw error;
       });
-      if (result !== undefined && subject !== undefined && !isSameTest())
-        this.#watched.warn(
-          `a wait for ${subject} began before a clear, reset or restore, and has passed after it: a test may lack an await`,
-        );
+      if (result !== undefined && subject !== undefined && !isSameTest()) this.#warnOfLate(subject);
       if (result !== undefined) return result;
       if (systemClock.elapsed() >= end) break;
       await this.#next();
@@ -119,12 +116,20 @@ export class Activity {
   }
 
   /** Repeats `check` for this time, and once more at its end. Rejects like `until`, but never for the timeout. */
-  async watch(check: () => Promise<unknown>, durationMs: number): Promise<void> {
+  async watch(check: () => Promise<unknown>, durationMs: number, subject: string): Promise<void> {
+    const isSameTest = this.currentTest();
     const missing = (): string => '';
     await this.until(() => check().then(() => undefined), { timeout: durationMs, missing }).catch((error: unknown) => {
       if (!isError(error, 'WaitTimeoutError')) throw error;
     });
     await this.until(() => check().then(() => true), { timeout: 0, missing });
+    if (!isSameTest()) this.#warnOfLate(subject);
+  }
+
+  #warnOfLate(subject: string): void {
+    this.#watched.warn(
+      `a wait for ${subject} began before a clear, reset or restore, and has passed after it: a test may lack an await`,
+    );
   }
 
   /**
