@@ -132,7 +132,7 @@ test('an export names the records that were deleted between two of its steps', a
   await start({ records: { orders: ['a', 'b'] } });
   expect(await call('exportRecords', { topic: 'orders' })).toMatchObject({ count: 2, gaps: [] });
   await call('emptyTopic', { topic: 'orders' });
-  const step = await call('exportRecords', { topic: 'orders', rest: [{ partition: 0, offset: 1, end: 2 }] });
+  const step = await call('exportRecords', { topic: 'orders', timeMs: 1, rest: [{ partition: 0, offset: 1, end: 2 }] });
   expect(step).toMatchObject({ count: 0, gaps: [expect.stringContaining('before offset 2')] });
 });
 
@@ -143,10 +143,24 @@ test('an export has the keys that are compacted between two of its steps', async
     ['tea', 'cake', 'tea'].map((key) => ({ key, value: '1' })),
   );
   await broker.clock.advance('30 days');
-  const step = await call('exportRecords', { topic: 'prices', rest: [{ partition: 0, offset: 0, end: 2 }] });
+  const step = await call('exportRecords', { topic: 'prices', timeMs: 1, rest: [{ partition: 0, offset: 0, end: 2 }] });
   expect(step.count).toBe(1);
   const last = await call('exportRecords', { topic: 'prices', rest: step.rest });
   expect(last).toMatchObject({ count: 1, text: expect.stringContaining('tea'), rest: [] });
+});
+
+test('a search says that a key may have been compacted between two of its steps', async () => {
+  await start({ topics: [{ name: 'prices', config: { 'cleanup.policy': 'compact' } }] });
+  await broker.produce('prices', { key: 'tea', value: '1' }, { key: 'green tea', value: '1' });
+  const query = { topic: 'prices', search: 'key:tea', order: 'newest', limit: 1 } as const;
+  const { rest } = await call('records', query);
+  await broker.produce('prices', { key: 'tea', value: '2' });
+  await broker.clock.advance('30 days');
+  expect(await call('records', { ...query, rest })).toMatchObject({
+    rows: [],
+    gaps: [expect.stringContaining('Compaction')],
+  });
+  expect(await call('records', { ...query, limit: 9 })).toMatchObject({ rows: [{}, {}], gaps: [] });
 });
 
 test('a compacted topic that cannot be emptied names the config', async () => {

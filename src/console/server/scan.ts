@@ -39,7 +39,8 @@ const MIN_ROUNDS = 8;
 /** A filter looks at the clock after records of this size. */
 const PACE_BYTES = 64 * 1024;
 
-export interface Scan extends Pick<RecordSource, 'read' | 'select'> {
+export interface Scan extends Pick<RecordSource, 'select'> {
+  readonly read: (ranges: readonly OffsetRange[], replacements?: Replacements) => AsyncIterable<ConsumedRecord[]>;
   readonly client: Client;
   /** The reasons why records can be missing. */
   readonly gaps: Set<string>;
@@ -96,7 +97,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
     ranges,
     gaps,
     stableEnd,
-    read: (some) => readAll(client, some, stableEnd, reading),
+    read: (some, replacements) => readAll(client, some, stableEnd, { ...reading, onGap: replacements?.onGap }),
     async select(records) {
       await pace();
       const shown = await withInternalDecoded(topic, records, decode);
@@ -130,7 +131,9 @@ async function rangesOf(
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ topic, partition }) => ({ topic, partition }));
   const offline = wanted.filter(({ leader }) => leader < 0).map(partitionName);
   if (offline.length > 0) gaps.add(`Partitions without a leader are left out: ${offline.join(', ')}`);
-  const from: Position = input.has('timeMs') ? { timestampMs: input.whole('timeMs') } : 'earliest';
+  // In a later step, the first record with that time would hide those that are gone meanwhile.
+  const from: Position =
+    input.has('timeMs') && !input.has('rest') ? { timestampMs: input.whole('timeMs') } : 'earliest';
   const [starts, ends] = await Promise.all([
     offsetsAt(client, partitions, from, undefined),
     offsetsAt(client, partitions, 'latest', undefined),
@@ -143,7 +146,7 @@ async function rangesOf(
   const ranges = partitions.map(({ topic, partition }, at): OffsetRange => {
     const end = Math.min(ends[at] ?? 0, rest === undefined ? Infinity : (rest.get(partition)?.end ?? 0));
     const given = rest?.get(partition)?.offset ?? after?.get(partition)?.end ?? lowest;
-    if (rest !== undefined && !input.has('timeMs') && given < Math.min(end, starts[at] ?? 0))
+    if (rest !== undefined && given < Math.min(end, starts[at] ?? 0))
       gaps.add(`Partition ${partition} has lost its records before offset ${starts[at]} meanwhile`);
     return { topic, partition, offset: Math.min(end, Math.max(starts[at] ?? 0, given)), end };
   });
