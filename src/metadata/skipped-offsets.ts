@@ -8,7 +8,7 @@ import type { MetadataRecord } from './record.ts';
 import { METADATA_TOPIC } from './topic-name.ts';
 
 /** The name ends with the first skipped offset, and the value is the offset after the last. */
-const PREFIX = 'ottla.skipped.from.';
+const PREFIX = 'rebuild.skipped.from.';
 
 export const skippedOffsetsRecord = (from: number, to: number): MetadataRecord => ({
   type: 'ConfigRecord',

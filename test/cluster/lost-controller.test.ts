@@ -160,6 +160,17 @@ describe('a rebuild', () => {
     expect(ordersOf(one)).toBeDefined();
   });
 
+  test('from an outdated copy refuses the newer one also after another broker has joined, and a restart', async () => {
+    const { active, olderBrokerFs } = await cluster();
+    await active.close();
+    const target = new MemoryFileSystem();
+    executeRebuild(plan(target, [olderBrokerFs]), environment);
+    const elsewhere = await controller({}, { fs: target });
+    await (await member(2, elsewhere)).broker.close();
+    await elsewhere.close();
+    expect((await (await restart(active, target)).failed).message).toContain('broker 1 has metadata');
+  });
+
   test('replaces the new cluster of a controller that has started on an empty disk', async () => {
     const { active, brokerFs } = await cluster();
     await active.close();
