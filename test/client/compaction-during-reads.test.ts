@@ -33,24 +33,26 @@ async function consume(flags: string, { changes = 1, policy = 'compact' } = {}) 
 }
 
 test.each([
-  ['', 'cake0,tea1,'],
-  [' --uncommitted', 'cake0,tea1,'],
-  [' --last 5', 'cake0,tea1,'],
-  [' --last 1 --key tea', 'tea1,'],
-  [' --max 1', 'cake0,'],
-  [' --until now', 'cake0,'],
+  [' --catch-up', 'cake0,tea1,'],
+  [' --catch-up --uncommitted', 'cake0,tea1,'],
+  [' --catch-up --max 1', 'cake0,'],
 ])('consume%s prints %s', async (flags, out) => {
   expect(await consume(flags)).toEqual({ code: 0, out, err: '' });
 });
 
+test.each(['', ' --last 2', ' --until now'])('consume%s keeps its end, and names the partition', async (flags) => {
+  const err = expect.stringContaining('Keys may be missing in prices-0');
+  expect(await consume(flags)).toEqual({ code: 0, out: 'cake0,', err });
+});
+
 test('the end stays if the offsets have no gap', async () => {
-  expect(await consume('', { policy: 'delete' })).toEqual({ code: 0, out: 'cake0,tea0,', err: '' });
+  expect(await consume(' --catch-up', { policy: 'delete' })).toEqual({ code: 0, out: 'cake0,tea0,', err: '' });
 });
 
 test('the end moves five times, and then the command fails', async () => {
-  expect(await consume('', { changes: 5 })).toEqual({ code: 0, out: 'cake0,tea5,', err: '' });
+  expect(await consume(' --catch-up', { changes: 5 })).toEqual({ code: 0, out: 'cake0,tea5,', err: '' });
   const err = expect.stringContaining('keys may be missing in prices-0');
-  expect(await consume('', { changes: 6 })).toEqual({ code: 1, out: 'cake0,', err });
+  expect(await consume(' --catch-up', { changes: 6 })).toEqual({ code: 1, out: 'cake0,', err });
 });
 
 test('readAllKeys, with which schemas and test records are read, continues after its range', async () => {

@@ -24,6 +24,15 @@ export function consumeCommand(define: Define): Command {
       new Option('-o, --offset <number>', 'start at this offset').argParser(offset).conflicts(['from', 'group']),
     )
     .addOption(new Option('--until <time>', 'end before this time').conflicts(['follow', 'idle']))
+    .addOption(
+      new Option('--catch-up', 'in a compacted topic, read new records until no key can be missing').conflicts([
+        'follow',
+        'idle',
+        'until',
+        'last',
+        'group',
+      ]),
+    )
     .option('--max <count>', 'end after this number of records', anyNumber)
     .option('--idle <duration>', 'follow, and end when no record arrives for this time', duration)
     .addOption(

@@ -76,7 +76,7 @@ export class Consuming {
     this.#samples = new ReadSamples(client);
     const reading = readingOf(options, properties, client.clock.now(), session.output);
     // The next run of a group gets the replacements.
-    const needsAllKeys = reading.end !== undefined && options.until === undefined && options.group === undefined;
+    const needsAllKeys = reading.end !== undefined && options.group === undefined;
     this.#reading = {
       ...reading,
       onIncident: session.report,
@@ -189,9 +189,20 @@ export class Consuming {
       offset: Math.max(starts[at] ?? 0, logStarts[at] ?? 0),
       end: ends[at] ?? 0,
     }));
-    let rest: readonly OffsetRange[] = ranges;
-    while (rest.length > 0 && (await this.#printNewest(rest, count - this.#printed, stop)) && this.#printed < count)
-      rest = this.#replacementsAfter(rest);
+    const partitionOf = byPartition(partitions);
+    const read = (parts: readonly OffsetRange[]) =>
+      readRanges(
+        this.#client,
+        parts.map((each) => ({ ...each, topicId: partitionOf(each)?.topicId })),
+        this.#reading,
+      );
+    for await (const outputs of lastRecords({ read, select: this.#select, stop }, ranges, count, (record) =>
+      this.#format([record]),
+    )) {
+      const wanted = outputs.slice(0, this.#left);
+      if (!(await this.#print(Buffer.concat(wanted), wanted.length)) || this.#left === 0) break;
+    }
+    if (this.#printed < count && this.#left > 0 && !stop.aborted) this.#replacementsAfter(ranges);
     const { offset = 0 } = this.#options;
     const deleted = partitions.flatMap((each, at) => {
       const logStart = logStarts[at] ?? 0;
@@ -202,29 +213,23 @@ export class Consuming {
     return { offsets: ranges.map((range) => ({ ...range, offset: range.end })) };
   }
 
-  /** Resolves to whether the command may print more. */
-  async #printNewest(ranges: readonly OffsetRange[], count: number, stop: AbortSignal): Promise<boolean> {
-    const rangeOf = byPartition(ranges);
-    const read = (parts: readonly OffsetRange[]) =>
-      readRanges(
-        this.#client,
-        parts.map((each) => ({ ...each, topicId: rangeOf(each)?.topicId })),
-        this.#reading,
-      );
-    for await (const outputs of lastRecords({ read, select: this.#select, stop }, ranges, count, (record) =>
-      this.#format([record]),
-    )) {
-      const wanted = outputs.slice(0, this.#left);
-      if (!(await this.#print(Buffer.concat(wanted), wanted.length)) || this.#left === 0) return false;
-    }
-    return !stop.aborted;
-  }
-
+  /** Returns the ranges that remain to be read. By default the end stays, because the new records can be the command's own output. */
   readonly #replacementsAfter = (ranges: readonly OffsetRange[]): OffsetRange[] => {
     const rest = this.#replacements.takeAfter(ranges);
-    if (rest.length === 0 || this.#furtherReads++ < MAX_FURTHER_READS) return rest;
-    const message = `keys may be missing in ${some(rest.map(partitionName))}, because compaction replaces records faster than they are read`;
-    this.#session.report({ kind: 'lost', message });
+    const { catchUp = false, last, until } = this.#options;
+    if (rest.length === 0 || (catchUp && this.#furtherReads++ < MAX_FURTHER_READS)) return rest;
+    const names = some(rest.map(partitionName));
+    const advice = (last ?? until) === undefined ? ' --catch-up prints those too.' : '';
+    if (catchUp)
+      this.#session.report({
+        kind: 'lost',
+        message: `keys may be missing in ${names}, because compaction replaces records faster than they are read`,
+      });
+    else
+      this.#warn(
+        'keys',
+        `Keys may be missing in ${names}, if compaction has replaced their records by later ones.${advice}`,
+      );
     return [];
   };
 

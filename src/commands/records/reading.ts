@@ -11,6 +11,7 @@ export interface ConsumeOptions extends Filters {
   readonly from?: string;
   readonly offset?: number;
   readonly until?: string;
+  readonly catchUp?: boolean;
   readonly max?: number;
   readonly idle?: number;
   readonly partition?: readonly number[];
