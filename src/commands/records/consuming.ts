@@ -219,7 +219,8 @@ export class Consuming {
     const { catchUp = false, last, until } = this.#options;
     if (rest.length === 0 || (catchUp && this.#furtherReads++ < MAX_FURTHER_READS)) return rest;
     const names = some(rest.map(partitionName));
-    const advice = (last ?? until) === undefined ? ' --catch-up prints those too.' : '';
+    const advice =
+      (last ?? until) === undefined ? ' --catch-up prints those too, even if they come from this pipe.' : '';
     if (catchUp)
       this.#session.report({
         kind: 'lost',

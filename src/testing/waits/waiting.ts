@@ -128,7 +128,7 @@ export class Activity {
 
   #warnOfLate(subject: string): void {
     this.#watched.warn(
-      `a wait for ${subject} began before a clear, reset or restore, and has passed after it: a test may lack an await`,
+      `a wait for ${subject} began before a clear, reset or restore, and has ended after it: a test may lack an await`,
     );
   }
 
