@@ -145,11 +145,11 @@ test('an export has the keys that are compacted between two of its steps', async
   await broker.clock.advance('30 days');
   const step = await call('exportRecords', { topic: 'prices', timeMs: 1, rest: [{ partition: 0, offset: 0, end: 2 }] });
   expect(step.count).toBe(1);
-  const last = await call('exportRecords', { topic: 'prices', rest: step.rest });
-  expect(last).toMatchObject({ count: 1, text: expect.stringContaining('tea'), rest: [] });
+  const last = await call('exportRecords', { topic: 'prices', rest: step.later });
+  expect(last).toMatchObject({ count: 1, text: expect.stringContaining('tea'), rest: [], later: [] });
 });
 
-test('a search says that a key may have been compacted between two of its steps', async () => {
+test('a search names where a key can be that was compacted between two of its steps', async () => {
   await start({ topics: [{ name: 'prices', config: { 'cleanup.policy': 'compact' } }] });
   await broker.produce('prices', { key: 'tea', value: '1' }, { key: 'green tea', value: '1' });
   const query = { topic: 'prices', search: 'key:tea', order: 'newest', limit: 1 } as const;
@@ -158,9 +158,9 @@ test('a search says that a key may have been compacted between two of its steps'
   await broker.clock.advance('30 days');
   expect(await call('records', { ...query, rest })).toMatchObject({
     rows: [],
-    gaps: [expect.stringContaining('Compaction')],
+    later: [{ end: 3 }],
   });
-  expect(await call('records', { ...query, limit: 9 })).toMatchObject({ rows: [{}, {}], gaps: [] });
+  expect(await call('records', { ...query, limit: 9 })).toMatchObject({ rows: [{}, {}], later: [] });
 });
 
 test('a compacted topic that cannot be emptied names the config', async () => {

@@ -15,14 +15,9 @@ export class Replacements {
     this.#ends.set(partitionName(stableEnd), stableEnd.offset);
   };
 
-  /** The end at which the range has all keys, judged by the records read so far. */
-  endOf(range: OffsetRange): number {
-    return Math.max(range.end, this.#ends.get(partitionName(range)) ?? 0);
-  }
-
   /** Returns what remains to be read after these ranges, and forgets their gaps. */
   takeAfter<R extends OffsetRange>(ranges: readonly R[]): R[] {
-    const rest = ranges.map((each) => ({ ...each, offset: each.end, end: this.endOf(each) }));
+    const rest = ranges.map((each) => ({ ...each, offset: each.end, end: this.#ends.get(partitionName(each)) ?? 0 }));
     this.#ends.clear();
     return rest.filter(({ offset, end }) => offset < end);
   }

@@ -79,6 +79,8 @@ export interface RecordStep {
   readonly incarnation: string;
   readonly ranges: readonly Range[];
   readonly rest: readonly Range[];
+  /** The offsets after `ranges` that may have keys which compaction has removed from them. */
+  readonly later: readonly Range[];
   readonly notes: readonly string[];
   /** Those of the notes that say why records can be missing. */
   readonly gaps: readonly string[];

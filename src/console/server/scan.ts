@@ -6,6 +6,7 @@ import {
   offsetsAt,
   partitionName,
   readRanges,
+  Replacements,
   type Client,
   type ConsumedRecord,
   type Incident,
@@ -13,7 +14,6 @@ import {
   type PartitionDescription,
   type Position,
   type ReaderOptions,
-  type Replacements,
 } from '../../client/index.ts';
 import {
   KEY_HASHES,
@@ -39,8 +39,7 @@ const MIN_ROUNDS = 8;
 /** A filter looks at the clock after records of this size. */
 const PACE_BYTES = 64 * 1024;
 
-export interface Scan extends Pick<RecordSource, 'select'> {
-  readonly read: (ranges: readonly OffsetRange[], replacements?: Replacements) => AsyncIterable<ConsumedRecord[]>;
+export interface Scan extends Pick<RecordSource, 'read' | 'select'> {
   readonly client: Client;
   /** The reasons why records can be missing. */
   readonly gaps: Set<string>;
@@ -87,7 +86,9 @@ export async function scanOf(session: Session, input: Fields, client = session.c
   // A regular expression can take long for a small record.
   const paceBytes = searchIn(input).includes('~') ? 0 : PACE_BYTES;
   const looksInside = searchIn(input) !== '' || input.has('columns');
+  const replacements = new Replacements();
   const reading = {
+    onGap: replacements.onGap,
     onIncident: ({ message }: Incident): void => void gaps.add(message),
     sieve: filter.probe === undefined || hasDecoder(topic) ? undefined : sieveOf(filter.probe),
   };
@@ -97,7 +98,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
     ranges,
     gaps,
     stableEnd,
-    read: (some, replacements) => readAll(client, some, stableEnd, { ...reading, onGap: replacements?.onGap }),
+    read: (some) => readAll(client, some, stableEnd, reading),
     async select(records) {
       await pace();
       const shown = await withInternalDecoded(topic, records, decode);
@@ -116,6 +117,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
       incarnation: `${described?.id} ${resets}`,
       ranges: forPage(ranges),
       rest: forPage(left),
+      later: forPage(replacements.takeAfter(ranges)),
       notes: [...new Set([...gaps, ...undecoded, ...hints])],
       gaps: [...gaps],
     }),
@@ -180,12 +182,10 @@ export function stopOf({ clock }: Client, minRounds = MIN_ROUNDS): RecordSource[
 /**
  * One step through the selected records. Like `ottla consume`, it leaves out aborted and pending ones.
  * @param use resolves to whether the step can take more
- * @param replacements makes the next steps read on until no key of a compacted topic can be missing
  */
 export async function stepThroughCommitted(
   { client, gaps, reading, ...scan }: Scan,
   use: (records: readonly ShownRecord[]) => boolean | Promise<boolean>,
-  replacements?: Replacements,
 ): Promise<RecordStep> {
   const ranges = scan.ranges.map((each) => ({ ...each, end: Math.min(each.end, scan.stableEnd(each.partition)) }));
   for (const { partition, offset, end } of scan.ranges)
@@ -194,18 +194,13 @@ export async function stepThroughCommitted(
         `An open transaction hides the records of partition ${partition} from offset ${scan.stableEnd(partition)} on`,
       );
   const stop = stopOf(client);
-  const options = { ...reading, isolation: 'read_committed', onGap: replacements?.onGap } as const;
   const next = new Map<number, number>();
-  for await (const records of readRanges(client, ranges, options)) {
+  for await (const records of readRanges(client, ranges, { ...reading, isolation: 'read_committed' })) {
     const hasRoom = await use(await scan.select(records));
     for (const { partition, offset } of records.slice(-1)) next.set(partition, offset + 1);
     if (hasRoom && !stop.aborted) continue;
-    const rest = ranges.map((each) => ({
-      ...each,
-      offset: next.get(each.partition) ?? each.offset,
-      end: replacements?.endOf(each) ?? each.end,
-    }));
+    const rest = ranges.map((each) => ({ ...each, offset: next.get(each.partition) ?? each.offset }));
     return scan.step(rest.filter(({ offset, end }) => offset < end));
   }
-  return scan.step(replacements?.takeAfter(ranges) ?? []);
+  return scan.step([]);
 }

@@ -10,8 +10,6 @@ import {
   parseBootstrapServers,
   type ClientEnvironment,
   type Transport,
-  type OffsetRange,
-  type Replacements,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { ANONYMOUS } from '../../metadata/index.ts';
@@ -25,16 +23,6 @@ import type { MoveRun } from './move-run.ts';
 import { Refusal } from './refusal.ts';
 import { Sampler } from './sampler.ts';
 import { Sight } from './sight.ts';
-
-/** The last search of a session. */
-export interface Search {
-  readonly query: string;
-  /** Of its next round. */
-  offsets: number | undefined;
-  /** Of its first step; none if another search came in between. */
-  readonly ranges: readonly OffsetRange[];
-  readonly replacements: Replacements;
-}
 
 /** Limits of a call with its retries, ms. A view calls again; after a timeout of an action, its result is unknown. */
 export const VIEW_MS = 8_000;
@@ -84,7 +72,8 @@ export class Session {
   readonly actionClient: Client;
   readonly sampler: Sampler;
   readonly sight: Sight;
-  search: Search | undefined;
+  /** The last search, and the offsets of its next round. */
+  search: { readonly query: string; offsets: number | undefined } | undefined;
   readonly moveRun: MoveRun;
   readonly resending: Slots;
   readonly declaredSecrets: DeclaredSecrets;

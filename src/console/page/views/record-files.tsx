@@ -6,19 +6,12 @@ import { counted } from '../format.ts';
 import { saveFile } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Notice, sentence } from '../parts/states.tsx';
+import { LaterPasses } from './later-passes.ts';
 import { recordsChanged } from './record-events.ts';
 import { offsetsIn } from './record-list.ts';
 
 /** As in the server. */
 const MAX_FILE_MIB = 64;
-
-/** The end of a compacted topic moves while keys can be missing. The export gives up after this many passes. */
-const MAX_PASSES = 6;
-
-const isAfter = (rest: readonly Range[], pass: readonly Range[]): boolean => {
-  const ends = new Map(pass.map(({ partition, end }) => [partition, end]));
-  return rest.length > 0 && rest.every(({ partition, offset }) => offset >= (ends.get(partition) ?? 0));
-};
 
 export const openExport = (query: RecordQuery): void => openDialog('Export records', <Export query={query} />);
 
@@ -31,7 +24,8 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     // The browser can move blobs to its disk.
     const parts: Blob[] = [];
     const gaps = new Set<string>();
-    let [count, total, passes] = [0, 0, 1];
+    let [count, total] = [0, 0];
+    const later = new LaterPasses();
     let pass: readonly Range[] | undefined;
     let incarnation: string | undefined;
     for (let rest: readonly Range[] | undefined; rest?.length !== 0;) {
@@ -43,11 +37,15 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
       for (const gap of step.gaps) gaps.add(gap);
       total ||= offsetsIn(step.ranges);
       rest = step.rest;
+      pass ??= step.ranges;
+      later.note(step);
+      if (rest.length === 0) {
+        const next = later.next(pass);
+        for (const gap of next.gaps) gaps.add(gap);
+        rest = pass = next.ranges;
+        total += offsetsIn(rest);
+      }
       setShare(1 - offsetsIn(rest) / Math.max(1, total));
-      if (isAfter(rest, (pass ??= step.ranges))) [pass, passes] = [rest, passes + 1];
-      if (passes <= MAX_PASSES) continue;
-      gaps.add('Keys may be missing, because compaction replaces records faster than they are exported');
-      break;
     }
     const name = query.topic + (gaps.size > 0 ? '.incomplete' : '');
     // Without a byte-order mark, Excel does not read UTF-8.

@@ -1,6 +1,7 @@
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure, Range, RecordQuery, RecordRow, RecordStep } from '../../api.ts';
 import { call, failureOf, LIVE_MS, type Output } from '../calls.ts';
+import { LaterPasses } from './later-passes.ts';
 
 const PAGE = 50;
 const MAX_NOTES = 6;
@@ -19,6 +20,10 @@ export type Order = 'newest' | 'oldest';
 
 export const offsetsIn = (ranges: readonly Range[]): number =>
   ranges.reduce((sum, { offset, end }) => sum + end - offset, 0);
+
+const updated = (ranges: readonly Range[], newer: readonly Range[]): Range[] => [
+  ...new Map([...ranges, ...newer].map((each) => [each.partition, each])).values(),
+];
 
 /** The records that one query has found so far. */
 export class RecordList {
@@ -41,6 +46,8 @@ export class RecordList {
   /** The ranges whose ends the live tail has reached. */
   #seen: readonly Range[] | undefined;
   #incarnation: string | undefined;
+  #later = new LaterPasses();
+  #tail: AbortSignal | undefined;
 
   constructor(query: RecordQuery, order: Order, changed: () => void) {
     this.#query = query;
@@ -73,6 +80,8 @@ export class RecordList {
         if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
         [this.rest, this.columns, this.failure] = [step.rest, step.columns, undefined];
         this.#note(step);
+        this.#later.note(step);
+        if (step.rest.length === 0) this.#searchLater(this.#seen);
         this.rows = this.#inOrder([...this.rows, ...step.rows]);
         limit -= step.rows.length;
         this.#changed();
@@ -82,6 +91,15 @@ export class RecordList {
       this.failure = failureOf(error);
     }
     this.cancel();
+  }
+
+  #searchLater(seen: readonly Range[]): void {
+    // The live tail gets the later records anyway.
+    if (!this.#query.search || this.#tail?.aborted === false) return;
+    const { ranges, gaps } = this.#later.next(seen);
+    [this.rest, this.#seen] = [ranges, updated(seen, ranges)];
+    this.total += offsetsIn(ranges);
+    this.#note({ notes: gaps, gaps });
   }
 
   /** Tries again while no broker answers. */
@@ -99,6 +117,7 @@ export class RecordList {
 
   /** Adds new records at the top until the signal aborts. */
   async follow(signal: AbortSignal): Promise<void> {
+    this.#tail = signal;
     while (!signal.aborted) {
       try {
         if (this.#seen !== undefined) await this.#addNew(this.#seen, signal);
@@ -126,7 +145,7 @@ export class RecordList {
       rest = step.rest;
     }
     // A partition without a leader is missing for a while, and keeps its place.
-    this.#seen = [...new Map([...after, ...first.ranges].map((each) => [each.partition, each])).values()];
+    this.#seen = updated(after, first.ranges);
     this.total += offsetsIn(first.ranges);
     this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;
     if (added.length > 0) this.rows = [...this.#inOrder(added), ...this.rows].slice(0, MAX_TAIL_ROWS);
@@ -136,7 +155,7 @@ export class RecordList {
   }
 
   /** The notes of earlier steps stay, because their records do. */
-  #note({ notes, gaps }: RecordStep): void {
+  #note({ notes, gaps }: Pick<RecordStep, 'notes' | 'gaps'>): void {
     this.notes = [...new Set([...this.notes, ...notes])].slice(0, MAX_NOTES);
     this.isIncomplete ||= gaps.length > 0;
   }
@@ -165,7 +184,7 @@ export class RecordList {
     const isOther = incarnation !== (this.#incarnation ?? incarnation);
     this.#incarnation = incarnation;
     if (isOther) [this.rows, this.rest, this.#seen, this.hasGaps] = [[], undefined, undefined, false];
-    if (isOther) [this.notes, this.isIncomplete] = [[], false];
+    if (isOther) [this.notes, this.isIncomplete, this.#later] = [[], false, new LaterPasses()];
     return isOther;
   }
 

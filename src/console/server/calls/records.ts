@@ -1,4 +1,3 @@
-import { Replacements } from '../../../client/index.ts';
 import {
   csvOf,
   findLast,
@@ -13,49 +12,33 @@ import { findFirst } from '../first-records.ts';
 import type { ViewedRecord } from '../internal-records.ts';
 import { detailOf, rowOf } from '../record-views.ts';
 import { Refusal } from '../refusal.ts';
-import { scanOf, searchIn, stepThroughCommitted, stopOf, type Scan } from '../scan.ts';
-import type { Search, Session } from '../session.ts';
+import { scanOf, searchIn, stepThroughCommitted, stopOf } from '../scan.ts';
+import type { Session } from '../session.ts';
 
 const MAX_LIMIT = 500;
 const EXPORT_STEP_LENGTH = 2 * 1024 * 1024;
 
 const columnsIn = (input: Fields): Column[] => parseColumns(input.has('columns') ? input.text('columns') : '');
 
-function searchOf(session: Session, input: Fields, { ranges }: Scan): Search {
+function stepOfSearch(session: Session, input: Fields): Pick<RecordSource, 'stop' | 'window'> {
   const query = `${input.text('topic')} ${searchIn(input)}`;
-  if (session.search?.query === query && input.has('rest')) return session.search;
-  // A live tail gets the later records anyway.
-  const isFirst = !input.has('rest') && !input.has('after');
-  return (session.search = {
-    query,
-    offsets: undefined,
-    ranges: isFirst ? ranges : [],
-    replacements: new Replacements(),
-  });
-}
-
-const stepOf = (search: Search, { client, read, select }: Scan): RecordSource => ({
-  read: (ranges) => read(ranges, search.replacements),
-  select,
-  window: search,
+  if (session.search?.query !== query || !input.has('rest')) session.search = { query, offsets: undefined };
   // Only small rounds need a minimum of them.
-  stop: stopOf(client, search.offsets === undefined ? undefined : 1),
-});
+  return { window: session.search, stop: stopOf(session.client, session.search.offsets === undefined ? undefined : 1) };
+}
 
 export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
   async records(session, input) {
     const [order, limit] = [input.oneOf('order', ['newest', 'oldest']), input.whole('limit', 1, MAX_LIMIT)];
     const columns = columnsIn(input);
     const scan = await scanOf(session, input);
-    const search = searchIn(input) === '' ? undefined : searchOf(session, input, scan);
     // Without a search, a page is always complete, so that its order across partitions is exact.
-    const source = search === undefined ? { ...scan, stop: { aborted: false } } : stepOf(search, scan);
+    const source =
+      searchIn(input) === '' ? { ...scan, stop: { aborted: false } } : { ...scan, ...stepOfSearch(session, input) };
     const find = order === 'newest' ? findLast : findFirst;
     const found = await find(source, scan.ranges, limit, (record) =>
       rowOf(record, scan.stableEnd(record.partition), columns),
     );
-    if (found.rest.length === 0 && search?.replacements.takeAfter(search.ranges).length)
-      scan.gaps.add('Compaction may have replaced matching records by ones that have arrived during the search');
     const places = 'newest' in found ? found.newest.toReversed() : found.oldest;
     const stableEnds = Object.fromEntries(scan.ranges.map(({ partition }) => [partition, scan.stableEnd(partition)]));
     const rows = places.map(({ kept }) => kept);
@@ -81,16 +64,11 @@ export const recordCalls: Handlers<'records' | 'record' | 'exportRecords'> = {
     const lineOf = csv?.line ?? ((record: ViewedRecord): string => `${jsonOf(record.stored ?? record)}\n`);
     let text = input.has('rest') ? '' : (csv?.head ?? '');
     let count = 0;
-    const append = (records: readonly ViewedRecord[]): boolean => {
+    const step = await stepThroughCommitted(await scanOf(session, input, session.actionClient), (records) => {
       text += records.map(lineOf).join('');
       count += records.length;
       return text.length < EXPORT_STEP_LENGTH;
-    };
-    const step = await stepThroughCommitted(
-      await scanOf(session, input, session.actionClient),
-      append,
-      new Replacements(),
-    );
+    });
     return { ...step, text, count };
   },
 };
