@@ -11,6 +11,13 @@ export interface LogReadersOptions {
   readonly logger: Logger;
 }
 
+interface Copy {
+  readonly endOffset: number;
+  readonly diverges: () => boolean;
+  /** Whether it has changes that a rebuild has left out. */
+  readonly isLeftOut: () => boolean;
+}
+
 /**
  * Finds brokers with metadata that the controller lacks, because its folder was lost or restored from a backup. Offsets
  * and epochs alone do not show this: such a controller uses the same ones again for other records. But no copy of this
@@ -41,22 +48,23 @@ export class LogReaders {
   }
 
   /** Whether a broker may continue its copy from this log. */
-  admit(brokerId: number, copy: { readonly endOffset: number; readonly diverges: () => boolean }): boolean {
+  admit(brokerId: number, copy: Copy): boolean {
     if (this.#admitted.has(brokerId)) return true;
     const isPrefix = copy.endOffset <= this.#options.unreadFrom && !copy.diverges();
-    if (isPrefix) this.add(brokerId);
-    else this.#refuse(brokerId, copy.endOffset);
-    return isPrefix;
+    if (isPrefix && !copy.isLeftOut()) this.add(brokerId);
+    // `unreadFrom` is beyond the skipped offsets only if a broker has followed in an earlier run.
+    else this.#refuse(brokerId, copy.endOffset, isPrefix || this.#admitted.size > 0);
+    return this.#admitted.has(brokerId);
   }
 
-  #refuse(brokerId: number, endOffset: number): void {
+  #refuse(brokerId: number, endOffset: number, hasFollowers: boolean): void {
     const { directory, onLost, logger } = this.#options;
     const message =
       `broker ${brokerId} has metadata up to offset ${endOffset} that ${directory} lacks: the folder of this controller ` +
       'was lost, is an older backup, or was rebuilt without this copy. Put the current folder back, or run `ottla controller rebuild`. ' +
       "To give up that metadata instead, stop the broker and remove the broker's folder __cluster_metadata-0";
     // One broker with a wrong folder must not stop a controller that others follow.
-    if (this.#admitted.size > 0) logger.error(message);
+    if (hasFollowers) logger.error(message);
     else onLost(new MetadataLogError(message));
   }
 }

@@ -186,11 +186,9 @@ export class LogServer {
       this.#readers.add(-1);
       return true;
     }
-    const diverges = (): boolean =>
-      this.#snapshotFor(wanted) === undefined
-        ? this.#divergence(wanted) !== undefined
-        : endsInSkippedOffsets(this.#options.store.publisher.image, endOffset);
-    return this.#readers.admit(brokerIdOf(request), { endOffset, diverges });
+    const diverges = (): boolean => this.#snapshotFor(wanted) === undefined && this.#divergence(wanted) !== undefined;
+    const isLeftOut = (): boolean => endsInSkippedOffsets(this.#options.store.publisher.image, endOffset);
+    return this.#readers.admit(brokerIdOf(request), { endOffset, diverges, isLeftOut });
   }
 
   #read(wanted: RequestedPartition, maxBytes: number): PartitionAnswer {

@@ -161,14 +161,17 @@ describe('a rebuild', () => {
   });
 
   test('from an outdated copy refuses the newer one also after another broker has joined, and a restart', async () => {
-    const { active, olderBrokerFs } = await cluster();
+    const { active, one, logger, olderBrokerFs } = await cluster();
     await active.close();
     const target = new MemoryFileSystem();
     executeRebuild(plan(target, [olderBrokerFs]), environment);
     const elsewhere = await controller({}, { fs: target });
     await (await member(2, elsewhere)).broker.close();
     await elsewhere.close();
-    expect((await (await restart(active, target)).failed).message).toContain('broker 1 has metadata');
+    const failures: Error[] = [];
+    void (await restart(active, target)).failed.then((error) => failures.push(error));
+    await until(() => logger.lines.some(({ message }) => message.includes('ottla controller rebuild')));
+    expect([ordersOf(one), failures]).toEqual([expect.anything(), []]);
   });
 
   test('replaces the new cluster of a controller that has started on an empty disk', async () => {

@@ -41,7 +41,9 @@ export interface MetadataCopy {
  */
 export function readCopy(folder: DataFolder, nodeId: number, clusterId: string): MetadataCopy | undefined {
   const copies = [METADATA_FOLDER, CANDIDATE_FOLDER].flatMap((name) => readLog(folder, name, nodeId, clusterId) ?? []);
-  return copies.sort((one, other) => other.endOffset - one.endOffset)[0];
+  const [longer, shorter] = copies.sort((one, other) => other.endOffset - one.endOffset);
+  // A voter follows a rebuilt store even if its broker is refused for changes that only it has.
+  return longer && shorter && endsInSkippedOffsets(longer.image, shorter.endOffset) ? shorter : longer;
 }
 
 /** Like `readCopy`, for the copy of the node's broker. It has all metadata that the broker has applied. */
