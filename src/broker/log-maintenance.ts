@@ -30,9 +30,14 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
   repeatUnlessZero(started.get('log.flush.scheduler.interval.ms'), () => {
     flushes ??= startDueFlushes(directories, clock).finally(() => (flushes = undefined));
   });
+  let localRetention: Promise<void> | undefined;
   let retention: Promise<void> | undefined;
   repeat(started.get('log.retention.check.interval.ms'), () => {
-    retention ??= directories.enforceRetention(clock.now()).finally(() => (retention = undefined));
+    retention ??= directories.enforceRetention(clock.now()).finally(() => {
+      retention = undefined;
+      // Not awaited, because remote storage can be slow.
+      localRetention ??= directories.enforceLocalRetention(clock.now()).finally(() => (localRetention = undefined));
+    });
   });
   repeatUnlessZero(started.get('log.flush.offset.checkpoint.interval.ms'), () => void directories.checkpointLater());
   repeatUnlessZero(

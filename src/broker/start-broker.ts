@@ -118,14 +118,18 @@ async function start(
     postponeTimeouts: (memberIds, byMs) => serving.coordinators.groups.postponeTimeouts(memberIds, byMs),
     coordinatorsIdle: () => serving.coordinators.idle(),
     async cleanLogs() {
+      const enforceRetention = async (): Promise<void> => {
+        await directories.enforceRetention(clock.now());
+        await directories.enforceLocalRetention(clock.now());
+      };
       if (replicas.opening !== undefined) await replicas.opening;
       if (tiered !== undefined) {
         // Local retention may roll a segment, which can then be copied and deleted.
         await tiered.runOnce();
-        await directories.enforceRetention(clock.now());
+        await enforceRetention();
         await tiered.runOnce();
       }
-      await directories.enforceRetention(clock.now());
+      await enforceRetention();
       cleaner?.start();
       await cleaner?.idle();
     },

@@ -5,6 +5,7 @@ import type { PartitionLeader } from '../replication/index.ts';
 import { encodeEpochs, type ClosedSegment, type PartitionLog, type SegmentIndexFiles } from '../storage/index.ts';
 import { BatchScan, nameOf } from './batch-scan.ts';
 import { quotaOf, type Quota, type TieredContext } from './context.ts';
+import { hasDiverged } from './coverage.ts';
 import { isLocalFailure, type SegmentFailure } from './failures.ts';
 
 /** A copy that has not finished. The next try reuses its segment id, so a failing store causes no further events or objects. */
@@ -73,6 +74,21 @@ export class SegmentCopier {
       if (!isDue(log, clock.now() - local.timestampMs(), bytesAfter)) return;
       if (!(await this.#slots.run(async () => isWanted() && (await this.#copyOne(leader, local, isWanted))))) return;
     }
+  }
+
+  /**
+   * Writes the objects of a recorded segment again, under its id, so that the catalog stays valid for every copy of the store. Only the
+   * broker of the first upload does so, also as a follower: other replicas have other segments and indexes.
+   */
+  async copyAgain(log: PartitionLog, segment: RemoteSegment): Promise<void> {
+    const { metadata, nodeId, remote } = this.#context;
+    const [local] = log.tiers.closedSegments(segment.startOffset);
+    if (segment.brokerId !== nodeId || local?.baseOffset !== segment.startOffset || hasDiverged(segment, log)) return;
+    if (local.nextOffset !== segment.endOffset + 1 || local.sizeInBytes !== segment.sizeInBytes) return;
+    const goesOn = (): boolean => metadata.catalog.entryOf(segment)?.state === 'copy finished';
+    await local.preparation();
+    await this.#slots.run(() => this.#upload(log, local, segment, local.indexes(), goesOn));
+    remote.forget(segment);
   }
 
   async #copyOne(leader: PartitionLeader, local: ClosedSegment, isWanted: () => boolean): Promise<boolean> {

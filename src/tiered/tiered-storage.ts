@@ -171,7 +171,10 @@ export class TieredStorage {
         figures.lagSegments++;
       }
     }
-    return { topics, failure: status.failure ?? this.#context.remote.store.hanging?.() };
+    return {
+      topics,
+      failure: status.failure ?? this.#context.remote.store.hanging?.() ?? this.#checks.missing[0]?.failure,
+    };
   }
 
   /** Does not wait for the store: the next leader completes or removes what an interrupted task leaves. */
@@ -247,8 +250,23 @@ export class TieredStorage {
       this.#expireTask(leader),
     ]);
     if (this.#isClosed) return;
-    await Promise.all([...tasks.flat(), this.#task('mark', () => this.#markAllCopied()), this.#sweepDeletedTopics()]);
+    await Promise.all([
+      ...tasks.flat(),
+      this.#task('mark', () => this.#markAllCopied()),
+      this.#task('copy again', () => this.#copyMissing()),
+      this.#sweepDeletedTopics(),
+    ]);
     await endRound(async () => metadata.isComplete && (await ownership.check()).ok);
+  }
+
+  async #copyMissing(): Promise<void> {
+    this.#checks.keepOf(this.#options.replicas.logs());
+    for (const missing of this.#checks.missing) {
+      if (this.#isClosed || !(await this.#context.ownership.check()).ok) return;
+      if (!(await this.#checks.confirm(missing))) continue;
+      await this.#task(`copy ${missing.segment.id}`, () => this.#copier.copyAgain(missing.log, missing.segment));
+      await this.#checks.isMissing(missing.log, missing.segment);
+    }
   }
 
   async #markAllCopied(): Promise<void> {
@@ -299,10 +317,7 @@ export class TieredStorage {
     };
     const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] => {
       const [coverage, now] = [coverages.of(log), clock.now()];
-      return this.#removable(known).filter(
-        (entry) =>
-          isObsolete(log, coverage, entry, now) || (!keepsNewest && this.#checks.isReplaceable(log, entry.segment)),
-      );
+      return this.#removable(known).filter((entry) => isObsolete(log, coverage, entry, now));
     };
     if (mayAct() && metadata.isComplete) await this.#finder.settle(leader.log);
     const known = entries();

@@ -330,12 +330,14 @@ test.each(['.log', '.indexes', '.rsm-manifest'])(
     await append(broker, 'orders', [0, 1, 2, 3]);
     await broker.clock.advance('1 min');
     await until(() => objectsOf(store, 'orders').length === 3);
-    for (const name of objectsOf(store, 'orders', suffix).slice(0, 2)) rmSync(join(store, name));
+    const lost = objectsOf(store, 'orders', suffix).slice(0, 2);
+    for (const name of lost) rmSync(join(store, name));
     await until(async () => {
       await broker.clock.advance('1 h');
       return filesIn(join(dataDir, 'orders-0')).filter((name) => name.endsWith('.log')).length === 1;
     });
     expect(warnings(logger)).toContain('must be copied again');
+    expect(objectsOf(store, 'orders', suffix).slice(0, 2)).toEqual(lost);
     expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3));
   },
 );

@@ -154,7 +154,9 @@ export class RandomOperations {
   async #cleanUp(): Promise<void> {
     const fixture = this.#fixture;
     if (this.#history.cleanup.policy === 'delete')
-      this.#retention = fixture.directory.enforceRetention(fixture.clock.now());
+      this.#retention = fixture.directory
+        .enforceRetention(fixture.clock.now())
+        .then(() => fixture.directory.enforceLocalRetention(fixture.clock.now()));
     else fixture.cleaner.start();
     if (this.#random.chance(60)) await Promise.all([this.#retention, fixture.cleaner.idle()]);
   }

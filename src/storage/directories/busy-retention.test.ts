@@ -86,7 +86,9 @@ test.each([
   await Promise.all([disk.expire(SEGMENTS - 1), disk.becomeIdle()]);
   log.config = { ...config, tiering };
   log.syncReopened(syncableDirectory(disk.fs, '/data'));
-  for (let check = 0; check < 2; check++) await Promise.all([disk.expire(SEGMENTS), disk.becomeIdle()]);
+  const enforce = tiering === undefined ? 'enforceRetention' : 'enforceLocalRetention';
+  for (let check = 0; check < 2; check++)
+    await Promise.all([disk.directory[enforce](RETENTION_MS + SEGMENTS), disk.becomeIdle()]);
   expect([disk.blockingSyncs, log.segmentSizes.at(-1)]).toEqual([[], [SEGMENTS, 0]]);
 });
 
@@ -227,11 +229,22 @@ test('the local retention of a tiered log deletes a segment when the deletion be
   const disk = new BusyDisk();
   disk.log.config = { ...config, tiering: { ...defaultTiering, localRetentionBytes: 1 } };
   disk.log.tiers.copiedEndOffset = SEGMENTS - 1;
-  const deleted = disk.expire(0);
+  const deleted = disk.directory.enforceLocalRetention(0);
   const starts = new Set<number>();
   do starts.add(disk.log.localStartOffset);
   while (await disk.completeSyncs());
   await deleted;
   expect([[...starts], disk.blockingSyncs]).toEqual([[0, 1, 2, 3, 4, 5], []]);
   expect([disk.log.logStartOffset, disk.log.localStartOffset]).toEqual([0, SEGMENTS - 1]);
+});
+
+test('local retention stops before a missing copy, and other retention does not wait for that check', async () => {
+  const disk = new BusyDisk();
+  disk.log.config = { ...config, tiering: { ...defaultTiering, localRetentionBytes: 1 } };
+  disk.log.tiers.copiedEndOffset = SEGMENTS - 1;
+  disk.log.tiers.checkCopiesWith(() => disk.expire(0).then(() => 2));
+  const deleted = disk.directory.enforceLocalRetention(0);
+  while (await disk.completeSyncs());
+  await deleted;
+  expect(disk.log.localStartOffset).toBe(2);
 });

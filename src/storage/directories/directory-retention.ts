@@ -1,4 +1,4 @@
-import { awaiting, inSlices, Slots, type Clock, type WaitingWork } from '../../base/index.ts';
+import { awaiting, inSlices, mapInSlices, Slots, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface DirectoryRetentionOptions {
@@ -46,21 +46,34 @@ export class DirectoryRetention {
 
   /** Resolves when the deletions are durable. */
   enforce(now: number): Promise<void> {
-    return this.#checks.run(async () => inSlices(this.#options.clock, this.#enforcing(now)));
+    return this.#exclusively(this.#enforcing(now));
+  }
+
+  #exclusively(work: WaitingWork): Promise<void> {
+    return this.#checks.run(async () => inSlices(this.#options.clock, work));
   }
 
   *#enforcing(now: number): WaitingWork {
     yield* this.#deletingExpired(now);
     for (const log of this.#options.logs()) yield* log.expiringProducers(now);
-    // The requests to remote storage run concurrently.
-    const checks = new Map<PartitionLog, Promise<number>>();
     for (const log of this.#uncompactedLogs()) {
-      if (log.config.tiering !== undefined) checks.set(log, log.tiers.checkCopies(now));
+      if (log.settled !== undefined) yield log.settled;
       yield;
     }
-    for (const log of this.#uncompactedLogs()) {
-      const deletion = checks.get(log)?.then((upTo) => log.tiers.deleteCopied(now, upTo));
-      if (deletion !== undefined) this.retiredSegments += yield* awaiting(deletion);
+  }
+
+  /** The local retention of tiered logs. Other retention continues during its requests to remote storage. */
+  async enforceLocal(now: number): Promise<void> {
+    const tiered = this.#uncompactedLogs().filter(({ config }) => config.tiering !== undefined);
+    const limits = await Promise.all(
+      await mapInSlices(this.#options.clock, tiered, ({ tiers }) => tiers.checkCopies(now)),
+    );
+    await this.#exclusively(this.#deletingCopied(tiered, limits, now));
+  }
+
+  *#deletingCopied(logs: readonly PartitionLog[], limits: readonly number[], now: number): WaitingWork {
+    for (const [at, log] of logs.entries()) {
+      this.retiredSegments += yield* awaiting(log.tiers.deleteCopied(now, limits[at] ?? 0));
       if (log.settled !== undefined) yield log.settled;
       yield;
     }

@@ -391,6 +391,10 @@ export class LogDirectories {
     await Promise.all(this.online.map((directory) => directory.enforceRetention(now)));
   }
 
+  async enforceLocalRetention(now: number): Promise<void> {
+    await Promise.all(this.online.map((directory) => directory.enforceLocalRetention(now)));
+  }
+
   /** Writes and syncs all logs, many concurrently, without blocking the event loop, so that `close` has little left to do. */
   async prepareClose(): Promise<void> {
     const logs = this.logs();

@@ -492,6 +492,11 @@ export class LogDirectory {
     return this.#retention.enforce(now);
   }
 
+  /** Deletes the segments of tiered logs that are past their local retention. */
+  enforceLocalRetention(now: number): Promise<void> {
+    return this.#retention.enforceLocal(now);
+  }
+
   /** Number of segments deleted by retention. */
   get retiredSegments(): number {
     return this.#retention.retiredSegments;
