@@ -128,6 +128,9 @@ export class RecordList {
       this.#changed();
       await sleep(TAIL_MS);
     }
+    if (this.#seen === undefined || this.rest?.length !== 0) return;
+    this.#searchLater(this.#seen);
+    this.#changed();
   }
 
   async #addNew(after: readonly Range[], signal: AbortSignal): Promise<void> {
