@@ -307,3 +307,22 @@ describe('a manifest', () => {
     expect(kindOf(await bucket.segments.describe(seen))).toBe('conflict');
   });
 });
+
+test.each(['log', 'indexes', 'rsm-manifest'] as const)(
+  'the repair of a lost %s object looks complete only when its indexes fit the manifest',
+  async (lost) => {
+    for (const refused of ['.indexes', '.rsm-manifest']) {
+      const bucket = new Bucket();
+      const { store, segments } = bucket;
+      const segment = await bucket.add(100);
+      const data = { log: sourceOf(contentOf(segment, 0, Infinity)), indexes: { ...indexes, offset: noise(24, 4) } };
+      store.objects.delete(keyOf(segment, lost));
+      store.fault = ({ name, key }) => (name === 'put' && key.endsWith(refused) ? { fail: 'denied' } : undefined);
+      await segments.repair(segment, data);
+      store.fault = undefined;
+      if (!(await segments.checkObjects(segment)).ok) valueOf(await segments.repair(segment, data));
+      expect(valueOf(await segments.index(segment, 'timestamp'))).toEqual(indexes.timestamp);
+      await bucket.expectRead(segment, 0, 100);
+    }
+  },
+);

@@ -68,7 +68,30 @@ export class RemoteSegments {
    * Succeeds when the store has confirmed all three objects. The manifest is written last. After a failure, `delete` removes
    * what was written. Rejects if `data.log` does.
    */
-  async copy(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
+  copy(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
+    return this.#write(segment, data, ['indexes', 'rsm-manifest']);
+  }
+
+  /**
+   * Like `copy`, for a segment that has lost objects. The indexes can differ from those of the first copy, and must fit their manifest.
+   * So both stay if they exist, and otherwise a missing one is written last: an interrupted repair then still looks incomplete.
+   */
+  async repair(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
+    for (const [first, last] of [
+      ['indexes', 'rsm-manifest'],
+      ['rsm-manifest', 'indexes'],
+    ] as const) {
+      const found = await this.store.head(keyOf(segment, last));
+      if (!found.ok) return found.kind === 'absent' ? this.#write(segment, data, [first, last]) : found;
+    }
+    return this.#write(segment, data, []);
+  }
+
+  async #write(
+    segment: RemoteSegment,
+    data: SegmentData,
+    afterLog: readonly ('indexes' | 'rsm-manifest')[],
+  ): Promise<Outcome> {
     assert(data.log.size === segment.sizeInBytes, 'the metadata has the size of the segment');
     const log = new ChecksummedSource({
       size: data.log.size,
@@ -76,12 +99,15 @@ export class RemoteSegments {
     });
     const uploaded = await this.store.upload(keyOf(segment, 'log'), log);
     if (!uploaded.ok) return uploaded;
-    const joined = Buffer.concat(INDEX_KINDS.map((kind) => data.indexes[kind]));
-    const indexes = await this.store.put(keyOf(segment, 'indexes'), joined);
-    if (!indexes.ok) return indexes;
-    const text = encodeManifest(segment, data.indexes, log.checksums, this.#chunkBytes);
-    const manifest = await this.store.put(keyOf(segment, 'rsm-manifest'), text);
-    return manifest.ok ? DONE : manifest;
+    for (const kind of afterLog) {
+      const bytes =
+        kind === 'indexes'
+          ? Buffer.concat(INDEX_KINDS.map((each) => data.indexes[each]))
+          : encodeManifest(segment, data.indexes, log.checksums, this.#chunkBytes);
+      const written = await this.store.put(keyOf(segment, kind), bytes);
+      if (!written.ok) return written;
+    }
+    return DONE;
   }
 
   /**

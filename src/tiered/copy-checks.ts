@@ -36,6 +36,11 @@ export class CopyChecks {
     return [...this.#missing.values()];
   }
 
+  /** That of a confirmed loss. */
+  get failure(): StoreFailure | undefined {
+    return this.missing.find(({ segment }) => this.#reported.has(segment))?.failure;
+  }
+
   /** Forgets the segments whose records have left these logs. */
   keepOf(logs: Iterable<PartitionLog>): void {
     if (this.#missing.size === 0) return;

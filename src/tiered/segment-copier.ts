@@ -85,10 +85,12 @@ export class SegmentCopier {
     const [local] = log.tiers.closedSegments(segment.startOffset);
     if (segment.brokerId !== nodeId || local?.baseOffset !== segment.startOffset || hasDiverged(segment, log)) return;
     if (local.nextOffset !== segment.endOffset + 1 || local.sizeInBytes !== segment.sizeInBytes) return;
-    const goesOn = (): boolean => metadata.catalog.entryOf(segment)?.state === 'copy finished';
+    const entry = metadata.catalog.entryOf(segment);
+    const goesOn = (): boolean => entry?.state === 'copy finished';
     await local.preparation();
-    await this.#slots.run(() => this.#upload(log, local, segment, local.indexes(), goesOn));
+    await this.#slots.run(() => this.#upload(log, local, segment, local.indexes(), goesOn, 'repair'));
     remote.forget(segment);
+    if (entry?.state === 'delete started' || entry?.state === 'delete finished') await remote.delete(segment);
   }
 
   async #copyOne(leader: PartitionLeader, local: ClosedSegment, isWanted: () => boolean): Promise<boolean> {
@@ -164,13 +166,14 @@ export class SegmentCopier {
     segment: RemoteSegment,
     { offsets, times, transactions, producerSnapshot }: SegmentIndexFiles,
     goesOn: () => boolean,
+    method: 'copy' | 'repair' = 'copy',
   ): Promise<boolean> {
     const { remote, status, ownership } = this.#context;
     const { claimedAt } = ownership;
     const leaderEpoch = encodeEpochs(log.tiers.epochs.filter(({ startOffset }) => startOffset < local.nextOffset));
     const indexes = { offset: offsets, timestamp: times, producerSnapshot, leaderEpoch, transaction: transactions };
     try {
-      const copied = await remote.copy(segment, { log: this.#sourceOf(log, local, segment, goesOn), indexes });
+      const copied = await remote[method](segment, { log: this.#sourceOf(log, local, segment, goesOn), indexes });
       // The store may have been emptied or replaced since the last check, and replicas delete a segment whose copy is recorded.
       const outcome = copied.ok ? await ownership.checkUnchanged(claimedAt) : copied;
       if (outcome.ok) status.succeeded('copy', segment, segment.sizeInBytes);

@@ -173,7 +173,7 @@ export class TieredStorage {
     }
     return {
       topics,
-      failure: status.failure ?? this.#context.remote.store.hanging?.() ?? this.#checks.missing[0]?.failure,
+      failure: status.failure ?? this.#context.remote.store.hanging?.() ?? this.#checks.failure,
     };
   }
 
