@@ -85,7 +85,8 @@ export const composeChecks: Checks = {
     const killed = await project.service(leader);
     await killed.stop('SIGKILL');
     network.forget(killed);
-    await topics(leader === 'kafka1' ? 'kafka2' : 'kafka1', '--create --topic later');
+    // The killed broker is not fenced yet. An only replica on it would be lost, and fail the health check of the new container.
+    await topics(leader === 'kafka1' ? 'kafka2' : 'kafka1', '--create --topic later --replication-factor 2');
     assert.match((await up(network, pick(services, leader), network.folder).healthy(leader)).log, /as a new member/);
   },
 
