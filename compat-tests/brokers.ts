@@ -1,4 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -157,8 +160,9 @@ export class Broker {
     const isControlled = WITH_FINDINGS && this.kind === 'ottla' && this.otherCommand === undefined;
     this.controlPort = isControlled ? await freePort() : undefined;
     const [command, ...args] = this.command();
+    const env = { ...process.env, ...(this.kind === 'apache' && { CONTROLLER_PORT: String(await freePort()) }) };
     const startedMs = performance.now();
-    const child = spawn(command, args, { detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
+    const child = spawn(command, args, { env, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
     this.child = child;
     const keep = (chunk: Buffer): void => {
       this.output = (this.output + chunk.toString()).slice(-20_000);
@@ -248,18 +252,24 @@ function isDead(pid: number): boolean {
   }
 }
 
-const givenPorts = new Set<number>();
+/** Below Linux's ephemeral ports, which any connection or listener can take while a broker starts or restarts. */
+const PORTS = [24_000, 32_000] as const;
 
-/** Returns a port of 127.0.0.1 that is currently free, and that no earlier call has returned: its user may not listen yet. */
+/** Returns a free port of 127.0.0.1. A UDP socket with its number keeps other suites from choosing it, until this process ends. */
 export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const address = server.address();
-  await new Promise((resolve) => server.close(resolve));
-  if (address === null || typeof address === 'string') throw new Error('no free port');
-  if (givenPorts.has(address.port)) return freePort();
-  givenPorts.add(address.port);
-  return address.port;
+  const port = randomInt(...PORTS);
+  const reservation = createSocket('udp4').bind(port, '127.0.0.1').unref();
+  try {
+    await once(reservation, 'listening');
+    const server = createServer().listen(port, '127.0.0.1');
+    await once(server, 'listening');
+    await once(server.close(), 'close');
+    return port;
+  } catch (error) {
+    reservation.close();
+    if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
+    return freePort();
+  }
 }
 
 /** Whether the broker responds to an ApiVersions v0 request within a second. */
