@@ -56,10 +56,19 @@ test('an upload does not look at each earlier segment', () => {
   expect([coverage.endFrom(1_999), seen.size < 50]).toEqual([2_001, true]);
 });
 
-test('retention.bytes counts the records of overlapping segments once', () => {
-  const segments = [0, 10, 12].map((start) => ({ ...segmentOf(start, 10), sizeInBytes: 100 }));
-  const { spans } = new Coverage(segments, EPOCHS, 0);
-  const expired = (retentionBytes: number) =>
-    [...expiredSpans(spans, { retentionMs: -1, retentionBytes }, 0, 0)].length;
-  expect([expired(120), expired(121)]).toEqual([1, 0]);
-});
+test.each([
+  [[0, 10, 20], 200, 1],
+  [[0, 10, 20], 201, 0],
+  [[0, 10, 20], 0, 3],
+  // One large record at offset 19 can make up both of the later segments.
+  [[0, 10, 19], 100, 1],
+  [[0, 10, 19], 110, 0],
+  [[0, 5, 10, 15, 20, 25], 200, 2],
+])(
+  'of segments with 10 records and 100 bytes at %j, retention.bytes=%d expires %d',
+  (starts, retentionBytes, count) => {
+    const segments = starts.map((start) => ({ ...segmentOf(start, 10), sizeInBytes: 100 }));
+    const { spans } = new Coverage(segments, EPOCHS, 0);
+    expect([...expiredSpans(spans, { retentionMs: -1, retentionBytes }, 0, 0)]).toHaveLength(count);
+  },
+);

@@ -3,9 +3,20 @@ import type { LogConfig, PartitionLog } from '../storage/index.ts';
 import type { Coverage, Span } from './coverage.ts';
 import type { CatalogEntry } from './metadata/segment-catalog.ts';
 
-/** Estimated by the share of the offsets, because the segments of different leaders overlap. */
-const bytesOf = ({ segment, from, to }: Span): number =>
-  Math.floor(segment.sizeInBytes * ((to - from) / (segment.endOffset + 1 - segment.startOffset)));
+/**
+ * The highest offset from which the spans are known to have `bytes`. The segments of different leaders overlap, and the size of a part
+ * is unknown. So only whole segments count, and of two overlapping ones the later.
+ */
+function startOfLast(bytes: number, spans: readonly Span[]): number {
+  let [start, left] = [Infinity, bytes];
+  for (let at = spans.length - 1; at >= 0 && left > 0; at--) {
+    const { segment, to } = spans[at] as Span;
+    if (to <= segment.endOffset || to > start) continue;
+    start = segment.startOffset;
+    left -= segment.sizeInBytes;
+  }
+  return left > 0 ? 0 : start;
+}
 
 /** The oldest spans that are beyond `retention.ms` or `retention.bytes`, in a log that has `otherBytes` after its spans. */
 export function* expiredSpans(
@@ -14,11 +25,10 @@ export function* expiredSpans(
   otherBytes: number,
   now: number,
 ): Generator<Span, void, undefined> {
-  let bytes = spans.reduce((sum, span) => sum + bytesOf(span), otherBytes);
+  const startBySize = retentionBytes >= 0 ? startOfLast(retentionBytes - otherBytes, spans) : 0;
   for (const span of spans) {
-    bytes -= bytesOf(span);
     const isTooOld = retentionMs >= 0 && now - span.segment.maxTimestampMs > retentionMs;
-    if (!isTooOld && !(retentionBytes >= 0 && bytes >= retentionBytes)) return;
+    if (!isTooOld && span.to > startBySize) return;
     yield span;
   }
 }
