@@ -40,7 +40,7 @@ const LONG_FORMAT = '%d  %t-%p@%o  %k  [%h]  %v\n';
 const WARNING_MS = 60_000;
 
 /** With --idle, the time between two checks whether the consumer has reached the end, ms. */
-const CATCH_UP_MS = 250;
+const IDLE_CHECK_MS = 250;
 
 /** Limit of the reads after the original end. A reader that is slower than the producers of a compacted topic would never end. */
 const MAX_FURTHER_READS = 5;
@@ -202,7 +202,8 @@ export class Consuming {
       const wanted = outputs.slice(0, this.#left);
       if (!(await this.#print(Buffer.concat(wanted), wanted.length)) || this.#left === 0) break;
     }
-    if (this.#printed < count && this.#left > 0 && !stop.aborted) this.#replacementsAfter(ranges);
+    if (this.#printed < count && this.#left > 0 && !stop.aborted)
+      this.#reportUnread(this.#replacements.takeAfter(ranges));
     const { offset = 0 } = this.#options;
     const deleted = partitions.flatMap((each, at) => {
       const logStart = logStarts[at] ?? 0;
@@ -214,10 +215,16 @@ export class Consuming {
   }
 
   /** Returns the ranges that remain to be read. By default the end stays, because the new records can be the command's own output. */
-  readonly #replacementsAfter = (ranges: readonly OffsetRange[]): OffsetRange[] => {
+  readonly #continueAfter = (ranges: readonly OffsetRange[]): OffsetRange[] => {
     const rest = this.#replacements.takeAfter(ranges);
+    if (this.#options.catchUp === true && this.#furtherReads++ < MAX_FURTHER_READS) return rest;
+    this.#reportUnread(rest);
+    return [];
+  };
+
+  #reportUnread(rest: readonly OffsetRange[]): void {
+    if (rest.length === 0) return;
     const { catchUp = false, last, until } = this.#options;
-    if (rest.length === 0 || (catchUp && this.#furtherReads++ < MAX_FURTHER_READS)) return rest;
     const names = some(rest.map(partitionName));
     const advice =
       (last ?? until) === undefined ? ' --catch-up prints those too, even if they come from this pipe.' : '';
@@ -231,8 +238,7 @@ export class Consuming {
         'keys',
         `Keys may be missing in ${names}, if compaction has replaced their records by later ones.${advice}`,
       );
-    return [];
-  };
+  }
 
   async #printFrom(
     partitions: readonly TopicPartition[],
@@ -277,7 +283,7 @@ export class Consuming {
   }
 
   #endsHere(consumer: Consumer): boolean {
-    if (consumer.isAtEnd) consumer.readOn(this.#replacementsAfter);
+    if (consumer.isAtEnd) consumer.readOn(this.#continueAfter);
     return consumer.isAtEnd;
   }
 
@@ -299,7 +305,7 @@ export class Consuming {
       const behind = positions.filter(({ offset }, at) => offset < (ends[at] ?? 0));
       if (behind.length === 0) break;
       if (deadline.leftMs === 0) throw new Error(`the records of ${some(behind.map(partitionName))} did not arrive`);
-      records = await consumer.poll(CATCH_UP_MS);
+      records = await consumer.poll(IDLE_CHECK_MS);
     }
     return records;
   }
