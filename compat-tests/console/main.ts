@@ -10,7 +10,7 @@ import { MOVING, offlineTask } from './cluster-tasks.ts';
 import { connectTasks } from './connect-tasks.ts';
 import { GROUP_KINDS } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
-import { accessibilityTask, accidentsTask, OTTLA_TASKS } from './ottla-tasks.ts';
+import { accessibilityTask, accidentsTask, compactionTask, OTTLA_TASKS } from './ottla-tasks.ts';
 import { asFlags, BROKERS, clientAt, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
 import { MARKUP, TASKS, type Task } from './tasks.ts';
 import { launchBrowser, Visitor } from './visitor.ts';
@@ -94,6 +94,7 @@ async function oneBroker(setup: string): Promise<void> {
     ...TASKS,
     ...OTTLA_TASKS,
     accessibilityTask(options.long),
+    compactionTask(ottla.printed(CONTROL)),
     [
       'says when the broker is gone',
       async ({ visitor }) => {

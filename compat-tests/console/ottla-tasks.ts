@@ -1,5 +1,6 @@
 /** What only the console of Ottla shows, and the checks of the page itself. They follow the tasks of every cluster. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { allSucceeded, createTopics, deleteTopics, Producer } from '../../src/client/index.ts';
 import { post } from './served.ts';
 import { groupPath, MARKUP, type Task } from './tasks.ts';
@@ -99,6 +100,42 @@ export const accidentsTask = (control: string, running: readonly number[]): Task
     allSucceeded(await createTopics(client, [{ name: topic, replicationFactor: 1 }]));
     await send('anew');
     await visitor.seesOnly('Records', 'anew');
+  },
+];
+
+/** @param control the URL of the control API */
+export const compactionTask = (control: string): Task => [
+  'a search and an export find the keys that are compacted between two of their steps',
+  async ({ visitor, client }) => {
+    const topic = 'stock';
+    const configs = { 'cleanup.policy': 'compact', 'segment.ms': '60000' };
+    allSucceeded(await createTopics(client, [{ name: topic, partitions: 1, configs }]));
+    const producer = new Producer(client);
+    const send = (item: number, text: string) =>
+      producer.send([{ topic, key: Buffer.from(`item-${item}`), value: Buffer.from(text) }]);
+    const replace = async (item: number): Promise<void> => {
+      await send(item, 'sold out');
+      await post(`${control}/clock/advance`, { duration: '2 min' });
+    };
+    // More than a page of a search, and than a step of an export.
+    for (let item = 0; item < 60; item++) await send(item, 'x'.repeat(100_000));
+    await visitor.open(`topics/${topic}?q=key:item`);
+    await visitor.sees('50 found');
+    await replace(0);
+    await visitor.click('Continue');
+    await visitor.seesRow('Records', 'item-0', 'sold out');
+    let steps = 0;
+    await visitor.page.route('**/api/exportRecords', async (route) => {
+      if (++steps === 2) await replace(59);
+      await route.continue();
+    });
+    await visitor.click('Export');
+    const [download] = await Promise.all([
+      visitor.page.waitForEvent('download'),
+      visitor.submit('Exported 60 records.'),
+    ]);
+    assert.match(readFileSync(await download.path(), 'utf8').slice(-300), /"item-59".*"sold out"/);
+    await visitor.page.unrouteAll();
   },
 ];
 

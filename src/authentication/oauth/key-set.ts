@@ -9,6 +9,8 @@ const MISSING_KEY_INTERVAL_MS = 10_000;
 /** The verification of a signature begins in microtasks, which the time limit of connections does not cover. */
 const TOKENS_PER_TURN = 16;
 
+type Environment = Pick<SaslEnvironment, 'clock' | 'files' | 'logger'>;
+
 export interface KeySetTimes {
   readonly refreshMs: number;
   /** The pause after a failed download. It doubles with each further one. */
@@ -20,7 +22,7 @@ export interface KeySetTimes {
 export class KeySet {
   readonly #endpoint: Endpoint;
   readonly #times: KeySetTimes;
-  readonly #environment: SaslEnvironment;
+  readonly #environment: Environment;
   #keys: { readonly text: string; readonly verify: SignatureVerifier } | undefined;
   /** By the monotonic clock. */
   #refreshAtMs = -Infinity;
@@ -30,7 +32,7 @@ export class KeySet {
   #isFailing = false;
   #reading: Promise<void> | undefined;
 
-  constructor(endpoint: Endpoint, times: KeySetTimes, environment: SaslEnvironment) {
+  constructor(endpoint: Endpoint, times: KeySetTimes, environment: Environment) {
     this.#endpoint = endpoint;
     this.#times = times;
     this.#backoff = new Backoff(Math.max(times.backoffMs, 1), times.maxBackoffMs);
