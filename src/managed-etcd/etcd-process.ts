@@ -2,13 +2,9 @@ import { execFile, spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { diskFileSystem, within, type Clock, type Logger } from '../base/index.ts';
+import { ManagedEtcdError } from './managed-etcd-error.ts';
 import type { FirstStart } from './member-folder.ts';
 import { CLIENT_SOCKET, peerSocket, peerUrl } from './sockets.ts';
-
-/** The node cannot run etcd. The message completes "ottla.controller.store is managed, but". */
-export class ManagedEtcdError extends Error {
-  override readonly name = 'ManagedEtcdError';
-}
 
 /** An etcd leader hands over before it stops. */
 const STOP_TIMEOUT_MS = 3_000;

@@ -12,7 +12,8 @@ import {
 import { EtcdGateway, openEtcd, type QuorumStore, type Write, type WriteResult } from '../quorum-store/index.ts';
 import type { Infer, ManageEtcd } from '../wire/index.ts';
 import { EtcdCluster, type Role } from './etcd-cluster.ts';
-import { checkEtcdProgram, EtcdProcess, ManagedEtcdError } from './etcd-process.ts';
+import { checkEtcdProgram, EtcdProcess } from './etcd-process.ts';
+import { ManagedEtcdError } from './managed-etcd-error.ts';
 import { MemberFolder } from './member-folder.ts';
 import { Membership } from './membership.ts';
 import { otherVoters, type Description, type OtherVoter, type VoterOptions } from './other-voter.ts';
@@ -77,7 +78,7 @@ export class ManagedEtcd implements EtcdServices {
   /** Resolves before etcd runs, because that needs the controller listeners. Rejects with ManagedEtcdError or FileError. */
   static async open(options: ManagedEtcdOptions): Promise<ManagedEtcd> {
     await checkEtcdProgram();
-    const folder = new MemberFolder(diskFileSystem, options.folder, options.random);
+    const folder = new MemberFolder(diskFileSystem, options.folder, options.nodeId, options.random);
     const sockets = makeSocketFolder(folder.path, options.random);
     if (sockets === undefined)
       throw new ManagedEtcdError('no folder takes the sockets of etcd: set TMPDIR to a short path');

@@ -10,13 +10,19 @@ import {
   type FileSystem,
   type Random,
 } from '../base/index.ts';
+import { ManagedEtcdError } from './managed-etcd-error.ts';
 
 /** Stands for the token of a folder whose file is damaged. */
 export const UNKNOWN_TOKEN = 'unknown';
 
 const Founding = v.object({ token: v.string(), founders: v.array(v.string()) });
 const FirstStart = v.object({ state: v.picklist(['new', 'existing']), members: v.array(v.number()) });
-const State = v.object({ folderId: v.string(), founding: v.optional(Founding), firstStart: v.optional(FirstStart) });
+const State = v.object({
+  folderId: v.string(),
+  nodeId: v.optional(v.number()),
+  founding: v.optional(Founding),
+  firstStart: v.optional(FirstStart),
+});
 const StateText = v.pipe(v.string(), v.parseJson(), State);
 
 /** The identity of an etcd cluster, and the ids of the folders that may start as its first members. */
@@ -32,7 +38,8 @@ export class MemberFolder {
   readonly #file: string;
   #state: v.InferOutput<typeof State>;
 
-  constructor(fs: FileSystem, path: string, random: Random) {
+  /** Throws ManagedEtcdError for the folder of another voter: etcd would run as that member, and could get the original removed. */
+  constructor(fs: FileSystem, path: string, nodeId: number, random: Random) {
     this.path = resolve(path);
     this.dataPath = join(this.path, 'data');
     this.#fs = fs;
@@ -43,9 +50,15 @@ export class MemberFolder {
     // A folder that has lost only this file must not count as empty: it has belonged to a cluster.
     const wasUsed = text !== undefined || this.hasData;
     const founding = wasUsed ? { token: UNKNOWN_TOKEN, founders: [] } : undefined;
-    this.#state = stored.success ? stored.output : { folderId, founding };
+    const owner = stored.success ? stored.output.nodeId : undefined;
+    this.#state = { ...(stored.success ? stored.output : { folderId, founding }), nodeId };
+    if (owner !== undefined && owner !== nodeId) {
+      if (this.founding !== undefined)
+        throw new ManagedEtcdError(`${this.path} belongs to voter ${owner}: correct node.id, or empty that folder`);
+      this.#state = { folderId, nodeId };
+    }
     makeDurableDirectory(fs, this.path);
-    if (!stored.success) runSteps(this.#storing(this.#state));
+    if (owner !== nodeId) runSteps(this.#storing(this.#state));
   }
 
   get id(): string {
@@ -71,7 +84,7 @@ export class MemberFolder {
       await this.#fs.removeLater(this.dataPath);
       await this.#fs.syncDirectoryLater(this.path);
     }
-    await runStepsLater(this.#storing({ folderId: this.id, founding, firstStart }));
+    await runStepsLater(this.#storing({ ...this.#state, founding, firstStart }));
   }
 
   /** Withdraws the permission once etcd has data: a member that loses its data has forgotten its votes, and needs a new identity. */

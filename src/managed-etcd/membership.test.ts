@@ -32,7 +32,7 @@ function voters() {
     return { id, name: `voter ${id}`, ask } as OtherVoter;
   };
   const start = (nodeId: number, fs = new MemoryFileSystem()): void => {
-    const folder = new MemberFolder(fs, '/etcd', random);
+    const folder = new MemberFolder(fs, '/etcd', nodeId, random);
     const others = IDS.filter((id) => id !== nodeId).map((id) => other(id, nodeId));
     const all = IDS.map((id) => ({ id, host: 'unused', port: 1 }));
     const services = { connect: connectTcp, clock: systemClock, random, logger: silentLogger };
@@ -106,6 +106,15 @@ describe('in a founded cluster', () => {
     const { node, added } = await founded();
     expect(await node(1).membership.admit(2)).toMatch(/cannot confirm/);
     expect(added).toEqual([]);
+  });
+
+  test("a copy of another voter's folder is refused, also of one that an earlier release has created", async () => {
+    const { node, start } = await founded();
+    const { fs } = node(2);
+    expect(() => start(3, fs.copy())).toThrow('belongs to voter 2');
+    fs.replaceFile('/etcd/member.json', '{"folderId":"a","founding":{"token":"t","founders":[]}}');
+    start(2, fs);
+    expect(() => start(3, fs.copy())).toThrow('belongs to voter 2');
   });
 
   test('the data of another cluster is named, and kept', async () => {
