@@ -81,7 +81,7 @@ export class RemoteSegments {
       ['indexes', 'rsm-manifest'],
       ['rsm-manifest', 'indexes'],
     ] as const) {
-      const found = await this.store.head(keyOf(segment, last));
+      const found = await this.#checkObject(segment, last);
       if (!found.ok) return found.kind === 'absent' ? this.#write(segment, data, [first, last]) : found;
     }
     return this.#write(segment, data, []);
@@ -152,13 +152,26 @@ export class RemoteSegments {
     return manifest.ok ? success(manifest.value.segment) : manifest;
   }
 
-  /** Fails with `absent` if the store lacks an object of the segment. Uses no cache. */
-  async checkObjects(segment: SegmentName): Promise<Outcome> {
+  /** Fails with `absent` if the store lacks an object of the segment, or the end of its records. */
+  async checkObjects(segment: RemoteSegment): Promise<Outcome> {
     for (const kind of ['log', 'indexes', 'rsm-manifest'] as const) {
-      const found = await this.store.head(keyOf(segment, kind));
+      const found = await this.#checkObject(segment, kind);
       if (!found.ok) return found;
     }
     return DONE;
+  }
+
+  async #checkObject(segment: RemoteSegment, kind: 'log' | 'indexes' | 'rsm-manifest'): Promise<Outcome<unknown>> {
+    const [key, minBytes] = [keyOf(segment, kind), kind === 'log' ? segment.sizeInBytes : 1];
+    const found = await this.store.head(key);
+    if (!found.ok || found.value.size >= minBytes) return found;
+    // Aiven's plug-in can compress a segment, whose manifest is then refused here.
+    const manifest = kind === 'log' ? await this.#manifest(segment) : DONE;
+    if (!manifest.ok) return manifest.kind === 'damaged' ? DONE : manifest;
+    // A proxy can leave out the length.
+    const last = await this.store.read(key, minBytes - 1, [Buffer.alloc(1)]);
+    if (last.ok || last.kind !== 'damaged') return last;
+    return failure('absent', `${key} in ${this.store.name} has only ${found.value.size} bytes`);
   }
 
   /** The segments whose keys start with `prefix`, by partition and start offset. Other objects are left out. */

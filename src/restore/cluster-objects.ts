@@ -5,6 +5,8 @@ export const CLAIM_KEY = '_cluster/claim.json';
 export const HEARTBEAT_KEY = '_cluster/heartbeat.json';
 /** The heartbeat of a cluster that waits for `__remote_log_metadata`. Only a restore reads it. */
 export const WAITING_KEY = '_cluster/waiting.json';
+/** With this object, an operator confirms a location that lacks the cluster's segments. */
+export const CONFIRMATION_KEY = '_cluster/use-this-location';
 export const HOLD_KEY = '_cluster/hold.json';
 export const SNAPSHOT_KEY = '_cluster/snapshot.json.gz';
 /** Earlier snapshots, each named by the time of its replacement. */

@@ -4,7 +4,7 @@ import { DONE, failure, success, type Outcome, type StoreFailure } from '../../o
 import { keyOf, parseKey, type RemoteSegment, type RemoteSegments } from '../../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { MetadataLog } from '../../tiered/index.ts';
-import { HEARTBEAT_KEY, readHeartbeat } from '../cluster-objects.ts';
+import { CONFIRMATION_KEY, HEARTBEAT_KEY, readHeartbeat } from '../cluster-objects.ts';
 import { readLastEarlier, readSnapshot } from '../stored-snapshots.ts';
 
 /** The number of partitions whose newest segment is looked for. */
@@ -56,7 +56,7 @@ async function checkSnapshot(view: ClusterView): Promise<Outcome<boolean>> {
   return isOwn ? success(true) : ofOtherCluster(view, clusterId);
 }
 
-/** Fails if the store lacks the recorded segments, as a wrong location does. The value is false if none is recorded. */
+/** Fails if the store lacks the recorded segments, as a wrong location does. The value is false if none is recorded, or their loss is confirmed. */
 export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>> {
   const { remote, metadata } = view;
   if (!(await metadata.catchUpAll()))
@@ -71,7 +71,8 @@ export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>
     if (found.ok) return success(true);
     if (found.kind !== 'absent') return found;
   }
-  return keys.length === 0 ? success(false) : lacksSegments(view, `, such as ${keys[0]}`);
+  const confirmed = keys.length === 0 ? DONE : await checkConfirmed(view, `, such as ${keys[0]}`);
+  return confirmed.ok ? success(false) : confirmed;
 }
 
 /**
@@ -121,11 +122,16 @@ async function checkListing(view: ClusterView, claimedBy: string | undefined): P
     }
   }
   if (isUsed) return ofOtherCluster(view, claimedBy);
-  return hasRemoteRecords ? lacksSegments(view, '') : DONE;
+  return hasRemoteRecords ? checkConfirmed(view, '') : DONE;
 }
 
-const lacksSegments = ({ remote }: ClusterView, example: string): StoreFailure =>
-  failure(
+/** For a store that lacks the segments of the cluster. */
+async function checkConfirmed({ remote: { store } }: ClusterView, example: string): Promise<Outcome> {
+  const found = await store.head(CONFIRMATION_KEY);
+  if (found.ok) return DONE;
+  if (found.kind !== 'absent') return found;
+  return failure(
     'conflict',
-    `${remote.store.name} lacks the segments that this cluster has uploaded${example}, so nothing is written there: correct the location or mount it. If they are lost, delete their offsets with \`ottla topics empty --before\``,
+    `${store.name} lacks the segments that this cluster has uploaded${example}, so nothing is written there: correct the location or mount it. If they are lost, create the empty object ${CONFIRMATION_KEY}`,
   );
+}
