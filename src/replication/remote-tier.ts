@@ -35,6 +35,8 @@ export interface RemoteStart {
 export interface RemoteTier {
   /** False while the fetch quota is exceeded, or too many reads are pending. */
   readonly acceptsReads: boolean;
+  /** The size of the segment from which a read at this offset takes its records; Infinity if it is unknown. */
+  segmentBytesAt(log: PartitionLog, offset: number): number;
   /** Returns no records if they do not arrive within `remote.fetch.max.wait.ms`; their download continues. */
   read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number>;
   /**

@@ -48,6 +48,10 @@ export class RemoteReads implements RemoteTier {
     );
   }
 
+  segmentBytesAt(log: PartitionLog, offset: number): number {
+    return this.#context.coverages.of(log).at(offset)?.segment.sizeInBytes ?? Infinity;
+  }
+
   async read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
     const { metadata, networkClock, config } = this.#context;
     if (!metadata.isLoaded(log))

@@ -24,7 +24,7 @@ const BROKER: Configs = {
 };
 
 /** Each batch gets a segment, and no copied segment stays on the disk. */
-const TIERED: Configs = {
+export const TIERED: Configs = {
   'remote.storage.enable': 'true',
   'segment.index.bytes': '12',
   'retention.ms': '-1',

@@ -17,7 +17,7 @@ import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceT
 import { configureGroup, REJECT, ShareSession } from '../kit/share-member.ts';
 import { until } from '../kit/until.ts';
 import { WireClient } from '../kit/wire-client.ts';
-import { TieredStage, TOPIC, valuesOf } from './stage.ts';
+import { TIERED, TieredStage, TOPIC, valuesOf } from './stage.ts';
 
 jest.setTimeout(180_000);
 
@@ -33,6 +33,18 @@ async function tiered(...configs: Parameters<typeof TieredStage.start>): Promise
   expect(await stage.offset(EARLIEST_LOCAL)).toBe(3);
   return stage;
 }
+
+test('one fetch reads the small remote segments of several partitions', async () => {
+  const { wire, broker } = await TieredStage.start();
+  const partitions = [0, 1, 2].map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1 << 20 }));
+  await createTopic(wire, 'wide', partitions.length, TIERED);
+  for (const { partition } of partitions)
+    for (const value of ['remote', 'local']) await produceTo(wire, 'wide', batchOf([value]), { partition });
+  await broker.cleanLogs();
+  const request = { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, topics: [{ topic: 'wide', partitions }] };
+  const { responses } = await wire.request(Fetch, 12, request);
+  expect(responses[0]?.partitions.map(valuesOf)).toEqual([['remote'], ['remote'], ['remote']]);
+});
 
 describe('a tiered partition', () => {
   test('copies closed segments, deletes them locally, and serves both tiers', async () => {

@@ -240,9 +240,12 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
   return { kind: 'records', target, replica, plan };
 }
 
+/** A fetch with the default limits of the Java consumer starts this many remote reads. */
+const REMOTE_SHARES = 50;
+
 /** Consumers get the records from remote storage; followers start after them (KIP-405). */
 function planRemote(
-  { follower, services, isolation }: Query,
+  { follower, services, isolation, maxBytes: responseBytes }: Query,
   target: FetchTarget,
   replica: Replica,
   range: Pick<RemoteRead, 'from' | 'maxBytes' | 'minOneBatch'>,
@@ -255,12 +258,19 @@ function planRemote(
     const plan = { kind: 'plan', sizeInBytes: 0, endOffset: range.from, truncations: 0, parts: [] } as const;
     return { kind: 'records', target, replica, plan };
   }
+  // The response reserves the limit of each read, so that of a small segment is lowered.
+  const neededBytes = Math.max(tier.segmentBytesAt(replica.log, range.from), Math.ceil(responseBytes / REMOTE_SHARES));
   return {
     kind: 'remote',
     target,
     replica,
     tier,
-    read: { ...range, upTo, needsAborted: isolation === 'read committed' },
+    read: {
+      ...range,
+      maxBytes: Math.min(range.maxBytes, neededBytes),
+      upTo,
+      needsAborted: isolation === 'read committed',
+    },
   };
 }
 
