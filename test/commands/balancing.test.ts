@@ -45,3 +45,23 @@ test('a dead broker is reported, and can be unregistered only after it is draine
   await json(`cluster unregister ${last.nodeId}`);
   expect(await replicas()).toEqual([6, 6]);
 });
+
+test('a move names a target that goes down, and how to remove its throttle', async () => {
+  const { run, json, last } = await started();
+  await json(`cluster drain ${last.nodeId} --execute`);
+  // The throttle lets the first fetch pass.
+  for (let count = 0; count < 6; count++) await cluster.produce('orders', { partition: 0, value: 'x'.repeat(900_000) });
+  const polls = cluster.addFault({ api: 'ListPartitionReassignments', delay: 1 });
+  let interrupt = (): void => {};
+  const line = `topics move orders -p 0 --to ${cluster.brokers[0]!.nodeId},${last.nodeId} --throttle 1024 --execute --timeout 3s`;
+  const moving = run(line, { once: (_signal, listener) => void (interrupt = listener) });
+  await polls.wait(2);
+  await last.kill();
+  await polls.wait(polls.count + 4, { timeout: '30 s' });
+  interrupt();
+  const { err } = await moving;
+  expect(err).toContain(`Waiting for broker ${last.nodeId}, which is down`);
+  await last.restart();
+  await json(/`ottla (configs unset .*)`/.exec(err)?.[1] ?? err);
+  expect(JSON.stringify(await json(`configs --broker ${last.nodeId}`))).not.toContain('throttled');
+});

@@ -34,10 +34,18 @@ export async function carryOut(session: Session, goal: MoveGoal, options: MoveOp
     return report(session, moves, elections.length, options);
   }
   const plan = await planMoves(client, goal);
+  let noted: string | undefined;
   const { moves, elections } = await executeMoves(client, goal, plan, {
     throttle: options.throttle,
     stopped: session.stopSignal(),
-    onProgress: (moved, total) => session.progress.show(`Moved ${moved} of ${counted(total, 'partition')}`),
+    onProgress(moved, total, obstacle) {
+      if (obstacle !== undefined && obstacle !== noted) {
+        session.progress.clear();
+        session.output.note(obstacle);
+      }
+      noted = obstacle;
+      session.progress.show(`Moved ${moved} of ${counted(total, 'partition')}`);
+    },
   });
   session.progress.clear();
   const failed = elections.length - session.output.succeeded(elections).length;

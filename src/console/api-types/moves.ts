@@ -20,6 +20,7 @@ export interface MoveProgress {
   readonly state: 'running' | 'done' | 'failed';
   readonly moved: number;
   readonly total: number;
+  /** Why the run has failed, or waits. */
   readonly reason?: string;
 }
 

@@ -19,7 +19,7 @@ export class MoveRun {
     const update = (change: Partial<MoveProgress>): void =>
       void (this.progress = progress = { ...progress, ...change });
     update({});
-    const onProgress = (moved: number, total: number): void => update({ moved, total });
+    const onProgress = (moved: number, total: number, reason = ''): void => update({ moved, total, reason });
     void executeMoves(client, goal, plan, { throttle, stopped: this.#stopping.signal, onProgress })
       .then(({ moves, elections }) => {
         allSucceeded(elections);

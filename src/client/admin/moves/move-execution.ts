@@ -13,7 +13,8 @@ export interface MoveExecution {
   readonly throttle: number | undefined;
   /** Cancels the unfinished reassignments. */
   readonly stopped: AbortSignal;
-  readonly onProgress: (moved: number, total: number) => void;
+  /** @param obstacle why the moves cannot end now */
+  readonly onProgress: (moved: number, total: number, obstacle: string | undefined) => void;
 }
 
 /** Limits the disk space that old and new replicas need together, and the size of a request. */
@@ -63,7 +64,7 @@ async function moveAll(
   for (const round of inRounds(moves)) {
     begun += round.length;
     const work = (): Promise<void> =>
-      moveTogether(client, round, stopped, (left) => onProgress(begun - left, moves.length));
+      moveTogether(client, round, stopped, (left, obstacle) => onProgress(begun - left, moves.length, obstacle));
     await (throttle === undefined ? work() : throttled(client, round, throttle, work));
   }
 }
@@ -72,7 +73,7 @@ async function moveTogether(
   client: Client,
   moves: readonly Move[],
   stopped: AbortSignal,
-  onProgress: (left: number) => void,
+  onProgress: (left: number, obstacle: string | undefined) => void,
 ): Promise<void> {
   allSucceeded(
     await reassign(
@@ -92,7 +93,9 @@ async function moveTogether(
       throw new Error('stopped, and cancelled the unfinished reassignments; run the command again to continue');
     }
     if (left.length === 0) break;
-    onProgress(left.length);
+    const running = new Set((await client.metadata([])).brokers.map(({ nodeId }) => nodeId));
+    const down = left.flatMap(({ adding }) => adding).find((id) => !running.has(id));
+    onProgress(left.length, down === undefined ? undefined : `Waiting for broker ${down}, which is down.`);
   }
   // The broker's metadata can lag behind the controller's, and another client can cancel a reassignment.
   for (const deadline = client.deadline(); ;) {

@@ -16,6 +16,9 @@ export const THROTTLE_CONFIGS = {
 
 const OWN_SOURCES: readonly number[] = [configSource.topic, configSource.dynamicBroker];
 
+/** Null unsets the config. */
+type Setting = ConfigResource & { readonly config: string; readonly value: string | null };
+
 export const addedBy = ({ from, to }: Move): number[] => to.filter((id) => !from.includes(id));
 
 /** Limits the rate at which the new replicas fetch (KIP-73) while `work` runs, and restores the configs afterwards. */
@@ -26,7 +29,7 @@ export async function throttled(
   work: () => Promise<void>,
 ): Promise<void> {
   const copying = moves.filter((move) => addedBy(move).length > 0);
-  const settings: (ConfigResource & { readonly config: string; readonly value: string })[] = [
+  const settings: Setting[] = [
     ...[...new Set(copying.flatMap(addedBy))].map((id) => ({
       type: 'broker' as const,
       name: String(id),
@@ -45,26 +48,47 @@ export async function throttled(
       configs.find((each) => each.name === settings[index]?.config && OWN_SOURCES.includes(each.configSource))?.value ??
       null,
   );
-  const set = async (values: readonly (string | null)[]): Promise<void> => {
-    const resources = settings.map(({ type, name, config }, index) => {
-      const value = values[index] ?? null;
-      const change: ConfigChange = { operation: value === null ? 'delete' : 'set', name: config, value };
-      return { type, name, changes: [change] };
-    });
-    // A topic can be deleted while it moves.
-    const results = await alterConfigs(client, resources);
-    allSucceeded(results.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
-  };
   try {
-    await set(settings.map(({ value }) => value));
+    await apply(client, settings);
     await work();
   } finally {
-    await set(before).catch((cause: unknown) => {
-      const advice = 'remove it with `ottla cluster reassignments --cancel`';
-      throw new Error(`the throttle may still be set (${messageOf(cause)}); ${advice}`, { cause });
-    });
+    await restore(
+      client,
+      settings.map((each, index) => ({ ...each, value: before[index] ?? null })),
+    );
   }
 }
+
+async function apply(client: Client, settings: readonly Setting[]): Promise<void> {
+  const resources = settings.map(({ type, name, config, value }) => {
+    const change: ConfigChange = { operation: value === null ? 'delete' : 'set', name: config, value };
+    return { type, name, changes: [change] };
+  });
+  // A topic can be deleted while it moves.
+  const results = await alterConfigs(client, resources);
+  allSucceeded(results.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION));
+}
+
+/** `leftThrottle` finds a throttle only while the topics have their lists, so a rate that remains alone needs its own command. */
+async function restore(client: Client, settings: readonly Setting[]): Promise<void> {
+  const [lists, rates] = [
+    settings.filter(({ type }) => type === 'topic'),
+    settings.filter(({ type }) => type !== 'topic'),
+  ];
+  const problems: string[] = [];
+  const attempt = (part: readonly Setting[], command: string): Promise<unknown> =>
+    apply(client, part).catch((error: unknown) =>
+      problems.push(`the throttle may still be set (${messageOf(error)}); remove it with \`ottla ${command}\``),
+    );
+  await Promise.all([
+    attempt(lists, 'cluster reassignments --cancel'),
+    ...rates.map((rate) => attempt([rate], commandFor(rate))),
+  ]);
+  if (problems.length > 0) throw new Error(problems.join('\n'));
+}
+
+const commandFor = ({ name, config, value }: Setting): string =>
+  value === null ? `configs unset --broker ${name} ${config}` : `configs set --broker ${name} ${config}=${value}`;
 
 export interface LeftThrottle {
   /** The topics whose replicas it slows down when they catch up; none if no throttle is left. */

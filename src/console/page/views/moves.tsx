@@ -125,6 +125,7 @@ function Run({ goal, state, moved, total, reason = '' }: MoveProgress): JSX.Elem
     <div class="more">
       <span role="status">
         {titleOf(goal)}: {state === 'done' && 'done, '}moved {moved} of {counted(total, 'partition')}
+        {state === 'running' && reason !== '' && `. ${reason}`}
       </span>
       {state === 'running' && <progress aria-label="Moved partitions" max={total} value={moved} />}
       {state === 'running' && may('startMoves') && <Button label="Stop" onClick={openStop} />}
