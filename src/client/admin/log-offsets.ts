@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../wire/index.ts';
 import { DeleteRecords, ListOffsets, type ListOffsetsResponse } from '../../wire/messages/index.ts';
 import type { CallOptions, Client } from '../client.ts';
-import { isKafkaError, KafkaError, partOrError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
+import { asValue, isKafkaError, KafkaError, partOrError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
 import type { Send, SendOptions } from '../lane.ts';
 import {
   byPartition,
@@ -11,6 +11,7 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../partitions.ts';
+import { sameTopicsCheck } from './same-topics.ts';
 
 /** The special timestamps of ListOffsets. */
 const TIMESTAMPS = {
@@ -97,7 +98,15 @@ export async function deleteRecords(
   client: Client,
   before: readonly PartitionOffset[],
 ): Promise<(PartitionOffset & Outcome)[]> {
+  await client
+    .metadata(
+      before.map(({ topic }) => topic),
+      { isRepeated: false },
+    )
+    .catch(asValue);
+  const checkTopics = sameTopicsCheck(client, before);
   const results = await client.toLeaders(before, async (send, share) => {
+    checkTopics(share);
     const { topics } = await send(DeleteRecords, {
       topics: byTopic(share, ({ partition, offset }) => ({ partitionIndex: partition, offset })),
       timeoutMs: client.requestTimeoutMs,

@@ -1,0 +1,24 @@
+import { ZERO_UUID } from '../../base/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { Client } from '../client.ts';
+import { KafkaError } from '../kafka-error.ts';
+import type { TopicPartition } from '../partitions.ts';
+
+/**
+ * Notes the ids of these topics in the client's metadata. The returned check throws if one has another id by then: a request names
+ * its topic, so its retry can reach a new topic of that name.
+ */
+export function sameTopicsCheck(
+  client: Client,
+  partitions: readonly TopicPartition[],
+): (checked: readonly TopicPartition[]) => void {
+  const idOf = (topic: string): string => client.knownLog({ topic, partition: 0 }).topicId;
+  const ids = new Map(partitions.map(({ topic }) => [topic, idOf(topic)]));
+  return (checked) => {
+    for (const { topic } of checked) {
+      const [before, now] = [ids.get(topic), idOf(topic)];
+      if (before !== now && before !== ZERO_UUID && now !== ZERO_UUID)
+        throw new KafkaError(ErrorCode.INVALID_REQUEST, `topic ${topic}`, 'it was deleted and created again meanwhile');
+    }
+  };
+}
