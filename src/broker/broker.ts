@@ -25,6 +25,8 @@ export interface Environment {
   readonly isInMemory?: boolean;
   /** When the machine booted, ms since the epoch. Earlier writes may be lost in a power loss. Unset for files in memory and for test brokers. */
   readonly bootTimeMs?: (() => number) | undefined;
+  /** Differs after a reboot. Unset like `bootTimeMs`. */
+  readonly bootId?: (() => string) | undefined;
   /** The number of files that the process may have open, if it is known. */
   readonly openFileLimit?: () => number | undefined;
   /** Level of all loggers at the start; INFO by default. */

@@ -1,3 +1,4 @@
+import { UnsyncedWrites } from '../replication/index.ts';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { Rebalances } from './console-access.ts';
 import type { BrokerContext } from './context.ts';
@@ -28,12 +29,16 @@ export async function loadPartitions(
   if (!hasRemoteStorage) checkTieredTopics(context, cluster.image());
   const rebalances = new Rebalances(context.clock, controls?.onGroupEvent);
   const watched = { ...controls, onGroupEvent: rebalances.add };
+  const { fs, bootId } = environment;
+  const canHavePeers = joined.controller === undefined || controllerListeners.length > 0;
+  const unsynced = canHavePeers && bootId ? new UnsyncedWrites(fs, directories, bootId()) : undefined;
   const partitions = openPartitions(context, {
     ...joined,
     directories,
     hasRemoteStorage,
     isTestBroker: controls !== undefined,
     isInMemory: environment.isInMemory === true,
+    unsynced,
     controls: watched,
     openFileLimit: environment.openFileLimit,
   });
@@ -45,7 +50,7 @@ export async function loadPartitions(
     replicas,
     connect,
     pool,
-    fs: environment.fs,
+    fs,
   });
   const isOnlyBroker = joined.controller !== undefined && cluster.image().brokers.size === 1;
   const hasCrashed = directories.online.some(({ wasCleanShutdown }) => !wasCleanShutdown);
@@ -58,6 +63,7 @@ export async function loadPartitions(
     joined.listening.limitsChanged();
     return isOfThisBroker ? joined.dynamicListeners.configsChanged() : undefined;
   });
+  unsynced?.noteStart();
   context.cleanups.add(reportCordoned(cluster, directories, environment));
   await storage.unlessFailed(replicas.directoriesReported());
   if (joined.controller !== undefined) {

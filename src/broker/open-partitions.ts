@@ -2,7 +2,7 @@ import { every, type Clock } from '../base/index.ts';
 import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
-import { IsrChanges, Replicas, type ReplicationThrottles } from '../replication/index.ts';
+import { IsrChanges, Replicas, type ReplicationThrottles, type UnsyncedWrites } from '../replication/index.ts';
 import { producerIdSource, type BufferPool, type ProducerIdSource } from '../server/index.ts';
 import type { LogDirectories } from '../storage/index.ts';
 import type { BrokerControls, Environment } from './broker.ts';
@@ -33,6 +33,7 @@ export interface PartitionsOptions {
   readonly hasRemoteStorage: boolean;
   readonly isTestBroker: boolean;
   readonly isInMemory: boolean;
+  readonly unsynced: UnsyncedWrites | undefined;
   readonly openFileLimit: Environment['openFileLimit'];
   readonly controls: Pick<BrokerControls, 'onGroupEvent' | 'usedProducerIds'> | undefined;
 }
@@ -49,6 +50,7 @@ export function openPartitions(
     hasRemoteStorage,
     isTestBroker,
     isInMemory,
+    unsynced,
     openFileLimit,
     controls,
   }: PartitionsOptions,
@@ -91,6 +93,7 @@ export function openPartitions(
       topicConfig(config(), configs.of(ConfigResourceType.topic, topic)).get('unclean.leader.election.enable'),
     isTestBroker,
     isInMemory,
+    unsynced,
     openFileLimit,
     following: followingSettings(config, connect, cluster),
     throttles,

@@ -1,4 +1,4 @@
-import { bootTimeMs, openFileLimit, systemClock, systemRandom } from '../base/index.ts';
+import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../base/index.ts';
 import { useLightHttpClasses } from '../http/index.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
@@ -43,7 +43,7 @@ export async function launch(
       clock: systemClock,
       random: systemRandom,
       isInMemory: plan.isInMemory,
-      bootTimeMs: plan.isInMemory ? undefined : bootTimeMs,
+      ...(!plan.isInMemory && { bootTimeMs, bootId }),
       openFileLimit,
       ...forBroker,
     };

@@ -21,3 +21,5 @@ export {
   type RemoteTier,
 } from './remote-tier.ts';
 export { mergedChecks } from './merged-checks.ts';
+export { UnsyncedWrites } from './unsynced-writes.ts';
+export { CRASHED_LEADER_WAIT_MS, isWithheldWithoutLeader } from './withheld-replicas.ts';

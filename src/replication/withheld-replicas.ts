@@ -10,19 +10,27 @@ import {
 } from '../metadata/index.ts';
 import type { CorruptSegmentError, LogDirectories, PartitionLog } from '../storage/index.ts';
 import type { Assignment } from './replica-moves.ts';
+import type { UnsyncedWrites } from './unsynced-writes.ts';
 
 export interface WithheldReplicasOptions {
   readonly nodeId: number;
   readonly directories: LogDirectories;
   /** `unclean.leader.election.enable` */
   readonly allowsUncleanElection: (topic: string, image: MetadataImage) => boolean;
+  /** Unset for a single node, a broker in memory and a test broker. */
+  readonly unsynced?: UnsyncedWrites | undefined;
   readonly logger: Logger;
 }
 
 export interface WithheldReplica extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> {
   /** Set if the log needs a repair before it can lead. */
   readonly damagedEnd?: CorruptSegmentError['logEnd'];
+  /** Set if no loss is known: see `CrashedLeaders`. */
+  readonly mayBeComplete?: true;
 }
+
+/** How long a replica that may be complete waits for the others, ms. Its partition has no leader meanwhile, and an unclean election skips it. */
+export const CRASHED_LEADER_WAIT_MS = 60_000;
 
 type ReplicaId = Pick<Assignment, 'topicId' | 'partition'>;
 
@@ -53,13 +61,21 @@ export class WithheldReplicas {
     // Other replicas must stay available for an unclean election.
     if (!this.mustWait(topic, state, image) || !electableIn(state).includes(this.#options.nodeId)) return;
     const reason = this.#signOfLoss(log, state);
-    if (reason === undefined) return;
+    if (reason === undefined) return this.#checkCrashed(log, state);
     this.#replicas.set(keyOf(log), { topic, topicId, partition });
     this.#options.logger.warn(`a replica will not lead before its log is compared with the other replicas: ${reason}`, {
       topic,
       partition,
       replicas: state.replicas.join(),
     });
+  }
+
+  #checkCrashed(log: PartitionLog, { leaderEpoch }: Partition): void {
+    const { unsynced } = this.#options;
+    if (unsynced === undefined || !(unsynced.mayBeLostIn(log) || unsynced.wasWaiting(log, leaderEpoch))) return;
+    const { topic, topicId, partition } = log;
+    this.add({ topic, topicId, partition, mayBeComplete: true });
+    unsynced.addWaiting(log, leaderEpoch);
   }
 
   /** Adds a replica whose log has a gap or could not be opened, so that another one with all its records is elected. */
@@ -93,7 +109,8 @@ export class WithheldReplicas {
     if (online.some(({ incomplete }) => incomplete.offsetOf(log.topic, log.partition) !== undefined))
       return 'it has lost records';
     const assigned = directoryOf(partition, nodeId);
-    if (assigned === LOST) return 'it was incomplete at an earlier start';
+    if (assigned === LOST)
+      return this.#wasWaiting(log, partition) ? undefined : 'it was incomplete at an earlier start';
     if (
       assigned !== UNASSIGNED &&
       assigned !== MIGRATING &&
@@ -103,10 +120,14 @@ export class WithheldReplicas {
     return undefined;
   }
 
+  #wasWaiting(log: PartitionLog, { leaderEpoch }: Partition): boolean {
+    return this.#options.unsynced?.wasWaiting(log, leaderEpoch) === true;
+  }
+
   #signOfLoss(log: PartitionLog, partition: Partition): string | undefined {
     const { nodeId, directories } = this.#options;
     const known = this.knownLoss(log, partition);
-    if (known !== undefined) return known;
+    if (known !== undefined || this.#wasWaiting(log, partition)) return known;
     // After a clean shutdown a last leader stays eligible, unless files were lost or restored, or a directory is offline.
     const hasCleanMarker = (directories.directoryOf(log)?.previousBrokerEpoch ?? -1) >= 0;
     const isEligible = partition.isr.includes(nodeId) || partition.eligibleLeaderReplicas.includes(nodeId);
@@ -132,11 +153,14 @@ const electableIn = ({ isr, eligibleLeaderReplicas, lastKnownEligibleLeaderRepli
   ...lastKnownEligibleLeaderReplicas,
 ];
 
+/** Whether the partition has no leader, and a withheld candidate. */
+export const isWithheldWithoutLeader = (state: Partition): boolean =>
+  state.leader === NO_LEADER && electableIn(state).some((id) => directoryOf(state, id) === LOST);
+
 /** Whether the partition has no leader, and only withheld candidates. */
 export function awaitsComparison(state: Partition): boolean {
-  if (state.leader !== NO_LEADER) return false;
   const isWithheld = (id: number): boolean => directoryOf(state, id) === LOST;
-  return electableIn(state).some(isWithheld) && [...state.isr, ...state.eligibleLeaderReplicas].every(isWithheld);
+  return isWithheldWithoutLeader(state) && [...state.isr, ...state.eligibleLeaderReplicas].every(isWithheld);
 }
 
 /** Whether the controllers accept assignments to directories: from metadata.version 3.7 on. */

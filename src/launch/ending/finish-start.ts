@@ -2,6 +2,8 @@
 import { systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { OpenConsole } from '../../console/index.ts';
+import { untilKnown, type MetadataImage } from '../../metadata/index.ts';
+import { CRASHED_LEADER_WAIT_MS, isWithheldWithoutLeader } from '../../replication/index.ts';
 import { unreachable } from '../../server/index.ts';
 import { writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
@@ -71,13 +73,22 @@ async function loadContents(
   const files = options.control === undefined ? (options.contents ?? []) : [];
   const { topics = [], users = [], isOfCluster = false } = container?.contents ?? {};
   if (files.length + topics.length + users.length === 0) return;
-  const loading = Promise.resolve(running.contentsTarget()).then((target) =>
-    testKit.loadContents(target, { files, topics, users, isOfCluster }, logger),
-  );
+  const loading = Promise.resolve(running.contentsTarget()).then(async (target) => {
+    if (files.length > 0 && comparesInternalLogs(target.image())) {
+      const hasEnded = (): boolean => stopping.isRequested || !comparesInternalLogs(target.image());
+      await untilKnown(systemClock, hasEnded, CRASHED_LEADER_WAIT_MS);
+      if (stopping.isRequested) return;
+    }
+    await testKit.loadContents(target, { files, topics, users, isOfCluster }, logger);
+  });
   // The next start would take half of a file's contents for complete.
   if (files.length > 0) stopping.waitFor(loading);
   await loading;
 }
+
+/** After a power loss, the schemas and groups can be unavailable for longer than the timeout of a request. */
+const comparesInternalLogs = ({ topics }: MetadataImage): boolean =>
+  [...topics].some(({ name, partitions }) => name.startsWith('_') && partitions.some(isWithheldWithoutLeader));
 
 /** Only a warning, because clients may reach addresses that this machine cannot. */
 async function warnOfUnreachable({ addresses }: Broker, logger: Logger): Promise<void> {

@@ -1,4 +1,4 @@
-import type { Clock } from '../../base/index.ts';
+import { groupBy, type Clock } from '../../base/index.ts';
 import {
   NO_LEADER,
   RECOVERING,
@@ -30,13 +30,17 @@ export interface Choice {
   readonly isFirst: boolean;
 }
 
-/** Elects another broker's replica of a partition without a leader. Resolves to an error code, or to the actual leader. */
+/**
+ * Elects another broker's replica of a partition without a leader. Resolves to an error code, or to the actual leader.
+ * @param designation the result of `designate`, for a caller with several partitions
+ */
 export async function electReplica(
   context: ElectionContext,
   replica: WithheldReplica,
   choice: Choice,
+  designation?: number,
 ): Promise<number | { readonly leader: number }> {
-  const refusal = await designate(context, replica, choice);
+  const refusal = (designation ?? (await designate(context, [{ replica, choice }]))[0]) as number;
   if (refusal === ErrorCode.NONE) return { leader: choice.brokerId };
   const current = (): Partition | undefined =>
     context.image().topics.byId(replica.topicId)?.partitions[replica.partition];
@@ -55,19 +59,31 @@ export async function electReplica(
   return leader === NO_LEADER ? ErrorCode.REQUEST_TIMED_OUT : { leader };
 }
 
-/** Ottla's controller elects this replica or none: see `designatesLeader`. */
-async function designate(
+/** Ottla's controller elects each chosen replica or none: see `designatesLeader`. Resolves to an error code for each. */
+export async function designate(
   context: ElectionContext,
-  { topicId, partition }: WithheldReplica,
-  { state: { leaderEpoch, partitionEpoch }, brokerId, brokerEpoch }: Choice,
-): Promise<number> {
-  const isr = { newIsr: [], newIsrWithEpochs: [{ brokerId, brokerEpoch }], leaderRecoveryState: RECOVERING };
+  elections: readonly { readonly replica: WithheldReplica; readonly choice: Choice }[],
+): Promise<number[]> {
   const { errorCode, topics } = await context.controller.request('alterPartition', {
     brokerId: context.nodeId,
     brokerEpoch: context.brokerEpoch(),
-    topics: [{ topicId, partitions: [{ partitionIndex: partition, leaderEpoch, partitionEpoch, ...isr }] }],
+    topics: [...groupBy(elections, ({ replica }) => replica.topicId)].map(([topicId, all]) => ({
+      topicId,
+      partitions: all.map(({ replica, choice: { state, brokerId, brokerEpoch } }) => ({
+        partitionIndex: replica.partition,
+        leaderEpoch: state.leaderEpoch,
+        partitionEpoch: state.partitionEpoch,
+        newIsr: [],
+        newIsrWithEpochs: [{ brokerId, brokerEpoch }],
+        leaderRecoveryState: RECOVERING,
+      })),
+    })),
   });
-  return topics?.[0]?.partitions[0]?.errorCode ?? errorCode;
+  const answers = new Map(topics?.map(({ topicId, partitions }) => [topicId, partitions]));
+  return elections.map(
+    ({ replica: { topicId, partition } }) =>
+      answers.get(topicId)?.find(({ partitionIndex }) => partitionIndex === partition)?.errorCode ?? errorCode,
+  );
 }
 
 /** An unclean election takes the first available replica, so the wanted one is put first for the time of the election. */

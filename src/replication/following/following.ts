@@ -5,7 +5,8 @@ import { NodeClient, Peers, type Address, type Connect } from '../../network/ind
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 import { PartitionFollower, type FollowerOptions } from './follower.ts';
-import { LeaderRecovery, type LeaderRecoveryOptions } from './leader-recovery.ts';
+import { LeaderRecovery } from './leader-recovery.ts';
+import type { LeaderRecoveryOptions } from './recovery-options.ts';
 import { ResponseBuffer } from './response-buffer.ts';
 import { type FetcherConfig, ReplicaFetcher, type ReplicaFetcherOptions } from './replica-fetcher.ts';
 

@@ -1,11 +1,11 @@
-import type { Logger, Timer } from '../../base/index.ts';
+import type { Timer } from '../../base/index.ts';
 import { directoryOf, LOST, type Partition } from '../../metadata/index.ts';
-import type { Peers } from '../../network/index.ts';
-import type { LogDirectories } from '../../storage/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { awaitsComparison, type WithheldReplica } from '../withheld-replicas.ts';
-import { electReplica, type ElectionContext } from './elect-replica.ts';
+import { CrashedLeaders } from './crashed-leaders.ts';
+import { electReplica } from './elect-replica.ts';
 import { compareEnds, logEndsAt, logStartsAt, type LogEnd } from './log-ends.ts';
+import type { LeaderRecoveryOptions } from './recovery-options.ts';
 
 const INTERVAL_MS = 500;
 
@@ -15,16 +15,6 @@ const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_UPDATE_VERSION,
   ErrorCode.INELIGIBLE_REPLICA,
 ]);
-
-export interface LeaderRecoveryOptions extends ElectionContext {
-  readonly directories: LogDirectories;
-  /** The replicas on this broker that are kept out of elections. */
-  readonly withheld: () => readonly WithheldReplica[];
-  /** Lets the controller elect a withheld replica. */
-  readonly release: (replica: WithheldReplica) => void;
-  readonly peers: Peers;
-  readonly logger: Logger;
-}
 
 interface Candidate extends LogEnd {
   readonly brokerId: number;
@@ -45,11 +35,13 @@ export class LeaderRecovery {
   readonly #options: LeaderRecoveryOptions;
   /** Replicas for which a failure was logged. */
   readonly #reported = new WeakSet<WithheldReplica>();
+  readonly #crashed: CrashedLeaders;
   #timer: Timer | undefined;
   #isClosed = false;
 
   constructor(options: LeaderRecoveryOptions) {
     this.#options = options;
+    this.#crashed = new CrashedLeaders(options, () => this.#isClosed);
     this.#schedule();
   }
 
@@ -70,7 +62,9 @@ export class LeaderRecovery {
   }
 
   async #recoverAll(): Promise<void> {
-    for (const replica of this.#options.withheld())
+    const { withheld } = this.#options;
+    await this.#crashed.recover(withheld().filter(({ mayBeComplete }) => mayBeComplete));
+    for (const replica of withheld().filter(({ mayBeComplete }) => !mayBeComplete))
       await this.#recover(replica).catch((error: unknown) => this.#failed(replica, error));
     this.#schedule();
   }

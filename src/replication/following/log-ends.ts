@@ -1,7 +1,7 @@
-import { isError } from '../../base/index.ts';
-import type { NodeClient } from '../../network/index.ts';
+import { groupBy } from '../../base/index.ts';
+import { unlessUnavailable, type NodeClient } from '../../network/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { ListOffsets } from '../../wire/messages/index.ts';
+import { Fetch, ListOffsets } from '../../wire/messages/index.ts';
 
 /** With this replica id, followers answer ListOffsets too. */
 const DEBUGGING_CONSUMER = -2;
@@ -9,6 +9,8 @@ const LATEST = -1;
 const EARLIEST = -2;
 const MAX_TIMESTAMP = -3;
 const TIMEOUT_MS = 5_000;
+/** The only one with both the names of topics and the last fetched epoch. */
+const FETCH_VERSION = 12;
 
 export interface LogEnd {
   readonly offset: number;
@@ -26,6 +28,11 @@ export interface LeaderlessPartition {
   readonly topic: string;
   readonly partition: number;
   readonly leaderEpoch: number;
+}
+
+export interface OwnLog extends LeaderlessPartition {
+  readonly startOffset: number;
+  readonly end: Pick<LogEnd, 'offset' | 'epoch'>;
 }
 
 /** Positive if the first log is more complete. A longer log of an earlier epoch ends with records that were never committed. */
@@ -58,35 +65,100 @@ export async function logStartsAt(
   return (await listOffsets(clients, partition, EARLIEST))?.map(({ offset }) => offset);
 }
 
+/**
+ * The ends of a broker's logs that have all records of the own ones and more, and none that those have deleted; `none` for its other logs. Leaves out the partitions
+ * for which the broker does not tell that.
+ */
+export async function continuationsAt<L extends OwnLog>(
+  client: NodeClient,
+  logs: readonly L[],
+): Promise<Map<L, LogEnd | 'none'>> {
+  const found = new Map<L, LogEnd | 'none'>();
+  const longer = new Map<L, LogEnd>();
+  const [starts, ends] = await Promise.all([
+    listOffsetsAt(client, logs, EARLIEST),
+    listOffsetsAt(client, logs, LATEST),
+  ]);
+  for (const [at, log] of logs.entries()) {
+    const [start, end] = [starts[at], ends[at]];
+    if (start === undefined || end === undefined) continue;
+    if (start.offset < log.startOffset || end.offset <= log.end.offset || end.isDamaged || end.hasGap)
+      found.set(log, 'none');
+    // An emptied log has no last epoch. The other one has followed it to its end if it starts there or later.
+    else if (log.end.epoch < 0) found.set(log, start.offset >= log.end.offset ? end : 'none');
+    else longer.set(log, end);
+  }
+  const results = longer.size === 0 ? [] : await hasLastRecords(client, [...longer.keys()]);
+  for (const [at, [log, end]] of [...longer].entries())
+    if (results[at] !== undefined) found.set(log, results[at] ? end : 'none');
+  return found;
+}
+
+/** Only leaders answer OffsetForLeaderEpoch, but any replica tells the end of an epoch to a fetch beyond it. */
+async function hasLastRecords(client: NodeClient, logs: readonly OwnLog[]): Promise<(boolean | undefined)[]> {
+  const topics = [...groupBy(logs, ({ topic }) => topic)].map(([topic, all]) => ({
+    topic,
+    partitions: all.map(({ partition, leaderEpoch, end }) => ({
+      partition,
+      currentLeaderEpoch: leaderEpoch,
+      fetchOffset: Number.MAX_SAFE_INTEGER,
+      lastFetchedEpoch: end.epoch,
+      partitionMaxBytes: 0,
+    })),
+  }));
+  const response = await client
+    .send(Fetch, { maxWaitMs: 0, minBytes: 0, topics }, { timeoutMs: TIMEOUT_MS, version: FETCH_VERSION })
+    .catch(unlessUnavailable);
+  const answers = new Map(response?.responses.map(({ topic, partitions }) => [topic, partitions]));
+  return logs.map(({ topic, partition, end }) => {
+    const answer = answers.get(topic)?.find(({ partitionIndex }) => partitionIndex === partition);
+    // That log ends in an earlier epoch.
+    if (answer?.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) return false;
+    if (answer?.errorCode !== ErrorCode.NONE) return undefined;
+    return answer.divergingEpoch.epoch === end.epoch && answer.divergingEpoch.endOffset >= end.offset;
+  });
+}
+
 async function listOffsets(
   clients: readonly NodeClient[],
-  { topic, partition, leaderEpoch }: LeaderlessPartition,
+  partition: LeaderlessPartition,
   timestamp: number,
 ): Promise<readonly LogEnd[] | undefined> {
-  const partitions = [{ partitionIndex: partition, currentLeaderEpoch: leaderEpoch, timestamp }];
-  const request = { replicaId: DEBUGGING_CONSUMER, topics: [{ name: topic, partitions }] };
-  try {
-    const responses = await Promise.all(
-      clients.map((client) => client.send(ListOffsets, request, { timeoutMs: TIMEOUT_MS })),
-    );
-    const ends = responses.flatMap(({ topics }) => {
-      const answer = topics[0]?.partitions[0];
-      const isDamaged = answer?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && answer.offset >= 0;
-      // A log in which a read has found damage stays in service, and returns its start offset with this error.
-      const hasStart = answer?.errorCode === ErrorCode.CORRUPT_MESSAGE && answer.offset >= 0;
-      if (!isDamaged && !hasStart && answer?.errorCode !== ErrorCode.NONE) return [];
-      const hasGap = timestamp === LATEST && answer.timestamp >= 0 && answer.timestamp < answer.offset;
-      return {
-        offset: answer.offset,
-        epoch: answer.leaderEpoch,
-        isDamaged,
-        hasGap,
-        intactEndOffset: hasGap ? answer.timestamp : answer.offset,
-      };
-    });
-    return ends.length === clients.length ? ends : undefined;
-  } catch (error) {
-    if (isError(error, 'NodeUnavailableError')) return undefined;
-    throw error;
-  }
+  const responses = await Promise.all(clients.map((client) => listOffsetsAt(client, [partition], timestamp)));
+  const ends = responses.flatMap(([end]) => end ?? []);
+  return ends.length === clients.length ? ends : undefined;
+}
+
+async function listOffsetsAt(
+  client: NodeClient,
+  asked: readonly LeaderlessPartition[],
+  timestamp: number,
+): Promise<(LogEnd | undefined)[]> {
+  const topics = [...groupBy(asked, ({ topic }) => topic)].map(([name, all]) => ({
+    name,
+    partitions: all.map((each) => ({
+      partitionIndex: each.partition,
+      currentLeaderEpoch: each.leaderEpoch,
+      timestamp,
+    })),
+  }));
+  const response = await client
+    .send(ListOffsets, { replicaId: DEBUGGING_CONSUMER, topics }, { timeoutMs: TIMEOUT_MS })
+    .catch(unlessUnavailable);
+  const answers = new Map(response?.topics.map(({ name, partitions }) => [name, partitions]));
+  return asked.map(({ topic, partition }) => {
+    const answer = answers.get(topic)?.find(({ partitionIndex }) => partitionIndex === partition);
+    const isDamaged = answer?.errorCode === ErrorCode.KAFKA_STORAGE_ERROR && answer.offset >= 0;
+    // A log in which a read has found damage stays in service, and returns its start offset with this error.
+    const hasStart = answer?.errorCode === ErrorCode.CORRUPT_MESSAGE && answer.offset >= 0;
+    if (!isDamaged && !hasStart && answer?.errorCode !== ErrorCode.NONE) return undefined;
+    const hasGap = timestamp === LATEST && answer.timestamp >= 0 && answer.timestamp < answer.offset;
+    return {
+      offset: answer.offset,
+      epoch: answer.leaderEpoch,
+      isDamaged,
+      hasGap,
+      intactEndOffset: hasGap ? answer.timestamp : answer.offset,
+    };
+  });
 }

@@ -48,6 +48,7 @@ export interface Machine {
   readonly nodeId: number;
   readonly host: string;
   fs: MemoryFileSystem;
+  reboots?: number;
   /** Set for a broker with another location than the cluster's. */
   store?: MemoryStore;
   running?: { readonly process: Process; readonly node: Broker | Controller } | undefined;
@@ -185,7 +186,8 @@ export class SimulatedCluster {
     });
     const process = this.newProcess(machine);
     const connect = this.network.connectFrom(process);
-    const environment = { fs, clock: process.clock, connect, random: this.random, logger: this.loggerOf(process) };
+    const [logger, bootId] = [this.loggerOf(process), () => String(machine.reboots ?? 0)];
+    const environment = { fs, clock: process.clock, connect, random: this.random, logger, bootId };
     const node = await (isBroker
       ? startBroker(config, listeners, environment, undefined, {
           remoteStorage,
@@ -222,6 +224,7 @@ export class SimulatedCluster {
     this.note(`${machine.host} is killed`);
     machine.running = undefined;
     machine.fs = powerLoss ? fs.afterPowerLoss(this.random) : fs.copy();
+    if (powerLoss) machine.reboots = (machine.reboots ?? 0) + 1;
     if (powerLoss)
       assert.deepEqual(
         missingSegments(machine.fs),

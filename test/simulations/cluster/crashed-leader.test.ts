@@ -1,0 +1,172 @@
+/** The return of a last leader that may have lost unsynced records, although its files show no loss. */
+import { expect, test } from '@jest/globals';
+import { DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
+import { TOPIC } from './client.ts';
+import type { Machine } from './cluster.ts';
+import { savedValues, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+
+const GIVES_UP = 'a crashed leader may lead again without its last records';
+
+async function crash({ cluster }: Stage, ...brokers: readonly Machine[]): Promise<void> {
+  for (const broker of brokers) {
+    cluster.kill(broker);
+    await cluster.time.until('the broker is fenced', () => cluster.image.brokers.get(broker.nodeId)?.fenced === true);
+  }
+}
+
+/** Stops all brokers. The last leader, broker 1, then has three records, broker 2 six, and broker 3 all nine. */
+async function loseWrites(stage: Stage): Promise<void> {
+  const [first, second, third] = stage.cluster.brokers;
+  await stage.create();
+  const earlier = first.fs.copy();
+  await stage.produce();
+  await crash(stage, second);
+  await stage.produce();
+  await crash(stage, third, first);
+  Object.assign(first, { fs: earlier, reboots: 1 });
+}
+
+test.each([
+  [0, '1'],
+  [1, '1'],
+  [1, '2'],
+])('the longest log leads, with eligible.leader.replicas.version %i and min.insync.replicas %s', (level, minIsr) =>
+  staged(
+    async (stage, ...brokers) => {
+      const featureUpdates = [{ feature: 'eligible.leader.replicas.version', maxVersionLevel: level, upgradeType: 2 }];
+      await stage.client.send(1, UpdateFeatures, { featureUpdates, ...TIMEOUT });
+      await loseWrites(stage);
+      for (const broker of brokers) {
+        await stage.start(broker);
+        await stage.cluster.time.sleep(15_000);
+      }
+      await stage.expectAllRecords();
+      expect(brokers.flatMap(savedValues)).toEqual([]);
+    },
+    { 'min.insync.replicas': minIsr },
+  ),
+);
+
+test('another log leads if the disk is older than the topic', () =>
+  staged(async (stage, first, second, third) => {
+    const earlier = first.fs.copy();
+    await loseWrites(stage);
+    first.fs = earlier;
+    await stage.start(first, second, third);
+    await stage.expectAllRecords();
+  }));
+
+test('a broker that stays down delays the election by a minute, and is named', () =>
+  staged(async (stage, first, second) => {
+    await loseWrites(stage);
+    await stage.start(first, second);
+    await stage.cluster.time.sleep(50_000);
+    expect(stage.partition?.leader).toBe(-1);
+    await stage.cluster.time.sleep(15_000);
+    expect(stage.partition?.leader).toBe(2);
+    expect(stage.cluster.log.join()).toContain('notCompared=3');
+  }));
+
+test('without other brokers, the last leader leads after that minute', () =>
+  staged(async (stage, first) => {
+    await loseWrites(stage);
+    await stage.start(first);
+    await stage.cluster.time.sleep(65_000);
+    expect(stage.partition?.leader).toBe(1);
+    expect(stage.cluster.log.join()).toContain(GIVES_UP);
+  }));
+
+test('if an eligible replica stays down, an unclean election can take the last leader after that minute', () =>
+  staged(
+    async (stage, first) => {
+      await loseWrites(stage);
+      await stage.start(first);
+      await stage.cluster.time.sleep(65_000);
+      const topicPartitions = [{ topic: TOPIC, partitions: [0] }];
+      await stage.client.send(1, ElectLeaders, { electionType: 1, topicPartitions, ...TIMEOUT });
+      expect(stage.partition?.leader).toBe(1);
+    },
+    { 'min.insync.replicas': '2' },
+  ));
+
+test.each(['a kill', 'a clean stop and a reboot'])('after %s, the last leader leads at once', (end) =>
+  staged(async (stage, first, second, third) => {
+    await stage.create();
+    await crash(stage, second, third);
+    if (end === 'a kill') await crash(stage, first);
+    else await stage.cluster.down(Object.assign(first, { reboots: 1 }));
+    await stage.start(first);
+    expect(stage.partition?.leader).toBe(1);
+  }),
+);
+
+test('a longer log that lacks records of the last leader does not lead', () =>
+  staged(async (stage, first, second, third) => {
+    const { cluster, client } = stage;
+    await stage.create();
+    cluster.network.separate(first.host, [second.host, third.host]);
+    for (let count = 0; count < 5; count++) await client.produceAttempt(0, 'not committed', {}, 50)(1);
+    await crash(stage, first);
+    cluster.network.heal();
+    await cluster.time.sleep(6_000);
+    await stage.produce();
+    await crash(stage, third, second);
+    second.reboots = 1;
+    await stage.start(first, second, third);
+    expect(stage.partition?.leader).toBe(2);
+    await stage.expectAllRecords();
+    expect(cluster.log.join()).not.toContain(GIVES_UP);
+  }));
+
+test('a longer log of a later epoch does not replace records that the last leader has committed since', () =>
+  staged(
+    async (stage, first, second, third) => {
+      const { cluster, client } = stage;
+      await stage.create();
+      cluster.network.separate(second.host, [first.host, third.host]);
+      await client.produceAttempt(0, 'committed by broker 3', {}, 500)(1);
+      stage.sent.push('committed by broker 3');
+      await crash(stage, first);
+      await cluster.time.sleep(1_000);
+      for (let count = 0; count < 3; count++) await client.produceAttempt(0, 'not committed', {}, 50)(2);
+      await crash(stage, second);
+      await cluster.time.sleep(1_000);
+      expect(await stage.valuesOn(3)).toEqual(stage.sent);
+      await crash(stage, third);
+      cluster.network.heal();
+      third.reboots = 1;
+      await stage.start(first, second, third);
+      await stage.expectAllRecords();
+    },
+    { 'replica.lag.time.max.ms': '30000' },
+  ));
+
+test.each(['kill', 'stop'])('after a %s during the wait, the logs are compared, and the wait keeps its limit', (end) =>
+  staged(async (stage, first, _second, third) => {
+    await loseWrites(stage);
+    await stage.start(first);
+    await (end === 'kill' ? crash(stage, first) : stage.cluster.down(first));
+    await stage.start(first, third);
+    await stage.cluster.time.sleep(65_000);
+    expect(stage.partition?.leader).toBe(3);
+  }),
+);
+
+test.each([2, 3])('a longer log that has missed the deletion of the records before offset %i does not lead', (offset) =>
+  staged(async (stage, first, second, third) => {
+    const { cluster, client } = stage;
+    await stage.create();
+    cluster.network.separate(first.host, [second.host, third.host]);
+    await client.produceAttempt(0, 'not committed', {}, 50)(1);
+    await crash(stage, first);
+    cluster.network.heal();
+    await cluster.time.sleep(2_000);
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset }] }];
+    const deleted = await client.send(2, DeleteRecords, { topics, ...TIMEOUT });
+    expect(deleted?.topics[0]?.partitions).toMatchObject([{ lowWatermark: offset }]);
+    await crash(stage, third, second);
+    second.reboots = 1;
+    await stage.start(first, second, third);
+    expect(stage.partition?.leader).toBe(2);
+  }),
+);
