@@ -11,7 +11,7 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../partitions.ts';
-import { sameTopicsCheck } from './same-topics.ts';
+import { sameTopicCheck } from './same-topics.ts';
 
 /** The special timestamps of ListOffsets. */
 const TIMESTAMPS = {
@@ -98,21 +98,18 @@ export async function deleteRecords(
   client: Client,
   before: readonly PartitionOffset[],
 ): Promise<(PartitionOffset & Outcome)[]> {
-  await client
-    .metadata(
-      before.map(({ topic }) => topic),
-      { isRepeated: false },
-    )
-    .catch(asValue);
-  const checkTopics = sameTopicsCheck(client, before);
-  const results = await client.toLeaders(before, async (send, share) => {
-    checkTopics(share);
+  const metadata = await client.metadata(before.map(({ topic }) => topic)).catch(asValue);
+  const checkTopic = sameTopicCheck(client, before);
+  const ask = async (send: Send, share: readonly PartitionOffset[]) => {
+    const refusals = share.map(checkTopic);
+    const unchanged = share.filter((_, at) => refusals[at] === undefined);
     const { topics } = await send(DeleteRecords, {
-      topics: byTopic(share, ({ partition, offset }) => ({ partitionIndex: partition, offset })),
+      topics: byTopic(unchanged, ({ partition, offset }) => ({ partitionIndex: partition, offset })),
       timeoutMs: client.requestTimeoutMs,
     });
-    return resultsFor(share, partitionsIn(topics));
-  });
+    return resultsFor(share, partitionsIn(topics)).map((result, at) => refusals[at] ?? result);
+  };
+  const results = isKafkaError(metadata) ? before.map(() => metadata) : await client.toLeaders(before, ask);
   return results.map((result, index) => {
     const { topic, partition } = before[index] as TopicPartition;
     return isKafkaError(result)

@@ -6,7 +6,7 @@ import { byPartition, partitionName, type PartitionOffset, type TopicPartition }
 import { commitOffsets, committedOffsets } from './group-offsets.ts';
 import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
-import { sameTopicsCheck } from './same-topics.ts';
+import { sameTopicCheck } from './same-topics.ts';
 import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
 
 /** The strategies of kafka-consumer-groups. For `--by-duration`, use `time`; for `--from-file`, `offsets`. */
@@ -68,11 +68,11 @@ export async function planOffsetReset(
   const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);
   // A former leader that is cut off from the controller would name an old end.
   await client.newestMetadata(chosen.map(({ topic }) => topic));
-  const checkTopics = sameTopicsCheck(client, chosen);
+  const checkTopic = sameTopicCheck(client, chosen);
   const list = async (at: OffsetSpec) => allSucceeded(await listOffsets(client, chosen, at));
   const [starts, ends] = await Promise.all([list('earliest'), list('latest')]);
   const timed = strategy.to === 'time' ? await list(Math.max(0, strategy.timestampMs)) : [];
-  checkTopics(chosen);
+  allSucceeded(chosen.map((each) => ({ error: checkTopic(each) })));
   const givenOf = byPartition(strategy.to === 'offsets' ? strategy.offsets : timed.filter(({ offset }) => offset >= 0));
   const committedOf = byPartition(committed);
   const plan = chosen.map((each, index) => {

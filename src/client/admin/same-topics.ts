@@ -5,20 +5,20 @@ import { KafkaError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partitions.ts';
 
 /**
- * Notes the ids of these topics in the client's metadata. The returned check throws if one has another id by then: a request names
- * its topic, so its retry can reach a new topic of that name.
+ * Notes the ids of these topics in the client's metadata. The returned check gives an error if a topic has another id by then: a
+ * request names its topic, so its retry can reach a new topic of that name.
  */
-export function sameTopicsCheck(
+export function sameTopicCheck(
   client: Client,
   partitions: readonly TopicPartition[],
-): (checked: readonly TopicPartition[]) => void {
+): (checked: TopicPartition) => KafkaError | undefined {
   const idOf = (topic: string): string => client.knownLog({ topic, partition: 0 }).topicId;
   const ids = new Map(partitions.map(({ topic }) => [topic, idOf(topic)]));
-  return (checked) => {
-    for (const { topic } of checked) {
-      const [before, now] = [ids.get(topic), idOf(topic)];
-      if (before !== now && before !== ZERO_UUID && now !== ZERO_UUID)
-        throw new KafkaError(ErrorCode.INVALID_REQUEST, `topic ${topic}`, 'it was deleted and created again meanwhile');
-    }
+  return ({ topic }) => {
+    const [before, now] = [ids.get(topic), idOf(topic)];
+    if (before === now || before === ZERO_UUID || now === ZERO_UUID) return undefined;
+    // The errors for topic ids are retriable.
+    const detail = `topic ${topic} was deleted and created again meanwhile`;
+    return new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, undefined, detail);
   };
 }
