@@ -100,6 +100,9 @@ export function decodeManifest(bytes: Buffer, name: SegmentName): Manifest | str
   }
 }
 
+/** Tells the damage among the reasons of `decodeManifest` from a format that Ottla does not read. */
+export const isDamage = (reason: string): boolean => reason.startsWith('is damaged');
+
 function manifestOf(json: Fields, name: SegmentName): Manifest {
   const metadata = fields(json['remoteLogSegmentMetadata'], 'remoteLogSegmentMetadata');
   const checksums = checksumsOf(json, metadata);

@@ -4,6 +4,7 @@ import { DONE, failure, success, type ObjectStore, type Outcome, type StoreFailu
 import { BlockCache } from './block-cache.ts';
 import { ChecksummedSource } from './checksummed-source.ts';
 import { LoadingCache } from './loading-cache.ts';
+import { findLostObject } from './lost-objects.ts';
 import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, OF_NEIGHBOUR, type Manifest } from './manifest.ts';
 import { keyOf, parseKey } from './object-keys.ts';
 import {
@@ -23,6 +24,13 @@ export interface ListedSegment {
   /** Of its newest object. */
   readonly modifiedMs: number;
 }
+
+/** For each lost object, what a repair writes after the records. */
+const REWRITTEN = {
+  'rsm-manifest': ['indexes', 'rsm-manifest'],
+  indexes: ['rsm-manifest', 'indexes'],
+  log: [],
+} as const;
 
 const MIB = 2 ** 20;
 const MINUTE_MS = 60_000;
@@ -77,14 +85,9 @@ export class RemoteSegments {
    * So both stay if they exist, and otherwise a missing one is written last: an interrupted repair then still looks incomplete.
    */
   async repair(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
-    for (const [first, last] of [
-      ['indexes', 'rsm-manifest'],
-      ['rsm-manifest', 'indexes'],
-    ] as const) {
-      const found = await this.#checkObject(segment, last);
-      if (!found.ok) return found.kind === 'absent' ? this.#write(segment, data, [first, last]) : found;
-    }
-    return this.#write(segment, data, []);
+    const lost = await findLostObject(this.store, segment);
+    if (!lost.ok) return lost;
+    return lost.value === undefined ? DONE : this.#write(segment, data, REWRITTEN[lost.value.kind]);
   }
 
   async #write(
@@ -152,26 +155,11 @@ export class RemoteSegments {
     return manifest.ok ? success(manifest.value.segment) : manifest;
   }
 
-  /** Fails with `absent` if the store lacks an object of the segment, or the end of its records. */
+  /** Fails with `absent` if the segment needs a `repair`. */
   async checkObjects(segment: RemoteSegment): Promise<Outcome> {
-    for (const kind of ['log', 'indexes', 'rsm-manifest'] as const) {
-      const found = await this.#checkObject(segment, kind);
-      if (!found.ok) return found;
-    }
-    return DONE;
-  }
-
-  async #checkObject(segment: RemoteSegment, kind: 'log' | 'indexes' | 'rsm-manifest'): Promise<Outcome<unknown>> {
-    const [key, minBytes] = [keyOf(segment, kind), kind === 'log' ? segment.sizeInBytes : 1];
-    const found = await this.store.head(key);
-    if (!found.ok || found.value.size >= minBytes) return found;
-    // Aiven's plug-in can compress a segment, whose manifest is then refused here.
-    const manifest = kind === 'log' ? await this.#manifest(segment) : DONE;
-    if (!manifest.ok) return manifest.kind === 'damaged' ? DONE : manifest;
-    // A proxy can leave out the length.
-    const last = await this.store.read(key, minBytes - 1, [Buffer.alloc(1)]);
-    if (last.ok || last.kind !== 'damaged') return last;
-    return failure('absent', `${key} in ${this.store.name} has only ${found.value.size} bytes`);
+    const lost = await findLostObject(this.store, segment);
+    if (!lost.ok) return lost;
+    return lost.value === undefined ? DONE : failure('absent', lost.value.message);
   }
 
   /** The segments whose keys start with `prefix`, by partition and start offset. Other objects are left out. */

@@ -325,8 +325,9 @@ test.each([
   ['.log', 'lost'],
   ['.indexes', 'lost'],
   ['.rsm-manifest', 'lost'],
-  ['.log', 'emptied'],
-  ['.rsm-manifest', 'emptied'],
+  ['.log', 'shortened'],
+  ['.indexes', 'shortened'],
+  ['.rsm-manifest', 'shortened'],
   ['.log', 'lost with all other objects'],
 ])('a segment whose %s the store has %s is uploaded again before it leaves the disk', async (suffix, accident) => {
   const [store, dataDir, logger] = [newFolder(), newFolder(), new RecordingLogger()];
@@ -335,7 +336,9 @@ test.each([
   await append(broker, 'orders', [0, 1, 2, 3]);
   await until(() => objectsOf(store, 'orders').length === 3);
   const lost = objectsOf(store, 'orders', suffix).slice(0, 2);
-  for (const name of lost) (accident === 'emptied' ? truncateSync : rmSync)(join(store, name));
+  for (const name of lost)
+    if (accident === 'shortened') truncateSync(join(store, name), 5);
+    else rmSync(join(store, name));
   if (accident === 'lost with all other objects') {
     renameSync(store, newFolder());
     mkdirSync(store, { recursive: true });
