@@ -63,7 +63,6 @@ export async function loadPartitions(
     joined.listening.limitsChanged();
     return isOfThisBroker ? joined.dynamicListeners.configsChanged() : undefined;
   });
-  unsynced?.noteStart();
   context.cleanups.add(reportCordoned(cluster, directories, environment));
   await storage.unlessFailed(replicas.directoriesReported());
   if (joined.controller !== undefined) {

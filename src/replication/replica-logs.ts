@@ -340,6 +340,7 @@ export class ReplicaLogs {
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
     const stored = this.#forgetResolvedLosses(image);
+    if (this.#isStarting) this.#options.unsynced?.noteStart();
     const reported = this.#misplaced.length === 0 ? undefined : this.#report(this.#misplaced.splice(0));
     if (this.#isStarting && knowsDirectories(image, this.#options.nodeId)) this.#reportedAtStart = reported;
     this.#isStarting = false;

@@ -19,7 +19,7 @@ const textOf = ({ place, waiting }: Note): string => `${[place, ...waiting].join
 
 /**
  * Tells a killed process, whose writes the operating system has kept, from a power loss or a restored copy. Each start leaves a note in
- * its log directories. A missing or damaged note only makes the next start more careful, so it needs no sync.
+ * its log directories. A missing or damaged note only makes the next start more careful.
  */
 export class UnsyncedWrites {
   readonly #fs: FileSystem;
@@ -55,25 +55,15 @@ export class UnsyncedWrites {
     this.#notesOf(log)?.next.waiting.add(keyOf(log, leaderEpoch));
   }
 
-  /** Call this when all replicas are checked. */
+  /** Call this when all replicas are checked, and before the controller learns of the withheld ones. */
   noteStart(): void {
     for (const [{ path }, { last, next }] of this.#notes)
-      if (textOf(next) !== textOf(last)) unlessFailing(() => this.#write(join(path, FILE), Buffer.from(textOf(next))));
+      if (textOf(next) !== textOf(last)) unlessFailing(() => this.#fs.replaceFile(join(path, FILE), textOf(next)));
   }
 
   #notesOf(log: PartitionLog): { readonly last: Note; readonly next: Note } | undefined {
     const directory = this.#directories.directoryOf(log);
     return directory && this.#notes.get(directory);
-  }
-
-  #write(path: string, note: Buffer): void {
-    const file = this.#fs.open(path, { create: true });
-    try {
-      file.truncate(0);
-      file.write([note], 0);
-    } finally {
-      file.close();
-    }
   }
 }
 

@@ -18,6 +18,8 @@ interface Comparison extends OwnLog {
   /** The brokers that have not told the end of their log. */
   readonly silent: Set<number>;
   readonly longer: LongerLog[];
+  /** The brokers whose logs are longer, but do not continue this one. */
+  readonly different: number[];
 }
 
 interface Election extends Comparison {
@@ -77,8 +79,10 @@ export class CrashedLeaders {
       (id) => id !== nodeId && directoryOf(state, id) !== LOST && image().brokers.get(id) !== undefined,
     );
     const end = { offset: log.logEndOffset, epoch: log.epochOf(log.logEndOffset - 1) };
-    const own = { topic, partition, leaderEpoch: state.leaderEpoch, startOffset: log.logStartOffset, end };
-    return { ...own, replica, state, silent: new Set(others), longer: [] };
+    // Each replica applies retention at its own time, to whole segments. A start elsewhere comes from a leader.
+    const deletedEndOffset = log.logStartOffset === log.segmentSizes[0]?.[0] ? 0 : log.logStartOffset;
+    const own = { topic, partition, leaderEpoch: state.leaderEpoch, deletedEndOffset, end };
+    return { ...own, replica, state, silent: new Set(others), longer: [], different: [] };
   }
 
   async #ask(brokerId: number, comparisons: readonly Comparison[]): Promise<void> {
@@ -87,23 +91,29 @@ export class CrashedLeaders {
     const client = broker?.fenced === false && !broker.inControlledShutdown ? peers.to(brokerId) : undefined;
     if (broker === undefined || client === undefined) return;
     const asked = comparisons.filter(({ silent }) => silent.has(brokerId));
-    for (const [{ silent, longer }, end] of await continuationsAt(client, asked)) {
+    for (const [{ silent, longer, different }, end] of await continuationsAt(client, asked)) {
       silent.delete(brokerId);
-      if (end !== 'none') longer.push({ ...end, brokerId, brokerEpoch: broker.epoch });
+      if (end === 'different') different.push(brokerId);
+      else if (end !== 'not longer') longer.push({ ...end, brokerId, brokerEpoch: broker.epoch });
     }
   }
 
-  /** Releases the replica if no log is longer. */
+  /** Releases the replica if no log continues it. */
   #decide(comparison: Comparison): Election | undefined {
-    const { replica, state, silent, longer } = comparison;
+    const { replica, state, silent, longer, different } = comparison;
     const isCurrent = this.#stateOf(replica)?.partitionEpoch === state.partitionEpoch;
     if (!isCurrent || (silent.size > 0 && !this.#hasWaited)) return undefined;
     // Apache Kafka tells the current epoch instead of that of its last record.
     const hasEpochs = longer.every(({ epoch }) => epoch < state.leaderEpoch);
-    const [best] = longer.toSorted((one, other) => (hasEpochs ? compareEnds(other, one) : other.offset - one.offset));
+    const byPreference = state.replicas.flatMap((id) => longer.filter(({ brokerId }) => brokerId === id));
+    const [best] = byPreference.toSorted((one, other) =>
+      hasEpochs ? compareEnds(other, one) : other.offset - one.offset,
+    );
     const first = state.replicas.find((id) => directoryOf(state, id) !== LOST);
     if (best !== undefined) return { ...comparison, choice: { ...best, state, isFirst: best.brokerId === first } };
-    if (silent.size === 0) this.#options.release(replica);
+    if (different.length > 0)
+      this.#giveUp(replica, `the longer logs of the brokers ${different.join(', ')} do not continue its own`);
+    else if (silent.size === 0) this.#options.release(replica);
     else this.#giveUp(replica, `the brokers ${[...silent].join(', ')} have not told the ends of their logs`);
     return undefined;
   }

@@ -31,7 +31,8 @@ export interface LeaderlessPartition {
 }
 
 export interface OwnLog extends LeaderlessPartition {
-  readonly startOffset: number;
+  /** The records before this offset must stay deleted. */
+  readonly deletedEndOffset: number;
   readonly end: Pick<LogEnd, 'offset' | 'epoch'>;
 }
 
@@ -65,15 +66,15 @@ export async function logStartsAt(
   return (await listOffsets(clients, partition, EARLIEST))?.map(({ offset }) => offset);
 }
 
-/**
- * The ends of a broker's logs that have all records of the own ones and more, and none that those have deleted; `none` for its other logs. Leaves out the partitions
- * for which the broker does not tell that.
- */
+/** The end of a log that has all records of the own one and more, and none that must stay deleted. */
+type Continuation = LogEnd | 'not longer' | 'different';
+
+/** Compares a broker's logs with the own ones. Leaves out the partitions for which it does not answer. */
 export async function continuationsAt<L extends OwnLog>(
   client: NodeClient,
   logs: readonly L[],
-): Promise<Map<L, LogEnd | 'none'>> {
-  const found = new Map<L, LogEnd | 'none'>();
+): Promise<Map<L, Continuation>> {
+  const found = new Map<L, Continuation>();
   const longer = new Map<L, LogEnd>();
   const [starts, ends] = await Promise.all([
     listOffsetsAt(client, logs, EARLIEST),
@@ -82,15 +83,15 @@ export async function continuationsAt<L extends OwnLog>(
   for (const [at, log] of logs.entries()) {
     const [start, end] = [starts[at], ends[at]];
     if (start === undefined || end === undefined) continue;
-    if (start.offset < log.startOffset || end.offset <= log.end.offset || end.isDamaged || end.hasGap)
-      found.set(log, 'none');
+    if (end.offset <= log.end.offset) found.set(log, 'not longer');
+    else if (start.offset < log.deletedEndOffset || end.isDamaged || end.hasGap) found.set(log, 'different');
     // An emptied log has no last epoch. The other one has followed it to its end if it starts there or later.
-    else if (log.end.epoch < 0) found.set(log, start.offset >= log.end.offset ? end : 'none');
+    else if (log.end.epoch < 0) found.set(log, start.offset >= log.end.offset ? end : 'different');
     else longer.set(log, end);
   }
   const results = longer.size === 0 ? [] : await hasLastRecords(client, [...longer.keys()]);
   for (const [at, [log, end]] of [...longer].entries())
-    if (results[at] !== undefined) found.set(log, results[at] ? end : 'none');
+    if (results[at] !== undefined) found.set(log, results[at] ? end : 'different');
   return found;
 }
 

@@ -1,9 +1,10 @@
 /** The return of a last leader that may have lost unsynced records, although its files show no loss. */
 import { expect, test } from '@jest/globals';
+import type { Broker } from '../../../src/broker/index.ts';
 import { DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
-import { savedValues, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 const GIVES_UP = 'a crashed leader may lead again without its last records';
 
@@ -115,7 +116,7 @@ test('a longer log that lacks records of the last leader does not lead', () =>
     await stage.start(first, second, third);
     expect(stage.partition?.leader).toBe(2);
     await stage.expectAllRecords();
-    expect(cluster.log.join()).not.toContain(GIVES_UP);
+    expect(cluster.log.join()).toContain('the longer logs of the brokers 1 do not continue its own');
   }));
 
 test('a longer log of a later epoch does not replace records that the last leader has committed since', () =>
@@ -141,21 +142,25 @@ test('a longer log of a later epoch does not replace records that the last leade
     { 'replica.lag.time.max.ms': '30000' },
   ));
 
-test.each(['kill', 'stop'])('after a %s during the wait, the logs are compared, and the wait keeps its limit', (end) =>
-  staged(async (stage, first, _second, third) => {
-    await loseWrites(stage);
-    await stage.start(first);
-    await (end === 'kill' ? crash(stage, first) : stage.cluster.down(first));
-    await stage.start(first, third);
-    await stage.cluster.time.sleep(65_000);
-    expect(stage.partition?.leader).toBe(3);
-  }),
+test.each(['power loss', 'stop'])(
+  'after a %s during the wait, the logs are compared, and the wait keeps its limit',
+  (end) =>
+    staged(async (stage, first, _second, third) => {
+      await loseWrites(stage);
+      await stage.start(first);
+      if (end === 'stop') await stage.cluster.down(first);
+      else stage.cluster.kill(first, { powerLoss: true });
+      await stage.start(first, third);
+      await stage.cluster.time.sleep(65_000);
+      expect(stage.partition?.leader).toBe(3);
+    }),
 );
 
 test.each([2, 3])('a longer log that has missed the deletion of the records before offset %i does not lead', (offset) =>
   staged(async (stage, first, second, third) => {
     const { cluster, client } = stage;
-    await stage.create();
+    await client.createTopic([[1, 2, 3]]);
+    await stage.produce();
     cluster.network.separate(first.host, [second.host, third.host]);
     await client.produceAttempt(0, 'not committed', {}, 50)(1);
     await crash(stage, first);
@@ -170,3 +175,18 @@ test.each([2, 3])('a longer log that has missed the deletion of the records befo
     expect(stage.partition?.leader).toBe(2);
   }),
 );
+
+test('a longer log leads although the last leader has applied its retention first', () =>
+  staged(async (stage, first, second, third) => {
+    await stage.create([2, 1, 3]);
+    await stage.configure('topic', TOPIC, 'retention.bytes', '1');
+    await (first.running?.node as Broker).cleanLogs();
+    expect(first.fs.info(segment(0))).toBeUndefined();
+    await stage.configure('topic', TOPIC, 'retention.bytes', '-1');
+    const earlier = first.fs.copy();
+    await stage.produce();
+    await crash(stage, third, second, first);
+    Object.assign(first, { fs: earlier, reboots: 1 });
+    await stage.start(first, second, third);
+    expect([stage.partition?.leader, await stage.valuesOn(2)]).toEqual([2, stage.sent]);
+  }));
