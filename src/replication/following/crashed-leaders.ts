@@ -1,5 +1,5 @@
 import { directoryOf, LOST, type Partition } from '../../metadata/index.ts';
-import { errorName } from '../../wire/index.ts';
+import { ErrorCode, errorName } from '../../wire/index.ts';
 import { awaitsComparison, CRASHED_LEADER_WAIT_MS, type WithheldReplica } from '../withheld-replicas.ts';
 import { designate, electReplica, type Choice } from './elect-replica.ts';
 import { compareEnds, continuationsAt, type LogEnd, type OwnLog } from './log-ends.ts';
@@ -62,6 +62,10 @@ export class CrashedLeaders {
     return this.#isClosed() ? undefined : this.#options.image().topics.byId(topicId)?.partitions[partition];
   }
 
+  #isCurrent(replica: WithheldReplica, { partitionEpoch }: Partition): boolean {
+    return this.#stateOf(replica)?.partitionEpoch === partitionEpoch;
+  }
+
   get #hasWaited(): boolean {
     return this.#options.clock.elapsed() >= (this.#deadline ?? Infinity);
   }
@@ -101,8 +105,7 @@ export class CrashedLeaders {
   /** Releases the replica if no log continues it. */
   #decide(comparison: Comparison): Election | undefined {
     const { replica, state, silent, longer, different } = comparison;
-    const isCurrent = this.#stateOf(replica)?.partitionEpoch === state.partitionEpoch;
-    if (!isCurrent || (silent.size > 0 && !this.#hasWaited)) return undefined;
+    if (!this.#isCurrent(replica, state) || (silent.size > 0 && !this.#hasWaited)) return undefined;
     // Apache Kafka tells the current epoch instead of that of its last record.
     const hasEpochs = longer.every(({ epoch }) => epoch < state.leaderEpoch);
     const byPreference = state.replicas.flatMap((id) => longer.filter(({ brokerId }) => brokerId === id));
@@ -124,6 +127,8 @@ export class CrashedLeaders {
     for (const [at, code] of codes.entries()) {
       if (this.#isClosed()) return;
       const { replica, choice, topic, partition, end, silent } = elections[at] as Election;
+      // Apache Kafka's controller elects one partition at a time, and would take outdated replicas for a new reassignment.
+      if (code === ErrorCode.INVALID_REQUEST && !this.#isCurrent(replica, choice.state)) continue;
       const result = await electReplica(this.#options, replica, choice, code).catch(String);
       if (typeof result === 'object')
         this.#options.logger.warn(`the log of a crashed leader is shorter than that of broker ${choice.brokerId}`, {
