@@ -6,6 +6,8 @@ import type { RemoteSegment } from './remote-segment.ts';
 interface LostObject {
   readonly kind: 'rsm-manifest' | 'indexes' | 'log';
   readonly message: string;
+  /** Aiven's plug-in can compress or encrypt a segment. Ottla's objects would not fit its manifest. */
+  readonly hasOtherFormat?: boolean;
 }
 
 /** The first of a segment's objects that is missing or too short, or its damaged manifest. Reads no cache and no records. */
@@ -17,17 +19,18 @@ export async function findLostObject(
   const object = await store.get(key);
   if (!object.ok) return object.kind === 'absent' ? success({ kind: 'rsm-manifest', message: object.message }) : object;
   const manifest = decodeManifest(object.value.bytes, segment);
-  // Aiven's plug-in can compress or encrypt a segment. Its sizes are then unknown, and it must not be written again.
-  if (typeof manifest === 'string')
-    return success(
-      isDamage(manifest) ? { kind: 'rsm-manifest', message: `${key} in ${store.name} ${manifest}` } : undefined,
-    );
-  const ends = Object.values(manifest.indexes).map(({ position, size }) => position + size);
-  const sizes = { indexes: Math.max(...ends), log: segment.sizeInBytes };
+  const isUnread = typeof manifest === 'string';
+  if (isUnread && isDamage(manifest))
+    return success({ kind: 'rsm-manifest', message: `${key} in ${store.name} ${manifest}` });
+  // The sizes of another format are unknown, so its objects only need to exist.
+  const ends = isUnread ? [0] : Object.values(manifest.indexes).map(({ position, size }) => position + size);
+  const sizes = { indexes: Math.max(...ends), log: isUnread ? 0 : segment.sizeInBytes };
   for (const kind of ['indexes', 'log'] as const) {
     const found = await checkLength(store, keyOf(segment, kind), sizes[kind]);
     if (found.ok) continue;
-    return found.kind === 'absent' || found.kind === 'damaged' ? success({ kind, message: found.message }) : found;
+    return found.kind === 'absent' || found.kind === 'damaged'
+      ? success({ kind, message: found.message, hasOtherFormat: isUnread })
+      : found;
   }
   return success(undefined);
 }

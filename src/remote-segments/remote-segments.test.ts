@@ -326,3 +326,16 @@ test.each(['log', 'indexes', 'rsm-manifest'] as const)(
     }
   },
 );
+
+test("a compressed segment of Aiven's plug-in is checked for its objects, and is not written again", async () => {
+  const bucket = new Bucket();
+  const { store, segments } = bucket;
+  const segment = await bucket.add(100);
+  const manifest = { version: '1', compression: true, remoteLogSegmentMetadata: { remoteLogSegmentId: {} } };
+  await store.put(keyOf(segment, 'rsm-manifest'), Buffer.from(JSON.stringify(manifest)));
+  await store.put(keyOf(segment, 'log'), Buffer.alloc(10));
+  expect(await segments.checkObjects(segment)).toMatchObject({ ok: true });
+  store.objects.delete(keyOf(segment, 'log'));
+  await segments.repair(segment, { log: sourceOf(contentOf(segment, 0, Infinity)), indexes });
+  expect(await segments.checkObjects(segment)).toMatchObject({ kind: 'absent' });
+});

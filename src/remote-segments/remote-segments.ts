@@ -87,6 +87,7 @@ export class RemoteSegments {
   async repair(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
     const lost = await findLostObject(this.store, segment);
     if (!lost.ok) return lost;
+    if (lost.value?.hasOtherFormat === true) return failure('absent', lost.value.message);
     return lost.value === undefined ? DONE : this.#write(segment, data, REWRITTEN[lost.value.kind]);
   }
 
