@@ -17,7 +17,7 @@ export function sameTopicCheck(
   return ({ topic }) => {
     const [before, now] = [ids.get(topic), idOf(topic)];
     if (before === now || before === ZERO_UUID || now === ZERO_UUID) return undefined;
-    // The errors for topic ids are retriable.
+    // Not UNKNOWN_TOPIC_ID, which the client would retry.
     const detail = `topic ${topic} was deleted and created again meanwhile`;
     return new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION, undefined, detail);
   };
