@@ -10,9 +10,12 @@ export const topicPrefix = ({ topic, topicId }: Omit<Partition, 'partition'>): s
 /** The start of the keys of a partition. */
 export const partitionPrefix = (name: Partition): string => `${topicPrefix(name)}${name.partition}/`;
 
+/** Padded, so that the keys of a partition are in the order of their offsets. */
+export const offsetInKey = (offset: number): string => String(offset).padStart(20, '0');
+
 /** The key as in the ObjectKeyFactory of Aiven's plug-in. */
 export const keyOf = (name: SegmentName, kind: ObjectKind): string =>
-  `${partitionPrefix(name)}${String(name.startOffset).padStart(20, '0')}-${name.id}.${kind}`;
+  `${partitionPrefix(name)}${offsetInKey(name.startOffset)}-${name.id}.${kind}`;
 
 const KEY = /^([\w.-]+)-([\w-]{22})\/(0|[1-9]\d{0,9})\/(\d{20})-([\w-]{22})\.(log|indexes|rsm-manifest)$/;
 

@@ -6,7 +6,7 @@ import { ChecksummedSource } from './checksummed-source.ts';
 import { LoadingCache } from './loading-cache.ts';
 import { findLostObject } from './lost-objects.ts';
 import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, OF_NEIGHBOUR, type Manifest } from './manifest.ts';
-import { keyOf, parseKey } from './object-keys.ts';
+import { keyOf, offsetInKey, parseKey } from './object-keys.ts';
 import {
   INDEX_KINDS,
   type IndexKind,
@@ -163,10 +163,14 @@ export class RemoteSegments {
     return lost.value === undefined ? DONE : failure('absent', lost.value.message);
   }
 
-  /** The segments whose keys start with `prefix`, by partition and start offset. Other objects are left out. */
-  async list(prefix: string): Promise<Outcome<ListedSegment[]>> {
+  /**
+   * The segments whose keys start with `prefix`, by partition and start offset. Other objects are left out.
+   * @param fromOffset with the prefix of a partition, skips the segments that start before it
+   */
+  async list(prefix: string, fromOffset?: number): Promise<Outcome<ListedSegment[]>> {
     const found = new Map<string, Omit<ListedSegment, 'isComplete'> & { objects: number }>();
-    for await (const page of this.store.list(prefix)) {
+    const after = fromOffset === undefined ? undefined : prefix + offsetInKey(fromOffset);
+    for await (const page of this.store.list(prefix, after)) {
       if (!page.ok) return page;
       for (const { key, size, modifiedMs } of page.value) {
         const { name, kind } = parseKey(key) ?? {};

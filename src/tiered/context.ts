@@ -16,6 +16,8 @@ export interface Ownership {
   readonly claimedAt?: number | undefined;
   /** Whether the last check found the store to which this cluster's brokers upload. */
   readonly isConfirmed: boolean;
+  /** How often `isConfirmed` has become true, or was confirmed for another claim. Each time, the store can have lost objects. */
+  readonly confirmations: number;
   /** Whether deletions wait, because a copy of this cluster may need the objects. */
   isHeld(): Promise<boolean>;
   /** Whether this cluster would write to the store, but cannot confirm that it is the one with its segments. */
@@ -31,6 +33,7 @@ export const SOLE_OWNER: Ownership = {
   check: () => Promise.resolve(DONE),
   checkUnchanged: () => Promise.resolve(DONE),
   isConfirmed: true,
+  confirmations: 0,
   isHeld: () => Promise.resolve(false),
   mayBeWrongLocation: () => Promise.resolve(false),
   deletionDelayMs: () => Promise.resolve(success(0)),

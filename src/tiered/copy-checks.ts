@@ -1,92 +1,143 @@
 import { Slots, within } from '../base/index.ts';
-import type { StoreFailure } from '../object-store/index.ts';
-import type { RemoteSegment } from '../remote-segments/index.ts';
+import { failure, type StoreFailure } from '../object-store/index.ts';
+import { keyOf, partitionPrefix, type RemoteSegment } from '../remote-segments/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import type { TieredContext } from './context.ts';
 import type { Span } from './coverage.ts';
 
 const SEGMENTS_AT_ONCE = 8;
-const TIMEOUT_MS = 5_000;
-/** In an outage of the store, the recorded copies count without a check for this time, ms. Otherwise the disk would fill sooner. */
-const PAUSE_MS = 30_000;
+/** Calls to a folder have no time limit of their own. */
+const TIMEOUT_MS = 60_000;
 
-export interface MissingCopy {
+/** A recorded segment whose records are also on the disk. The store has lost it if the failure is `absent`; otherwise that is unknown. */
+export interface DoubtfulCopy {
   readonly log: PartitionLog;
   readonly segment: RemoteSegment;
   readonly failure: StoreFailure;
 }
 
 /**
- * Looks for the objects of segments before local retention deletes their records. A lifecycle rule, or a return to an older copy of the
+ * Looks for the objects of the segments whose records are still on the disk. A lifecycle rule, or a return to an older copy of the
  * store, can have removed them since the upload.
  */
 export class CopyChecks {
   readonly #context: TieredContext;
   readonly #slots = new Slots(SEGMENTS_AT_ONCE);
   /** By segment id. */
-  readonly #missing = new Map<string, MissingCopy>();
-  readonly #reported = new WeakSet<RemoteSegment>();
-  #pausedUntil = -Infinity;
+  readonly #doubtful = new Map<string, DoubtfulCopy>();
+  /** The kind of failure that was last logged. */
+  readonly #reported = new WeakMap<RemoteSegment, StoreFailure['kind']>();
+  /** The value of `ownership.confirmations` at the last survey. */
+  readonly #surveyed = new WeakMap<PartitionLog, number>();
+  #outages = 0;
+  #failure: StoreFailure | undefined;
 
   constructor(context: TieredContext) {
     this.#context = context;
   }
 
-  get missing(): MissingCopy[] {
-    return [...this.#missing.values()];
+  /** In the order of their offsets. */
+  get doubtful(): DoubtfulCopy[] {
+    return [...this.#doubtful.values()].sort((a, b) => a.segment.startOffset - b.segment.startOffset);
   }
 
-  /** That of a confirmed loss. */
+  /** The last confirmed failure, until all doubts are resolved. */
   get failure(): StoreFailure | undefined {
-    return this.missing.find(({ segment }) => this.#reported.has(segment))?.failure;
+    return this.#failure;
+  }
+
+  #resolve(id: string): void {
+    this.#doubtful.delete(id);
+    if (this.#doubtful.size === 0) this.#failure = undefined;
   }
 
   /** Forgets the segments whose records have left these logs. */
   keepOf(logs: Iterable<PartitionLog>): void {
-    if (this.#missing.size === 0) return;
+    if (this.#doubtful.size === 0) return;
     const open = new Set(logs);
-    for (const [id, { log, segment }] of this.#missing) {
+    for (const [id, { log, segment }] of this.#doubtful) {
       const isRecorded = this.#context.metadata.catalog.entryOf(segment)?.state === 'copy finished';
-      if (!isRecorded || !open.has(log) || segment.endOffset < log.localStartOffset) this.#missing.delete(id);
+      if (!isRecorded || !open.has(log) || segment.endOffset < log.localStartOffset) this.#resolve(id);
     }
   }
 
-  /** Resolves to the first offset whose copy is missing, or to `end`. */
+  /** For local retention. Resolves to the first offset whose copy is not found, or to `end`. */
   async storedEnd(log: PartitionLog, end: number): Promise<number> {
+    const spans = this.#localSpans(log, end);
+    // Segments pile up behind a lasting doubt, and need no requests until it is resolved.
+    const [first] = spans;
+    if (first !== undefined && this.#doubtful.has(first.segment.id)) return first.from;
+    const results = await Promise.all(spans.map(({ segment }) => this.isStored(log, segment)));
+    return spans[results.indexOf(false)]?.from ?? end;
+  }
+
+  /** Whether this broker has confirmed the store since the last survey of the log: it may be an empty one or an older copy. */
+  needsSurvey(log: PartitionLog): boolean {
+    const { ownership, metadata } = this.#context;
+    const isReady = log.config.tiering !== undefined && ownership.isConfirmed && metadata.isLoaded(log);
+    return isReady && (this.#surveyed.get(log) ?? 0) !== ownership.confirmations;
+  }
+
+  /** Compares the local segments of a log with a listing of the store, so that a loss does not stay unnoticed until they expire. */
+  async survey(log: PartitionLog): Promise<void> {
+    const { ownership, remote } = this.#context;
+    const { confirmations } = ownership;
+    const segments = this.#localSpans(log, log.logEndOffset).map(({ segment }) => segment);
+    const [first] = segments;
+    if (first !== undefined) {
+      const listed = await remote.list(partitionPrefix(log), first.startOffset);
+      const sizes = new Map(
+        (listed.ok ? listed.value : []).flatMap((each) => (each.isComplete ? [[each.name.id, each.sizeInBytes]] : [])),
+      );
+      const unlisted = segments.filter(({ id, sizeInBytes }) => sizes.get(id) !== sizeInBytes);
+      const results = await Promise.all(unlisted.map((segment) => this.isStored(log, segment)));
+      if (unlisted.some(({ id }, at) => results[at] !== true && !this.#doubtful.has(id))) return;
+    }
+    this.#surveyed.set(log, confirmations);
+  }
+
+  #localSpans(log: PartitionLog, end: number): Span[] {
     const coverage = this.#context.coverages.of(log);
     const spans: Span[] = [];
     let span = coverage.at(log.localStartOffset);
     for (; span !== undefined && span.from < end; span = coverage.at(span.to)) spans.push(span);
-    // Segments pile up behind a lasting loss, and need no requests until it is resolved.
-    const [first] = spans;
-    if (first !== undefined && this.#missing.has(first.segment.id)) return first.from;
-    const results = await Promise.all(spans.map(({ segment }) => this.isMissing(log, segment)));
-    return spans[results.indexOf(true)]?.from ?? end;
+    return spans;
   }
 
-  /** Asks the store. If that fails, the last result counts. */
-  isMissing(log: PartitionLog, segment: RemoteSegment): Promise<boolean> {
+  /** Asks the store. When an outage begins, the waiting checks resolve to false without a request, because each could take a minute. */
+  isStored(log: PartitionLog, segment: RemoteSegment): Promise<boolean> {
     const { networkClock: clock, remote } = this.#context;
+    const outages = this.#outages;
     return this.#slots.run(async () => {
-      if (clock.elapsed() >= this.#pausedUntil) {
-        const found = await within(clock, TIMEOUT_MS, remote.checkObjects(segment), undefined);
-        if (found?.ok === true) this.#missing.delete(segment.id);
-        else if (found?.kind === 'absent') this.#missing.set(segment.id, { log, segment, failure: found });
-        else if (found?.kind !== 'denied') this.#pausedUntil = clock.elapsed() + PAUSE_MS;
-      }
-      return this.#missing.has(segment.id);
+      if (outages !== this.#outages) return false;
+      const late = failure('slow', `${remote.store.name} does not respond for ${keyOf(segment, 'log')}`);
+      const found = await within(clock, TIMEOUT_MS, remote.checkObjects(segment), late);
+      // A failure that repeats may concern only this segment.
+      const isNew = !this.#doubtful.has(segment.id);
+      if (found.ok) this.#resolve(segment.id);
+      else this.#doubtful.set(segment.id, { log, segment, failure: found });
+      if (isNew && !found.ok && (found.kind === 'unreachable' || found.kind === 'slow')) this.#outages++;
+      return found.ok;
     });
   }
 
-  /** Logs a loss, once. Resolves to false if the store has the objects now, or the leader has deleted the segment. */
-  async confirm({ log, segment, failure }: MissingCopy): Promise<boolean> {
+  /** Checks again, and logs the failure once. Resolves to undefined if the store has the objects now, or the leader has deleted them. */
+  async confirm({ log, segment }: DoubtfulCopy): Promise<StoreFailure | undefined> {
     const { metadata, logger } = this.#context;
-    if (!(await this.isMissing(log, segment)) || !(await metadata.catchUp(segment))) return false;
-    if (metadata.catalog.entryOf(segment)?.state !== 'copy finished') return false;
+    if ((await this.isStored(log, segment)) || !(await metadata.catchUp(segment))) return undefined;
+    const found = this.#doubtful.get(segment.id)?.failure;
+    if (found === undefined || metadata.catalog.entryOf(segment)?.state !== 'copy finished') return undefined;
     const { topic, partition, startOffset, endOffset, brokerId } = segment;
-    const message = `local retention stops at a segment that must be copied again by broker ${brokerId}: ${failure.message}`;
-    if (!this.#reported.has(segment)) logger.error(message, { topic, partition, startOffset, endOffset });
-    this.#reported.add(segment);
-    return true;
+    const reason =
+      found.kind === 'absent' ? `that must be copied again by broker ${brokerId}` : 'whose copy cannot be checked';
+    if (this.#reported.get(segment) !== found.kind)
+      logger.error(`local retention stops at a segment ${reason}: ${found.message}`, {
+        topic,
+        partition,
+        startOffset,
+        endOffset,
+      });
+    this.#reported.set(segment, found.kind);
+    return (this.#failure = found);
   }
 }

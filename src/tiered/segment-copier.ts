@@ -81,9 +81,9 @@ export class SegmentCopier {
    * broker of the first upload does so, also as a follower: other replicas have other segments and indexes.
    */
   async copyAgain(log: PartitionLog, segment: RemoteSegment): Promise<void> {
-    const { metadata, nodeId, remote } = this.#context;
+    const { metadata, remote } = this.#context;
     const [local] = log.tiers.closedSegments(segment.startOffset);
-    if (segment.brokerId !== nodeId || local?.baseOffset !== segment.startOffset || hasDiverged(segment, log)) return;
+    if (local?.baseOffset !== segment.startOffset || hasDiverged(segment, log)) return;
     if (local.nextOffset !== segment.endOffset + 1 || local.sizeInBytes !== segment.sizeInBytes) return;
     const entry = metadata.catalog.entryOf(segment);
     const goesOn = (): boolean => entry?.state === 'copy finished';
@@ -94,7 +94,7 @@ export class SegmentCopier {
   }
 
   async #copyOne(leader: PartitionLeader, local: ClosedSegment, isWanted: () => boolean): Promise<boolean> {
-    const { metadata, nodeId: brokerId, clock, remote, ownership, status } = this.#context;
+    const { metadata, nodeId: brokerId, networkClock, remote, ownership, status } = this.#context;
     // First, because a restore of an earlier snapshot compares the time of a segment with that of the claim.
     const claimed = await ownership.check();
     if (!isWanted()) return false;
@@ -119,7 +119,8 @@ export class SegmentCopier {
       if (attempt.isUploaded) {
         const finished = { kind: 'update', segment, state: 'copy finished', customMetadata: null } as const;
         const isRecorded = await metadata.append(metadataPartition, [
-          { ...finished, brokerId, eventTimestampMs: clock.now() },
+          // The check for an older copy of the store compares this time with that of a heartbeat.
+          { ...finished, brokerId, eventTimestampMs: networkClock.now() },
         ]);
         if (!isRecorded) return false;
       }

@@ -253,19 +253,34 @@ export class TieredStorage {
     await Promise.all([
       ...tasks.flat(),
       this.#task('mark', () => this.#markAllCopied()),
-      this.#task('copy again', () => this.#copyMissing()),
+      this.#task('repair', () => this.#repairCopies()),
       this.#sweepDeletedTopics(),
     ]);
     await endRound(async () => metadata.isComplete && (await ownership.check()).ok);
   }
 
-  async #copyMissing(): Promise<void> {
-    this.#checks.keepOf(this.#options.replicas.logs());
-    for (const missing of this.#checks.missing) {
-      if (this.#isClosed || !(await this.#context.ownership.check()).ok) return;
-      if (!(await this.#checks.confirm(missing))) continue;
-      await this.#task(`copy ${missing.segment.id}`, () => this.#copier.copyAgain(missing.log, missing.segment));
-      await this.#checks.isMissing(missing.log, missing.segment);
+  /** Looks for the lost copies of local segments, and uploads those of this broker again. */
+  async #repairCopies(): Promise<void> {
+    const { replicas, nodeId, ownership } = this.#options;
+    const checks = this.#checks;
+    const mayGoOn = async (): Promise<boolean> => !this.#isClosed && (await ownership.check()).ok;
+    for (const log of [...replicas.logs()].filter((each) => checks.needsSurvey(each))) {
+      await this.#turns.pass();
+      if (!(await mayGoOn())) return;
+      await checks.survey(log);
+    }
+    checks.keepOf(replicas.logs());
+    const stopped = new Set<PartitionLog>();
+    for (const copy of checks.doubtful) {
+      const { log, segment } = copy;
+      const isRepairable = (failure: StoreFailure): boolean => failure.kind === 'absent' && segment.brokerId === nodeId;
+      // A lasting doubt costs one check in a round, however many segments of its log follow.
+      if (stopped.has(log) && !isRepairable(copy.failure)) continue;
+      if (!(await mayGoOn())) return;
+      const failure = await checks.confirm(copy);
+      if (failure === undefined) continue;
+      if (isRepairable(failure)) await this.#task(`copy ${segment.id}`, () => this.#copier.copyAgain(log, segment));
+      if (!isRepairable(failure) || !(await checks.isStored(log, segment))) stopped.add(log);
     }
   }
 

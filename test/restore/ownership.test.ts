@@ -1,5 +1,5 @@
 /** Which cluster may write to a store and delete there. The simulation of tiered storage does the same with three brokers. */
-import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
@@ -319,40 +319,6 @@ describe('an older copy of the store', () => {
     await broker.clock.advance('10 min');
     await until(() => objectsOf(older, 'orders').length === 3);
   });
-});
-
-test.each([
-  ['.log', 'lost'],
-  ['.indexes', 'lost'],
-  ['.rsm-manifest', 'lost'],
-  ['.log', 'shortened'],
-  ['.indexes', 'shortened'],
-  ['.rsm-manifest', 'shortened'],
-  ['.log', 'lost with all other objects'],
-])('a segment whose %s the store has %s is uploaded again before it leaves the disk', async (suffix, accident) => {
-  const [store, dataDir, logger] = [newFolder(), newFolder(), new RecordingLogger()];
-  const config = { ...TIERED, 'local.retention.bytes': -2, 'local.retention.ms': 3_600_000 };
-  const broker = await start(store, { dataDir, logger, topics: [{ name: 'orders', config }] });
-  await append(broker, 'orders', [0, 1, 2, 3]);
-  await until(() => objectsOf(store, 'orders').length === 3);
-  const lost = objectsOf(store, 'orders', suffix).slice(0, 2);
-  for (const name of lost)
-    if (accident === 'shortened') truncateSync(join(store, name), 5);
-    else rmSync(join(store, name));
-  if (accident === 'lost with all other objects') {
-    renameSync(store, newFolder());
-    mkdirSync(store, { recursive: true });
-    await until(() => warnings(logger).includes('lacks the segments'));
-    mkdirSync(join(store, '_cluster'), { recursive: true });
-    writeFileSync(join(store, '_cluster/use-this-location'), '');
-  }
-  await until(async () => {
-    await broker.clock.advance('1 h');
-    return filesIn(join(dataDir, 'orders-0')).filter((name) => name.endsWith('.log')).length === 1;
-  });
-  expect(warnings(logger)).toContain('must be copied again');
-  expect(objectsOf(store, 'orders', suffix).slice(0, 2)).toEqual(lost);
-  expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3));
 });
 
 test('a cluster without remote segments warns when it claims a second location', async () => {

@@ -63,8 +63,7 @@ export class StoreOwnership implements Ownership {
   #watch: HeartbeatWatch;
   #checking: Promise<Outcome> | undefined;
   #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
-  /** Stays true when the claim is lost, unlike `#confirmed`. */
-  #hasConfirmed = false;
+  #confirmations = 0;
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
@@ -85,6 +84,10 @@ export class StoreOwnership implements Ownership {
 
   get isConfirmed(): boolean {
     return this.#confirmed !== undefined && this.#confirmed.claim.holder === this.#options.metadata().holders?.at(-1);
+  }
+
+  get confirmations(): number {
+    return this.#confirmations;
   }
 
   get claimedAt(): number | undefined {
@@ -236,8 +239,8 @@ export class StoreOwnership implements Ownership {
     if (claim !== undefined && isHeldHere()) {
       const current = await this.#checkCurrent();
       if (!current.ok) return current;
+      if (claim.since !== this.claimedAt || this.#confirmed === undefined) this.#confirmations++;
       this.#confirmed = { claim, at: startedAt };
-      this.#hasConfirmed = true;
       this.#watch = new HeartbeatWatch(clock);
       origin.adopt();
       return DONE;
@@ -257,7 +260,7 @@ export class StoreOwnership implements Ownership {
   async #checkCurrent(): Promise<Outcome> {
     const metadata = this.#options.metadata();
     // A failure is ignored, so that one offline partition of the metadata does not stop all uploads.
-    if (!this.#hasConfirmed) await metadata.catchUpAll();
+    if (this.#confirmations === 0) await metadata.catchUpAll();
     const current = await checkCurrent(this.#options.remote(), metadata);
     if (!current.ok) this.#confirmed = undefined;
     return current;
@@ -277,7 +280,7 @@ export class StoreOwnership implements Ownership {
     if (alone !== DONE) return alone;
     const doubt = await this.#signOfCopy(claim);
     if (!doubt.ok) return doubt;
-    const hasHadClaim = this.#hasConfirmed || (metadata.holders?.some((each) => each !== holder) ?? false);
+    const hasHadClaim = this.#confirmations > 0 || (metadata.holders?.some((each) => each !== holder) ?? false);
     // A broker that is cut off from its cluster cannot commit this record.
     if (metadata.holders?.at(-1) !== holder || this.#recordedFor !== (claim?.version ?? '')) {
       if (!(await metadata.addHolder(holder))) {
