@@ -315,6 +315,10 @@ export class ReplicaLogs {
       void log.formerSegments?.removeCopied(partition.isr.includes(nodeId), (isLoss) => saved.makeFolder(log, isLoss));
   }
 
+  isAfterPowerLoss(log: PartitionLog): boolean {
+    return this.#isStarting && this.#options.unsynced?.mayBeLostIn(log) === true;
+  }
+
   acceptsLoss(topic: string, image: MetadataImage): boolean {
     return this.#options.isTestBroker === true || this.#options.allowsUncleanElection(topic, image);
   }

@@ -27,6 +27,7 @@ export type {
   AppendOrigin,
   AppendRefused,
   EpochEnd,
+  KeptRecords,
   MarkerToCheck,
   PartitionLogOptions,
   ReadRefused,

@@ -16,6 +16,7 @@ import type {
   AppendOptions,
   AppendRefused,
   EpochEnd,
+  KeptRecords,
   PartitionLogOptions,
   ReadRefused,
   ReadRequest,
@@ -491,17 +492,17 @@ export class PartitionLog {
     return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
   }
 
-  /** Deletes all records from `offset` on. They become `formerSegments` if any of them is below the offset `keptBefore`. */
-  truncateTo(offset: number, keptBefore = 0): void {
-    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keptBefore));
+  /** Deletes all records from `offset` on. */
+  truncateTo(offset: number, kept: KeptRecords = 'none'): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, kept));
   }
 
   /**
    * Deletes the records after the last leader epoch that this log and its leader have in common, given that `end.leaderEpoch`
    * ends at `end.endOffset` at the leader.
    */
-  truncateToEpochEnd(end: EpochEnd, keptBefore = 0): void {
-    this.truncateTo(divergenceFrom(this.#state, end), keptBefore);
+  truncateToEpochEnd(end: EpochEnd, kept: KeptRecords = 'none'): void {
+    this.truncateTo(divergenceFrom(this.#state, end), kept);
   }
 
   /** Keeps the segments from this base offset on as `formerSegments` in the next truncation. */

@@ -1,6 +1,6 @@
 import { assert, isError, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type Partition } from '../../metadata/index.ts';
-import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
+import type { EpochEnd, KeptRecords, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt } from '../../wire/records/index.ts';
 import type { LeaderTraffic } from '../leader.ts';
@@ -30,6 +30,8 @@ export interface FollowerOptions {
   readonly traffic: LeaderTraffic;
   /** Whether committed records that the leader lacks are kept, as `FormerSegments`. */
   readonly keepsCommitted: (topic: string) => boolean;
+  /** Whether the log was just opened after a power loss, or from a copy. */
+  readonly isAfterPowerLoss: boolean;
   /** Called after the log was truncated, possibly during the construction. */
   readonly onTruncated: (follower: PartitionFollower) => void;
   /** Called instead if the truncation has met damage, and may be half done. */
@@ -58,6 +60,8 @@ export class PartitionFollower implements Replica {
    */
   #lag: number | undefined;
   #hasEnded = false;
+  /** Until the log agrees with a leader. */
+  #isAfterPowerLoss: boolean;
   /** The log end offset before `truncateTo`. */
   #formerEndOffset = 0;
   /** The raises of the log start offset that are not durable yet. */
@@ -67,7 +71,9 @@ export class PartitionFollower implements Replica {
   /** Called when `position` may have changed. */
   onMoved: () => void = () => undefined;
 
-  constructor({ log, partition, clock, traffic, keepsCommitted, onTruncated, onDamaged }: FollowerOptions) {
+  constructor(options: FollowerOptions) {
+    const { log, partition, clock, traffic, keepsCommitted, onTruncated, onDamaged } = options;
+    this.#isAfterPowerLoss = options.isAfterPowerLoss;
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
@@ -233,6 +239,7 @@ export class PartitionFollower implements Replica {
     if (restartOffset !== undefined) log.truncateFullyAndStartAt(restartOffset);
     const outcome = log.append(records, { leaderEpoch: this.#leaderEpoch, origin: 'replication', mayStop: true });
     if (outcome.kind === 'refused') return { errorCode: outcome.errorCode, message: outcome.errorMessage };
+    this.#isAfterPowerLoss = false;
     this.#lag = Math.max(0, highWatermark - log.logEndOffset);
     // Until its followers have fetched, a new leader may have a lower high watermark than its predecessor had.
     const committed = Math.min(highWatermark, log.logEndOffset);
@@ -263,23 +270,24 @@ export class PartitionFollower implements Replica {
 
   /** Deletes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
   truncateToEpochEnd(end: EpochEnd): void {
-    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#keptBefore));
+    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#kept));
   }
 
   truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
     this.#formerEndOffset = this.log.logEndOffset;
-    this.#truncate(() => this.log.truncateTo(offset, this.#keptBefore), onDamaged);
+    this.#truncate(() => this.log.truncateTo(offset, this.#kept), onDamaged);
   }
 
   /**
-   * The end of the records that may be committed. The high watermark lags, by seconds after a crash, so it does not limit those that
-   * precede an unclean election.
+   * The high watermark lags, by seconds after a crash, so it does not limit the committed records that precede an unclean election.
+   * If the brokers were only killed, the leader still has those. A power loss has probably hit the leader too.
    */
-  get #keptBefore(): number {
+  get #kept(): KeptRecords {
     const { log } = this;
-    if (!this.#keepsCommitted(log.topic)) return 0;
+    if (!this.#keepsCommitted(log.topic)) return 'none';
     // A log with a later epoch has agreed with a leader since that election.
-    return log.latestEpoch < this.#cleanSinceEpoch ? log.logEndOffset : log.highWatermark;
+    if (log.latestEpoch >= this.#cleanSinceEpoch) return 'committed';
+    return this.#isAfterPowerLoss ? 'all as committed' : 'all';
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */

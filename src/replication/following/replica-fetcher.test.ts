@@ -108,6 +108,7 @@ class FetcherFixture {
       clock: this.clock,
       traffic: { topic: new TopicTraffic(), broker: new BrokerTraffic() },
       keepsCommitted: () => true,
+      isAfterPowerLoss: false,
       onTruncated: () => undefined,
       onDamaged: () => undefined,
     });

@@ -4,9 +4,10 @@ import type { Broker } from '../../../src/broker/index.ts';
 import { DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
-import { savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 const GIVES_UP = 'a crashed leader may lead again without its last records';
+const HIGH_WATERMARKS = '/a/replication-offset-checkpoint';
 
 async function crash({ cluster }: Stage, ...brokers: readonly Machine[]): Promise<void> {
   for (const broker of brokers) {
@@ -76,6 +77,26 @@ test('without other brokers, the last leader leads after that minute', () =>
     expect(stage.partition?.leader).toBe(1);
     expect(stage.cluster.log.join()).toContain(GIVES_UP);
   }));
+
+test.each([
+  ['a power loss', true],
+  ['a kill', false],
+])('after %s, a late broker saves records above its stored high watermark; health fails: %s', (_, hasRebooted) =>
+  staged(async (stage, first, second, third) => {
+    const { cluster, client } = stage;
+    await stage.create();
+    const [earlier, checkpoint] = [first.fs.copy(), second.fs.readFile(HIGH_WATERMARKS)];
+    expect(await client.produce(0, 'record 3')).toMatchObject({ errorCode: 0 });
+    await crash(stage, third, second, first);
+    second.fs.replaceFile(HIGH_WATERMARKS, checkpoint);
+    second.reboots = Number(hasRebooted);
+    await stage.start(Object.assign(first, { fs: earlier, reboots: 1 }));
+    await cluster.time.sleep(65_000);
+    await stage.start(second);
+    await cluster.time.sleep(CHECKED_MS);
+    expect([savedValues(second), await stage.reportsDamage(2)]).toEqual([['record 3'], hasRebooted]);
+  }),
+);
 
 test('if an eligible replica stays down, an unclean election can take the last leader after that minute', () =>
   staged(
