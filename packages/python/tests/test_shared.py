@@ -108,3 +108,39 @@ def test_a_test_whose_reads_cannot_be_checked_fails_and_the_next_runs(pytester: 
             ottla.produce("orders", "tea")
     """)
     pytester.runpytest_subprocess().assert_outcomes(passed=2, errors=1)
+
+
+@on_posix
+def test_a_broker_that_exits_with_0_fails_its_test_and_later_ones(pytester: pytest.Pytester, tmp_path: Path) -> None:
+    pytester.makepyfile(f"""
+        import pytest
+
+        @pytest.fixture(scope="session")
+        def ottla_options():
+            return {{"data_dir": {str(tmp_path)!r}}}
+
+        def test_first(ottla_session):
+            assert ottla_session.records("orders") == []
+            ottla_session._process._channel.child.terminate()
+            assert ottla_session._process._channel.child.wait() == 0
+            ottla_session._process._reader.join()
+
+        def test_next(ottla_session):
+            pass
+    """)
+    result = pytester.runpytest()
+    result.assert_outcomes(passed=1, failed=1, errors=1)
+    result.stdout.fnmatch_lines(["E*are not checked*", "E*ottla_session has died*"])
+
+
+@on_posix
+def test_brokers_outlive_a_handled_ctrl_c(tmp_path: Path) -> None:
+    program = """
+import os, ottla, signal, sys
+with ottla.start() as shared, ottla.start(data_dir=sys.argv[1]) as own:
+    signal.signal(signal.SIGINT, lambda *_: None)
+    os.killpg(os.getpid(), signal.SIGINT)
+    for broker in shared, own:
+        broker.wait_for_records("orders", count=0, during="50 ms")
+"""
+    subprocess.run([sys.executable, "-c", program, tmp_path], start_new_session=True, check=True, timeout=120)

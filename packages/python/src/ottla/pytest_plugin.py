@@ -140,7 +140,7 @@ def pytest_runtest_teardown(item: pytest.Item) -> Iterator[None]:
 
 
 def pytest_keyboard_interrupt() -> None:
-    """Ctrl-C ends the brokers too."""
+    """The reads and calls of an interrupted test can be incomplete."""
     unchecked.clear()
     open_calls.clear()
 
@@ -148,6 +148,8 @@ def pytest_keyboard_interrupt() -> None:
 def pytest_runtest_call(item: pytest.Item) -> None:
     is_used = item.stash.setdefault(_IS_MARKER_USED, False)
     fixtures = getattr(item, "funcargs", {})
+    if isinstance(broker := fixtures.get("ottla_session"), Broker) and broker._process.has_died:
+        raise OttlaError(f"the broker of ottla_session has died:\n{broker.log}")
     if not is_used and "ottla_session" in fixtures:
         options = fixtures["ottla_options"]
         own = [marker for marker in item.own_markers if marker.name == "ottla"]
