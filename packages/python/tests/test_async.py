@@ -1,7 +1,8 @@
 import asyncio
+import gc
 import socket
 import threading
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 
 import pytest
 
@@ -55,6 +56,56 @@ def test_a_failed_task_without_await_fails() -> None:
 
     with pytest.raises(RuntimeError, match="did not await wait_for_topic"):
         asyncio.run(scenario())
+
+
+@pytest.mark.parametrize("combine", [asyncio.gather, asyncio.shield])
+@pytest.mark.parametrize("timeout", ["1 ms", "soon"])
+@pytest.mark.parametrize("is_kept", [True, False])
+def test_a_failure_in_a_gather_or_shield_without_await_fails(
+    ottla_async: AsyncBroker, combine: Callable[..., asyncio.Future[object]], timeout: str, is_kept: bool
+) -> None:
+    async def scenario() -> None:
+        futures = [combine(ottla_async.wait_for_topic("orders", timeout=timeout))]
+        await asyncio.wait(futures)
+        if not is_kept:
+            futures.clear()
+            gc.collect()
+        with pytest.raises(RuntimeError, match="did not await wait_for_topic"):
+            ottla_async._check_awaited()
+
+    asyncio.run(scenario())
+
+
+def test_a_wait_that_begins_after_its_test_fails(ottla_async: AsyncBroker) -> None:
+    async def scenario() -> None:
+        asyncio.gather(ottla_async.wait_for_topic("orders"))
+
+    asyncio.run(scenario())
+    with pytest.raises(RuntimeError, match="did not await wait_for_topic"):
+        ottla_async._check_awaited()
+
+
+def test_a_wait_that_the_test_leaves_running_gets_a_warning(ottla_async: AsyncBroker) -> None:
+    async def scenario() -> None:
+        waits = [ottla_async.wait_for_topic("orders"), ottla_async.wait_for_group("kitchen")]
+        _, cancelled = map(asyncio.ensure_future, waits)
+        await asyncio.sleep(0)
+        cancelled.cancel()
+
+    asyncio.run(scenario())
+    with pytest.warns(OttlaWarning, match="ended before wait_for_topic had a result"):
+        ottla_async._check_awaited()
+
+
+def test_a_wait_can_be_awaited_after_the_end_of_its_broker() -> None:
+    async def scenario() -> None:
+        async with start_async() as broker:
+            wait = asyncio.gather(broker.wait_for_topic("orders"))
+        with pytest.raises(broker.OttlaError):
+            await wait
+        broker._check_awaited()
+
+    asyncio.run(scenario())
 
 
 def test_stop_fails_only_for_the_calls_without_await() -> None:

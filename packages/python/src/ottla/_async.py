@@ -10,7 +10,7 @@ from contextlib import suppress
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
 from ._broker import Broker, Fault, ModuleNames, Snapshot
-from ._calls import Call, cancellation, check_awaited, open_calls
+from ._calls import Call, Waiter, cancellation, check_awaited, open_calls
 from ._control import ConditionError
 from ._start import start
 from ._values import Duration
@@ -20,7 +20,7 @@ _P = ParamSpec("_P")
 _R = TypeVar("_R")
 
 
-async def _in_thread(work: Callable[[], _R]) -> _R:
+async def _in_thread(work: Callable[[], _R], waiter: Waiter | None = None) -> _R:
     """Not in the loop's executor: its few threads limit concurrent waits, and the loop's end waits for them."""
     __tracebackhide__ = True
     future: Future[_R] = Future()
@@ -36,9 +36,15 @@ async def _in_thread(work: Callable[[], _R]) -> _R:
         except BaseException as error:
             future.set_exception(error)
 
+    waiter = waiter or Waiter()
+    future.add_done_callback(waiter.wake)
     threading.Thread(target=run, name="ottla call", daemon=True).start()
     try:
-        return await asyncio.wrap_future(future)
+        await waiter
+        # `result` would add its frames to the report of the test.
+        if (failure := future.exception()) is not None:
+            raise failure
+        return future.result()
     except asyncio.CancelledError:
         is_cancelled.set()
         future.add_done_callback(_stop_if_broker)
@@ -109,11 +115,11 @@ class AsyncBroker(ModuleNames):
         try:
             await _in_thread(lambda: self.sync.__exit__(kind, error, trace))
             if error is None:
-                self._check_awaited()
+                self._check_finished()
         finally:
             # An earlier failure is the better report.
             with suppress(RuntimeError):
-                self._check_awaited()
+                self._check_finished()
 
     def __repr__(self) -> str:
         return f"<ottla.AsyncBroker {self.bootstrap_servers}>"
@@ -131,12 +137,12 @@ class AsyncBroker(ModuleNames):
 
         async def run() -> _R:
             __tracebackhide__ = True
-            call.task = asyncio.current_task()
-            open_calls.discard(call)
             try:
-                return await _in_thread(work)
-            except ConditionError:
-                open_calls.add(call)
+                return await _in_thread(work, call.begin())
+            except Exception as error:
+                if call.is_check or isinstance(error, ConditionError):
+                    is_stopped = any(each.sync._has_begun_stop for each in self._lineage)
+                    call.fail(error, is_cut_off=is_stopped and not isinstance(error, ConditionError))
                 raise
 
         open_calls.add(call)
@@ -144,6 +150,10 @@ class AsyncBroker(ModuleNames):
 
     def _check_awaited(self) -> None:
         check_awaited(lambda call: self in call.brokers)
+
+    def _check_finished(self) -> None:
+        """The test can still await the other calls, so only the end of a run of pytest checks them."""
+        check_awaited(lambda call: self in call.brokers and not call.is_unfinished)
 
     def stop(self) -> Coroutine[Any, Any, None]:
         """Like `Broker.stop`. The test can still await the calls that have begun."""

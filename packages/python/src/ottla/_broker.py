@@ -89,6 +89,7 @@ class Broker(ModuleNames):
         self._process = process
         self._control = control
         self._is_stopped = False
+        self._has_begun_stop = False
         self._stopping = threading.RLock()
         overview = control.overview()
         self._has_warnings_of_start: bool = overview.get("hasWarnings", True)
@@ -142,6 +143,7 @@ class Broker(ModuleNames):
             self._stop()
 
     def _stop(self) -> None:
+        self._has_begun_stop = True
         try:
             if self in unchecked:
                 self._check_at_end()
