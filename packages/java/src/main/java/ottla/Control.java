@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -23,8 +25,17 @@ import java.util.stream.Stream;
  * @param answerMs how long the process may take for an answer, in addition to the timeout of a wait
  * @param warnings all that the responses of the process have carried
  */
-record Control(String url, String fork, int answerMs, List<String> warnings) {
+record Control(String url, String fork, int answerMs, List<String> warnings, AtomicReference<Gate> gate) {
     private static final int ANSWER_MS = 120_000;
+
+    /** Runs each call of one broker, so that its extension can act before and after it. */
+    interface Gate {
+        JsonObject pass(String operation, Supplier<JsonObject> call);
+    }
+
+    Control(String url, String fork, int answerMs, List<String> warnings) {
+        this(url, fork, answerMs, warnings, new AtomicReference<>((operation, call) -> call.get()));
+    }
 
     Control(String url) {
         this(url, null, ANSWER_MS, new CopyOnWriteArrayList<>());
@@ -49,7 +60,8 @@ record Control(String url, String fork, int answerMs, List<String> warnings) {
                 .sum();
         String body = Values.text(new Values(other -> null).tree(parameters.properties(), operation));
         // The cast ends at the largest int.
-        return send(operation, body.getBytes(StandardCharsets.UTF_8), (int) (answerMs + Math.max(waitMs, 0)));
+        int limitMs = (int) (answerMs + Math.max(waitMs, 0));
+        return gate.get().pass(operation, () -> send(operation, body.getBytes(StandardCharsets.UTF_8), limitMs));
     }
 
     Control of(JsonObject forked) {

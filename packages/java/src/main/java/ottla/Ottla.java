@@ -124,6 +124,25 @@ public final class Ottla implements AutoCloseable {
         return List.copyOf(control.warnings());
     }
 
+    void setGate(Control.Gate gate) {
+        control.gate().set(gate);
+    }
+
+    /** For the beginning of a test: throws if the broker has died or hangs, but not if it is closed. */
+    public void checkAlive() {
+        if (isClosed.get() || process.isStopped()) {
+            return;
+        }
+        try {
+            control.overview();
+        } catch (OttlaException error) {
+            // An error without a cause is a response.
+            if (error.getCause() != null) {
+                throw new OttlaException("the broker has died or stopped answering before this test:\n" + log(), error);
+            }
+        }
+    }
+
     /**
      * For the end of a test: logs new warnings, and attaches the last requests to its failure, if that is not null.
      * Throws like {@link #checkReads}.

@@ -1,10 +1,11 @@
 package ottla;
 
+import com.grack.nanojson.JsonObject;
 import java.lang.reflect.Method;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -15,7 +16,6 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.jupiter.api.extension.TestInstancePreDestroyCallback;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * A broker for JUnit 5, which tests get as a parameter of the type {@link Ottla}.
@@ -34,8 +34,11 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
     /** Null unless several tests share the broker and it is restored between them. */
     private volatile SharedState state;
     private Ottla.Snapshot beforeTest;
-    /** The ids of the running classes that share the broker. It ends with the last one, or else with its test. */
-    private final Set<String> classes = ConcurrentHashMap.newKeySet();
+    /** The running classes that share the broker, by id. It ends with the last one, or else with its test. */
+    private final Map<String, ExtensionContext> classes = new ConcurrentHashMap<>();
+    private final Overlaps overlaps = new Overlaps();
+    /** That of the invocation which has begun last in a thread. */
+    private final ThreadLocal<InvocationSetup> setup = new ThreadLocal<>();
 
     public OttlaExtension() {
         this(Ottla.builder());
@@ -59,16 +62,34 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
     public synchronized Ottla broker() {
         if (broker == null) {
             broker = options.start();
+            broker.setGate(this::pass);
         }
         return broker;
     }
 
     @Override
     public synchronized void beforeAll(ExtensionContext context) {
-        if (classes.isEmpty()) {
-            state = restores ? new SharedState(this::broker, context.getUniqueId()) : null;
+        if (classes.isEmpty() && restores) {
+            state = new SharedState(this::broker, context.getUniqueId());
+            ClassInvocations.EXTENSIONS.add(this);
         }
-        classes.add(context.getUniqueId());
+        classes.put(context.getUniqueId(), context);
+    }
+
+    /** Precedes the setup of an invocation of a parameterized class, in the same thread. */
+    void beginInvocation(String id, boolean isParallel) {
+        ExtensionContext testClass = classes.get(SharedState.parentOf(id));
+        InvocationSetup begun = testClass == null ? null : InvocationSetup.of(id, testClass.getRequiredTestClass());
+        if (begun == null || begun.methods().isEmpty()) {
+            return;
+        }
+        setup.set(begun);
+        if (!isParallel && begun.canOwnBroker(testClass)) {
+            inTurn(begun, () -> null);
+        } else {
+            System.getLogger("ottla").log(System.Logger.Level.WARNING, "what Kafka clients write in the setup of "
+                    + testClass.getDisplayName() + " reaches other invocations; use Ottla's methods or @BeforeEach");
+        }
     }
 
     @Override
@@ -87,7 +108,12 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        if (state != null) {
+        if (broker != null) {
+            broker.checkAlive();
+        }
+        if (state == null) {
+            overlaps.begin(context.getUniqueId());
+        } else {
             turn.lock();
             beforeTest = state.use(classOf(context).getUniqueId());
             broker().clearRequests();
@@ -102,7 +128,11 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
             if (turn.isHeldByCurrentThread()) {
                 turn.unlock();
             }
-            closeIfUnused();
+            try {
+                overlaps.end(context.getUniqueId());
+            } finally {
+                closeIfUnused();
+            }
         }
     }
 
@@ -122,6 +152,7 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         if (!classes.isEmpty()) {
             return;
         }
+        ClassInvocations.EXTENSIONS.remove(this);
         Ottla started = broker;
         broker = null;
         state = null;
@@ -155,18 +186,18 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         }
     }
 
-    /** JUnit lets no extension intercept the setup of an invocation, so that cannot wait for its turn. */
-    private void beginInvocation(ExtensionContext context) {
-        boolean isParallel = context.getConfigurationParameter("junit.jupiter.execution.parallel.enabled")
-                .map(Boolean::parseBoolean).orElse(false);
-        if (isParallel && context.getExecutionMode() == ExecutionMode.CONCURRENT) {
-            System.getLogger("ottla").log(System.Logger.Level.WARNING,
-                    "parallel invocations of a @ParameterizedClass mix their setup of the broker; use @BeforeEach");
-            return;
-        }
+    /** Each call in the setup of an invocation takes a turn, and gets the state of that invocation. */
+    private JsonObject pass(String operation, Supplier<JsonObject> call) {
+        overlaps.note(operation);
+        InvocationSetup begun = setup.get();
+        return begun == null || turn.isHeldByCurrentThread() || !begun.isRunning() ? call.get() : inTurn(begun, call);
+    }
+
+    private <T> T inTurn(InvocationSetup invocation, Supplier<T> work) {
         turn.lock();
         try {
-            state.change(context.getUniqueId());
+            state.change(invocation.id());
+            return work.get();
         } finally {
             turn.unlock();
         }
@@ -184,12 +215,6 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
 
     @Override
     public Ottla resolveParameter(ParameterContext parameter, ExtensionContext context) {
-        // By name, and not by a callback for class templates, because JUnit before 5.13 has neither type.
-        boolean isOfInvocation = Stream.of(parameter.getDeclaringExecutable().getAnnotations())
-                .anyMatch(each -> each.annotationType().getName().endsWith("BeforeParameterizedClassInvocation"));
-        if (isOfInvocation && state != null) {
-            beginInvocation(context);
-        }
         return broker();
     }
 }

@@ -20,7 +20,7 @@ final class SharedState {
     }
 
     /** The id of the enclosing node; empty for the engine. JUnit encodes the slashes within a segment. */
-    private static String parentOf(String id) {
+    static String parentOf(String id) {
         return id.substring(0, Math.max(id.lastIndexOf('/'), 0));
     }
 

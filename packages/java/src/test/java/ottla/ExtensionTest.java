@@ -6,10 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Disabled;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
@@ -17,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -117,6 +125,65 @@ class ExtensionTest {
         }
     }
 
+    @ParameterizedClass
+    @ValueSource(strings = {"tea", "milk"})
+    static class InvokedWithClient {
+        @RegisterExtension
+        static final OttlaExtension KAFKA = new OttlaExtension();
+        @Parameter
+        String drink;
+
+        @BeforeParameterizedClassInvocation
+        static void add(String drink) {
+            StringSerializer text = new StringSerializer();
+            try (var producer = new KafkaProducer<>(KAFKA.broker().clientProperties(), text, text)) {
+                producer.send(new ProducerRecord<>("menu", drink));
+            }
+        }
+
+        @RepeatedTest(2)
+        void reads(Ottla ottla) {
+            Shared.addAndExpect(ottla, drink);
+        }
+    }
+
+    static class Kept {
+        static final CyclicBarrier OVERLAP = new CyclicBarrier(2);
+        @RegisterExtension
+        static final OttlaExtension KAFKA = new OttlaExtension().keepingState();
+
+        /** In two threads, because JUnit's pool can leave one test in the queue while the other waits. */
+        static List<Throwable> failuresBeside(Class<?> other) {
+            var first = CompletableFuture.supplyAsync(() -> Launch.of(Map.of(), Kept.class));
+            return Stream.of(Launch.of(Map.of(), other), first.join()).flatMap(it -> it.failures().stream()).toList();
+        }
+
+        @Test
+        void overlaps() throws Exception {
+            OVERLAP.await(1, TimeUnit.MINUTES);
+        }
+    }
+
+    static class AlsoKept extends Kept {}
+
+    static class Cleared extends Kept {
+        @BeforeEach
+        void clear(Ottla ottla) {
+            ottla.clear();
+        }
+    }
+
+    static class ClearedInTurn {
+        @RegisterExtension
+        static final OttlaExtension KAFKA = new OttlaExtension().keepingState();
+
+        @ResourceLock("kafka")
+        @RepeatedTest(2)
+        void clears(Ottla ottla) {
+            ottla.clear();
+        }
+    }
+
     static class Base {
         static final CountDownLatch BEGUN = new CountDownLatch(2);
         @RegisterExtension
@@ -157,6 +224,20 @@ class ExtensionTest {
     @Test
     void eachInvocationOfAParameterizedClassHasItsOwnSetup() {
         assertEquals(new Launch(4, List.of()), Launch.of(Map.of(), Invoked.class));
+        assertEquals(new Launch(4, List.of()), Launch.of(Map.of(), InvokedWithClient.class));
+    }
+
+    @Test
+    void parallelInvocationsHaveTheirOwnSetup() {
+        assertEquals(new Launch(4, List.of()), Launch.of(PARALLEL, Invoked.class));
+    }
+
+    @Test
+    void parallelTestsThatKeepTheStateFailOnlyIfTheyClearIt() {
+        List<Throwable> failures = Kept.failuresBeside(Cleared.class);
+        assertEquals(2, failures.stream().filter(it -> it.getMessage().contains("keepingState()")).count());
+        assertEquals(List.of(), Kept.failuresBeside(AlsoKept.class));
+        assertEquals(new Launch(2, List.of()), Launch.of(PARALLEL, ClearedInTurn.class));
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
+import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -23,8 +24,8 @@ import ottla.Ottla;
  * Runs the broker of a test class that has no Spring context. It is a condition, like Spring's class of this name,
  * because static fields of the test can need the broker before any callback runs.
  */
-public final class EmbeddedKafkaCondition
-        implements ExecutionCondition, AfterTestExecutionCallback, AfterAllCallback, ParameterResolver {
+public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeEachCallback,
+        AfterTestExecutionCallback, AfterAllCallback, ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(EmbeddedKafkaCondition.class);
     private static final ThreadLocal<Started> CURRENT = new ThreadLocal<>();
@@ -63,13 +64,20 @@ public final class EmbeddedKafkaCondition
     }
 
     @Override
+    public void beforeEach(ExtensionContext context) {
+        ottlaOf(context).ifPresent(Ottla::checkAlive);
+    }
+
+    @Override
     public void afterTestExecution(ExtensionContext context) {
-        Throwable failure = context.getExecutionException().orElse(null);
+        ottlaOf(context).ifPresent(ottla -> ottla.report(context.getExecutionException().orElse(null)));
+    }
+
+    private static Optional<Ottla> ottlaOf(ExtensionContext context) {
         if (started(context) != null) {
-            started(context).broker().report(failure);
-        } else if (hasSpringContext(context)) {
-            ofSpringContext(context).ifPresent(ottla -> ottla.report(failure));
+            return started(context).broker().running();
         }
+        return hasSpringContext(context) ? ofSpringContext(context) : Optional.empty();
     }
 
     private static Optional<Ottla> ofSpringContext(ExtensionContext context) {

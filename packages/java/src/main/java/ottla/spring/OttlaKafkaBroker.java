@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -195,11 +196,8 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         return properties;
     }
 
-    void report(Throwable failure) {
-        Ottla running = ottla;
-        if (running != null) {
-            running.report(failure);
-        }
+    Optional<Ottla> running() {
+        return Optional.ofNullable(ottla);
     }
 
     void belongsToContext(Runnable close) {
