@@ -124,3 +124,19 @@ func TestASuspendedProcessFailsAWaitAndTheCheckOfItsReads(t *testing.T) {
 	expect(t, strings.Contains(fmt.Sprint(broker.Close()), "are not checked"), "Close fails")
 	expect(t, broker.process.mistake.Swap(nil) != nil, "the test would fail")
 }
+
+type fatalLog struct {
+	testing.TB
+	text string
+}
+
+func (l *fatalLog) Fatal(parts ...any) { l.text = fmt.Sprint(parts...) }
+
+func TestATestFailsIfItsBrokerHasDied(t *testing.T) {
+	broker := Start(t, WithDataDir(t.TempDir()))
+	_ = broker.process.channel.owner.Signal(syscall.SIGTERM)
+	<-broker.process.ended
+	later := &fatalLog{TB: t}
+	broker.ReportTo(later)
+	expect(t, strings.Contains(later.text, "has died before this test"), "ReportTo fails the test")
+}
