@@ -33,6 +33,11 @@ export interface RequestOptions<Response> extends CallOptions, SendOptions {
   readonly errorCodeOf?: (response: Response) => number | undefined;
 }
 
+export interface GuardOptions {
+  /** Runs before each attempt, and rejects if the request must no longer be sent. */
+  readonly guard?: (() => Promise<void>) | undefined;
+}
+
 /** Sends the request for the items of one broker. Resolves to a result for each item, in their order. */
 export type AskBroker<T, R> = (send: Send, items: readonly T[]) => Promise<readonly (R | KafkaError)[]>;
 
@@ -123,10 +128,11 @@ export class Client {
     key: string,
     api: MessagePair<Q, P>,
     body: Body<Q>,
-    options: RequestOptions<Infer<P>> = {},
+    options: RequestOptions<Infer<P>> & GuardOptions = {},
   ): Promise<Infer<P>> {
     return this.#repeat(options, async (deadline, isRetry) => {
       const [route] = await this.#view.coordinators(type, [key], deadline, isRetry);
+      await options.guard?.();
       return this.#sender(route as Route, deadline)(api, body, options);
     });
   }

@@ -44,6 +44,8 @@ type Nothing = Record<string, never>;
 type Call<Input, Output = null> = { readonly input: Input; readonly output: Output };
 type Named = { readonly name: string };
 type OfTopic = { readonly topic: string };
+/** With `topicId`, a call refuses to change another topic of that name. */
+type SameTopic = { readonly topicId?: string | undefined };
 type OfGroup = { readonly group: string };
 type OfSubject = { readonly subject: string };
 
@@ -73,8 +75,8 @@ export interface Calls {
     }
   >;
   growTopic: Call<OfTopic & { readonly partitions: number }>;
-  emptyTopic: Call<OfTopic>;
-  deleteTopic: Call<OfTopic>;
+  emptyTopic: Call<OfTopic & SameTopic>;
+  deleteTopic: Call<OfTopic & SameTopic>;
   configs: Call<ConfigOwner, readonly ConfigRow[]>;
   /** The value null removes the config. */
   setConfig: Call<ConfigOwner & { readonly config: string; readonly value: string | null }>;
@@ -102,7 +104,9 @@ export interface Calls {
   rebalances: Call<OfGroup, readonly GroupChange[]>;
   planReset: Call<Reset, readonly PlannedReset[]>;
   /** Refuses if an offset is no longer its `current`. */
-  reset: Call<OfGroup & { readonly offsets: readonly (RecordPlace & { readonly current?: number | null })[] }>;
+  reset: Call<
+    OfGroup & { readonly offsets: readonly (RecordPlace & SameTopic & { readonly current?: number | null })[] }
+  >;
   deleteGroup: Call<OfGroup>;
   transactions: Call<Nothing, readonly Transaction[]>;
   transactionsGap: Call<Nothing, string | null>;

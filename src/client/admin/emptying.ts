@@ -3,6 +3,7 @@ import type { Client } from '../client.ts';
 import { KafkaError, type Outcome } from '../kafka-error.ts';
 import { partitionName, type PartitionOffset } from '../partitions.ts';
 import { deleteRecords } from './log-offsets.ts';
+import type { WithTopicId } from './same-topics.ts';
 import { partitionsOf } from './topics.ts';
 
 /** As the offset of DeleteRecords. */
@@ -10,7 +11,7 @@ const HIGH_WATERMARK = -1;
 /** Kafka's error does not name the policy. */
 const POLICY = 'records can be deleted only if cleanup.policy of the topic includes delete';
 
-interface Extent {
+interface Extent extends WithTopicId {
   /** By default all. */
   readonly partitions?: readonly number[] | undefined;
   /** Keeps the records from this offset on. */
@@ -21,12 +22,12 @@ interface Extent {
 export async function emptyTopic(
   client: Client,
   topic: string,
-  { partitions, before = HIGH_WATERMARK }: Extent = {},
+  { partitions, before = HIGH_WATERMARK, topicId }: Extent = {},
 ): Promise<(PartitionOffset & Outcome)[]> {
   const chosen = partitions?.map((partition) => ({ topic, partition })) ?? (await partitionsOf(client, [topic]));
   const results = await deleteRecords(
     client,
-    chosen.map((each) => ({ ...each, offset: before })),
+    chosen.map((each) => ({ ...each, topicId, offset: before })),
   );
   return results.map((each) =>
     each.error?.code === ErrorCode.POLICY_VIOLATION

@@ -1,7 +1,7 @@
 import { nextTurn, type Clock } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { OffsetCommit, OffsetDelete, OffsetFetch } from '../../wire/messages/index.ts';
-import type { CallOptions, Client } from '../client.ts';
+import type { CallOptions, Client, GuardOptions } from '../client.ts';
 import { checked, errorIn, isKafkaError, type KafkaError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
 import {
@@ -117,7 +117,7 @@ export async function commitOffsets(
   client: Client,
   groupId: string,
   offsets: readonly (PartitionOffset & Partial<CommittedOffset>)[],
-  { member, timeoutMs }: CallOptions & { readonly member?: Membership | undefined } = {},
+  { member, timeoutMs, guard }: CallOptions & GuardOptions & { readonly member?: Membership | undefined } = {},
 ): Promise<(TopicPartition & Outcome)[]> {
   if (offsets.length === 0) return [];
   const topics = byTopic(offsets, ({ partition, offset, leaderEpoch, metadata = '' }) => ({
@@ -134,6 +134,7 @@ export async function commitOffsets(
     {
       ...WITH_NAMES,
       timeoutMs,
+      guard,
       errorCodeOf: ({ topics }) =>
         partitionsIn(topics).find(
           ({ errorCode }) => isRetriable(errorCode) && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

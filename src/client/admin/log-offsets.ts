@@ -11,7 +11,7 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../partitions.ts';
-import { sameTopicCheck } from './same-topics.ts';
+import { sameTopicCheck, type WithTopicId } from './same-topics.ts';
 
 /** The special timestamps of ListOffsets. */
 const TIMESTAMPS = {
@@ -96,7 +96,7 @@ export async function listOffsetsFrom(
 /** Deletes the records before each offset; -1 means the high watermark. Returns the new start offsets. */
 export async function deleteRecords(
   client: Client,
-  before: readonly PartitionOffset[],
+  before: readonly (PartitionOffset & WithTopicId)[],
 ): Promise<(PartitionOffset & Outcome)[]> {
   const metadata = await client.metadata(before.map(({ topic }) => topic)).catch(asValue);
   const checkTopic = sameTopicCheck(client, before);

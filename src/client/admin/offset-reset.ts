@@ -6,8 +6,9 @@ import { byPartition, partitionName, type PartitionOffset, type TopicPartition }
 import { commitOffsets, committedOffsets } from './group-offsets.ts';
 import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
-import { sameTopicCheck } from './same-topics.ts';
+import { checkSameTopics, sameTopicCheck, type WithTopicId } from './same-topics.ts';
 import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
+import { describeNewestTopics } from './topics.ts';
 
 /** The strategies of kafka-consumer-groups. For `--by-duration`, use `time`; for `--from-file`, `offsets`. */
 export type ResetStrategy =
@@ -17,7 +18,7 @@ export type ResetStrategy =
   | { readonly to: 'time'; readonly timestampMs: number }
   | { readonly to: 'offsets'; readonly offsets: readonly PartitionOffset[] };
 
-export interface PlannedOffset extends PartitionOffset {
+export interface PlannedOffset extends PartitionOffset, WithTopicId {
   /** The committed offset. */
   readonly current: number | undefined;
   /** The offset before it was limited to the log; undefined if the strategy has none, so that the end is used. */
@@ -39,15 +40,19 @@ export function resetObstacle({ groupId, members }: GroupDescription): KafkaErro
   return members.length === 0 ? undefined : new KafkaError(ErrorCode.NON_EMPTY_GROUP, undefined, detail);
 }
 
-/** Sets the offsets of a group of any kind. Rejects if it has members. */
+/** Sets the offsets of a group of any kind. Rejects if it has members, or if a topic no longer has its `topicId`. */
 export async function resetOffsets(
   client: Client,
   group: GroupDescription,
-  offsets: readonly PartitionOffset[],
+  offsets: readonly (PartitionOffset & WithTopicId)[],
 ): Promise<(TopicPartition & Outcome)[]> {
   const obstacle = resetObstacle(group);
   if (obstacle !== undefined) throw obstacle;
-  return (group.type === 'share' ? alterShareOffsets : commitOffsets)(client, group.groupId, offsets);
+  const commit = group.type === 'share' ? alterShareOffsets : commitOffsets;
+  const results = await commit(client, group.groupId, offsets, { guard: () => checkSameTopics(client, offsets) });
+  // The request has only the names of the topics, and one can be replaced while it is on its way.
+  await checkSameTopics(client, offsets, `, so group ${group.groupId} may have wrong offsets for it; reset them again`);
+  return results;
 }
 
 /**
@@ -57,17 +62,19 @@ export async function resetOffsets(
  */
 export async function planOffsetReset(
   client: Client,
-  { groupId, type, error }: GroupDescription,
+  group: GroupDescription,
   strategy: ResetStrategy,
-  partitions?: readonly TopicPartition[],
+  partitions?: readonly (TopicPartition & WithTopicId)[],
 ): Promise<PlannedOffset[]> {
-  const shared =
-    type === 'share' && error === undefined ? allSucceeded(await shareOffsets(client, groupId)) : undefined;
-  const committed: readonly PartitionOffset[] =
-    shared ?? allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets);
-  const chosen = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : committed);
+  const named = partitions ?? (strategy.to === 'offsets' ? strategy.offsets : undefined);
+  const names = (named ?? (await currentOffsets(client, group)).committed).map(({ topic }) => topic);
   // A former leader that is cut off from the controller would name an old end.
-  await client.newestMetadata(chosen.map(({ topic }) => topic));
+  const ids = new Map((await describeNewestTopics(client, names)).map(({ name, id }) => [name, id]));
+  // Offsets that were read before the ids could be those of a former topic.
+  const { committed, shared } = await currentOffsets(client, group);
+  const chosen = (named ?? committed).map(
+    ({ topic, partition, topicId = ids.get(topic) }: TopicPartition & WithTopicId) => ({ topic, partition, topicId }),
+  );
   const checkTopic = sameTopicCheck(client, chosen);
   const list = async (at: OffsetSpec) => allSucceeded(await listOffsets(client, chosen, at));
   const [starts, ends] = await Promise.all([list('earliest'), list('latest')]);
@@ -76,15 +83,25 @@ export async function planOffsetReset(
   const givenOf = byPartition(strategy.to === 'offsets' ? strategy.offsets : timed.filter(({ offset }) => offset >= 0));
   const committedOf = byPartition(committed);
   const plan = chosen.map((each, index) => {
-    const { topic, partition } = each;
     const [start, end] = [starts[index]?.offset ?? 0, ends[index]?.offset ?? 0];
-    const known = { topic, partition, start, end, current: committedOf(each)?.offset };
+    const known = { ...each, start, end, current: committedOf(each)?.offset };
     const requested = requestedOffset(strategy, known, givenOf(each)?.offset);
     const offset = requested ?? end;
     return { ...known, requested, offset: strategy.to === 'current' ? offset : Math.max(start, Math.min(offset, end)) };
   });
   if (shared !== undefined && strategy.to === 'shift') checkShift(plan, shared);
   return plan;
+}
+
+/** For a share group, `shared` has the same offsets with their lag. */
+async function currentOffsets(
+  client: Client,
+  { groupId, type, error }: GroupDescription,
+): Promise<{ readonly committed: readonly PartitionOffset[]; readonly shared?: readonly ShareOffset[] }> {
+  if (type !== 'share' || error !== undefined)
+    return { committed: allSucceeded(await committedOffsets(client, [groupId])).flatMap(({ offsets }) => offsets) };
+  const shared = allSucceeded(await shareOffsets(client, groupId));
+  return { committed: shared, shared };
 }
 
 /** The reported start offset of a share group can be behind accepted records, which a shift would deliver again. */

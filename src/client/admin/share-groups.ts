@@ -6,7 +6,7 @@ import {
   ShareGroupDescribe,
   type ShareGroupDescribeResponse,
 } from '../../wire/messages/index.ts';
-import type { Client } from '../client.ts';
+import type { Client, GuardOptions } from '../client.ts';
 import { checked, errorIn, isKafkaError, partOrError, type Outcome } from '../kafka-error.ts';
 import {
   byPartition,
@@ -89,11 +89,12 @@ export async function alterShareOffsets(
   client: Client,
   groupId: string,
   offsets: readonly PartitionOffset[],
+  options?: GuardOptions,
 ): Promise<(TopicPartition & Outcome)[]> {
   const topics = byTopic(offsets, ({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset })).map(
     ({ name, partitions }) => ({ topicName: name, partitions }),
   );
-  const response = await client.toCoordinator('group', groupId, AlterShareGroupOffsets, { groupId, topics });
+  const response = await client.toCoordinator('group', groupId, AlterShareGroupOffsets, { groupId, topics }, options);
   const partOf = byPartition(partitionsIn(checked(response, `group ${groupId}`).responses.map(named)));
   return offsets.map((each) => ({
     topic: each.topic,

@@ -114,17 +114,37 @@ export async function createTopics(
   }));
 }
 
-/** Resolves when the brokers no longer list the topics. */
-export async function deleteTopics(client: Client, names: readonly string[]): Promise<TopicOutcome[]> {
-  const topics = [...new Set(names)].map((name) => ({ name }));
+/**
+ * Deletes by id where the brokers have ids, so that a retry cannot delete a new topic of the same name: it gets UNKNOWN_TOPIC_ID.
+ * Resolves when the brokers no longer list the topics.
+ * @param seen the topics as the caller has seen them; by default their current ids are used
+ */
+export async function deleteTopics(
+  client: Client,
+  names: readonly string[],
+  seen?: readonly Pick<TopicDescription, 'name' | 'id'>[],
+): Promise<TopicOutcome[]> {
+  // Controllers do not answer Metadata.
+  const known = seen ?? (client.reachesControllers ? [] : await describeNewestTopics(client, names));
+  const idsByName = new Map(known.map(({ name, id }) => [name, id]));
+  const namesById = new Map(known.map(({ name, id }) => [id, name]));
+  const topics = [...new Set(names)].map((name) => ({ name, topicId: idsByName.get(name) ?? ZERO_UUID }));
   const results = await changeTopics(client, topics, async (open) => {
     const timeoutMs = client.requestTimeoutMs;
     const { responses } = await client.toAny(DeleteTopics, (version) =>
       version < 6
         ? { topicNames: open.map(({ name }) => name), timeoutMs }
-        : { topics: open.map(({ name }) => ({ name, topicId: ZERO_UUID })), timeoutMs },
+        : {
+            topics: open.map(({ name, topicId }) => ({ name: topicId === ZERO_UUID ? name : null, topicId })),
+            timeoutMs,
+          },
     );
-    return responses;
+    return responses.map((part) => ({
+      ...part,
+      name: part.name ?? namesById.get(part.topicId) ?? null,
+      // The broker's message is about an id, which the user has not given.
+      errorMessage: part.errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? null : part.errorMessage,
+    }));
   });
   // A client may create a topic again at once; it then has another id.
   const ids = new Set(results.map(({ part }) => part?.topicId));

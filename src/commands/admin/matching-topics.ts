@@ -47,6 +47,7 @@ export async function deleteMatching(session: Session, pattern: JavaPattern, exe
       : await deleteTopics(
           client,
           topics.map(({ name }) => name),
+          matching,
         );
   await output.changes(results, ({ name }) => `Deleted ${name}.`);
 }

@@ -176,6 +176,8 @@ async function empty(
   await session.output.changes(results, (each) => `${partitionName(each)} starts at offset ${each.offset}.`);
 }
 
+const MISSING: readonly (number | undefined)[] = [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID];
+
 interface DeleteOptions {
   readonly ifExists?: boolean;
   readonly match?: JavaPattern;
@@ -191,7 +193,7 @@ async function remove(
   if (match !== undefined) return deleteMatching(session, match, execute);
   const results = await deleteTopics(await session.client(), names);
   await session.output.changes(
-    results.filter(({ error }) => !ifExists || error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
+    results.filter(({ error }) => !ifExists || !MISSING.includes(error?.code)),
     ({ name }) => `Deleted ${name}.`,
   );
 }

@@ -60,6 +60,7 @@ export interface Reset {
 }
 
 export interface PlannedReset extends RecordPlace {
+  readonly topicId: string | undefined;
   readonly current: number | null;
   readonly end: number;
 }

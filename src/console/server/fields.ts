@@ -9,6 +9,7 @@ export const INT32_MAX = 2 ** 31 - 1;
 // The message of each schema completes the sentence "NAME must be".
 const CONTENT = v.string('text');
 const TEXT = v.pipe(CONTENT, v.maxBytes(MAX_NAME_BYTES, `at most ${MAX_NAME_BYTES} bytes long`));
+const TOPIC_ID = v.message(v.pipe(v.string(), v.regex(/^[\w-]{22}$/)), 'the id of a topic');
 const NUMBER = v.pipe(v.number('a number'), v.finite('a number'));
 const OBJECT = v.custom<Readonly<Record<string, unknown>>>(isPlainObject, 'an object');
 const LIST = v.array(v.unknown(), 'a list');
@@ -36,6 +37,11 @@ export class Fields {
 
   text(name: string): string {
     return read(name, TEXT, this.all[name]);
+  }
+
+  /** The id of the topic that the page has shown. */
+  topicId(): string | undefined {
+    return this.has('topicId') ? read('topicId', TOPIC_ID, this.all['topicId']) : undefined;
   }
 
   number(name: string): number {

@@ -28,6 +28,7 @@ export const STATUS: Readonly<Record<Failure['kind'], number>> = {
 
 const MISSING: readonly number[] = [
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
   ErrorCode.GROUP_ID_NOT_FOUND,
   ErrorCode.TRANSACTIONAL_ID_NOT_FOUND,
 ];

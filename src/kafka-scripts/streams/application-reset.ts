@@ -82,7 +82,7 @@ export const kafkaStreamsApplicationReset = scriptWithFlags({
       fail(`${wrong} is not an internal topic of ${id}. --dry-run without --internal-topics lists them.`);
     const doomed = named.length > 0 ? named : inferred;
     session.print(`Deleting ${named.length > 0 ? 'specified' : 'inferred'} internal topics ${listText(doomed)}`);
-    if (!options.has('dry-run')) allSucceeded(await deleteTopics(client, doomed));
+    if (!options.has('dry-run')) allSucceeded(await deleteTopics(client, doomed, topics));
     session.print('Done.');
     return isComplete ? 0 : 1;
   },
@@ -135,7 +135,11 @@ async function resetTopics(reset: Reset, options: ResetOptions, session: Session
   };
   const missing = reportMissing('input', inputs, 'Topic: ') + reportMissing('intermediate', intermediates, 'Topic:');
   const partitionsOf = (names: readonly string[]): TopicPartition[] =>
-    inPartitionOrder(topics.filter(({ name }) => names.includes(name)).flatMap(({ partitions }) => partitions));
+    inPartitionOrder(
+      topics
+        .filter(({ name }) => names.includes(name))
+        .flatMap(({ id: topicId, partitions }) => partitions.map((each) => ({ ...each, topicId }))),
+    );
   const plan = await planInputs(reset, partitionsOf(inputs), session);
   const skipped = partitionsOf(intermediates.filter((name) => !inputs.includes(name)));
   if (skipped.length > 0)

@@ -81,9 +81,9 @@ function Loss({ action, topic, run, children }: LossProps): JSX.Element {
   );
 }
 
-export function openEmpty(topic: string): void {
+export function openEmpty(topic: string, topicId: string | undefined): void {
   const run = async (): Promise<string> => {
-    await call('emptyTopic', { topic });
+    await call('emptyTopic', { topic, topicId });
     recordsChanged();
     return `Emptied ${topic}.`;
   };
@@ -96,9 +96,9 @@ export function openEmpty(topic: string): void {
   );
 }
 
-export function openDelete(topic: string): void {
+export function openDelete(topic: string, topicId: string | undefined): void {
   const run = async (): Promise<string> => {
-    await call('deleteTopic', { topic });
+    await call('deleteTopic', { topic, topicId });
     go(link(['topics']));
     return `Deleted ${topic}.`;
   };

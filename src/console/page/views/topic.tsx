@@ -65,8 +65,10 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
   );
   const actions = partitions && (
     <>
-      {may('emptyTopic') && <Button label="Empty" onClick={() => openEmpty(topic)} />}
-      {may('deleteTopic') && <Button label="Delete" kind="danger" onClick={() => openDelete(topic)} />}
+      {may('emptyTopic') && <Button label="Empty" onClick={() => openEmpty(topic, loading.data?.id)} />}
+      {may('deleteTopic') && (
+        <Button label="Delete" kind="danger" onClick={() => openDelete(topic, loading.data?.id)} />
+      )}
       {may('produce') && <Button label="Produce" kind="primary" icon="send" onClick={() => openProduce(topic)} />}
     </>
   );

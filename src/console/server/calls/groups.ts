@@ -68,8 +68,9 @@ export const groupCalls: Handlers<
     const partitions = await partitionsIn(client, input);
     const plan = await planOffsetReset(client, group, strategy, partitions);
     if (plan.length === 0) throw new Refusal('invalid', 'the group has no offsets: choose a topic');
-    return plan.map(({ topic, partition, offset, current = null, end }) => ({
+    return plan.map(({ topic, topicId, partition, offset, current = null, end }) => ({
       topic,
+      topicId,
       partition,
       offset,
       current,
@@ -81,6 +82,7 @@ export const groupCalls: Handlers<
   async reset(session, input) {
     const offsets = input.list('offsets').map((each) => ({
       topic: each.text('topic'),
+      topicId: each.topicId(),
       partition: each.whole('partition', 0, INT32_MAX),
       offset: each.whole('offset'),
       current: each.all['current'] === null ? null : each.optionalWhole('current', -1),

@@ -129,8 +129,17 @@ export const topicCalls: Handlers<
   },
 
   emptyTopic: async (session, input) =>
-    changed(session, await emptyTopic(session.actionClient, await deletable(session, input))),
+    changed(
+      session,
+      await emptyTopic(session.actionClient, await deletable(session, input), { topicId: input.topicId() }),
+    ),
 
-  deleteTopic: async (session, input) =>
-    changed(session, await deleteTopics(session.actionClient, [await deletable(session, input)])),
+  async deleteTopic(session, input) {
+    const id = input.topicId();
+    const name = await deletable(session, input);
+    return changed(
+      session,
+      await deleteTopics(session.actionClient, [name], id === undefined ? undefined : [{ name, id }]),
+    );
+  },
 };
