@@ -83,6 +83,7 @@ export {
 } from './admin/log-offsets.ts';
 export {
   groupToReset,
+  hiddenOffsetsWarning,
   planOffsetReset,
   resetObstacle,
   resetOffsets,

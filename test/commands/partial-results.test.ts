@@ -3,6 +3,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { scriptsFor } from '../kit/kafka-script.ts';
 import { until } from '../kit/until.ts';
 
 let cluster: TestCluster | undefined;
@@ -56,6 +57,29 @@ test('a drain fails if the user cannot see all topics of the broker', async () =
   expect(await run('cluster health --wait')).toMatchObject(failure(/not checked: the topics that this user may not/));
   expect(await run('cluster drain 2 --execute')).toMatchObject(failure(/these replicas stay.*secret-\d/));
 }, 60_000);
+
+test('a reset of all topics says that it leaves out hidden ones', async () => {
+  const kafka = await broker({
+    config: AUTHORIZER,
+    records: { orders: ['a'], secret: ['a'] },
+    groups: { billing: { orders: 1, secret: 1 } },
+  });
+  const { run, json } = commandsFor(kafka.bootstrapServers);
+  const script = scriptsFor(kafka);
+  await script('share-groups --reset-offsets --group workers --topic orders --topic secret --to-latest --execute');
+  const resets = async () => [
+    await run('groups reset billing --to earliest --execute'),
+    await run('groups reset workers --to earliest --execute'),
+    await script('consumer-groups --reset-offsets --group billing --all-topics --to-earliest --execute'),
+    await script('share-groups --reset-offsets --group workers --all-topics --to-earliest --execute'),
+  ];
+  expect(await resets()).toEqual(Array(4).fill({ code: 0, out: expect.stringContaining('secret'), err: '' }));
+  await json('acls create -u other -o read -t secret');
+  const err = expect.stringContaining('covers only the listed topics');
+  expect(await resets()).toEqual(Array(4).fill({ code: 0, out: expect.not.stringContaining('secret'), err }));
+  expect(await run('groups reset billing -t orders --to latest')).toMatchObject({ code: 0, err: '' });
+  expect(await run('groups reset billing -t secret --to latest')).toMatchObject(failure(/no ACL allows/));
+});
 
 test('checks and configs that an ACL denies are named, and do not count as healthy or as none', async () => {
   const { run, json } = commandsFor((await broker({ config: AUTHORIZER, topics: ['orders'] })).bootstrapServers);

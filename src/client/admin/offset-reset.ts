@@ -6,6 +6,7 @@ import { byPartition, partitionName, type PartitionOffset, type TopicPartition }
 import { commitOffsets, committedOffsets } from './group-offsets.ts';
 import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
+import { canBeHidden } from './rights.ts';
 import { checkSameTopics, sameTopicCheck, type WithTopicId } from './same-topics.ts';
 import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
 import { describeNewestTopics } from './topics.ts';
@@ -38,6 +39,12 @@ export async function groupToReset(client: Client, groupId: string): Promise<Gro
 export function resetObstacle({ groupId, members }: GroupDescription): KafkaError | undefined {
   const detail = `group ${groupId} has ${counted(members.length, 'member')}; stop its consumers before you reset its offsets`;
   return members.length === 0 ? undefined : new KafkaError(ErrorCode.NON_EMPTY_GROUP, undefined, detail);
+}
+
+/** The warning for a reset of all topics of a group. Brokers omit the offsets of hidden topics without an error, so no client can name them. */
+export async function hiddenOffsetsWarning(client: Client): Promise<string | undefined> {
+  if (!(await canBeHidden(client, 'Topic'))) return undefined;
+  return 'This reset covers only the listed topics. Offsets of topics that no ACL lets you describe stay unchanged.';
 }
 
 /** Sets the offsets of a group of any kind. Rejects if it has members, or if a topic no longer has its `topicId`. */

@@ -7,6 +7,7 @@ import {
   describeGroups,
   durationText,
   groupToReset,
+  hiddenOffsetsWarning,
   partitionName,
   partitionsOf,
   planOffsetReset,
@@ -157,6 +158,8 @@ async function reset(session: Session, groupId: string, options: ResetOptions): 
   const client = await session.client();
   const group = await groupToReset(client, groupId);
   const plan = await planOffsetReset(client, group, strategy, topic && (await selected(client, topic)));
+  const warning = topic === undefined ? await hiddenOffsetsWarning(client) : undefined;
+  if (warning !== undefined) session.output.note(warning);
   if (plan.length === 0) throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
   const results = executed ? await resetOffsets(client, group, plan) : [];
   const obstacle = resetObstacle(group);

@@ -2,6 +2,7 @@ import { groupBy } from '../../base/index.ts';
 import {
   allSucceeded,
   describeGroups,
+  hiddenOffsetsWarning,
   partitionsOf,
   planOffsetReset,
   resetObstacle,
@@ -38,6 +39,7 @@ export async function resetSelectedGroups(client: Client, options: GroupOptions,
   const strategyOf = await strategiesIn(options, session);
   if (!options.has('dry-run', 'execute')) session.warn('WARN: This is a dry run. --execute commits the offsets.');
   const ids = inNameOrder(await selectedGroups(client, options, session), String);
+  if (options.has('all-topics')) await warnOfHiddenOffsets(client, session);
   const plans: GroupOffset[][] = [];
   for (const group of (await describeGroups(client, ids)).map(asConsumerGroup)) {
     const { groupId } = group;
@@ -55,6 +57,11 @@ export async function resetSelectedGroups(client: Client, options: GroupOptions,
     }
   }
   printPlan(ids, plans.flat(), options, session);
+}
+
+export async function warnOfHiddenOffsets(client: Client, session: Session): Promise<void> {
+  const warning = await hiddenOffsetsWarning(client);
+  if (warning !== undefined) session.warn(`WARN: ${warning}`);
 }
 
 export function printPlan(

@@ -16,7 +16,7 @@ import { BROKER_FLAGS } from '../connecting.ts';
 import { misuse } from '../failures.ts';
 import { checkSelection, flags as consumerFlags, pickFlags, type GroupOptions } from '../groups/flags.ts';
 import { checkDeletions, deleteChecked, groupsOfType, listType, printDeletions } from '../groups/one-type.ts';
-import { namedPartitions, printPlan, reportFallbacks, strategiesIn } from '../groups/resetting.ts';
+import { namedPartitions, printPlan, reportFallbacks, strategiesIn, warnOfHiddenOffsets } from '../groups/resetting.ts';
 import { runAction } from '../groups/running.ts';
 import { messageOf } from '../java/exceptions.ts';
 import { inPartitionOrder } from '../java/order.ts';
@@ -52,6 +52,7 @@ async function reset(client: Client, options: GroupOptions, session: Session): P
     options.has('topic') && !options.has('from-file')
       ? await namedPartitions(client, options.values('topic'))
       : undefined;
+  if (options.has('all-topics')) await warnOfHiddenOffsets(client, session);
   const plan = inPartitionOrder(await planOffsetReset(client, group, strategy, scope));
   reportFallbacks(plan, strategy, session);
   if (options.has('execute')) allSucceeded(await resetOffsets(client, group, plan));

@@ -4,6 +4,7 @@ import type { Group, Reset } from '../../api.ts';
 import { call, LIVE_MS, useCall } from '../calls.ts';
 import { count, counted, digits, numbersIn, timeInput } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { GapNotice, useGap } from '../parts/gap.tsx';
 import { Loaded, Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 
@@ -26,6 +27,7 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
   const { members } = useCall('group', { group: group.id }, LIVE_MS).data ?? group;
   // Consumers commit when they leave.
   const plan = useCall('planReset', reset, undefined, members.length);
+  const gap = useGap('topicsGap');
   const changed = ({ text, number }: Values): void => {
     const to = text('to') as Reset['to'];
     const value = to === 'time' ? new Date(text('time') || hourAgo).getTime() : (number(to) ?? 0);
@@ -69,6 +71,7 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
           />
         )}
       </div>
+      {reset.topic === undefined && <GapNotice gap={gap} />}
       <div class="card preview">
         <Loaded from={plan}>
           {(rows) => (
