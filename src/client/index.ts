@@ -155,6 +155,7 @@ export {
   checked,
   errorIn,
   isKafkaError,
+  isMissingTopic,
   KafkaError,
   partOrError,
   type Outcome,

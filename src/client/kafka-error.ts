@@ -42,6 +42,10 @@ export class KafkaError extends Error {
 
 export const isKafkaError = (value: unknown): value is KafkaError => isError<KafkaError>(value, 'KafkaError');
 
+/** Whether the code says that no topic has the name or the id in the request. */
+export const isMissingTopic = (code: number | undefined): boolean =>
+  code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || code === ErrorCode.UNKNOWN_TOPIC_ID;
+
 /** A response, or its part for one topic, partition or group. */
 export interface WithErrorCode {
   readonly errorCode: number;

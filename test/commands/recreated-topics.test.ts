@@ -4,6 +4,7 @@ import { broker } from '../kit/broker.ts';
 import { commandsFor, type Ran } from '../kit/client-command.ts';
 import { callsTo } from '../kit/console.ts';
 import { scriptsFor } from '../kit/kafka-script.ts';
+import { until } from '../kit/until.ts';
 
 test.each([
   ['topics empty orders', 'DeleteRecords'],
@@ -56,11 +57,37 @@ test.each([
   const running = run(kafka, line);
   await failing.wait();
   await recreate(kafka);
+  // An attempt that has passed its check may still be on its way.
+  const attempts = failing.count;
+  let hasEnded = false;
+  void running.finally(() => (hasEnded = true));
+  await until(() => hasEnded || failing.count > attempts);
   failing.remove();
   const ran = await running;
   expect([ran.code, ran.out + ran.err]).toEqual([code, expect.stringContaining('created again')]);
   expect(await offsetsOf(kafka, group)).toEqual([]);
 });
+
+test('a commit that is on its way does not reach the new topic', async () => {
+  const kafka = await withOrders();
+  const late = kafka.addFault({ api: 'OffsetCommit', delay: '2 s' });
+  const running = run(kafka, 'groups reset billing --to latest --execute');
+  await late.wait();
+  await recreate(kafka);
+  await running;
+  expect(await offsetsOf(kafka, 'billing')).toEqual([]);
+});
+
+test.each(['2.8', '4.0'] as const)(
+  'resets and deletions work with Kafka %s, whose commits have no topic ids',
+  async (as) => {
+    const kafka = await broker({ as, records: { orders: ['a'] } });
+    const { json } = commandsFor(kafka.bootstrapServers);
+    await json('groups reset billing -t orders --to latest --execute');
+    expect(await offsetsOf(kafka, 'billing')).toMatchObject([{ committed: 1 }]);
+    expect(await json('topics delete orders')).toEqual([{ name: 'orders' }]);
+  },
+);
 
 /** Runs a command, and creates the topic again between its first request of this API and its next look at the metadata. */
 async function recreatedAfter(kafka: TestBroker, api: 'OffsetFetch' | 'OffsetCommit', line: string): Promise<Ran> {

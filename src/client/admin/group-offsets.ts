@@ -1,8 +1,16 @@
-import { nextTurn, type Clock } from '../../base/index.ts';
+import { nextTurn, ZERO_UUID, type Clock } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { OffsetCommit, OffsetDelete, OffsetFetch } from '../../wire/messages/index.ts';
 import type { CallOptions, Client, GuardOptions } from '../client.ts';
-import { checked, errorIn, isKafkaError, type KafkaError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
+import {
+  checked,
+  errorIn,
+  isKafkaError,
+  isMissingTopic,
+  type KafkaError,
+  type Outcome,
+  type WithErrorCode,
+} from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
 import {
   byPartition,
@@ -14,6 +22,7 @@ import {
   type TopicPartition,
 } from '../partitions.ts';
 import { byGroup } from './groups.ts';
+import type { WithTopicId } from './same-topics.ts';
 
 /** The last version of OffsetFetch and OffsetCommit with topic names. */
 const WITH_NAMES = { maxVersion: 9 };
@@ -112,36 +121,40 @@ export interface Membership {
   readonly groupInstanceId: string | null;
 }
 
-/** Without `member`, a group that has members refuses the offsets with UNKNOWN_MEMBER_ID. */
+/**
+ * Without `member`, a group that has members refuses the offsets with UNKNOWN_MEMBER_ID. If all offsets have a `topicId`, a broker that
+ * takes ids refuses those of a former topic.
+ */
 export async function commitOffsets(
   client: Client,
   groupId: string,
-  offsets: readonly (PartitionOffset & Partial<CommittedOffset>)[],
+  offsets: readonly (PartitionOffset & WithTopicId & Partial<CommittedOffset>)[],
   { member, timeoutMs, guard }: CallOptions & GuardOptions & { readonly member?: Membership | undefined } = {},
 ): Promise<(TopicPartition & Outcome)[]> {
   if (offsets.length === 0) return [];
+  const ids = new Map(offsets.map(({ topic, topicId = ZERO_UUID }) => [topic, topicId]));
+  const names = new Map([...ids].map(([name, id]) => [id, name]));
   const topics = byTopic(offsets, ({ partition, offset, leaderEpoch, metadata = '' }) => ({
     partitionIndex: partition,
     committedOffset: offset,
     committedLeaderEpoch: leaderEpoch,
     committedMetadata: metadata,
-  }));
+  })).map((each) => ({ ...each, topicId: ids.get(each.name) }));
   const response = await client.toCoordinator(
     'group',
     groupId,
     OffsetCommit,
     { groupId, memberId: '', ...member, topics },
     {
-      ...WITH_NAMES,
+      ...(names.has(ZERO_UUID) && WITH_NAMES),
       timeoutMs,
       guard,
       errorCodeOf: ({ topics }) =>
-        partitionsIn(topics).find(
-          ({ errorCode }) => isRetriable(errorCode) && errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-        )?.errorCode,
+        partitionsIn(topics).find(({ errorCode }) => isRetriable(errorCode) && !isMissingTopic(errorCode))?.errorCode,
     },
   );
-  return outcomes(groupId, offsets, partitionsIn(response.topics));
+  const named = response.topics.map((each) => ({ ...each, name: each.name || (names.get(each.topicId) ?? '') }));
+  return outcomes(groupId, offsets, partitionsIn(named));
 }
 
 /** Rejects with an error of the whole group. */

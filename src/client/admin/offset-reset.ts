@@ -57,8 +57,13 @@ export async function resetOffsets(
   if (obstacle !== undefined) throw obstacle;
   const commit = group.type === 'share' ? alterShareOffsets : commitOffsets;
   const results = await commit(client, group.groupId, offsets, { guard: () => checkSameTopics(client, offsets) });
-  // The request has only the names of the topics, and one can be replaced while it is on its way.
-  await checkSameTopics(client, offsets, `, so group ${group.groupId} may have wrong offsets for it; reset them again`);
+  // Requests for share groups and for older brokers have no topic ids, and a topic can be replaced while they are on their way.
+  const committed = offsets.filter((_, at) => results[at]?.error === undefined);
+  await checkSameTopics(
+    client,
+    committed,
+    `, so group ${group.groupId} may have wrong offsets for it; reset them again`,
+  );
   return results;
 }
 

@@ -8,6 +8,7 @@ import {
   describeTiers,
   describeTopics,
   emptyTopic,
+  isMissingTopic,
   hasTiers,
   isRemoteUnknown,
   type KafkaError,
@@ -176,8 +177,6 @@ async function empty(
   await session.output.changes(results, (each) => `${partitionName(each)} starts at offset ${each.offset}.`);
 }
 
-const MISSING: readonly (number | undefined)[] = [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID];
-
 interface DeleteOptions {
   readonly ifExists?: boolean;
   readonly match?: JavaPattern;
@@ -193,7 +192,7 @@ async function remove(
   if (match !== undefined) return deleteMatching(session, match, execute);
   const results = await deleteTopics(await session.client(), names);
   await session.output.changes(
-    results.filter(({ error }) => !ifExists || !MISSING.includes(error?.code)),
+    results.filter(({ error }) => !ifExists || !isMissingTopic(error?.code)),
     ({ name }) => `Deleted ${name}.`,
   );
 }
