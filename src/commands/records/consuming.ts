@@ -23,6 +23,7 @@ import {
   isDecodeError,
   lastRecords,
   LF,
+  MAX_FURTHER_READS,
   Schemas,
   selection,
   type Select,
@@ -41,9 +42,6 @@ const WARNING_MS = 60_000;
 
 /** With --idle, the time between two checks whether the consumer has reached the end, ms. */
 const IDLE_CHECK_MS = 250;
-
-/** Limit of the reads after the original end. A reader that is slower than the producers of a compacted topic would never end. */
-const MAX_FURTHER_READS = 5;
 
 type Partition = TopicPartition & { readonly topicId: string };
 

@@ -1,7 +1,5 @@
+import { MAX_FURTHER_READS } from '../../../readable-records/further-reads.ts';
 import type { Range, RecordStep } from '../../api.ts';
-
-/** A read that is slower than the producers would never end. */
-const MAX_PASSES = 5;
 
 /** Continues a search or an export after its end, if compaction may have replaced its records by later ones. */
 export class LaterPasses {
@@ -18,7 +16,7 @@ export class LaterPasses {
     const ranges = read
       .map(({ partition, end }) => ({ partition, offset: end, end: this.#ends.get(partition) ?? end }))
       .filter(({ offset, end }) => offset < end);
-    if (ranges.length === 0 || this.#passes++ < MAX_PASSES) return { ranges, gaps: [] };
+    if (ranges.length === 0 || this.#passes++ < MAX_FURTHER_READS) return { ranges, gaps: [] };
     return { ranges: [], gaps: ['Keys may be missing, because compaction replaces records faster than they are read'] };
   }
 }
