@@ -153,6 +153,23 @@ test.each(['classic', 'consumer'] as const)(
   },
 );
 
+test.each(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID'])(
+  'a consumer continues after %s for a commit',
+  async (error) => {
+    const kafka = await broker();
+    await onStage(kafka, async (stage) => {
+      await stage.createTopic({ partitions: 1 });
+      const refused = kafka.addFault({ api: 'OffsetCommit', error, times: 1 });
+      const consumer = stage.consumer({ group: { groupId: 'g' } });
+      await refused.wait(1, { timeout: '1 min' });
+      await kafka.produce(stage.name, 'a');
+      consumer.processed((await take(consumer, 1))[0] as ConsumedRecord);
+      await consumer.close();
+      expect(await committedOffsets(stage.client, ['g'])).toMatchObject([{ offsets: [{ offset: 1 }] }]);
+    });
+  },
+);
+
 describe('the last commit', () => {
   test.each(['REBALANCE_IN_PROGRESS', 'UNKNOWN_MEMBER_ID', 'ILLEGAL_GENERATION'])(
     'is reported after %s',

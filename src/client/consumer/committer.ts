@@ -19,6 +19,7 @@ const OUTDATED: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_MEMBER_ID,
   ErrorCode.STALE_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.UNKNOWN_TOPIC_ID,
 ]);
 
 /** Commits the offsets of a consumer, one commit at a time: the retry of an earlier commit would overwrite a later one. */

@@ -289,7 +289,7 @@ export class Consumer {
     }));
   }
 
-  /** Commits name topics, so an offset of a deleted topic would apply to a new one with its name. */
+  /** A commit may have only the names of its topics, so an offset of a deleted topic would apply to a new one with its name. */
   async #committable(timeoutMs: number): Promise<Progress[]> {
     const names = this.#reader.positions.map(({ topic }) => topic);
     if (names.length === 0) return [];
