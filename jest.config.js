@@ -1,3 +1,6 @@
+// No test downloads anything. Each of their many processes would read these certificates, for longer than a broker takes to start.
+delete process.env.NODE_EXTRA_CA_CERTS;
+
 /** Packages without a CommonJS build. Jest converts them like the sources. */
 const ES_MODULES = ['hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
 

@@ -14,6 +14,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
 import { reference, repository } from './brokers.ts';
+import { downloadVariables } from './extra-certificates.ts';
 
 const run = promisify(execFile);
 export const cache = process.env['OTTLA_COMPAT_CACHE'] ?? join(homedir(), '.cache/ottla-compat');
@@ -203,7 +204,7 @@ export function nodeBinary(version: string): Promise<string> {
   return orMissing(`Node ${version} from npm`, async () => {
     // The install script downloads the executable for this platform.
     const { folder } = await nodePackage('node', version, async (home) => {
-      await run('npm', ['run', 'preinstall'], { cwd: home, maxBuffer });
+      await run('npm', ['run', 'preinstall'], { cwd: home, env: downloadVariables(), maxBuffer });
     });
     return join(folder, 'node_modules/node/bin/node');
   });
@@ -225,7 +226,7 @@ export const confluentJavascript = once(() =>
         );
         const headers = dirname(dirname(process.execPath));
         const env = {
-          ...process.env,
+          ...downloadVariables(),
           CKJS_LINKING: 'dynamic',
           CFLAGS: '-O0',
           CXXFLAGS: '-O0',
@@ -251,7 +252,11 @@ async function nodePackage(
     mkdirSync(unfinished, { recursive: true });
     writeFileSync(join(unfinished, 'package.json'), '{ "private": true }');
     const flags = ['--ignore-scripts', '--no-audit', '--no-fund'];
-    await run('npm', ['install', ...flags, `${name}@${version}`], { cwd: unfinished, maxBuffer });
+    await run('npm', ['install', ...flags, `${name}@${version}`], {
+      cwd: unfinished,
+      env: downloadVariables(),
+      maxBuffer,
+    });
     await build(join(unfinished, 'node_modules', name));
     moveInPlace(unfinished, folder);
   }
@@ -270,7 +275,7 @@ export function releasedOttla(commit: string): Promise<string> {
       mkdirSync(fresh, { recursive: true });
       await run('git', ['archive', '--output', join(fresh, 'sources.tar'), commit], { cwd: repository });
       await run('tar', ['-xf', 'sources.tar'], { cwd: fresh });
-      await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: fresh, maxBuffer });
+      await run('npm', ['ci', '--no-audit', '--no-fund'], { cwd: fresh, env: downloadVariables(), maxBuffer });
       moveInPlace(fresh, folder);
     }
     return join(folder, 'dist/cli/main.js');

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { repository } from '../brokers.ts';
+import { downloadVariables } from '../extra-certificates.ts';
 import { install, installed, installJars, LIMIT_MS, run, withoutNode } from '../installed.ts';
 import { Tally } from '../tally.ts';
 import { cache } from '../toolchain.ts';
@@ -61,7 +62,10 @@ async function installForJavaScript(): Promise<void> {
   if (files.length === 0) return;
   const dependencies = Object.assign({ ottla: `file:${installed.tarball}` }, ...files.map(dependenciesIn)) as object;
   writeFileSync(join(home, 'package.json'), JSON.stringify({ private: true, dependencies }));
-  await run(['npm', 'install', '--no-audit', '--no-fund', '--prefer-offline'], home);
+  await run(['npm', 'install', '--no-audit', '--no-fund', '--prefer-offline'], home, {
+    ...downloadVariables(),
+    NODE_OPTIONS: '',
+  });
 }
 
 function dependenciesIn(file: string): object {

@@ -16,6 +16,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { Broker, PORT, repository } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
+import { downloadVariables } from '../extra-certificates.ts';
 import { Tally } from '../tally.ts';
 import { nodeBinary } from '../toolchain.ts';
 import { until } from '../topics.ts';
@@ -48,7 +49,10 @@ async function install(): Promise<void> {
   const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
   writeFileSync(join(projects, 'package.json'), '{ "private": true }');
   const flags = ['--no-audit', '--no-fund', '--prefer-offline'];
-  await run('npm', ['install', ...flags, join(projects, filename), ...TOOLS], { cwd: projects });
+  await run('npm', ['install', ...flags, join(projects, filename), ...TOOLS], {
+    cwd: projects,
+    env: downloadVariables(),
+  });
 }
 
 /**

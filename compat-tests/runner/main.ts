@@ -15,6 +15,7 @@ import { availableParallelism } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { repository } from '../brokers.ts';
+import { hideExtraCertificates } from '../extra-certificates.ts';
 import { LIGHT_JVM, lightJava } from './light-java.ts';
 import { prepare } from './prepare.ts';
 import { runSuites } from './run-suites.ts';
@@ -51,6 +52,7 @@ if (isBuildOld() && spawnSync('npm', ['run', '--silent', 'build'], { stdio: 'inh
 process.env['MAVEN_OPTS'] ??= LIGHT_JVM.join(' ');
 if (options.prepare || names.length === 0) await prepare(options.long || options.all);
 if (options.prepare) process.exit();
+hideExtraCertificates();
 await lightJava().then(
   (folder) => (process.env['PATH'] = `${folder}${delimiter}${process.env['PATH']}`),
   (error: unknown) => console.log(`Java runs with its default options: ${String(error).slice(0, 300)}`),
