@@ -85,6 +85,19 @@ def test_a_wait_that_begins_after_its_test_fails(ottla_async: AsyncBroker) -> No
         ottla_async._check_awaited()
 
 
+def test_a_helper_task_can_begin_a_wait_for_its_test(ottla_async: AsyncBroker) -> None:
+    async def begin() -> asyncio.Future[object]:
+        return asyncio.ensure_future(ottla_async.wait_for_topic("orders"))
+
+    async def scenario() -> None:
+        await asyncio.create_task(begin())
+        await ottla_async.create_topics("bills")
+
+    asyncio.run(scenario())
+    with pytest.warns(OttlaWarning, match="ended before wait_for_topic had a result"):
+        ottla_async._check_awaited()
+
+
 def test_a_wait_that_the_test_leaves_running_gets_a_warning(ottla_async: AsyncBroker) -> None:
     async def scenario() -> None:
         waits = [ottla_async.wait_for_topic("orders"), ottla_async.wait_for_group("kitchen")]

@@ -134,13 +134,15 @@ def test_a_broker_that_exits_with_0_fails_its_test_and_later_ones(pytester: pyte
 
 
 @on_posix
-def test_brokers_outlive_a_handled_ctrl_c(tmp_path: Path) -> None:
+def test_a_handled_ctrl_c_ends_the_brokers_without_an_error(tmp_path: Path) -> None:
     program = """
 import os, ottla, signal, sys
 with ottla.start() as shared, ottla.start(data_dir=sys.argv[1]) as own:
+    for broker in shared, own:
+        broker.records("orders")
     signal.signal(signal.SIGINT, lambda *_: None)
     os.killpg(os.getpid(), signal.SIGINT)
     for broker in shared, own:
-        broker.wait_for_records("orders", count=0, during="50 ms")
+        broker._process._reader.join()
 """
     subprocess.run([sys.executable, "-c", program, tmp_path], start_new_session=True, check=True, timeout=120)

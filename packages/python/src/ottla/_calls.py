@@ -42,6 +42,11 @@ class Waiter(asyncio.Future[None]):
             self.set_result(None)
 
 
+def _are_only_calls_left() -> bool:
+    """For the task of a call. The task that has made it can be a helper of a test that still runs."""
+    return len({getattr(task.get_coro(), "cr_code", None) for task in asyncio.all_tasks()}) == 1
+
+
 class Call:
     def __init__(self, name: str, brokers: tuple[object, ...]) -> None:
         self.name = name
@@ -51,7 +56,7 @@ class Call:
         self.task: asyncio.Task[Any] | None = None
         """None until the call begins."""
         self.is_late = False
-        """Whether it began after the end of the task that made it, as in a `gather` in the last line of a test."""
+        """Whether it began after the end of all other tasks, as in a `gather` in the last line of a test."""
         self.failure: Exception | None = None
         self.is_failure_lost = False
         self._is_cut_off = False
@@ -68,7 +73,7 @@ class Call:
 
     def begin(self) -> Waiter:
         self.task = asyncio.current_task()
-        self.is_late = self._maker is not None and self._maker.done()
+        self.is_late = self._maker is not None and self._maker.done() and _are_only_calls_left()
         self._waiter = Waiter()
         self._waiter.add_done_callback(self._forget)
         if not self.is_check:

@@ -13,10 +13,14 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from ._control import OttlaError
-from ._shared import OWN_GROUP, STOP_SECONDS, Connection, keeper
+from ._shared import STOP_SECONDS, Connection, keeper
 
 _START_SECONDS = 120
 _KEPT_LINES = 200
+# The exit codes after SIGINT without a clean stop, and without a handler.
+_INTERRUPTED = (130, -2)
+# A clean stop has the exit code 0 for every signal, so only this line of the log shows SIGINT.
+_INTERRUPTED_LINE = "Press Ctrl-C again"
 # Variables of the application under test, which the broker would read as its own settings.
 _SETTINGS = re.compile(r"(KAFKA_|OTTLA_|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS")
 
@@ -43,7 +47,6 @@ class _OwnProcess:
             env=variables,
             encoding="utf-8",
             errors="replace",
-            **OWN_GROUP,
         )
         assert self.child.stdout is not None
         self.output = self.child.stdout
@@ -94,8 +97,12 @@ class Process:
 
     @property
     def has_died(self) -> bool:
-        """Whether the broker has ended without `stop`. False in a forked copy of this process, which has no reader."""
-        return self._owner_pid == os.getpid() and not self.is_running
+        """False after Ctrl-C, which ends the broker too, and in a forked copy of this process, which has no reader."""
+        if self._owner_pid != os.getpid() or self.is_running or _INTERRUPTED_LINE in self.output:
+            return False
+        with suppress(subprocess.TimeoutExpired):
+            return self._channel.child.wait(1) not in _INTERRUPTED
+        return True
 
     @property
     def output(self) -> str:

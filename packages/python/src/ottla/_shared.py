@@ -9,17 +9,10 @@ import sys
 import threading
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import Any, TextIO
+from typing import TextIO
 
 STOP_SECONDS = 30.0
 """A process that does not react in this time is killed."""
-
-OWN_GROUP: dict[str, Any]
-"""Arguments of Popen that keep Ctrl-C from a broker, so that one which ends without `stop` is always a failure."""
-if sys.platform == "win32":
-    OWN_GROUP = {"creationflags": subprocess.CREATE_NEW_PROCESS_GROUP}
-else:
-    OWN_GROUP = {"start_new_session": True}
 
 
 class _Child(subprocess.Popen[bytes]):
@@ -62,7 +55,6 @@ class _Shared:
                 stdout=subprocess.PIPE,
                 stderr=subprocess.STDOUT,
                 env=variables,
-                **OWN_GROUP,
             )
         except BaseException:
             self.release()

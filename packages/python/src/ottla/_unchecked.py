@@ -25,7 +25,7 @@ def _check_at_exit() -> None:
     try:
         check_all()
     except OttlaError as error:
-        # The reads of an interrupted program can be incomplete.
+        # Ctrl-C ends the broker too.
         if isinstance(getattr(sys, "last_value", None), KeyboardInterrupt):
             return
         sys.stdout.flush()

@@ -140,7 +140,7 @@ def pytest_runtest_teardown(item: pytest.Item) -> Iterator[None]:
 
 
 def pytest_keyboard_interrupt() -> None:
-    """The reads and calls of an interrupted test can be incomplete."""
+    """Ctrl-C ends the brokers too."""
     unchecked.clear()
     open_calls.clear()
 
