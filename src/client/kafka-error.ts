@@ -4,7 +4,7 @@ import { ErrorCode, errorName } from '../wire/index.ts';
 /** For responses without a message. Other codes are clear from their names. */
 const MEANINGS: Readonly<Record<number, string>> = {
   [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]: 'the topic or partition does not exist',
-  [ErrorCode.UNKNOWN_TOPIC_ID]: 'the topic was deleted; a topic with its name is a new one',
+  [ErrorCode.UNKNOWN_TOPIC_ID]: 'the topic was deleted, and any topic with its name is a new one',
   [ErrorCode.LEADER_NOT_AVAILABLE]: 'the partition has no leader',
   [ErrorCode.INVALID_TOPIC_EXCEPTION]: 'the name is invalid, or the topic is internal',
   [ErrorCode.MESSAGE_TOO_LARGE]: 'the record is larger than max.message.bytes of the topic',

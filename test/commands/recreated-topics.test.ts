@@ -136,6 +136,25 @@ test.each([
   expect(await kafka.records('orders')).toHaveLength(4);
 });
 
+test('`topics empty` leaves a topic that is created again after its first look at the metadata', async () => {
+  const kafka = await withOrders();
+  let looks = 0;
+  const away = kafka.addFault({ api: 'Metadata', clientId: 'slow', when: () => ++looks > 1, close: 'before' });
+  const running = run(kafka, 'topics empty orders -X client.id=slow');
+  await away.wait();
+  await recreate(kafka);
+  away.remove();
+  expect(await running).toMatchObject({ code: 1, err: expect.stringContaining('created again') });
+  expect(await kafka.records('orders')).toHaveLength(4);
+});
+
+test('a reset reports its commit although the broker is gone afterwards', async () => {
+  const kafka = await withOrders();
+  const sent = kafka.addFault({ api: 'OffsetCommit', delay: 0 });
+  kafka.addFault({ api: 'Metadata', when: () => sent.count > 0, close: 'before' });
+  expect(await run(kafka, 'groups reset billing --shift-by 1 --execute --timeout 3s')).toMatchObject({ code: 0 });
+});
+
 test('the console changes no topic that was created again after its dialog opened', async () => {
   const kafka = await withOrders();
   const { call } = callsTo(await kafka.openConsole());
@@ -144,7 +163,7 @@ test('the console changes no topic that was created again after its dialog opene
   await recreate(kafka);
   await expect(call('reset', { group: 'new', offsets })).rejects.toThrow('created again');
   await expect(call('emptyTopic', shown)).rejects.toThrow('created again');
-  await expect(call('deleteTopic', shown)).rejects.toThrow(/^missing: .*a topic with its name is a new one/);
+  await expect(call('deleteTopic', shown)).rejects.toThrow(/^missing: .*topic with its name is a new one/);
   await expect(call('deleteTopic', { ...shown, topicId: 'x' })).rejects.toThrow('must be the id of a topic');
   expect([await offsetsOf(kafka, 'new'), (await kafka.records('orders')).length]).toEqual([[], 4]);
 });

@@ -1,10 +1,10 @@
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
-import { KafkaError, type Outcome } from '../kafka-error.ts';
+import { allSucceeded, KafkaError, type Outcome } from '../kafka-error.ts';
 import { partitionName, type PartitionOffset } from '../partitions.ts';
 import { deleteRecords } from './log-offsets.ts';
 import type { WithTopicId } from './same-topics.ts';
-import { partitionsOf } from './topics.ts';
+import { describeTopics } from './topics.ts';
 
 /** As the offset of DeleteRecords. */
 const HIGH_WATERMARK = -1;
@@ -24,10 +24,11 @@ export async function emptyTopic(
   topic: string,
   { partitions, before = HIGH_WATERMARK, topicId }: Extent = {},
 ): Promise<(PartitionOffset & Outcome)[]> {
-  const chosen = partitions?.map((partition) => ({ topic, partition })) ?? (await partitionsOf(client, [topic]));
+  const [seen] = partitions === undefined ? allSucceeded(await describeTopics(client, [topic])) : [];
+  const chosen = partitions ?? seen?.partitions.map(({ partition }) => partition) ?? [];
   const results = await deleteRecords(
     client,
-    chosen.map((each) => ({ ...each, topicId, offset: before })),
+    chosen.map((partition) => ({ topic, partition, topicId: topicId ?? seen?.id, offset: before })),
   );
   return results.map((each) =>
     each.error?.code === ErrorCode.POLICY_VIOLATION

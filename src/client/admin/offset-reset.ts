@@ -1,13 +1,13 @@
 import { counted } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
-import { allSucceeded, KafkaError, type Outcome } from '../kafka-error.ts';
+import { allSucceeded, asValue, KafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
 import { commitOffsets, committedOffsets } from './group-offsets.ts';
 import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
 import { canBeHidden } from './rights.ts';
-import { checkSameTopics, sameTopicCheck, type WithTopicId } from './same-topics.ts';
+import { findRecreatedTopic, sameTopicCheck, type WithTopicId } from './same-topics.ts';
 import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
 import { describeNewestTopics } from './topics.ts';
 
@@ -56,14 +56,17 @@ export async function resetOffsets(
   const obstacle = resetObstacle(group);
   if (obstacle !== undefined) throw obstacle;
   const commit = group.type === 'share' ? alterShareOffsets : commitOffsets;
-  const results = await commit(client, group.groupId, offsets, { guard: () => checkSameTopics(client, offsets) });
+  const guard = async (): Promise<void> => {
+    const recreated = await findRecreatedTopic(client, offsets);
+    if (recreated !== undefined) throw recreated;
+  };
+  const results = await commit(client, group.groupId, offsets, { guard });
   // Requests for share groups and for older brokers have no topic ids, and a topic can be replaced while they are on their way.
   const committed = offsets.filter((_, at) => results[at]?.error === undefined);
-  await checkSameTopics(
-    client,
-    committed,
-    `, so group ${group.groupId} may have wrong offsets for it; reset them again`,
-  );
+  const advice = `, so group ${group.groupId} may have wrong offsets for it; reset them again`;
+  // A failure of this check must not hide the commit: a repeated shift would apply twice.
+  const recreated = await findRecreatedTopic(client, committed, advice).catch((error: unknown) => void asValue(error));
+  if (recreated !== undefined) throw recreated;
   return results;
 }
 

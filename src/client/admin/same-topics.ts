@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
-import { allSucceeded, KafkaError } from '../kafka-error.ts';
+import { KafkaError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partitions.ts';
 
 export interface WithTopicId {
@@ -30,15 +30,14 @@ export function sameTopicCheck(
   };
 }
 
-/** Asks all brokers, and rejects if a topic no longer has its `topicId`. */
-export async function checkSameTopics(
+/** Refreshes the metadata, and returns an error if a topic no longer has its `topicId`. Rejects if no broker answers. */
+export async function findRecreatedTopic(
   client: Client,
   partitions: readonly (TopicPartition & WithTopicId)[],
   advice?: string,
-): Promise<void> {
+): Promise<KafkaError | undefined> {
   const identified = partitions.filter(({ topicId }) => topicId !== undefined);
-  if (identified.length === 0) return;
-  await client.newestMetadata(identified.map(({ topic }) => topic));
-  const checkTopic = sameTopicCheck(client, identified, advice);
-  allSucceeded(identified.map((each) => ({ error: checkTopic(each) })));
+  if (identified.length === 0) return undefined;
+  await client.metadata(identified.map(({ topic }) => topic));
+  return identified.map(sameTopicCheck(client, identified, advice)).find((error) => error !== undefined);
 }

@@ -28,8 +28,9 @@ const actions: Record<Action, (client: Client, options: TopicOptions, session: S
     allSucceeded(await createPartitions(client, changes));
   },
   async delete(client, options) {
-    const names = (await existingTopics(client, options)).map(({ name }) => name);
-    allSucceeded(await deleteTopics(client, names));
+    const topics = await existingTopics(client, options);
+    const names = topics.map(({ name }) => name);
+    allSucceeded(await deleteTopics(client, names, topics));
   },
 };
 
