@@ -134,7 +134,7 @@ export class FolderStore implements ObjectStore {
   }
 
   async *list(prefix: string, after = ''): AsyncIterable<Outcome<readonly ObjectInfo[]>> {
-    const objects = this.#walk(prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix);
+    const objects = this.#walk(prefix.slice(0, prefix.lastIndexOf('/') + 1), prefix, after);
     for (let hasEnded = false; ;) {
       const page = await this.#attempt(async () => {
         const found: ObjectInfo[] = [];
@@ -257,17 +257,19 @@ export class FolderStore implements ObjectStore {
   }
 
   /** @param folder empty, or a key that ends with `/` */
-  async *#walk(folder: string, prefix: string): AsyncGenerator<ObjectInfo, undefined> {
+  async *#walk(folder: string, prefix: string, after: string): AsyncGenerator<ObjectInfo, undefined> {
     const entries: (FileInfo & { readonly key: string })[] = [];
     for (const name of await this.#files.names(join(this.#root, folder))) {
       const key = folder + name;
       if (key === UPLOADS || !key.startsWith(prefix)) continue;
+      // Saves a call for each earlier entry. One whose name begins `after` can be a folder with later keys.
+      if (key < after && !after.startsWith(key)) continue;
       const info = await this.#files.info(join(this.#root, key));
       if (info !== undefined) entries.push({ key: info.isDirectory ? `${key}/` : key, ...info });
     }
     entries.sort((a, b) => (a.key < b.key ? -1 : 1));
     for (const { key, size, modifiedMs, isDirectory } of entries) {
-      if (isDirectory) yield* this.#walk(key, prefix);
+      if (isDirectory) yield* this.#walk(key, prefix, after);
       else yield { key, size, modifiedMs };
     }
   }

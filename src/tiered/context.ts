@@ -16,7 +16,7 @@ export interface Ownership {
   readonly claimedAt?: number | undefined;
   /** Whether the last check found the store to which this cluster's brokers upload. */
   readonly isConfirmed: boolean;
-  /** How often `isConfirmed` has become true, or was confirmed for another claim. Each time, the store can have lost objects. */
+  /** How often the store was confirmed after a refusal or an outage, or with another claim. Each time, the store can have lost objects. */
   readonly confirmations: number;
   /** Whether deletions wait, because a copy of this cluster may need the objects. */
   isHeld(): Promise<boolean>;

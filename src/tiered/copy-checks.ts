@@ -2,12 +2,14 @@ import { Slots, within } from '../base/index.ts';
 import { failure, type StoreFailure } from '../object-store/index.ts';
 import { keyOf, partitionPrefix, type RemoteSegment } from '../remote-segments/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
-import type { TieredContext } from './context.ts';
+import { SOLE_OWNER, type TieredContext } from './context.ts';
 import type { Span } from './coverage.ts';
 
 const SEGMENTS_AT_ONCE = 8;
 /** Calls to a folder have no time limit of their own. */
 const TIMEOUT_MS = 60_000;
+/** A broker can miss that its store was replaced between two checks of the claim. */
+const SURVEY_INTERVAL_MS = 3_600_000;
 
 /** A recorded segment whose records are also on the disk. The store has lost it if the failure is `absent`; otherwise that is unknown. */
 export interface DoubtfulCopy {
@@ -25,10 +27,10 @@ export class CopyChecks {
   readonly #slots = new Slots(SEGMENTS_AT_ONCE);
   /** By segment id. */
   readonly #doubtful = new Map<string, DoubtfulCopy>();
-  /** The kind of failure that was last logged. */
-  readonly #reported = new WeakMap<RemoteSegment, StoreFailure['kind']>();
-  /** The value of `ownership.confirmations` at the last survey. */
-  readonly #surveyed = new WeakMap<PartitionLog, number>();
+  /** The partitions and reasons that were logged, until all doubts are resolved. */
+  readonly #reported = new Set<string>();
+  /** The last survey of each log, with the value of `ownership.confirmations`. */
+  readonly #surveyed = new WeakMap<PartitionLog, { readonly confirmations: number; readonly atMs: number }>();
   #outages = 0;
   #failure: StoreFailure | undefined;
 
@@ -48,7 +50,9 @@ export class CopyChecks {
 
   #resolve(id: string): void {
     this.#doubtful.delete(id);
-    if (this.#doubtful.size === 0) this.#failure = undefined;
+    if (this.#doubtful.size > 0) return;
+    this.#failure = undefined;
+    this.#reported.clear();
   }
 
   /** Forgets the segments whose records have left these logs. */
@@ -71,16 +75,19 @@ export class CopyChecks {
     return spans[results.indexOf(false)]?.from ?? end;
   }
 
-  /** Whether this broker has confirmed the store since the last survey of the log: it may be an empty one or an older copy. */
+  /** True after each new confirmation of the store, which may be an empty one or an older copy, and at an interval. */
   needsSurvey(log: PartitionLog): boolean {
-    const { ownership, metadata } = this.#context;
-    const isReady = log.config.tiering !== undefined && ownership.isConfirmed && metadata.isLoaded(log);
-    return isReady && (this.#surveyed.get(log) ?? 0) !== ownership.confirmations;
+    const { ownership, metadata, clock } = this.#context;
+    if (ownership === SOLE_OWNER || log.config.tiering === undefined) return false;
+    const last = this.#surveyed.get(log);
+    const isCurrent =
+      last?.confirmations === ownership.confirmations && clock.elapsed() - last.atMs < SURVEY_INTERVAL_MS;
+    return !isCurrent && ownership.isConfirmed && metadata.isLoaded(log);
   }
 
   /** Compares the local segments of a log with a listing of the store, so that a loss does not stay unnoticed until they expire. */
   async survey(log: PartitionLog): Promise<void> {
-    const { ownership, remote } = this.#context;
+    const { ownership, remote, clock } = this.#context;
     const { confirmations } = ownership;
     const segments = this.#localSpans(log, log.logEndOffset).map(({ segment }) => segment);
     const [first] = segments;
@@ -93,7 +100,7 @@ export class CopyChecks {
       const results = await Promise.all(unlisted.map((segment) => this.isStored(log, segment)));
       if (unlisted.some(({ id }, at) => results[at] !== true && !this.#doubtful.has(id))) return;
     }
-    this.#surveyed.set(log, confirmations);
+    this.#surveyed.set(log, { confirmations, atMs: clock.elapsed() });
   }
 
   #localSpans(log: PartitionLog, end: number): Span[] {
@@ -121,23 +128,18 @@ export class CopyChecks {
     });
   }
 
-  /** Checks again, and logs the failure once. Resolves to undefined if the store has the objects now, or the leader has deleted them. */
+  /** Checks again, and logs the first failure of a partition. Resolves to undefined if the store has the objects now, or the leader has deleted them. */
   async confirm({ log, segment }: DoubtfulCopy): Promise<StoreFailure | undefined> {
     const { metadata, logger } = this.#context;
     if ((await this.isStored(log, segment)) || !(await metadata.catchUp(segment))) return undefined;
     const found = this.#doubtful.get(segment.id)?.failure;
     if (found === undefined || metadata.catalog.entryOf(segment)?.state !== 'copy finished') return undefined;
     const { topic, partition, startOffset, endOffset, brokerId } = segment;
-    const reason =
-      found.kind === 'absent' ? `that must be copied again by broker ${brokerId}` : 'whose copy cannot be checked';
-    if (this.#reported.get(segment) !== found.kind)
-      logger.error(`local retention stops at a segment ${reason}: ${found.message}`, {
-        topic,
-        partition,
-        startOffset,
-        endOffset,
-      });
-    this.#reported.set(segment, found.kind);
+    const reason = found.kind === 'absent' ? `must be copied again by broker ${brokerId}` : 'cannot be checked';
+    const message = `a remote segment ${reason}, so it and later ones stay on the disk: ${found.message}`;
+    const key = `${topic}-${partition} ${reason}`;
+    if (!this.#reported.has(key)) logger.error(message, { topic, partition, startOffset, endOffset });
+    this.#reported.add(key);
     return (this.#failure = found);
   }
 }

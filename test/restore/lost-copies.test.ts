@@ -21,14 +21,17 @@ import {
 
 jest.setTimeout(180_000);
 
-const topics = [
-  { name: 'orders', config: { ...TIERED, 'local.retention.bytes': -2, 'local.retention.ms': 3_600_000 } },
-];
+const HOUR_MS = 3_600_000;
 const config = { 'ottla.metrics.listener': '127.0.0.1:0' };
 
-/** A broker with the offsets 0 to 3 on its disk for an hour. The first three are uploaded. */
-async function uploaded(): Promise<{ broker: TestBroker; store: string; dataDir: string; logger: RecordingLogger }> {
+/** A broker with the offsets 0 to 3 on its disk. The first three are uploaded. */
+async function uploaded(
+  localMs = HOUR_MS / 6,
+): Promise<{ broker: TestBroker; store: string; dataDir: string; logger: RecordingLogger }> {
   const [store, dataDir, logger] = [newFolder(), newFolder(), new RecordingLogger()];
+  const topics = [
+    { name: 'orders', config: { ...TIERED, 'local.retention.bytes': -2, 'local.retention.ms': localMs } },
+  ];
   const broker = await start(store, { dataDir, logger, topics, config });
   await append(broker, 'orders', [0, 1, 2, 3]);
   await broker.clock.advance('1 min');
@@ -42,7 +45,7 @@ const localSegments = (dataDir: string): number =>
 
 const untilOnlyRemote = (broker: TestBroker, dataDir: string): Promise<void> =>
   until(async () => {
-    await broker.clock.advance('1 h');
+    await broker.clock.advance('20 min');
     return localSegments(dataDir) === 1;
   });
 
@@ -111,10 +114,27 @@ test('a start finds a segment that the store has lost since the stop', async () 
   expect(objectsOf(store, 'orders', '.log')).toEqual(objects);
 });
 
+test('a lost segment is found after an outage of the store', async () => {
+  const [{ store, logger }, away] = [await uploaded(), newFolder()];
+  renameSync(store, away);
+  await until(() => warnings(logger).includes('remote storage fails'));
+  for (const name of objectsOf(away, 'orders', '.log')) rmSync(join(away, name));
+  renameSync(away, store);
+  await until(() => objectsOf(store, 'orders', '.log').length === 3);
+  expect(warnings(logger).match(/must be copied again/g)).toHaveLength(1);
+});
+
+test('a lost segment is found within an hour, long before its local retention ends', async () => {
+  const { broker, store } = await uploaded(48 * HOUR_MS);
+  rmSync(join(store, objectsOf(store, 'orders', '.log')[0] ?? ''));
+  await broker.clock.advance('1 h');
+  await until(() => objectsOf(store, 'orders', '.log').length === 3);
+});
+
 test('local retention deletes nothing while the store is away, and continues when it is back', async () => {
   const [{ broker, store, dataDir }, away] = [await uploaded(), newFolder()];
   renameSync(store, away);
-  await broker.clock.advance('2 h');
+  await broker.clock.advance('20 min');
   expect(localSegments(dataDir)).toBeGreaterThanOrEqual(4);
   expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2, 3));
   renameSync(away, store);
@@ -128,8 +148,8 @@ test('local retention stops at a segment whose copy cannot be read, and the metr
   renameSync(manifest, aside);
   symlinkSync(manifest, manifest);
   await until(async () => {
-    await broker.clock.advance('1 h');
-    return warnings(logger).includes('whose copy cannot be checked');
+    await broker.clock.advance('20 min');
+    return warnings(logger).includes('a remote segment cannot be checked');
   });
   expect(filesIn(join(dataDir, 'orders-0'))).toContain('00000000000000000001.log');
   expect(await failing(broker, 'unreachable')).toBe(1);

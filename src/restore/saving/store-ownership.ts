@@ -64,6 +64,8 @@ export class StoreOwnership implements Ownership {
   #checking: Promise<Outcome> | undefined;
   #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
   #confirmations = 0;
+  /** Whether the claim was unreadable since the last confirmation. The store may have been restored meanwhile. */
+  #wasAway = false;
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
@@ -229,6 +231,7 @@ export class StoreOwnership implements Ownership {
     if (!metadata.exists) return failure('unreachable', `${store.name} is not claimed yet`);
     const startedAt = clock.elapsed();
     const read = await readClaim(store);
+    this.#wasAway ||= !read.ok;
     if (!read.ok) return read;
     const claim = read.value;
     const running = this.#brokers.look();
@@ -239,7 +242,8 @@ export class StoreOwnership implements Ownership {
     if (claim !== undefined && isHeldHere()) {
       const current = await this.#checkCurrent();
       if (!current.ok) return current;
-      if (claim.since !== this.claimedAt || this.#confirmed === undefined) this.#confirmations++;
+      if (this.#confirmed === undefined || claim.since !== this.claimedAt || this.#wasAway) this.#confirmations++;
+      this.#wasAway = false;
       this.#confirmed = { claim, at: startedAt };
       this.#watch = new HeartbeatWatch(clock);
       origin.adopt();
