@@ -26,6 +26,8 @@ export interface Partition {
    * elections, it is the snapshot's leader epoch.
    */
   readonly cleanSinceEpoch: number;
+  /** Whether `cleanSinceEpoch` is that of such an election, and not only of a snapshot. */
+  readonly isUncleanElectionKnown: boolean;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   /** The log directory (uuid) of each replica, by position in `replicas`. */
@@ -200,6 +202,7 @@ export class TopicsDelta {
       leaderRecoveryState: record.leaderRecoveryState,
       leaderEpoch: record.leaderEpoch,
       cleanSinceEpoch: record.leaderEpoch,
+      isUncleanElectionKnown: false,
       partitionEpoch: record.partitionEpoch,
       replicas: record.replicas,
       directories: directoriesFor(record.replicas, record.directories),
@@ -297,6 +300,7 @@ export function changedPartition(before: Partition, record: PartitionChangeRecor
     leaderRecoveryState,
     leaderEpoch: newLeader ? before.leaderEpoch + 1 : before.leaderEpoch,
     cleanSinceEpoch: mayLoseRecords ? before.leaderEpoch + 1 : before.cleanSinceEpoch,
+    isUncleanElectionKnown: mayLoseRecords || before.isUncleanElectionKnown,
     partitionEpoch: before.partitionEpoch + 1,
     replicas,
     directories: record.directories ?? directoriesFor(replicas, before.directories),

@@ -21,6 +21,7 @@ export function partitionOf(changes: Partial<Partition> = {}): Partition {
     leader: 1,
     leaderRecoveryState: 0,
     cleanSinceEpoch: 0,
+    isUncleanElectionKnown: false,
     leaderEpoch: 5,
     partitionEpoch: 7,
     directories: replicas.map(() => 'AAAAAAAAAAAAAAAAAAAAAA'),

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { inSlices, isError, isFileError, type File, type Work } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
+import type { EpochStart } from './leader-epochs.ts';
 import { batchesBetween, type ReadView } from './read-plan.ts';
 import { fileIn, offsetOfFormerName, UNCONFIRMED } from './segments/file-names.ts';
 import { copyLater, freeName } from './segments/keep-as-former.ts';
@@ -11,6 +12,7 @@ interface CopiedLog {
   readonly context: SegmentContext;
   readonly config: { readonly cleanupPolicy: { readonly compact: boolean } };
   readonly isUnavailable: boolean;
+  suspectedLoss: EpochStart | undefined;
   readonly flusher: { flushLater(): Promise<void> };
   readonly disk: { report(error: unknown): void };
   view(): ReadView;
@@ -98,6 +100,7 @@ export class FormerSegments {
     fs.remove(path);
     entries.changed();
     this.#names.delete(name);
+    if (this.isEmpty) this.#log.suspectedLoss = undefined;
   }
 
   *#comparing(file: File, baseOffset: number, endOffset: number, missing: MissingBatches): Work {
@@ -126,7 +129,15 @@ export class FormerSegments {
   /** Whether neither a failover nor compaction explains a missing batch. A later epoch at its offset shows that the leader never had it. */
   #isLoss({ lastOffset, partitionLeaderEpoch }: RecordBatch, endOffset: number): boolean {
     const hasDiverged = lastOffset >= endOffset || this.#log.view().epochs.epochOf(lastOffset) > partitionLeaderEpoch;
-    return hasDiverged ? lastOffset < this.#highWatermark : !this.#log.config.cleanupPolicy.compact;
+    if (!hasDiverged) return !this.#log.config.cleanupPolicy.compact;
+    return lastOffset < this.#highWatermark || this.#isSuspected(endOffset);
+  }
+
+  #isSuspected(endOffset: number): boolean {
+    const { suspectedLoss } = this.#log;
+    if (suspectedLoss === undefined) return false;
+    const { startOffset, epoch } = suspectedLoss;
+    return startOffset >= endOffset || this.#log.view().epochs.epochOf(startOffset) >= epoch;
   }
 
   /** Remote storage may have the batches before the local ones, but only those of the leader's history. */

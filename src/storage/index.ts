@@ -27,7 +27,6 @@ export type {
   AppendOrigin,
   AppendRefused,
   EpochEnd,
-  KeptRecords,
   MarkerToCheck,
   PartitionLogOptions,
   ReadRefused,

@@ -71,11 +71,11 @@ export class LogSegments {
         (this.#kept ??= new Map()).set(segment, suffix);
   }
 
-  /** Truncates a segment. Returns the steps that change its files; with a `suffix` they first copy the removed batches to a former segment. */
-  truncate(segment: Segment, offset: number, suffix: string | undefined): DiskSteps[] {
+  /** Truncates a segment. Returns the steps that change its files; with `keepsEnd` they first copy the removed batches. */
+  truncate(segment: Segment, offset: number, keepsEnd: boolean, suffix: string): DiskSteps[] {
     const { context, onKept } = this.#options;
     const truncating = segment.truncateTo(offset);
-    return suffix !== undefined
+    return keepsEnd
       ? [keepingEndAsFormer(context, segment.baseOffset, segment.size, onKept, suffix), truncating]
       : [truncating];
   }

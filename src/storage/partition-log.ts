@@ -16,7 +16,6 @@ import type {
   AppendOptions,
   AppendRefused,
   EpochEnd,
-  KeptRecords,
   PartitionLogOptions,
   ReadRefused,
   ReadRequest,
@@ -492,17 +491,25 @@ export class PartitionLog {
     return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
   }
 
-  /** Deletes all records from `offset` on. */
-  truncateTo(offset: number, kept: KeptRecords = 'none'): void {
-    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, kept));
+  /**
+   * Call this after a truncation. The `formerSegments` then count as lost also above the high watermark, unless a leader before the
+   * unclean election of this epoch has replaced them.
+   */
+  suspectLossAtEnd(epoch: number): void {
+    this.#state.suspectedLoss = { epoch, startOffset: this.logEndOffset };
+  }
+
+  /** Deletes all records from `offset` on. They become `formerSegments` if any of them is below the offset `keptBefore`. */
+  truncateTo(offset: number, keptBefore = 0): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keptBefore));
   }
 
   /**
    * Deletes the records after the last leader epoch that this log and its leader have in common, given that `end.leaderEpoch`
    * ends at `end.endOffset` at the leader.
    */
-  truncateToEpochEnd(end: EpochEnd, kept: KeptRecords = 'none'): void {
-    this.truncateTo(divergenceFrom(this.#state, end), kept);
+  truncateToEpochEnd(end: EpochEnd, keptBefore = 0): void {
+    this.truncateTo(divergenceFrom(this.#state, end), keptBefore);
   }
 
   /** Keeps the segments from this base offset on as `formerSegments` in the next truncation. */

@@ -8,7 +8,7 @@ import { floorSegment } from './read-plan.ts';
 import { producerStateAt, replayingProducers } from './replay.ts';
 import { retentionTimestamp, segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
 import { UNCONFIRMED } from './segments/file-names.ts';
-import type { EpochEnd, KeptRecords } from './segments/log-types.ts';
+import type { EpochEnd } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
 
 /** Moves the log start offset up. */
@@ -164,7 +164,7 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
 }
 
 /** Implements `PartitionLog.truncateTo`. @throws FileError */
-export function truncateTo(log: LogState, offset: number, kept: KeptRecords): void {
+export function truncateTo(log: LogState, offset: number, keptBefore: number): void {
   assert(offset >= 0, 'the truncation offset is not negative');
   const { context, highWatermark } = log;
   if (offset >= log.logEndOffset) {
@@ -178,10 +178,10 @@ export function truncateTo(log: LogState, offset: number, kept: KeptRecords): vo
       offset,
       highWatermark,
     });
-  if (kept === 'none' || (kept === 'committed' && offset >= highWatermark)) return removeFrom(log, offset, undefined);
-  log.formerHighWatermark = kept === 'all as committed' ? log.logEndOffset : highWatermark;
+  if (offset >= keptBefore) return removeFrom(log, offset, false);
+  log.formerHighWatermark = highWatermark;
   try {
-    removeFrom(log, offset, offset >= log.formerHighWatermark ? UNCONFIRMED : '');
+    removeFrom(log, offset, true);
   } finally {
     void context.steps.add(forgettingHighWatermark(log));
   }
@@ -191,10 +191,10 @@ function* forgettingHighWatermark(log: LogState): DiskSteps {
   log.formerHighWatermark = undefined;
 }
 
-/** @param suffix that of the `FormerSegments`; undefined if the records are not kept */
-function removeFrom(log: LogState, offset: number, suffix: string | undefined): void {
+function removeFrom(log: LogState, offset: number, keepsRecords: boolean): void {
   const { segments, snapshots, context } = log;
-  if (suffix !== undefined) segments.keepFrom(offset, suffix);
+  const suffix = offset >= log.highWatermark ? UNCONFIRMED : '';
+  if (keepsRecords) segments.keepFrom(offset, suffix);
   // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
   const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
   if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
@@ -208,7 +208,7 @@ function removeFrom(log: LogState, offset: number, suffix: string | undefined): 
   } else {
     log.checkTransactions(last);
     const later = segments.all.slice(last + 1);
-    const truncating = segments.truncate(segments.all[last] as Segment, offset, suffix);
+    const truncating = segments.truncate(segments.all[last] as Segment, offset, keepsRecords, suffix);
     segments.all.length = last + 1;
     truncated(log, offset, log.deleteNewestSegments(later), ...truncating);
   }

@@ -78,6 +78,7 @@ export function newPartition(context: ControllerContext, index: number, replicas
     leaderRecoveryState: 0,
     leaderEpoch: 0,
     cleanSinceEpoch: 0,
+    isUncleanElectionKnown: false,
     partitionEpoch: 0,
     replicas,
     directories: replicas.map((id) => defaultDirectory(context, id)),

@@ -1,6 +1,6 @@
 import { assert, isError, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type Partition } from '../../metadata/index.ts';
-import type { EpochEnd, KeptRecords, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
+import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt } from '../../wire/records/index.ts';
 import type { LeaderTraffic } from '../leader.ts';
@@ -46,7 +46,7 @@ export class PartitionFollower implements Replica {
   #log: PartitionLog;
   #leader: number;
   #leaderEpoch: number;
-  #cleanSinceEpoch: number;
+  #elections: Pick<Partition, 'cleanSinceEpoch' | 'isUncleanElectionKnown'>;
   readonly #traffic: LeaderTraffic;
   readonly #keepsCommitted: FollowerOptions['keepsCommitted'];
   readonly #onTruncated: FollowerOptions['onTruncated'];
@@ -77,7 +77,7 @@ export class PartitionFollower implements Replica {
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
-    this.#cleanSinceEpoch = partition.cleanSinceEpoch;
+    this.#elections = partition;
     this.#traffic = traffic;
     this.#keepsCommitted = keepsCommitted;
     this.#onTruncated = onTruncated;
@@ -153,11 +153,12 @@ export class PartitionFollower implements Replica {
   }
 
   /** Takes over a new leader epoch. Returns false if the epoch is unchanged, so that the fetcher can continue. */
-  update({ leader, leaderEpoch, cleanSinceEpoch }: Partition): boolean {
+  update(partition: Partition): boolean {
+    const { leader, leaderEpoch } = partition;
     if (leaderEpoch <= this.#leaderEpoch) return false;
     this.#leader = leader;
     this.#leaderEpoch = leaderEpoch;
-    this.#cleanSinceEpoch = cleanSinceEpoch;
+    this.#elections = partition;
     this.#lag = undefined;
     this.#truncateWithoutEpochs();
     // Waiting Fetch requests with the earlier leader epoch end with an error.
@@ -270,24 +271,30 @@ export class PartitionFollower implements Replica {
 
   /** Deletes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
   truncateToEpochEnd(end: EpochEnd): void {
-    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#kept));
+    const { log } = this;
+    const { logEndOffset } = log;
+    const keptBefore = this.#keptBefore;
+    const { cleanSinceEpoch, isUncleanElectionKnown } = this.#elections;
+    // After a kill, the leader has all acknowledged records. A power loss has probably hit the leader too.
+    const mayBeAcknowledged = this.#isAfterPowerLoss && isUncleanElectionKnown && keptBefore === logEndOffset;
+    this.#truncate(() => log.truncateToEpochEnd(end, keptBefore));
+    if (mayBeAcknowledged && log.logEndOffset < logEndOffset) log.suspectLossAtEnd(cleanSinceEpoch);
   }
 
   truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
     this.#formerEndOffset = this.log.logEndOffset;
-    this.#truncate(() => this.log.truncateTo(offset, this.#kept), onDamaged);
+    this.#truncate(() => this.log.truncateTo(offset, this.#keptBefore), onDamaged);
   }
 
   /**
-   * The high watermark lags, by seconds after a crash, so it does not limit the committed records that precede an unclean election.
-   * If the brokers were only killed, the leader still has those. A power loss has probably hit the leader too.
+   * The end of the records that may be committed. The high watermark lags, by seconds after a crash, so it does not limit those that
+   * precede an unclean election.
    */
-  get #kept(): KeptRecords {
+  get #keptBefore(): number {
     const { log } = this;
-    if (!this.#keepsCommitted(log.topic)) return 'none';
+    if (!this.#keepsCommitted(log.topic)) return 0;
     // A log with a later epoch has agreed with a leader since that election.
-    if (log.latestEpoch >= this.#cleanSinceEpoch) return 'committed';
-    return this.#isAfterPowerLoss ? 'all as committed' : 'all';
+    return log.latestEpoch < this.#elections.cleanSinceEpoch ? log.logEndOffset : log.highWatermark;
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */

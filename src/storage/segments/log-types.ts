@@ -171,11 +171,3 @@ export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
 }
-
-/**
- * The records of a truncation that become `FormerSegments`:
- * - `committed`: all of them if any is below the high watermark.
- * - `all`: those below the high watermark count as a loss if the leader lacks them.
- * - `all as committed`: all count as a loss.
- */
-export type KeptRecords = 'none' | 'committed' | 'all' | 'all as committed';

@@ -98,6 +98,32 @@ test.each([
   }),
 );
 
+test.each(['a power loss of the others', 'a metadata snapshot'])(
+  'records that an ordinary failover has replaced are no loss after %s',
+  (event) =>
+    staged(
+      async (stage, first, second, third) => {
+        const { cluster, client } = stage;
+        await stage.create();
+        cluster.network.separate(first.host, [second.host, third.host]);
+        await client.produceAttempt(0, 'record 99', {}, 50)(1);
+        await crash(stage, Object.assign(first, { reboots: 1 }));
+        cluster.network.heal();
+        await cluster.time.sleep(6_000);
+        await stage.produce();
+        if (event === 'a metadata snapshot') await stage.configure('topic', TOPIC, 'retention.ms', '-1', 2);
+        else {
+          await crash(stage, ...[third, second].map((each) => Object.assign(each, { reboots: 1 })));
+          await stage.start(second, third);
+        }
+        await stage.start(first);
+        await cluster.time.sleep(CHECKED_MS);
+        expect([savedValues(first), await stage.reportsDamage(1)]).toEqual([['record 99'], false]);
+      },
+      event === 'a metadata snapshot' ? { 'metadata.log.max.record.bytes.between.snapshots': '1' } : {},
+    ),
+);
+
 test('if an eligible replica stays down, an unclean election can take the last leader after that minute', () =>
   staged(
     async (stage, first) => {
