@@ -90,7 +90,11 @@ test.each(['2.8', '4.0'] as const)(
 );
 
 /** Runs a command, and creates the topic again between its first request of this API and its next look at the metadata. */
-async function recreatedAfter(kafka: TestBroker, api: 'OffsetFetch' | 'OffsetCommit', line: string): Promise<Ran> {
+async function recreatedAfter(
+  kafka: TestBroker,
+  api: 'OffsetFetch' | 'OffsetCommit' | 'DeleteRecords',
+  line: string,
+): Promise<Ran> {
   const sent = kafka.addFault({ api, delay: 0 });
   const away = kafka.addFault({ api: 'Metadata', clientId: 'slow', when: () => sent.count > 0, close: 'before' });
   const running = run(kafka, `${line} -X client.id=slow`);
@@ -147,6 +151,14 @@ test('`topics empty` leaves a topic that is created again after its first look a
   expect(await running).toMatchObject({ code: 1, err: expect.stringContaining('created again') });
   expect(await kafka.records('orders')).toHaveLength(4);
 });
+
+test.each(['', ' --partition 0'])(
+  '`topics empty%s` fails if its request may have reached a new topic',
+  async (flags) => {
+    const ran = await recreatedAfter(await withOrders(), 'DeleteRecords', `topics empty orders${flags}`);
+    expect(ran).toEqual({ code: 1, out: '', err: expect.stringContaining('the new topic may have lost records') });
+  },
+);
 
 test('a reset reports its commit although the broker is gone afterwards', async () => {
   const kafka = await withOrders();

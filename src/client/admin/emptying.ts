@@ -3,7 +3,7 @@ import type { Client } from '../client.ts';
 import { allSucceeded, KafkaError, type Outcome } from '../kafka-error.ts';
 import { partitionName, type PartitionOffset } from '../partitions.ts';
 import { deleteRecords } from './log-offsets.ts';
-import type { WithTopicId } from './same-topics.ts';
+import { checkChangedTopics, type WithTopicId } from './same-topics.ts';
 import { describeTopics } from './topics.ts';
 
 /** As the offset of DeleteRecords. */
@@ -26,10 +26,15 @@ export async function emptyTopic(
 ): Promise<(PartitionOffset & Outcome)[]> {
   const [seen] = partitions === undefined ? allSucceeded(await describeTopics(client, [topic])) : [];
   const chosen = partitions ?? seen?.partitions.map(({ partition }) => partition) ?? [];
+  const knownId = topicId ?? seen?.id;
   const results = await deleteRecords(
     client,
-    chosen.map((partition) => ({ topic, partition, topicId: topicId ?? seen?.id, offset: before })),
+    chosen.map((partition) => ({ topic, partition, topicId: knownId, offset: before })),
   );
+  const emptied = results
+    .filter(({ error }) => error === undefined)
+    .map((each) => ({ ...each, topicId: knownId ?? client.knownLog(each).topicId }));
+  await checkChangedTopics(client, emptied, ', so the new topic may have lost records');
   return results.map((each) =>
     each.error?.code === ErrorCode.POLICY_VIOLATION
       ? { ...each, error: new KafkaError(each.error.code, partitionName(each), POLICY) }

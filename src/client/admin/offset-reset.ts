@@ -1,13 +1,13 @@
 import { counted } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
-import { allSucceeded, asValue, KafkaError, type Outcome } from '../kafka-error.ts';
+import { allSucceeded, KafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
 import { commitOffsets, committedOffsets } from './group-offsets.ts';
 import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
 import { canBeHidden } from './rights.ts';
-import { findRecreatedTopic, sameTopicCheck, type WithTopicId } from './same-topics.ts';
+import { checkChangedTopics, findRecreatedTopic, sameTopicCheck, type WithTopicId } from './same-topics.ts';
 import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
 import { describeNewestTopics } from './topics.ts';
 
@@ -61,12 +61,10 @@ export async function resetOffsets(
     if (recreated !== undefined) throw recreated;
   };
   const results = await commit(client, group.groupId, offsets, { guard });
-  // Requests for share groups and for older brokers have no topic ids, and a topic can be replaced while they are on their way.
+  // Requests for share groups and for older brokers have no topic ids.
   const committed = offsets.filter((_, at) => results[at]?.error === undefined);
   const advice = `, so group ${group.groupId} may have wrong offsets for it; reset them again`;
-  // A failure of this check must not hide the commit: a repeated shift would apply twice.
-  const recreated = await findRecreatedTopic(client, committed, advice).catch((error: unknown) => void asValue(error));
-  if (recreated !== undefined) throw recreated;
+  await checkChangedTopics(client, committed, advice);
   return results;
 }
 

@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
-import { KafkaError } from '../kafka-error.ts';
+import { asValue, KafkaError } from '../kafka-error.ts';
 import type { TopicPartition } from '../partitions.ts';
 
 export interface WithTopicId {
@@ -40,4 +40,17 @@ export async function findRecreatedTopic(
   if (identified.length === 0) return undefined;
   await client.metadata(identified.map(({ topic }) => topic));
   return identified.map(sameTopicCheck(client, identified, advice)).find((error) => error !== undefined);
+}
+
+/**
+ * For the end of a change whose request has no topic ids: a topic can be replaced while that is on its way. Rejects only in that case,
+ * because a failure of this check must not hide the change.
+ */
+export async function checkChangedTopics(
+  client: Client,
+  changed: readonly (TopicPartition & WithTopicId)[],
+  advice: string,
+): Promise<void> {
+  const recreated = await findRecreatedTopic(client, changed, advice).catch((error: unknown) => void asValue(error));
+  if (recreated !== undefined) throw recreated;
 }
