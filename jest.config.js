@@ -1,4 +1,4 @@
-// No test downloads anything. Each of their many processes would read these certificates, for longer than a broker takes to start.
+// No test downloads anything. Each child process would read these certificates, which can take longer than the start of a broker.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 /** Packages without a CommonJS build. Jest converts them like the sources. */

@@ -1,6 +1,6 @@
 /**
  * Behind a proxy, NODE_EXTRA_CA_CERTS is set for npm. Each start of Node then reads these certificates, which can take longer than the
- * start of a broker. The suites start thousands of processes, so only their downloads get the variable.
+ * start of a broker. The suites start many processes, so only their downloads get the variable.
  */
 const NAME = 'NODE_EXTRA_CA_CERTS';
 const HIDDEN_NAME = 'COMPAT_EXTRA_CA_CERTS';

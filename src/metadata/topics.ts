@@ -26,7 +26,7 @@ export interface Partition {
    * elections, it is the snapshot's leader epoch.
    */
   readonly cleanSinceEpoch: number;
-  /** Whether `cleanSinceEpoch` is that of such an election, and not only of a snapshot. */
+  /** Whether `cleanSinceEpoch` comes from an election that can lose records, rather than from a snapshot. */
   readonly isUncleanElectionKnown: boolean;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];

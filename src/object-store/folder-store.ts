@@ -262,7 +262,7 @@ export class FolderStore implements ObjectStore {
     for (const name of await this.#files.names(join(this.#root, folder))) {
       const key = folder + name;
       if (key === UPLOADS || !key.startsWith(prefix)) continue;
-      // Saves a call for each earlier entry. One whose name begins `after` can be a folder with later keys.
+      // Skips earlier entries without a call. A key that is a prefix of `after` can be a folder with later keys.
       if (key < after && !after.startsWith(key)) continue;
       const info = await this.#files.info(join(this.#root, key));
       if (info !== undefined) entries.push({ key: info.isDirectory ? `${key}/` : key, ...info });

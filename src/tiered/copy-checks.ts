@@ -27,10 +27,11 @@ export class CopyChecks {
   readonly #slots = new Slots(SEGMENTS_AT_ONCE);
   /** By segment id. */
   readonly #doubtful = new Map<string, DoubtfulCopy>();
-  /** The partitions and reasons that were logged, until all doubts are resolved. */
+  /** The partitions and reasons that were logged. Cleared when no copy is doubtful. */
   readonly #reported = new Set<string>();
   /** The last survey of each log, with the value of `ownership.confirmations`. */
   readonly #surveyed = new WeakMap<PartitionLog, { readonly confirmations: number; readonly atMs: number }>();
+  /** The number of outages that have begun. */
   #outages = 0;
   #failure: StoreFailure | undefined;
 
@@ -43,7 +44,7 @@ export class CopyChecks {
     return [...this.#doubtful.values()].sort((a, b) => a.segment.startOffset - b.segment.startOffset);
   }
 
-  /** The last confirmed failure, until all doubts are resolved. */
+  /** The last confirmed failure; undefined when no copy is doubtful. */
   get failure(): StoreFailure | undefined {
     return this.#failure;
   }
@@ -68,7 +69,7 @@ export class CopyChecks {
   /** For local retention. Resolves to the first offset whose copy is not found, or to `end`. */
   async storedEnd(log: PartitionLog, end: number): Promise<number> {
     const spans = this.#localSpans(log, end);
-    // Segments pile up behind a lasting doubt, and need no requests until it is resolved.
+    // Later segments cannot be deleted before a doubtful one, so they need no requests.
     const [first] = spans;
     if (first !== undefined && this.#doubtful.has(first.segment.id)) return first.from;
     const results = await Promise.all(spans.map(({ segment }) => this.isStored(log, segment)));
@@ -98,6 +99,7 @@ export class CopyChecks {
       );
       const unlisted = segments.filter(({ id, sizeInBytes }) => sizes.get(id) !== sizeInBytes);
       const results = await Promise.all(unlisted.map((segment) => this.isStored(log, segment)));
+      // The next round repeats the survey if an outage has skipped a check.
       if (unlisted.some(({ id }, at) => results[at] !== true && !this.#doubtful.has(id))) return;
     }
     this.#surveyed.set(log, { confirmations, atMs: clock.elapsed() });

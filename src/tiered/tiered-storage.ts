@@ -253,30 +253,36 @@ export class TieredStorage {
     await Promise.all([
       ...tasks.flat(),
       this.#task('mark', () => this.#markAllCopied()),
-      this.#task('repair', () => this.#repairCopies()),
+      this.#task('repair', () => this.#surveyCopies().then(() => this.#repairCopies())),
       this.#sweepDeletedTopics(),
     ]);
     await endRound(async () => metadata.isComplete && (await ownership.check()).ok);
   }
 
-  /** Looks for the lost copies of local segments, and uploads those of this broker again. */
-  async #repairCopies(): Promise<void> {
-    const { replicas, nodeId, ownership } = this.#options;
-    const checks = this.#checks;
-    const mayGoOn = async (): Promise<boolean> => !this.#isClosed && (await ownership.check()).ok;
-    for (const log of [...replicas.logs()].filter((each) => checks.needsSurvey(each))) {
+  async #mayUseStore(): Promise<boolean> {
+    return !this.#isClosed && (await this.#context.ownership.check()).ok;
+  }
+
+  async #surveyCopies(): Promise<void> {
+    for (const log of [...this.#options.replicas.logs()].filter((each) => this.#checks.needsSurvey(each))) {
       await this.#turns.pass();
-      if (!(await mayGoOn())) return;
-      await checks.survey(log);
+      if (!(await this.#mayUseStore())) return;
+      await this.#checks.survey(log);
     }
+  }
+
+  /** Checks the doubtful copies again, and uploads the lost ones of this broker. */
+  async #repairCopies(): Promise<void> {
+    const { replicas, nodeId } = this.#options;
+    const checks = this.#checks;
     checks.keepOf(replicas.logs());
     const stopped = new Set<PartitionLog>();
     for (const copy of checks.doubtful) {
       const { log, segment } = copy;
       const isRepairable = (failure: StoreFailure): boolean => failure.kind === 'absent' && segment.brokerId === nodeId;
-      // A lasting doubt costs one check in a round, however many segments of its log follow.
+      // After a copy that stays doubtful, the later ones of its log get no requests unless this broker can repair them.
       if (stopped.has(log) && !isRepairable(copy.failure)) continue;
-      if (!(await mayGoOn())) return;
+      if (!(await this.#mayUseStore())) return;
       const failure = await checks.confirm(copy);
       if (failure === undefined) continue;
       if (isRepairable(failure)) await this.#task(`copy ${segment.id}`, () => this.#copier.copyAgain(log, segment));
