@@ -43,7 +43,7 @@ function partition(index: number): Partition {
     leader: 1,
     leaderRecoveryState: 0,
     cleanSinceEpoch: 0,
-    isUncleanElectionKnown: false,
+    completeSinceEpoch: 0,
     leaderEpoch: 0,
     partitionEpoch: 0,
     replicas: [1],

@@ -24,20 +24,15 @@ export { LocalCluster, type LocalClusterOptions } from './local-cluster.ts';
 export { LocalController, type LocalControllerOptions } from './local-controller.ts';
 export { Configs, ConfigResourceType, type ConfigResource } from './configs.ts';
 export {
-  acceptsReplicas,
   credentialRecord,
-  directoryOf,
   incrementalChanges,
-  isOnline,
-  LOST,
   malformedChanges,
-  MIGRATING,
-  UNASSIGNED,
   replacingChanges,
   tokenHmac,
   type ControllerApi,
   type ControllerApis,
 } from './controller/index.ts';
+export { acceptsReplicas, directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';
 export type { DelegationToken } from './delegation-tokens.ts';
 export { MetadataDelta, type MetadataListener } from './delta.ts';
 export {
@@ -63,7 +58,16 @@ export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './princip
 export { PRODUCER_ID_BLOCK_SIZE, type ProducerIds } from './producer-ids.ts';
 export { ScramMechanism, type ScramCredential, type ScramCredentials } from './scram-credentials.ts';
 export { isValidTopicName, METADATA_TOPIC, METADATA_TOPIC_ID, topicNameProblem } from './topic-name.ts';
-export { NO_LEADER, RECOVERED, RECOVERING, Topics, type Partition, type Topic, type TopicChange } from './topics.ts';
+export {
+  electableIn,
+  NO_LEADER,
+  RECOVERED,
+  RECOVERING,
+  Topics,
+  type Partition,
+  type Topic,
+  type TopicChange,
+} from './topics.ts';
 export { findClusterId, RemoteCluster } from './remote/index.ts';
 export type { ForwardedClient, NotForwarded, RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';

@@ -101,7 +101,7 @@ function contentOf(image: MetadataImage): unknown {
       // No record stores this field.
       .map((topic) => ({
         ...topic,
-        partitions: topic.partitions.map((each) => ({ ...each, isUncleanElectionKnown: false })),
+        partitions: topic.partitions.map((each) => ({ ...each, completeSinceEpoch: 0 })),
       }))
       .sort((a, b) => (a.id < b.id ? -1 : 1)),
     brokers: [...image.brokers.values()],

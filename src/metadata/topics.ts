@@ -1,4 +1,5 @@
 import { assert, ZERO_UUID } from '../base/index.ts';
+import { directoryOf, LOST, MIGRATING } from './directories.ts';
 import { ImmutableMap } from './immutable-map.ts';
 import { collisionKey } from './topic-name.ts';
 import type { PartitionChangeRecord, PartitionRecord, TopicRecord } from '../wire/messages/index.ts';
@@ -26,8 +27,8 @@ export interface Partition {
    * elections, it is the snapshot's leader epoch.
    */
   readonly cleanSinceEpoch: number;
-  /** Whether `cleanSinceEpoch` comes from an election that can lose records, rather than from a snapshot. */
-  readonly isUncleanElectionKnown: boolean;
+  /** Like `cleanSinceEpoch`, but without the returns of a last leader that was only killed: its files had all records. */
+  readonly completeSinceEpoch: number;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   /** The log directory (uuid) of each replica, by position in `replicas`. */
@@ -202,7 +203,7 @@ export class TopicsDelta {
       leaderRecoveryState: record.leaderRecoveryState,
       leaderEpoch: record.leaderEpoch,
       cleanSinceEpoch: record.leaderEpoch,
-      isUncleanElectionKnown: false,
+      completeSinceEpoch: record.leaderEpoch,
       partitionEpoch: record.partitionEpoch,
       replicas: record.replicas,
       directories: directoriesFor(record.replicas, record.directories),
@@ -284,6 +285,24 @@ function directoriesFor(replicas: readonly number[], directories: readonly strin
   return directories.length === replicas.length ? directories : replicas.map(() => ZERO_UUID);
 }
 
+/** The replicas that a controller elects without an unclean election. */
+export const electableIn = (partition: Partition): number[] => [
+  ...partition.isr,
+  ...partition.eligibleLeaderReplicas,
+  ...partition.lastKnownEligibleLeaderReplicas,
+];
+
+/**
+ * Whether the leader of the next epoch may lack records. After a power loss, an Ottla broker assigns its replica to the directory LOST
+ * before the election. A broker whose directory is MIGRATING cannot show that.
+ */
+function mayBeIncomplete(before: Partition, { leader, leaderRecoveryState }: PartitionChangeRecord): boolean {
+  if (leaderRecoveryState === RECOVERING && !electableIn(before).includes(leader)) return true;
+  return (
+    before.leader === NO_LEADER && electableIn(before).some((id) => [LOST, MIGRATING].includes(directoryOf(before, id)))
+  );
+}
+
 /** The merge rules of Kafka's PartitionRegistration: a new leader raises the leader epoch, any change the partition epoch. */
 export function changedPartition(before: Partition, record: PartitionChangeRecord): Partition {
   const newLeader = record.leader !== NO_LEADER_CHANGE;
@@ -300,7 +319,7 @@ export function changedPartition(before: Partition, record: PartitionChangeRecor
     leaderRecoveryState,
     leaderEpoch: newLeader ? before.leaderEpoch + 1 : before.leaderEpoch,
     cleanSinceEpoch: mayLoseRecords ? before.leaderEpoch + 1 : before.cleanSinceEpoch,
-    isUncleanElectionKnown: mayLoseRecords || before.isUncleanElectionKnown,
+    completeSinceEpoch: mayBeIncomplete(before, record) ? before.leaderEpoch + 1 : before.completeSinceEpoch,
     partitionEpoch: before.partitionEpoch + 1,
     replicas,
     directories: record.directories ?? directoriesFor(replicas, before.directories),

@@ -21,7 +21,7 @@ export function partitionOf(changes: Partial<Partition> = {}): Partition {
     leader: 1,
     leaderRecoveryState: 0,
     cleanSinceEpoch: 0,
-    isUncleanElectionKnown: false,
+    completeSinceEpoch: 0,
     leaderEpoch: 5,
     partitionEpoch: 7,
     directories: replicas.map(() => 'AAAAAAAAAAAAAAAAAAAAAA'),

@@ -362,7 +362,6 @@ export class Replicas {
       partition,
       traffic: this.#trafficOf(topic.name),
       keepsCommitted: (name) => !this.#logs.acceptsLoss(name, this.#image ?? image),
-      isAfterPowerLoss: this.#logs.isAfterPowerLoss(log),
       onTruncated: (truncated) => this.#moves.truncated(truncated),
       onDamaged: (damaged, error) => this.#takeOffline(damaged, error),
     });

@@ -1,6 +1,7 @@
 import type { Logger } from '../base/index.ts';
 import {
   directoryOf,
+  electableIn,
   LOST,
   MIGRATING,
   NO_LEADER,
@@ -145,13 +146,6 @@ export class WithheldReplicas {
     return directory === undefined ? [] : [{ topicId, partition, directoryId: directory.directoryId }];
   }
 }
-
-/** The replicas that a controller elects without a comparison of logs. */
-const electableIn = ({ isr, eligibleLeaderReplicas, lastKnownEligibleLeaderReplicas }: Partition): number[] => [
-  ...isr,
-  ...eligibleLeaderReplicas,
-  ...lastKnownEligibleLeaderReplicas,
-];
 
 /** Whether the partition has no leader, and a withheld candidate. */
 export const isWithheldWithoutLeader = (state: Partition): boolean =>

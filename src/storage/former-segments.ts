@@ -1,7 +1,6 @@
 import { dirname } from 'node:path';
 import { inSlices, isError, isFileError, type File, type Work } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import type { EpochStart } from './leader-epochs.ts';
 import { batchesBetween, type ReadView } from './read-plan.ts';
 import { fileIn, offsetOfFormerName, UNCONFIRMED } from './segments/file-names.ts';
 import { copyLater, freeName } from './segments/keep-as-former.ts';
@@ -12,18 +11,24 @@ interface CopiedLog {
   readonly context: SegmentContext;
   readonly config: { readonly cleanupPolicy: { readonly compact: boolean } };
   readonly isUnavailable: boolean;
-  suspectedLoss: EpochStart | undefined;
   readonly flusher: { flushLater(): Promise<void> };
   readonly disk: { report(error: unknown): void };
   view(): ReadView;
 }
 
-interface Comparison {
-  readonly endOffset: number;
+interface ReplicaState {
+  /** Whether the log has all records that it will get back. */
   readonly isInSync: boolean;
+  /** No leader after this epoch has lacked acknowledged records. */
+  readonly completeSinceEpoch: number;
+  /** Returns the folder for the batches that the log lacks. */
+  readonly makeFolder: (isLoss: boolean) => string;
+}
+
+interface Comparison extends ReplicaState {
+  readonly endOffset: number;
   /** False after the log was truncated or closed. */
   readonly isCurrent: () => boolean;
-  readonly makeFolder: (isLoss: boolean) => string;
 }
 
 /**
@@ -51,12 +56,8 @@ export class FormerSegments {
     this.#names.add(name);
   }
 
-  /**
-   * Removes the files whose offsets the log has passed. A disk failure takes the log offline.
-   * @param isInSync whether the log has all records that it will get back
-   * @param makeFolder returns the folder for the batches that it lacks
-   */
-  async removeCopied(isInSync: boolean, makeFolder: Comparison['makeFolder']): Promise<void> {
+  /** Removes the files whose offsets the log has passed. A disk failure takes the log offline. */
+  async removeCopied(replica: ReplicaState): Promise<void> {
     if (this.#isRunning) return;
     this.#isRunning = true;
     try {
@@ -65,11 +66,11 @@ export class FormerSegments {
       const isCurrent = (): boolean => !this.#log.isUnavailable && this.#log.view().truncations === truncations;
       const isPassed = (index: number): boolean =>
         (offsetOfFormerName(names[index + 1] ?? '') ?? Infinity) <= writtenEndOffset;
-      const due = names.filter((_, index) => isInSync || isPassed(index));
+      const due = names.filter((_, index) => replica.isInSync || isPassed(index));
       if (due.length === 0 || !isCurrent()) return;
       await this.#log.flusher.flushLater();
       for (const name of due)
-        if (isCurrent()) await this.#remove(name, { endOffset: writtenEndOffset, isInSync, isCurrent, makeFolder });
+        if (isCurrent()) await this.#remove(name, { ...replica, endOffset: writtenEndOffset, isCurrent });
     } catch (error) {
       if (!this.#log.isUnavailable) this.#log.disk.report(error);
     } finally {
@@ -77,14 +78,15 @@ export class FormerSegments {
     }
   }
 
-  async #remove(name: string, { endOffset, isInSync, isCurrent, makeFolder }: Comparison): Promise<void> {
+  async #remove(name: string, comparison: Comparison): Promise<void> {
+    const { endOffset, isInSync, isCurrent, makeFolder } = comparison;
     const { fs, clock, directory, entries } = this.#log.context;
     const path = fileIn(directory, name);
     if (fs.info(path) !== undefined) {
       const file = fs.open(path);
       try {
         const missing = new MissingBatches();
-        const steps = this.#comparing(file, offsetOfFormerName(name) ?? 0, endOffset, missing);
+        const steps = this.#comparing(file, offsetOfFormerName(name) ?? 0, comparison, missing);
         await inSlices(clock, { next: () => (isCurrent() ? steps.next() : steps.return()) });
         if (!isCurrent() || (!isInSync && missing.lastOffset >= endOffset)) return;
         if (missing.ranges.length > 0) await this.#save(path, missing, makeFolder(missing.isLoss));
@@ -100,11 +102,10 @@ export class FormerSegments {
     fs.remove(path);
     entries.changed();
     this.#names.delete(name);
-    if (this.isEmpty) this.#log.suspectedLoss = undefined;
   }
 
-  *#comparing(file: File, baseOffset: number, endOffset: number, missing: MissingBatches): Work {
-    const copies = this.#batches(baseOffset, endOffset);
+  *#comparing(file: File, baseOffset: number, comparison: Comparison, missing: MissingBatches): Work {
+    const copies = this.#batches(baseOffset, comparison.endOffset);
     let copy = copies.next().value;
     // With Infinity, the scan would check trailing zeros in a single step.
     for (const section of survivingBatchesInSteps(file, baseOffset, Number.MAX_SAFE_INTEGER)) {
@@ -113,7 +114,7 @@ export class FormerSegments {
       const { batch, position } = section;
       for (; copy !== undefined && copy.lastOffset < batch.lastOffset; copy = copies.next().value) yield;
       const isCopied = copy !== undefined && isSameBatch(copy, batch);
-      if (!isCopied && !this.#isExpired(batch)) missing.add(batch, position, this.#isLoss(batch, endOffset));
+      if (!isCopied && !this.#isExpired(batch)) missing.add(batch, position, this.#isLoss(batch, comparison));
     }
   }
 
@@ -127,17 +128,14 @@ export class FormerSegments {
   }
 
   /** Whether neither a failover nor compaction explains a missing batch. A later epoch at its offset shows that the leader never had it. */
-  #isLoss({ lastOffset, partitionLeaderEpoch }: RecordBatch, endOffset: number): boolean {
-    const hasDiverged = lastOffset >= endOffset || this.#log.view().epochs.epochOf(lastOffset) > partitionLeaderEpoch;
+  #isLoss({ lastOffset, partitionLeaderEpoch }: RecordBatch, { endOffset, completeSinceEpoch }: Comparison): boolean {
+    const { epochs } = this.#log.view();
+    const hasDiverged = lastOffset >= endOffset || epochs.epochOf(lastOffset) > partitionLeaderEpoch;
     if (!hasDiverged) return !this.#log.config.cleanupPolicy.compact;
-    return lastOffset < this.#highWatermark || this.#isSuspected(endOffset);
-  }
-
-  #isSuspected(endOffset: number): boolean {
-    const { suspectedLoss } = this.#log;
-    if (suspectedLoss === undefined) return false;
-    const { startOffset, epoch } = suspectedLoss;
-    return startOffset >= endOffset || this.#log.view().epochs.epochOf(startOffset) >= epoch;
+    // An election that loses records follows an epoch without a leader, so the next epoch can only be that of a failover.
+    const failover = partitionLeaderEpoch + 1;
+    const isUnacknowledged = completeSinceEpoch <= failover || epochs.entries.some(({ epoch }) => epoch === failover);
+    return lastOffset < this.#highWatermark || !isUnacknowledged;
   }
 
   /** Remote storage may have the batches before the local ones, but only those of the leader's history. */

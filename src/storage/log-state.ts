@@ -8,7 +8,7 @@ import { endOfListable, findAborted, segmentsWithMarkers, transactionsOf } from 
 import { DiskFailure } from './disk-failure.ts';
 import { EpochCheckpoint } from './epoch-checkpoint.ts';
 import { LogCompaction } from './compaction/log-compaction.ts';
-import type { EpochStart, LeaderEpochs } from './leader-epochs.ts';
+import type { LeaderEpochs } from './leader-epochs.ts';
 import { LogFlusher } from './log-flusher.ts';
 import { LogReader } from './log-reader.ts';
 import { LogSegments } from './log-segments.ts';
@@ -60,8 +60,6 @@ export class LogState {
   highWatermark = 0;
   /** The high watermark before a truncation, until the removed records are kept. After a crash, it shows that they were committed. */
   formerHighWatermark: number | undefined;
-  /** See `PartitionLog.suspectLossAtEnd`. */
-  suspectedLoss: EpochStart | undefined;
   /** See `LogTiers.copiedEndOffset`. */
   copiedEndOffset = 0;
   /** See `LogTiers.checkCopiesWith`. */

@@ -491,14 +491,6 @@ export class PartitionLog {
     return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
   }
 
-  /**
-   * Call this after a truncation. The `formerSegments` then count as lost also above the high watermark, unless a leader before the
-   * unclean election of this epoch has replaced them.
-   */
-  suspectLossAtEnd(epoch: number): void {
-    this.#state.suspectedLoss = { epoch, startOffset: this.logEndOffset };
-  }
-
   /** Deletes all records from `offset` on. They become `formerSegments` if any of them is below the offset `keptBefore`. */
   truncateTo(offset: number, keptBefore = 0): void {
     if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keptBefore));

@@ -30,7 +30,7 @@ export interface ReadView extends GapBounds {
   readonly writtenEndOffset: number;
   readonly writtenEnd: number;
   readonly truncations: number;
-  readonly epochs: Pick<LeaderEpochs, 'epochOf'>;
+  readonly epochs: Pick<LeaderEpochs, 'epochOf' | 'entries'>;
 }
 
 const OUT_OF_RANGE: ReadRefused = { kind: 'refused', errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };

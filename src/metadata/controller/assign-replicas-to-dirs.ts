@@ -4,7 +4,7 @@ import type { MetadataRecord } from '../record.ts';
 import type { Answer } from './apis.ts';
 import { epochProblem } from './brokers.ts';
 import type { ControllerContext, Decision } from './context.ts';
-import { isOnline } from './directories.ts';
+import { isOnline } from '../directories.ts';
 import { electionAllowed } from './elections.ts';
 import { changePartition } from './partition-change.ts';
 

@@ -8,7 +8,7 @@ import type { MetadataRecord } from '../record.ts';
 import { NO_LEADER } from '../topics.ts';
 import type { Answer, ControllerApis } from './apis.ts';
 import type { ControllerContext, Decision } from './context.ts';
-import { directoryOf, isReserved } from './directories.ts';
+import { directoryOf, isReserved } from '../directories.ts';
 import { electionAllowed } from './elections.ts';
 import { changePartition } from './partition-change.ts';
 import { lastOffsetOf } from './partly-written.ts';

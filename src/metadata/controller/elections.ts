@@ -1,6 +1,6 @@
 import { NO_LEADER, type Partition, type Topic } from '../topics.ts';
 import type { ControllerContext } from './context.ts';
-import { directoryOf, isOnline } from './directories.ts';
+import { directoryOf, isOnline } from '../directories.ts';
 
 /**
  * Which replicas an election may choose: `preferred` the preferred replica, `online` any replica in sync, `unclean` any

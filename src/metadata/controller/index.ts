@@ -9,6 +9,5 @@ export {
 } from './machine.ts';
 export { tokenHmac } from './delegation-tokens.ts';
 export type { ControllerState } from './state.ts';
-export { acceptsReplicas, directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';
 export { credentialRecord } from './scram-credentials.ts';
 export { MISSING_TOPIC, MISSING_TOPIC_ID } from './delete-topics.ts';

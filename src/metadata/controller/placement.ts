@@ -1,7 +1,7 @@
 import { ErrorCode } from '../../wire/index.ts';
 import { NO_LEADER, type Partition } from '../topics.ts';
 import type { ControllerContext } from './context.ts';
-import { acceptsReplicas, UNASSIGNED } from './directories.ts';
+import { acceptsReplicas, UNASSIGNED } from '../directories.ts';
 import { refused, type Refusal } from './refusal.ts';
 import { StripedPlacement } from './striped-placement.ts';
 
@@ -78,7 +78,7 @@ export function newPartition(context: ControllerContext, index: number, replicas
     leaderRecoveryState: 0,
     leaderEpoch: 0,
     cleanSinceEpoch: 0,
-    isUncleanElectionKnown: false,
+    completeSinceEpoch: 0,
     partitionEpoch: 0,
     replicas,
     directories: replicas.map((id) => defaultDirectory(context, id)),

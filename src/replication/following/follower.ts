@@ -30,8 +30,6 @@ export interface FollowerOptions {
   readonly traffic: LeaderTraffic;
   /** Whether committed records that the leader lacks are kept, as `FormerSegments`. */
   readonly keepsCommitted: (topic: string) => boolean;
-  /** Whether the log was just opened after a power loss, or from a copy. */
-  readonly isAfterPowerLoss: boolean;
   /** Called after the log was truncated, possibly during the construction. */
   readonly onTruncated: (follower: PartitionFollower) => void;
   /** Called instead if the truncation has met damage, and may be half done. */
@@ -46,7 +44,7 @@ export class PartitionFollower implements Replica {
   #log: PartitionLog;
   #leader: number;
   #leaderEpoch: number;
-  #elections: Pick<Partition, 'cleanSinceEpoch' | 'isUncleanElectionKnown'>;
+  #cleanSinceEpoch: number;
   readonly #traffic: LeaderTraffic;
   readonly #keepsCommitted: FollowerOptions['keepsCommitted'];
   readonly #onTruncated: FollowerOptions['onTruncated'];
@@ -60,8 +58,6 @@ export class PartitionFollower implements Replica {
    */
   #lag: number | undefined;
   #hasEnded = false;
-  /** Until the log agrees with a leader. */
-  #isAfterPowerLoss: boolean;
   /** The log end offset before `truncateTo`. */
   #formerEndOffset = 0;
   /** The raises of the log start offset that are not durable yet. */
@@ -73,11 +69,10 @@ export class PartitionFollower implements Replica {
 
   constructor(options: FollowerOptions) {
     const { log, partition, clock, traffic, keepsCommitted, onTruncated, onDamaged } = options;
-    this.#isAfterPowerLoss = options.isAfterPowerLoss;
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
-    this.#elections = partition;
+    this.#cleanSinceEpoch = partition.cleanSinceEpoch;
     this.#traffic = traffic;
     this.#keepsCommitted = keepsCommitted;
     this.#onTruncated = onTruncated;
@@ -158,7 +153,7 @@ export class PartitionFollower implements Replica {
     if (leaderEpoch <= this.#leaderEpoch) return false;
     this.#leader = leader;
     this.#leaderEpoch = leaderEpoch;
-    this.#elections = partition;
+    this.#cleanSinceEpoch = partition.cleanSinceEpoch;
     this.#lag = undefined;
     this.#truncateWithoutEpochs();
     // Waiting Fetch requests with the earlier leader epoch end with an error.
@@ -240,7 +235,6 @@ export class PartitionFollower implements Replica {
     if (restartOffset !== undefined) log.truncateFullyAndStartAt(restartOffset);
     const outcome = log.append(records, { leaderEpoch: this.#leaderEpoch, origin: 'replication', mayStop: true });
     if (outcome.kind === 'refused') return { errorCode: outcome.errorCode, message: outcome.errorMessage };
-    this.#isAfterPowerLoss = false;
     this.#lag = Math.max(0, highWatermark - log.logEndOffset);
     // Until its followers have fetched, a new leader may have a lower high watermark than its predecessor had.
     const committed = Math.min(highWatermark, log.logEndOffset);
@@ -271,14 +265,7 @@ export class PartitionFollower implements Replica {
 
   /** Deletes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
   truncateToEpochEnd(end: EpochEnd): void {
-    const { log } = this;
-    const { logEndOffset } = log;
-    const keptBefore = this.#keptBefore;
-    const { cleanSinceEpoch, isUncleanElectionKnown } = this.#elections;
-    // After a kill, the leader has all acknowledged records. A power loss has probably hit the leader too.
-    const mayBeAcknowledged = this.#isAfterPowerLoss && isUncleanElectionKnown && keptBefore === logEndOffset;
-    this.#truncate(() => log.truncateToEpochEnd(end, keptBefore));
-    if (mayBeAcknowledged && log.logEndOffset < logEndOffset) log.suspectLossAtEnd(cleanSinceEpoch);
+    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#keptBefore));
   }
 
   truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
@@ -294,7 +281,7 @@ export class PartitionFollower implements Replica {
     const { log } = this;
     if (!this.#keepsCommitted(log.topic)) return 0;
     // A log with a later epoch has agreed with a leader since that election.
-    return log.latestEpoch < this.#elections.cleanSinceEpoch ? log.logEndOffset : log.highWatermark;
+    return log.latestEpoch < this.#cleanSinceEpoch ? log.logEndOffset : log.highWatermark;
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */

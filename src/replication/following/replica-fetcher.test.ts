@@ -108,7 +108,6 @@ class FetcherFixture {
       clock: this.clock,
       traffic: { topic: new TopicTraffic(), broker: new BrokerTraffic() },
       keepsCommitted: () => true,
-      isAfterPowerLoss: false,
       onTruncated: () => undefined,
       onDamaged: () => undefined,
     });

@@ -1,13 +1,14 @@
 /** The return of a last leader that may have lost unsynced records, although its files show no loss. */
-import { expect, test } from '@jest/globals';
+import { describe, expect, test } from '@jest/globals';
 import type { Broker } from '../../../src/broker/index.ts';
 import { DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
-import { CHECKED_MS, savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, formerFiles, savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 const GIVES_UP = 'a crashed leader may lead again without its last records';
 const HIGH_WATERMARKS = '/a/replication-offset-checkpoint';
+const EACH_CHANGE_IN_A_SNAPSHOT = { 'metadata.log.max.record.bytes.between.snapshots': '1' };
 
 async function crash({ cluster }: Stage, ...brokers: readonly Machine[]): Promise<void> {
   for (const broker of brokers) {
@@ -78,25 +79,108 @@ test('without other brokers, the last leader leads after that minute', () =>
     expect(stage.cluster.log.join()).toContain(GIVES_UP);
   }));
 
-test.each([
-  ['a power loss', true],
-  ['a kill', false],
-])('after %s, a late broker saves records above its stored high watermark; health fails: %s', (_, hasRebooted) =>
+/** Stops all brokers. Broker 1 then lacks the last record, which broker 2 has above its stored high watermark. */
+async function loseLastRecord(stage: Stage): Promise<void> {
+  const [first, second, third] = stage.cluster.brokers;
+  await stage.create();
+  const [earlier, checkpoint] = [first.fs.copy(), second.fs.readFile(HIGH_WATERMARKS)];
+  expect(await stage.client.produce(0, 'record 3')).toMatchObject({ errorCode: 0 });
+  await crash(stage, third, second, first);
+  second.fs.replaceFile(HIGH_WATERMARKS, checkpoint);
+  Object.assign(first, { fs: earlier, reboots: 1 });
+}
+
+/** Starts a broker. Returns the records that it saves, and whether it fails health checks. */
+async function savedAtReturn(stage: Stage, broker: Machine): Promise<[string[], boolean]> {
+  await stage.start(broker);
+  await stage.cluster.time.sleep(CHECKED_MS);
+  return [savedValues(broker), await stage.reportsDamage(broker.nodeId)];
+}
+
+describe('a late broker fails health checks for records above its stored high watermark', () => {
+  async function leadAlone(stage: Stage, broker: Machine): Promise<void> {
+    await stage.start(broker);
+    await stage.cluster.time.sleep(65_000);
+  }
+
+  test("if only the leader's machine has rebooted", () =>
+    staged(async (stage, first, second) => {
+      await loseLastRecord(stage);
+      await leadAlone(stage, first);
+      expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
+    }));
+
+  test('if only its own machine shows the power loss', () =>
+    staged(async (stage, first, second) => {
+      await loseLastRecord(stage);
+      await leadAlone(stage, Object.assign(first, { reboots: 0 }));
+      expect(await savedAtReturn(stage, Object.assign(second, { reboots: 1 }))).toEqual([['record 3'], true]);
+    }));
+
+  test('if it was started once before the leader', () =>
+    staged(async (stage, first, second) => {
+      await loseLastRecord(stage);
+      await stage.start(Object.assign(second, { reboots: 1 }));
+      await stage.cluster.down(second);
+      await leadAlone(stage, first);
+      expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
+    }));
+
+  test('if it is killed between its truncation and the comparison', () =>
+    staged(async (stage, first, second) => {
+      await loseLastRecord(stage);
+      await leadAlone(stage, first);
+      await stage.cluster.up(second);
+      await stage.cluster.time.until('the log is truncated', () => formerFiles(second).length > 0);
+      await crash(stage, second);
+      expect(savedValues(second)).toEqual([]);
+      expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
+    }));
+
+  test('if the leader has written, and was elected once more', () =>
+    staged(async (stage, first, second) => {
+      await loseLastRecord(stage);
+      await leadAlone(stage, first);
+      expect(await stage.client.produce(0, 'a later record')).toMatchObject({ errorCode: 0 });
+      await crash(stage, first);
+      await stage.start(first);
+      expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
+    }));
+
+  test('if a metadata snapshot hides the election', () =>
+    staged(async (stage, first, second) => {
+      await loseLastRecord(stage);
+      await leadAlone(stage, first);
+      expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
+    }, EACH_CHANGE_IN_A_SNAPSHOT));
+
+  test('after a requested unclean election', () =>
+    staged(async (stage, first, second, third) => {
+      await stage.create();
+      await crash(stage, third, second);
+      const checkpoint = first.fs.readFile(HIGH_WATERMARKS);
+      expect(await stage.client.produce(0, 'record 3')).toMatchObject({ errorCode: 0 });
+      await crash(stage, first);
+      first.fs.replaceFile(HIGH_WATERMARKS, checkpoint);
+      await stage.start(second);
+      const topicPartitions = [{ topic: TOPIC, partitions: [0] }];
+      await stage.client.send(2, ElectLeaders, { electionType: 1, topicPartitions, ...TIMEOUT });
+      expect(await savedAtReturn(stage, first)).toEqual([['record 3'], true]);
+    }));
+});
+
+test('records that were not acknowledged before a kill of all brokers are no loss', () =>
   staged(async (stage, first, second, third) => {
     const { cluster, client } = stage;
     await stage.create();
-    const [earlier, checkpoint] = [first.fs.copy(), second.fs.readFile(HIGH_WATERMARKS)];
-    expect(await client.produce(0, 'record 3')).toMatchObject({ errorCode: 0 });
-    await crash(stage, third, second, first);
-    second.fs.replaceFile(HIGH_WATERMARKS, checkpoint);
-    second.reboots = Number(hasRebooted);
-    await stage.start(Object.assign(first, { fs: earlier, reboots: 1 }));
-    await cluster.time.sleep(65_000);
-    await stage.start(second);
-    await cluster.time.sleep(CHECKED_MS);
-    expect([savedValues(second), await stage.reportsDamage(2)]).toEqual([['record 3'], hasRebooted]);
-  }),
-);
+    cluster.network.separate(first.host, [second.host, third.host]);
+    await client.produceAttempt(0, 'record 99', {}, 50)(1);
+    await crash(stage, first, second, third);
+    cluster.network.heal();
+    await stage.start(second, third);
+    await stage.produce();
+    expect(await savedAtReturn(stage, first)).toEqual([['record 99'], false]);
+  }));
 
 test.each(['a power loss of the others', 'a metadata snapshot'])(
   'records that an ordinary failover has replaced are no loss after %s',
@@ -116,11 +200,9 @@ test.each(['a power loss of the others', 'a metadata snapshot'])(
           await crash(stage, ...[third, second].map((each) => Object.assign(each, { reboots: 1 })));
           await stage.start(second, third);
         }
-        await stage.start(first);
-        await cluster.time.sleep(CHECKED_MS);
-        expect([savedValues(first), await stage.reportsDamage(1)]).toEqual([['record 99'], false]);
+        expect(await savedAtReturn(stage, first)).toEqual([['record 99'], false]);
       },
-      event === 'a metadata snapshot' ? { 'metadata.log.max.record.bytes.between.snapshots': '1' } : {},
+      event === 'a metadata snapshot' ? EACH_CHANGE_IN_A_SNAPSHOT : {},
     ),
 );
 

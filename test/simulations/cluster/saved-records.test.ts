@@ -100,7 +100,7 @@ describe('acknowledged records above the stored high watermark are saved', () =>
   );
 
   test.each([{}, { 'segment.ms': '1' }])(
-    'and count as no damage after a restart before their comparison (%j)',
+    'and count as damage after a restart before their comparison (%j)',
     (configs) =>
       staged(async (stage, _leader, follower) => {
         const { cluster } = stage;
@@ -110,7 +110,7 @@ describe('acknowledged records above the stored high watermark are saved', () =>
         expect(formerFiles(follower)).not.toEqual([]);
         await follow(stage);
         await cluster.time.sleep(60_000);
-        expect([savedValues(follower), await stage.reportsDamage(2)]).toEqual([stage.sent.slice(3, 6), false]);
+        expect([savedValues(follower), await stage.reportsDamage(2)]).toEqual([stage.sent.slice(3, 6), true]);
       }, RARE_CHECKPOINTS),
   );
 

@@ -1,6 +1,5 @@
-import { ZERO_UUID } from '../../base/index.ts';
-import type { Broker } from '../brokers.ts';
-import type { Partition } from '../topics.ts';
+import { ZERO_UUID } from '../base/index.ts';
+import type { Broker } from './brokers.ts';
 
 // Reserved ids in place of a directory's uuid: 0, 1 and 2 (Kafka's DirectoryId).
 
@@ -18,7 +17,10 @@ export function isReserved(directoryId: string): boolean {
 }
 
 /** The log directory of a broker's replica. */
-export function directoryOf(partition: Partition, brokerId: number): string {
+export function directoryOf(
+  partition: { readonly replicas: readonly number[]; readonly directories: readonly string[] },
+  brokerId: number,
+): string {
   return partition.directories[partition.replicas.indexOf(brokerId)] ?? UNASSIGNED;
 }
 
