@@ -34,12 +34,7 @@ const apart = {
   'schema-process': { entry: 'src/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
   authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   candidate: { entry: 'src/metadata/candidate/index.ts', imported: /\/candidate\/index\.ts$/ },
-  // `require` blocks the event loop for a shorter time than `import()`, which first scans a bundle for its exports.
-  'metrics-page': {
-    entry: 'src/metrics/broker-page.ts',
-    imported: /\/broker-page\.ts$/,
-    supported: { 'dynamic-import': false },
-  },
+  'metrics-page': { entry: 'src/metrics/broker-page.ts', imported: /\/broker-page\.ts$/ },
   'process-metrics': { entry: 'src/metrics/process-metrics.ts', imported: /\/process-metrics\.ts$/ },
   lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
@@ -129,22 +124,27 @@ const withoutCopies = (bundle) =>
     .replaceAll('__toESM(require("node:fs"),1)', 'require("node:fs")')
     .replaceAll('require("node:process")', 'globalThis.process');
 
+/** `import()` first scans a bundle for its exports, which blocks the event loop for longer than to compile and run it. */
+const requiringBundles = (bundle) =>
+  bundle.replaceAll(/\bimport\(("\.[\w./-]+\.cjs")\)/g, 'Promise.resolve().then(()=>require($1))');
+
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
-    Object.entries(modules).map(async ([name, { entry, mainFields, supported = options.supported }]) => ({
+    Object.entries(modules).map(async ([name, { entry, mainFields }]) => ({
       name,
       ...(await build({
         ...options,
         mainFields,
-        supported,
         entryPoints: [entry],
         plugins: [testingApart, loadedApart],
       })),
     })),
   );
   return {
-    files: Object.fromEntries(built.map(({ name, outputFiles }) => [`${folder}/${name}.cjs`, outputFiles[0].text])),
+    files: Object.fromEntries(
+      built.map(({ name, outputFiles }) => [`${folder}/${name}.cjs`, requiringBundles(outputFiles[0].text)]),
+    ),
     metafiles: built.map(({ metafile }) => metafile),
   };
 }
