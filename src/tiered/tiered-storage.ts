@@ -1,4 +1,4 @@
-import { every, mapInSlices, Slots, TurnLimit, within } from '../base/index.ts';
+import { every, mapInSlices, TurnLimit, within } from '../base/index.ts';
 import type { Cluster, MetadataDelta, MetadataImage } from '../metadata/index.ts';
 import { unlessUnavailable, type Peers } from '../network/index.ts';
 import type { StoreFailure } from '../object-store/index.ts';
@@ -12,12 +12,11 @@ import { isLocalFailure } from './failures.ts';
 import { LogResumption } from './log-resumption.ts';
 import { MetadataLog } from './metadata/metadata-log.ts';
 import type { MetadataTopic } from './metadata/metadata-topic.ts';
-import { keyOf, type CatalogEntry, type CatalogPartition, type PartitionId } from './metadata/segment-catalog.ts';
+import { keyOf, type CatalogPartition } from './metadata/segment-catalog.ts';
+import { RemoteExpiry } from './remote-expiry.ts';
 import { RemoteReads } from './remote-reads.ts';
-import { firstStoredOffset, isObsolete, startAfterRetention } from './remote-retention.ts';
 import { SegmentCopier } from './segment-copier.ts';
 import { SegmentFinder } from './segment-finder.ts';
-import { SegmentRemover } from './segment-remover.ts';
 import { noCounts, StoreStatus, type TopicCounts } from './store-status.ts';
 
 export interface TieredStorageOptions extends Omit<TieredContext, 'metadata' | 'coverages' | 'status'> {
@@ -52,8 +51,6 @@ const CREATE_TIMEOUT_MS = 30_000;
 const TASKS_PER_TURN = 32;
 /** The start waits this long for empty logs, so that their first clients need no retry, ms. */
 const RESUME_WAIT_MS = 1_000;
-/** No partition has this epoch, so the controller refuses an AlterPartition request with it. */
-const NO_PARTITION_EPOCH = -1;
 
 /** Tiered storage on one broker (KIP-405, Kafka's RemoteLogManager): schedules copies and deletions, and serves remote reads. */
 export class TieredStorage {
@@ -63,9 +60,7 @@ export class TieredStorage {
   readonly #context: TieredContext;
   readonly #copier: SegmentCopier;
   readonly #checks: CopyChecks;
-  readonly #remover: SegmentRemover;
-  readonly #finder: SegmentFinder;
-  readonly #expirySlots: Slots;
+  readonly #expiry: RemoteExpiry;
   readonly #turns: TurnLimit;
   /** Tasks in progress, by kind and partition. */
   readonly #tasks = new Map<string, Promise<void>>();
@@ -92,16 +87,23 @@ export class TieredStorage {
     });
     const status = new StoreStatus(options.networkClock, options.logger);
     const context = (this.#context = { ...options, metadata, coverages: new Coverages(metadata.catalog), status });
-    this.#finder = new SegmentFinder(context, (log) => {
+    const finder = new SegmentFinder(context, (log) => {
       const leader = options.replicas.leader(log.topic, log.partition);
       return typeof leader !== 'number' && leader.log === log && this.#isLeading(leader);
     });
-    this.reads = new RemoteReads(context, this.#finder);
-    this.resumption = new LogResumption(context, this.#finder, () => options.replicas.checkpointLogStartsLater());
+    this.reads = new RemoteReads(context, finder);
+    this.resumption = new LogResumption(context, finder, () => options.replicas.checkpointLogStartsLater());
     this.#copier = new SegmentCopier(context);
     this.#checks = new CopyChecks(context);
-    this.#remover = new SegmentRemover(context);
-    this.#expirySlots = new Slots(() => options.config().get('remote.log.manager.expiration.thread.pool.size'));
+    this.#expiry = new RemoteExpiry(context, {
+      cluster: options.cluster,
+      finder,
+      copier: this.#copier,
+      isClosed: () => this.#isClosed,
+      isLeading: (leader) => this.#isLeading(leader),
+      storeLogStarts: () => options.replicas.checkpointLogStartsLater(),
+      onRemoving: (log) => this.#markCopied(log),
+    });
   }
 
   /** Resolves after `__remote_log_metadata` was created, unless the cluster has too few brokers so far. */
@@ -320,55 +322,8 @@ export class TieredStorage {
 
   #expireTask(leader: PartitionLeader): Promise<void> {
     return this.#task(`expire ${keyOf(leader.log)}`, async () => {
-      if (await this.#isInformed(leader)) await this.#expirySlots.run(() => this.#expire(leader));
+      if (await this.#isInformed(leader)) await this.#expiry.expire(leader);
     });
-  }
-
-  async #expire(leader: PartitionLeader): Promise<void> {
-    const { metadata, coverages, ownership, clock, logger } = this.#context;
-    const mayAct = (): boolean => this.#isLeading(leader) && metadata.isLoaded(leader.log);
-    const entries = (): CatalogEntry[] => [...(metadata.catalog.of(leader.log)?.entries.values() ?? [])];
-    let keepsNewest = false;
-    const wantedStart = ({ log } = leader): number => {
-      if (log.config.tiering === undefined) return log.logStartOffset;
-      const stored = metadata.isComplete && this.#finder.isSettled(log) ? firstStoredOffset(log, entries()) : 0;
-      const coverage = coverages.of(log);
-      const limit = (keepsNewest ? coverage.spans.at(-1)?.from : undefined) ?? Infinity;
-      return Math.max(stored, Math.min(limit, startAfterRetention(log, coverage, clock.now())));
-    };
-    const obsolete = (known: readonly CatalogEntry[], { log } = leader): CatalogEntry[] => {
-      const [coverage, now] = [coverages.of(log), clock.now()];
-      return this.#removable(known).filter((entry) => isObsolete(log, coverage, entry, now));
-    };
-    if (mayAct() && metadata.isComplete) await this.#finder.settle(leader.log);
-    const known = entries();
-    if (!mayAct() || (wantedStart() <= leader.logStartOffset && obsolete(known).length === 0)) return;
-    const isHeld = await ownership.isHeld();
-    // Only the absence of the newest segment tells an empty mount point, or an older copy, from the right store.
-    keepsNewest = await ownership.mayBeWrongLocation();
-    if (wantedStart() <= leader.logStartOffset && (isHeld || obsolete(known).length === 0)) return;
-    // A broker that has lost the partition without knowing it would decide with outdated configs and epochs.
-    if ((await this.#askController(leader.log, leader.leaderEpoch)) !== ErrorCode.INVALID_UPDATE_VERSION || !mayAct())
-      return;
-    const { log } = leader;
-    const logStartOffset = wantedStart();
-    if (logStartOffset > log.logStartOffset) {
-      log.deleteRecordsBefore(logStartOffset);
-      logger.info('moved the start of a tiered log', { topic: log.topic, partition: log.partition, logStartOffset });
-    }
-    const removed = isHeld ? [] : obsolete(known);
-    await this.#options.replicas.checkpointLogStartsLater();
-    if (!mayAct()) return;
-    const removing = this.#remover.remove(obsolete(removed));
-    this.#markCopied(log);
-    await removing;
-  }
-
-  #removable(entries: Iterable<CatalogEntry>): CatalogEntry[] {
-    return [...entries].filter(
-      (entry) =>
-        entry.state !== 'delete finished' && !this.#copier.isCopying(entry.segment) && this.#remover.isDue(entry),
-    );
   }
 
   /** The leader of a metadata partition deletes the segments of deleted topics, also if their replicas were offline. */
@@ -379,30 +334,7 @@ export class TieredStorage {
       this.#image.topics.byId(partition.topicId) === undefined &&
       metadata.isLoaded(partition) &&
       typeof replicas.leader(REMOTE_METADATA_TOPIC, metadata.partitionOf(partition)) !== 'number';
-    const sweep = async (partition: CatalogPartition): Promise<void> => {
-      const entries = this.#removable(partition.entries.values());
-      if (entries.length === 0 || (await this.#context.ownership.isHeld())) return;
-      // This broker's metadata may be older than the topic.
-      if ((await this.#askController(partition, 0)) === ErrorCode.UNKNOWN_TOPIC_ID) await this.#remover.remove(entries);
-    };
     const own = metadata.catalog.partitions().filter(isOwn);
-    await Promise.all(
-      own.map((each) => this.#task(`sweep ${keyOf(each)}`, () => this.#expirySlots.run(() => sweep(each)))),
-    );
-  }
-
-  /**
-   * Sends an AlterPartition request that changes nothing. Its error code is UNKNOWN_TOPIC_ID if the topic is deleted, and
-   * INVALID_UPDATE_VERSION if this broker leads the partition in this epoch.
-   */
-  async #askController({ topicId, partition }: PartitionId, leaderEpoch: number): Promise<number | undefined> {
-    const { cluster, nodeId: brokerId } = this.#options;
-    if (this.#isClosed) return undefined;
-    const unchanged = { newIsr: [], newIsrWithEpochs: [], leaderRecoveryState: 0, partitionEpoch: NO_PARTITION_EPOCH };
-    const topics = [{ topicId, partitions: [{ partitionIndex: partition, leaderEpoch, ...unchanged }] }];
-    const response = await cluster
-      .request('alterPartition', { brokerId, brokerEpoch: cluster.brokerEpoch, topics })
-      .catch(unlessUnavailable);
-    return response?.topics?.[0]?.partitions[0]?.errorCode;
+    await Promise.all(own.map((each) => this.#task(`sweep ${keyOf(each)}`, () => this.#expiry.sweep(each))));
   }
 }
