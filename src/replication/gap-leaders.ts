@@ -7,7 +7,7 @@ type Options = Pick<WithheldReplicasOptions, 'nodeId' | 'directories' | 'logger'
 
 type Replica = Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>;
 
-/** The part of `ReplicaLogs` that a handover needs. */
+/** What a handover needs of `ReplicaLogs` and `ReplicaLosses`. */
 interface Logs {
   readonly withheld: WithheldReplicas;
   acceptsLoss(topic: string, image: MetadataImage): boolean;

@@ -17,29 +17,16 @@ import {
   type PartitionLog,
 } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import { preparingTruncation } from './current-log.ts';
-import type { PartitionFollower } from './following/follower.ts';
-import { lossOfDirectory } from './former-directory.ts';
-import { GapLeaders } from './gap-leaders.ts';
+import { ReplicaLosses, type ReplicaLossesOptions } from './replica-losses.ts';
 import type { Assignment } from './replica-moves.ts';
-import {
-  awaitsComparison,
-  knowsDirectories,
-  WithheldReplicas,
-  type WithheldReplica,
-  type WithheldReplicasOptions,
-} from './withheld-replicas.ts';
+import { knowsDirectories, WithheldReplicas, type WithheldReplica } from './withheld-replicas.ts';
 
-export interface ReplicaLogsOptions extends WithheldReplicasOptions {
+export interface ReplicaLogsOptions extends ReplicaLossesOptions {
   /** The effective log config of a topic: its own configs, with the broker's as defaults. */
   readonly logConfig: (topic: string, image: MetadataImage) => LogConfig;
   /** Reports assignments to the controller; resolves when it has confirmed them. */
   readonly assign: (assignments: readonly Assignment[]) => Promise<void>;
   readonly clock: Clock;
-  /** A test broker saves no truncated records: tests lose them on purpose, and cannot remove a folder in memory. */
-  readonly isTestBroker?: boolean;
-  /** A broker in memory has a new log directory at each start, so a missing directory gets no mark. */
-  readonly isInMemory?: boolean;
 }
 
 /** Limit of the directories that are remembered for replicas that do not exist; the oldest is forgotten first. */
@@ -48,9 +35,7 @@ const MAX_PREFERRED = 100_000;
 /** Opens, configures and deletes the logs of this broker's replicas, according to the metadata. */
 export class ReplicaLogs {
   readonly withheld: WithheldReplicas;
-  readonly gapLeaders: GapLeaders;
-  /** The tiered logs that had lost records at the start, and have not led since. */
-  readonly incompleteTiered = new WeakSet<PartitionLog>();
+  readonly losses: ReplicaLosses;
   readonly #options: ReplicaLogsOptions;
   /** Replicas that are in another directory than the controller has recorded. */
   readonly #misplaced: Assignment[] = [];
@@ -59,8 +44,6 @@ export class ReplicaLogs {
   /** Cached while metadata are applied, because consecutive partitions usually belong to the same topic. */
   #lastConfig: { readonly topic: string; readonly image: MetadataImage; readonly config: LogConfig } | undefined;
   #reportedAtStart: Promise<void> | undefined;
-  /** The syncs of this update, which must end before a loss is forgotten. */
-  readonly #syncs: Promise<void>[] = [];
   /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
   readonly #awaitingLeader = new Map<string, string>();
   /** Number of reports and releases that the controller has not confirmed yet. */
@@ -71,25 +54,17 @@ export class ReplicaLogs {
   constructor(options: ReplicaLogsOptions) {
     this.#options = options;
     this.withheld = new WithheldReplicas(options);
-    this.gapLeaders = new GapLeaders(options, {
-      withheld: this.withheld,
-      acceptsLoss: (topic, image) => this.acceptsLoss(topic, image),
-      checkDirectory: (log, partition, image) => this.checkDirectory(log, partition, image),
-      markLoss: (replica) => {
-        const { directories } = options;
-        const log = directories.log(replica.topic, replica.partition);
-        // An unused directory may be the mount point of a missing disk, whose return would cover the mark.
-        const lasting = directories.online.find(({ wasUsed }) => wasUsed) ?? directories.online[0];
-        const directory = log === undefined ? lasting : directories.directoryOf(log);
-        const marked = directory?.markLoss(replica, this.#isStarting);
-        if (marked !== undefined) this.#syncs.push(marked);
-      },
-    });
+    this.losses = new ReplicaLosses(options, this);
   }
 
   /** Resolves when the controller knows the directories of the replicas in the first metadata; undefined if it knew them before. */
   get reportedAtStart(): Promise<void> | undefined {
     return this.#reportedAtStart;
+  }
+
+  /** Whether the first metadata are being applied. */
+  get isStarting(): boolean {
+    return this.#isStarting;
   }
 
   /** Whether the logs are closed or about to be, so that none may be opened or deleted. */
@@ -128,7 +103,7 @@ export class ReplicaLogs {
     const config = this.#configOf(topic.name, image);
     const onlyCopy = this.#onlyCopy(topic, partition, image);
     // The new folder would hide the loss from the next start, so the mark comes first.
-    if (onlyCopy === 'certain') this.#reportLostDirectory(topic, partition, image);
+    if (onlyCopy === 'certain') this.losses.checkFormerDirectory(topic, partition, image);
     try {
       const log = directories.openLog({
         topic: topic.name,
@@ -162,14 +137,6 @@ export class ReplicaLogs {
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
       return ErrorCode.KAFKA_STORAGE_ERROR;
     }
-  }
-
-  #reportLostDirectory({ name, id }: Topic, partition: Partition, image: MetadataImage): void {
-    const { nodeId, directories, isInMemory } = this.#options;
-    if (!this.#isStarting || isInMemory === true || partition.addingReplicas.includes(nodeId)) return;
-    const replica = { topic: name, topicId: id, partition: partition.index };
-    const lost = lossOfDirectory(directories, replica, this.#assignedTo(partition));
-    if (lost !== undefined) this.gapLeaders.reportOnlyReplica(replica, lost, image);
   }
 
   /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */
@@ -239,113 +206,24 @@ export class ReplicaLogs {
 
   /** Compares the directory of an opened log with the one in the metadata. `finishUpdate` reports the difference. */
   checkDirectory(log: PartitionLog, partition: Partition, image: MetadataImage): void {
-    // The log of an only replica may be opened after the start.
-    if ((this.#isStarting || partition.replicas.length === 1) && this.#hasSaved(log))
-      this.#options.logger.error(
-        'a -stray folder still has saved records that the leader\'s log lacks, or marks a loss: health checks fail until you remove its file "loss"',
-        { topic: log.topic, partition: log.partition },
-      );
-    if (this.#isStarting) {
-      this.withheld.check(log, partition, image);
-      if (log.config.tiering !== undefined && this.withheld.knownLoss(log, partition) !== undefined)
-        this.incompleteTiered.add(log);
-    }
+    this.losses.checkOpened(log, partition, image);
     const directoryId = this.withheld.has(log) ? LOST : this.#options.directories.directoryOf(log)?.directoryId;
     if (directoryId !== undefined && directoryId !== this.#assignedTo(partition))
       this.#misplaced.push({ topicId: log.topicId, partition: partition.index, directoryId });
   }
 
-  /** Must be called before a log leads. */
-  checkElected(log: PartitionLog, partition: Partition, image: MetadataImage): void {
-    if (partition.replicas.length === 1) return this.gapLeaders.checkOnlyReplica(log, image);
-    const lostFrom = this.#lostFrom(log);
-    const hasGap = lostFrom !== undefined && lostFrom >= firstBaseOffset(log) && lostFrom < log.logEndOffset;
-    if (hasGap) this.gapLeaders.add(log, lostFrom, partition, image);
-  }
-
-  /** Must be called with each state of a partition in which a log follows. */
-  checkFollowing(log: PartitionLog, partition: Partition): void {
-    if (awaitsComparison(partition) && hasRecords(log))
-      this.#options.directories.directoryOf(log)?.compared.add(log, partition.leaderEpoch);
-  }
-
-  #lostFrom(log: PartitionLog): number | undefined {
-    const offset = this.#options.directories.directoryOf(log)?.incomplete.offsetOf(log.topic, log.partition);
-    if (offset === undefined || offset >= log.logEndOffset || !log.config.cleanupPolicy.compact) return offset;
-    // Compaction may have merged the segments around the loss, and a truncation keeps only whole ones.
-    return log.segmentSizes.findLast(([baseOffset]) => baseOffset <= offset)?.[0] ?? offset;
-  }
-
-  /** Must precede `truncateAtLoss` while clients are served. */
-  *preparingTruncationAtLoss({ log }: Pick<PartitionFollower, 'log'>): Generator<Promise<void>, void, undefined> {
-    if (!this.gapLeaders.has(log)) yield* preparingTruncation(() => log, this.#lostFrom(log) ?? Infinity);
-  }
-
-  /** Truncates a follower at its first lost record, if there is a leader to copy from: fetches do not fill a gap. */
-  truncateAtLoss(follower: Pick<PartitionFollower, 'log' | 'leader' | 'lostFrom' | 'truncateTo' | 'restartAt'>): void {
-    const { log, leader } = follower;
-    const offset = this.#lostFrom(log);
-    // A log that starts within a segment has deleted the earlier records on purpose.
-    const deletedEnd = log.logStartOffset > firstBaseOffset(log) ? log.logStartOffset : 0;
-    const mustWait = leader === NO_LEADER || this.gapLeaders.has(log);
-    follower.lostFrom = mustWait && offset !== undefined ? Math.max(offset, deletedEnd) : undefined;
-    if (offset === undefined || mustWait) return;
-    log.keepSegmentsFrom(offset);
-    follower.truncateTo(offset, ({ topic, partition, logStartOffset }, error) => {
-      this.#options.logger.warn('copying a whole log again, because an earlier segment is damaged too', {
-        topic,
-        partition,
-        error,
-      });
-      log.keepSegmentsFrom(0);
-      follower.restartAt(logStartOffset);
-    });
-    const synced = log.syncTruncation();
-    if (this.#isStarting) log.flush();
-    else this.#syncs.push(synced);
-  }
-
-  /** See `FormerSegments`. */
-  removeFormerSegments(log: PartitionLog, { topics }: MetadataImage): void {
-    const partition = log.formerSegments && topics.byId(log.topicId)?.partitions[log.partition];
-    if (partition === undefined || partition.leader === NO_LEADER) return;
-    const { directories, nodeId, unsynced } = this.#options;
-    const saved = directories.directoryOf(log)?.saved;
-    if (saved === undefined) return;
-    void log.formerSegments?.removeCopied({
-      isInSync: partition.isr.includes(nodeId),
-      // A leader that runs Apache Kafka does not show its power loss, but this broker's has probably hit it too.
-      completeSinceEpoch:
-        unsynced?.mayBeLostIn(log) === true ? partition.cleanSinceEpoch : partition.completeSinceEpoch,
-      makeFolder: (isLoss) => saved.makeFolder(log, isLoss),
-    });
-  }
-
-  acceptsLoss(topic: string, image: MetadataImage): boolean {
-    return this.#options.isTestBroker === true || this.#options.allowsUncleanElection(topic, image);
-  }
-
-  /** Whether consumers cannot get all records of the partition. */
-  isDamaged(log: PartitionLog): boolean {
-    return log.isDamaged || this.gapLeaders.interimOf(log)?.isWaiting === true || this.#hasSaved(log);
-  }
-
-  #hasSaved(log: PartitionLog): boolean {
-    return this.#options.directories.online.some(({ saved }) => saved.hasLoss(log));
-  }
-
   /** Must be called after each metadata update. Reports misplaced replicas to the controller. */
   *finishUpdate(image: MetadataImage): Generator<Promise<void>, void, undefined> {
-    yield* this.#syncs.splice(0);
+    yield* this.losses.takeSyncs();
     if (this.#isClosed) return;
     this.#lastConfig = undefined;
     for (const replica of this.withheld.all()) {
       const log = this.#options.directories.log(replica.topic, replica.partition);
-      if (log !== undefined && this.gapLeaders.has(log)) continue;
+      if (log !== undefined && this.losses.gapLeaders.has(log)) continue;
       const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
-    const stored = this.#forgetResolvedLosses(image);
+    const stored = this.losses.forgetResolved(image);
     if (this.#isStarting) this.#options.unsynced?.noteStart();
     const reported = this.#misplaced.length === 0 ? undefined : this.#report(this.#misplaced.splice(0));
     if (this.#isStarting && knowsDirectories(image, this.#options.nodeId)) this.#reportedAtStart = reported;
@@ -365,7 +243,9 @@ export class ReplicaLogs {
 
   /** An outstanding report of directories could overwrite the one of a move, and only the current directory records a gap. */
   delaysMove(log: PartitionLog): boolean {
-    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.gapLeaders.has(log);
+    return (
+      this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.losses.gapLeaders.has(log)
+    );
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
@@ -381,29 +261,6 @@ export class ReplicaLogs {
     this.#unconfirmed--;
   }
 
-  /** A loss is resolved when the replica leads without a gap that it can copy, was truncated to follow a leader, or is no longer on this broker. */
-  #forgetResolvedLosses(image: MetadataImage): Promise<void>[] {
-    const writes: Promise<void>[] = [];
-    const { directories, nodeId } = this.#options;
-    for (const directory of directories.online) {
-      directory.incomplete.reportMissingFolders((topic, index) => {
-        const wasMoved = (directories.log(topic, index)?.sizeInBytes ?? 0) > 0;
-        return !wasMoved && image.topics.partition(topic, index)?.replicas.includes(nodeId) === true;
-      });
-      directory.incomplete.remove((topic, index) => {
-        const partition = image.topics.partition(topic, index);
-        if (partition?.replicas.includes(nodeId) !== true) return true;
-        const log = directories.log(topic, index);
-        if (partition.leader === NO_LEADER || log === undefined) return false;
-        return !this.gapLeaders.has(log);
-      });
-      if (!directory.incomplete.hasChanged && !directory.compared.hasChanged) continue;
-      if (this.#isStarting) directory.checkpoint();
-      else writes.push(directory.checkpointLater());
-    }
-    return writes;
-  }
-
   /** Applies the topic's current config to the logs of its replicas. */
   configure(topic: string, image: MetadataImage, replicas: Iterable<{ readonly log: PartitionLog }>): void {
     const config = this.#options.logConfig(topic, image);
@@ -412,10 +269,7 @@ export class ReplicaLogs {
 
   /** Deletes the logs of replicas that are now on other brokers, except those with records that their leader may lack. */
   deleteReassigned(logs: readonly PartitionLog[]): WaitingWork {
-    // The log may have moved to another directory since its comparison.
-    const mayBeNeeded = (log: PartitionLog): boolean =>
-      hasRecords(log) && this.#options.directories.online.some(({ compared }) => compared.mayBeNeeded(log));
-    const kept = logs.filter((log) => log.formerSegments !== undefined || mayBeNeeded(log));
+    const kept = logs.filter((log) => this.losses.mayBeNeeded(log));
     for (const { topic, partition } of kept)
       this.#options.logger.warn(
         'keeping the folder of a reassigned replica that may have records that its leader has lost: it ends in -stray now',
@@ -456,10 +310,6 @@ export class ReplicaLogs {
     });
   }
 }
-
-const hasRecords = (log: PartitionLog): boolean => log.logEndOffset > log.logStartOffset;
-
-const firstBaseOffset = (log: PartitionLog): number => log.segmentSizes[0]?.[0] ?? 0;
 
 /** Whether an error concerns one log only, not its whole directory. */
 function isOfOneLog(error: unknown): error is Error {

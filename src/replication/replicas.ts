@@ -159,7 +159,7 @@ export class Replicas {
   }
 
   isDamaged(log: PartitionLog): boolean {
-    return this.#logs.isDamaged(log);
+    return this.#logs.losses.isDamaged(log);
   }
 
   #mustFollow(partitions: readonly Partition[]): boolean {
@@ -227,7 +227,7 @@ export class Replicas {
     yield* this.#logs.deleteReassigned(removed);
     yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
-    for (const [topic, partition] of this.#logs.gapLeaders.endInterims(image)) {
+    for (const [topic, partition] of this.#logs.losses.gapLeaders.endInterims(image)) {
       if (this.#loaded) yield* this.#preparingRole(topic, partition);
       if (this.#logs.isClosed) return;
       const replica = this.#hosted.get(topic.name, partition.index);
@@ -250,7 +250,7 @@ export class Replicas {
     if (yield* this.#logs.cuttingOffDamage(topic, partition)) this.#hosted.delete(topic.name, partition.index);
     const known = this.#hosted.get(topic.name, partition.index);
     if (typeof known === 'object' && !(known instanceof PartitionLeader) && known.lostFrom !== undefined)
-      yield* this.#logs.preparingTruncationAtLoss(known);
+      yield* this.#logs.losses.preparingTruncationAtLoss(known);
     yield* this.#hosted.untilReleased(topic.name, partition.index, partition);
   }
 
@@ -294,7 +294,7 @@ export class Replicas {
     const log = this.#logs.open(topic, partition, image);
     if (typeof log === 'number') return this.#hosted.set(topic.name, partition.index, log);
     this.#logs.checkDirectory(log, partition, image);
-    this.#logs.checkElected(log, partition, image);
+    this.#logs.losses.checkElected(log, partition, image);
     const isCurrent = (): boolean =>
       !this.#logs.isClosed &&
       this.#image?.topics.byId(topic.id)?.partitions[partition.index]?.partitionEpoch === partition.partitionEpoch &&
@@ -302,7 +302,7 @@ export class Replicas {
     const resuming = this.resumeLog?.(log, {
       leaderEpoch: partition.leaderEpoch,
       isOnlyReplica: partition.replicas.length === 1,
-      hasLostRecords: this.#logs.incompleteTiered.has(log),
+      hasLostRecords: this.#logs.losses.incompleteTiered.has(log),
       isCurrent,
     });
     if (resuming === undefined) return this.#startLeader(log, partition);
@@ -317,8 +317,8 @@ export class Replicas {
 
   #startLeader(log: PartitionLog, partition: Partition): void {
     const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(log.topic));
-    leader.interim = this.#logs.gapLeaders.interimOf(log);
-    this.#logs.incompleteTiered.delete(log);
+    leader.interim = this.#logs.losses.gapLeaders.interimOf(log);
+    this.#logs.losses.incompleteTiered.delete(log);
     this.#hosted.set(log.topic, partition.index, leader);
     if (leader.interim === undefined) this.#announce(leader);
     this.#moves.resume(leader);
@@ -342,8 +342,8 @@ export class Replicas {
     if (former !== undefined && !(former instanceof PartitionLeader)) {
       const isNewEpoch = former.update(partition);
       const hadLoss = former.lostFrom !== undefined;
-      this.#logs.checkFollowing(former.log, partition);
-      this.#logs.truncateAtLoss(former);
+      this.#logs.losses.checkFollowing(former.log, partition);
+      this.#logs.losses.truncateAtLoss(former);
       if (!isNeeded) following.stop(former);
       else if (isNewEpoch || hadLoss) following.start(former);
       // One update can remove a replica and add it again. The controller then knows neither its directory nor the target of its move.
@@ -361,14 +361,14 @@ export class Replicas {
       log,
       partition,
       traffic: this.#trafficOf(topic.name),
-      keepsCommitted: (name) => !this.#logs.acceptsLoss(name, this.#image ?? image),
+      keepsCommitted: (name) => !this.#logs.losses.acceptsLoss(name, this.#image ?? image),
       onTruncated: (truncated) => this.#moves.truncated(truncated),
       onDamaged: (damaged, error) => this.#takeOffline(damaged, error),
     });
     this.#hosted.set(topic.name, partition.index, follower);
     this.#logs.checkDirectory(log, partition, image);
-    this.#logs.checkFollowing(log, partition);
-    this.#logs.truncateAtLoss(follower);
+    this.#logs.losses.checkFollowing(log, partition);
+    this.#logs.losses.truncateAtLoss(follower);
     if (isNeeded) following.start(follower);
     this.#moves.resume(follower);
   }
@@ -487,7 +487,7 @@ export class Replicas {
   /** Must be called periodically: frees the files that damaged replicas keep while they copy. */
   removeFormerSegments(): void {
     if (this.#image === undefined) return;
-    for (const { log } of this.#hosted.replicas()) this.#logs.removeFormerSegments(log, this.#image);
+    for (const { log } of this.#hosted.replicas()) this.#logs.losses.removeFormerSegments(log, this.#image);
   }
 
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */
