@@ -6,21 +6,9 @@ import type { Suite } from './run-suites.ts';
 /** These start first, so that no long suite runs alone at the end. Suites that mostly wait alternate with those that compute. */
 const LONGEST = [
   ...['cluster', 'operations', 'behaviours-ottla', 'behaviours-apache', 'kafka-scripts', 'answers', 'streams'],
-  'failover',
-  ...['apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console', 'interchange'],
-  ...[
-    'tiered',
-    'package',
-    'clone',
-    'mirror-maker',
-    'image',
-    'kubernetes',
-    'debezium',
-    'robustness',
-    'connect',
-    'security',
-    'crash',
-  ],
+  ...['failover', 'apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console'],
+  ...['interchange', 'tiered', 'package', 'registry', 'robustness', 'clone', 'mirror-maker', 'debezium', 'connect'],
+  ...['security', 'kubernetes', 'monitoring', 'compaction', 'storage', 'between-tests', 'image', 'controller', 'crash'],
 ];
 
 /** The options of the long forms. */
