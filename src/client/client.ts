@@ -73,7 +73,7 @@ export class Client {
     this.#laneOptions = { transport, clock, clientId, requestTimeoutMs };
     this.#failsFast = options.failsFast ?? false;
     this.#main = this.lane();
-    this.#view = new ClusterView(transport, this.#main);
+    this.#view = new ClusterView(transport, this.#main, this.lane());
     this.#closing = new Wakeup(clock);
   }
 

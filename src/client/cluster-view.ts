@@ -29,6 +29,7 @@ const KEYS_PER_REQUEST = 2_000;
 export class ClusterView {
   readonly #transport: Transport;
   readonly #lane: Lane;
+  readonly #probeLane: Lane;
   #brokers: ReadonlyMap<number, BrokerAddress> = new Map();
   /** The leader of each partition, or the error code of the topic. */
   readonly #leaders = new Map<string, readonly LogIdentity[] | number>();
@@ -37,11 +38,15 @@ export class ClusterView {
   #turn = 0;
   /** The `addressKey` of the brokers that `refreshFromAll` has found behind. They are asked last, until they may have caught up. */
   #outdated: { readonly keys: ReadonlySet<string>; readonly until: Deadline } | undefined;
+  /** The `addressKey` of the brokers that `refreshFromAll` has waited for in vain, and that have not answered a probe since. */
+  readonly #silent = new Set<string>();
   #wasReached = false;
 
-  constructor(transport: Transport, lane: Lane) {
+  /** @param probeLane for requests to silent brokers, which must not delay other requests */
+  constructor(transport: Transport, lane: Lane, probeLane: Lane) {
     this.#transport = transport;
     this.#lane = lane;
+    this.#probeLane = probeLane;
   }
 
   /** Whether a broker has ever answered. */
@@ -114,11 +119,21 @@ export class ClusterView {
     const bootstrap = this.#transport.bootstrap();
     if (first.brokers.length === 1 && bootstrap.length === 1) return this.#store(first);
     const { metadata, outdated } = await newestMetadata(first, bootstrap, async (broker) => {
+      if (this.#silent.has(addressKey(broker))) return undefined;
       const response = await ask(this.#lane.sender(broker, short)).catch(asValue);
-      return isKafkaError(response) ? undefined : response;
+      if (!isKafkaError(response)) return response;
+      if (response.code === ErrorCode.REQUEST_TIMED_OUT) void this.#probe(broker, deadline);
+      return undefined;
     });
     this.#outdated = { keys: outdated, until: deadline };
     return this.#store(metadata);
+  }
+
+  /** A broker counts as silent only while a request to it is open, because it may have the newest metadata when it returns. */
+  async #probe(broker: BrokerAddress, deadline: Deadline): Promise<void> {
+    this.#silent.add(addressKey(broker));
+    await Promise.allSettled([askMetadata(this.#probeLane.sender(broker, deadline), [], {})]);
+    this.#silent.delete(addressKey(broker));
   }
 
   #store(response: MetadataResponse): MetadataResponse {

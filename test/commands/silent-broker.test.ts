@@ -1,0 +1,42 @@
+/** A frozen broker accepts connections, and answers nothing. */
+import { afterEach, expect, test } from '@jest/globals';
+import { systemClock } from '../../src/base/index.ts';
+import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
+import { connectTcp } from '../../src/network/index.ts';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { scriptsFor } from '../kit/kafka-script.ts';
+import { until } from '../kit/until.ts';
+
+let cluster: TestCluster;
+afterEach(() => cluster.stop());
+
+/** Resolves to the id of the last broker. */
+async function start(): Promise<number> {
+  cluster = await startCluster({ records: { orders: ['a'] }, groups: { a: { orders: 0 }, b: { orders: 0 } } });
+  return cluster.brokers[2]!.nodeId;
+}
+
+test.each([
+  'kafka-consumer-groups --reset-offsets --all-groups --all-topics --to-latest --execute',
+  'kafka-streams-application-reset --application-id a --input-topics orders --shift-by 1',
+  'consume orders --idle 100ms',
+])('`%s` waits only once for a broker that does not answer', async (line) => {
+  const nodeId = await start();
+  const waits = cluster.addFault({ api: 'Metadata', nodeId, topic: 'orders', answer: false });
+  cluster.addFault({ api: 'Metadata', nodeId, answer: false });
+  const ran = line.startsWith('kafka-')
+    ? await scriptsFor(cluster)(line.slice(6))
+    : await commandsFor(cluster.bootstrapServers).run(line);
+  expect([ran.code, waits.count]).toEqual([0, 1]);
+});
+
+test('a client asks such a broker again when it answers', async () => {
+  const nodeId = await start();
+  const transport = networkTransport(parseBootstrapServers(cluster.bootstrapServers), connectTcp, 'client');
+  const client = new Client({ transport, clock: systemClock });
+  cluster.addFault({ api: 'Metadata', nodeId, topic: 'orders', times: 1, answer: false });
+  const asked = cluster.addFault({ api: 'Metadata', nodeId, topic: 'orders', delay: 0 });
+  await until(() => client.newestMetadata(['orders']).then(() => asked.count > 0)).finally(() => client.close());
+  expect(asked.count).toBeGreaterThan(0);
+});
