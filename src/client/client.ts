@@ -106,9 +106,12 @@ export class Client {
   toAny<Q extends Message, P extends Message>(
     api: MessagePair<Q, P>,
     body: Body<Q>,
-    options: RequestOptions<Infer<P>> = {},
+    options: RequestOptions<Infer<P>> & GuardOptions = {},
   ): Promise<Infer<P>> {
-    return this.#repeat(options, (deadline) => this.#view.askAny(deadline, (send) => send(api, body, options)));
+    return this.#repeat(options, async (deadline) => {
+      await options.guard?.();
+      return this.#view.askAny(deadline, (send) => send(api, body, options), options.guard);
+    });
   }
 
   toBroker<Q extends Message, P extends Message>(

@@ -58,9 +58,12 @@ export class ClusterView {
     return this.#brokers.size;
   }
 
-  /** Asks any broker, or the active one of the controllers. */
-  async askAny<T>(deadline: Deadline, ask: (send: Send) => Promise<T>): Promise<T> {
-    if (this.#transport.reachesControllers !== true) return this.#askInTurn(deadline, ask);
+  /**
+   * Asks any broker, or the active one of the controllers.
+   * @param beforeNext runs before a further broker is asked, and rejects to end the call
+   */
+  async askAny<T>(deadline: Deadline, ask: (send: Send) => Promise<T>, beforeNext?: () => Promise<void>): Promise<T> {
+    if (this.#transport.reachesControllers !== true) return this.#askInTurn(deadline, ask, beforeNext);
     const { controllerId } = await this.refresh([], deadline);
     const active = this.#brokers.get(controllerId);
     if (active === undefined) throw new KafkaError(ErrorCode.NOT_CONTROLLER, undefined, 'no controller is active');
@@ -68,7 +71,11 @@ export class ClusterView {
   }
 
   /** Tries each broker once, until one answers. */
-  async #askInTurn<T>(deadline: Deadline, ask: (send: Send) => Promise<T>): Promise<T> {
+  async #askInTurn<T>(
+    deadline: Deadline,
+    ask: (send: Send) => Promise<T>,
+    beforeNext?: () => Promise<void>,
+  ): Promise<T> {
     const candidates = [...this.#transport.bootstrap(), ...this.#brokers.values()];
     const at = (turn: number) => candidates[turn % candidates.length] as BrokerAddress;
     const outdated = this.#outdated?.until.leftMs === 0 ? undefined : this.#outdated?.keys;
@@ -76,6 +83,7 @@ export class ClusterView {
     const turns = candidates.map((_, index) => this.#turn + index).sort((one, other) => rank(one) - rank(other));
     let failure: KafkaError | undefined;
     for (const turn of turns) {
+      if (failure !== undefined) await beforeNext?.();
       try {
         const answer = await ask(this.#lane.sender(at(turn), deadline));
         this.#wasReached = true;

@@ -23,6 +23,7 @@ export {
   CONFIG_RESOURCE_TYPES,
   describeConfigs,
   listConfigResources,
+  withTopicId,
   type ConfigChange,
   type ConfigEntry,
   type ConfigResource,
@@ -102,6 +103,7 @@ export {
   mayOnSomeTopic,
   topicRights,
 } from './admin/rights.ts';
+export { currentTopicId } from './admin/same-topics.ts';
 export { describeTiers, hasTiers, isRemoteUnknown } from './admin/tiers.ts';
 export {
   createPartitions,

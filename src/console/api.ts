@@ -7,6 +7,7 @@ import type {
   GroupRow,
   History,
   Overview,
+  SameTopic,
   Topic,
   TopicFigures,
   TopicRow,
@@ -44,8 +45,6 @@ type Nothing = Record<string, never>;
 type Call<Input, Output = null> = { readonly input: Input; readonly output: Output };
 type Named = { readonly name: string };
 type OfTopic = { readonly topic: string };
-/** With `topicId`, a call refuses to change another topic of that name. */
-type SameTopic = { readonly topicId?: string | undefined };
 type OfGroup = { readonly group: string };
 type OfSubject = { readonly subject: string };
 
@@ -74,12 +73,12 @@ export interface Calls {
       readonly configs: Readonly<Record<string, string>>;
     }
   >;
-  growTopic: Call<OfTopic & { readonly partitions: number }>;
+  growTopic: Call<OfTopic & SameTopic & { readonly partitions: number }>;
   emptyTopic: Call<OfTopic & SameTopic>;
   deleteTopic: Call<OfTopic & SameTopic>;
   configs: Call<ConfigOwner, readonly ConfigRow[]>;
   /** The value null removes the config. */
-  setConfig: Call<ConfigOwner & { readonly config: string; readonly value: string | null }>;
+  setConfig: Call<ConfigOwner & SameTopic & { readonly config: string; readonly value: string | null }>;
   records: Call<
     RecordQuery & { readonly order: 'newest' | 'oldest'; readonly limit: number },
     RecordStep & {

@@ -1,9 +1,9 @@
-import { expect, test } from '@jest/globals';
-import type { TestBroker } from '../../src/testing/index.ts';
+import { afterEach, describe, expect, test } from '@jest/globals';
+import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor, type Ran } from '../kit/client-command.ts';
 import { callsTo } from '../kit/console.ts';
-import { scriptsFor } from '../kit/kafka-script.ts';
+import { fileWith, scriptsFor } from '../kit/kafka-script.ts';
 import { until } from '../kit/until.ts';
 
 test.each([
@@ -44,15 +44,10 @@ async function offsetsOf(kafka: TestBroker, group: string): Promise<unknown[]> {
   return out === '' ? [] : (JSON.parse(out) as { partitions: unknown[] }).partitions;
 }
 
-const RESET = '--reset-offsets --topic orders --to-latest --execute --group';
+type Api = 'OffsetCommit' | 'AlterShareGroupOffsets' | 'AlterPartitionReassignments' | (typeof CHANGES)[number][1];
 
-test.each([
-  ['groups reset billing --to latest --execute', 'billing', 'OffsetCommit', 1],
-  [`kafka-consumer-groups ${RESET} billing`, 'billing', 'OffsetCommit', 0],
-  [`kafka-share-groups ${RESET} workers`, 'workers', 'AlterShareGroupOffsets', 0],
-  ['kafka-streams-application-reset --application-id app --input-topics orders --to-latest', 'app', 'OffsetCommit', 1],
-] as const)('`%s` commits nothing to a topic that is created again after the plan', async (line, group, api, code) => {
-  const kafka = await withOrders();
+/** Runs a command, and creates the topic again while its requests of this API fail. */
+async function recreatedBetweenAttempts(kafka: TestBroker, api: Api, line: string): Promise<Ran> {
   const failing = kafka.addFault({ api, close: 'before' });
   const running = run(kafka, line);
   await failing.wait();
@@ -63,7 +58,19 @@ test.each([
   void running.finally(() => (hasEnded = true));
   await until(() => hasEnded || failing.count > attempts);
   failing.remove();
-  const ran = await running;
+  return running;
+}
+
+const RESET = '--reset-offsets --topic orders --to-latest --execute --group';
+
+test.each([
+  ['groups reset billing --to latest --execute', 'billing', 'OffsetCommit', 1],
+  [`kafka-consumer-groups ${RESET} billing`, 'billing', 'OffsetCommit', 0],
+  [`kafka-share-groups ${RESET} workers`, 'workers', 'AlterShareGroupOffsets', 0],
+  ['kafka-streams-application-reset --application-id app --input-topics orders --to-latest', 'app', 'OffsetCommit', 1],
+] as const)('`%s` commits nothing to a topic that is created again after the plan', async (line, group, api, code) => {
+  const kafka = await withOrders();
+  const ran = await recreatedBetweenAttempts(kafka, api, line);
   expect([ran.code, ran.out + ran.err]).toEqual([code, expect.stringContaining('created again')]);
   expect(await offsetsOf(kafka, group)).toEqual([]);
 });
@@ -92,7 +99,7 @@ test.each(['2.8', '4.0'] as const)(
 /** Runs a command, and creates the topic again between its first request of this API and its next look at the metadata. */
 async function recreatedAfter(
   kafka: TestBroker,
-  api: 'OffsetFetch' | 'OffsetCommit' | 'DeleteRecords',
+  api: Api | 'OffsetFetch' | 'DeleteRecords',
   line: string,
 ): Promise<Ran> {
   const sent = kafka.addFault({ api, delay: 0 });
@@ -167,6 +174,37 @@ test('a reset reports its commit although the broker is gone afterwards', async 
   expect(await run(kafka, 'groups reset billing --shift-by 1 --execute --timeout 3s')).toMatchObject({ code: 0 });
 });
 
+const CHANGES = [
+  ['topics grow orders -p 2', 'CreatePartitions'],
+  ['kafka-topics --alter --topic orders --partitions 2', 'CreatePartitions'],
+  ['configs set -t orders retention.ms=1', 'IncrementalAlterConfigs'],
+  ['kafka-configs --alter --topic orders --add-config retention.ms=1', 'IncrementalAlterConfigs'],
+] as const;
+
+const UNCHANGED = { configs: {}, replicas: [1] };
+
+/** The changed configs, and the number of replicas of each partition. */
+async function ordersIn(kafka: TestBroker): Promise<{ configs: object; replicas: number[] }> {
+  const { configs, partitions } = await commandsFor(kafka.bootstrapServers).json<{
+    configs: object;
+    partitions: { replicas: number[] }[];
+  }>('topics describe orders');
+  return { configs, replicas: partitions.map(({ replicas }) => replicas.length) };
+}
+
+test.each(CHANGES)('a retry of `%s` does not change a new topic of that name', async (line, api) => {
+  const kafka = await withOrders();
+  const ran = await recreatedBetweenAttempts(kafka, api, line);
+  expect([ran.code, ran.out + ran.err]).toEqual([1, expect.stringContaining('created again')]);
+  expect(await ordersIn(kafka)).toEqual(UNCHANGED);
+});
+
+test('`configs set` fails if its request may have reached a new topic', async () => {
+  const line = 'configs set -t orders cleanup.policy=delete';
+  const ran = await recreatedAfter(await withOrders(), 'IncrementalAlterConfigs', line);
+  expect(ran).toEqual({ code: 1, out: '', err: expect.stringContaining('check the configs of the new topic') });
+});
+
 test('the console changes no topic that was created again after its dialog opened', async () => {
   const kafka = await withOrders();
   const { call } = callsTo(await kafka.openConsole());
@@ -175,7 +213,58 @@ test('the console changes no topic that was created again after its dialog opene
   await recreate(kafka);
   await expect(call('reset', { group: 'new', offsets })).rejects.toThrow('created again');
   await expect(call('emptyTopic', shown)).rejects.toThrow('created again');
+  await expect(call('growTopic', { ...shown, partitions: 2 })).rejects.toThrow('created again');
+  const change = { type: 'topic', name: 'orders', topicId: shown.topicId, config: 'retention.ms', value: '1' } as const;
+  await expect(call('setConfig', change)).rejects.toThrow('created again');
+  expect(await ordersIn(kafka)).toEqual(UNCHANGED);
   await expect(call('deleteTopic', shown)).rejects.toThrow(/^missing: .*topic with its name is a new one/);
   await expect(call('deleteTopic', { ...shown, topicId: 'x' })).rejects.toThrow('must be the id of a topic');
   expect([await offsetsOf(kafka, 'new'), (await kafka.records('orders')).length]).toEqual([[], 4]);
+});
+
+describe('a topic with three replicas that is created again keeps them', () => {
+  let cluster: TestCluster;
+  afterEach(() => cluster.stop());
+
+  const start = async (): Promise<void> => {
+    cluster = await startCluster({ config: { 'min.insync.replicas': 1 }, topics: ['orders'] });
+  };
+  const plan = () =>
+    fileWith(JSON.stringify({ version: 1, partitions: [{ topic: 'orders', partition: 0, replicas: [1] }] }));
+
+  test.each([
+    'topics replicate orders -r 1 --execute',
+    'topics move orders -p 0 --to 1 --execute',
+    'kafka-reassign-partitions --execute --reassignment-json-file PLAN',
+  ])('in a retry of `%s`', async (line) => {
+    await start();
+    const ran = await recreatedBetweenAttempts(cluster, 'AlterPartitionReassignments', line.replace('PLAN', plan));
+    expect([ran.code, ran.out + ran.err]).toEqual([1, expect.stringContaining('created again')]);
+    expect(await ordersIn(cluster)).toMatchObject({ replicas: [3] });
+  });
+
+  test('while a move waits for its end', async () => {
+    await start();
+    const sent = cluster.addFault({ api: 'AlterPartitionReassignments', delay: 0 });
+    const away = cluster.addFault({ api: 'ListPartitionReassignments', when: () => sent.count > 0, close: 'before' });
+    const running = run(cluster, 'topics replicate orders -r 1 --execute');
+    await away.wait();
+    await recreate(cluster);
+    away.remove();
+    expect(await running).toMatchObject({ code: 1, err: expect.stringContaining('created again') });
+    expect(await ordersIn(cluster)).toMatchObject({ replicas: [3] });
+  });
+
+  test('after the preview of the console', async () => {
+    await start();
+    const { call } = callsTo(await cluster.openConsole());
+    const topicId = (await call('topic', { topic: 'orders' })).id;
+    const goal = { kind: 'replicate', topic: 'orders', factor: 1 } as const;
+    const { digest } = await call('planMoves', { goal: { ...goal, topicId } });
+    await recreate(cluster);
+    await expect(call('planMoves', { goal: { ...goal, topicId } })).rejects.toThrow('created again');
+    await expect(call('startMoves', { goal: { ...goal, topicId }, digest })).rejects.toThrow('created again');
+    await expect(call('startMoves', { goal, digest })).rejects.toThrow('has changed since the preview');
+    expect(await ordersIn(cluster)).toMatchObject({ replicas: [3] });
+  });
 });

@@ -6,9 +6,10 @@ import {
   ListConfigResources,
   type DescribeConfigsResponse,
 } from '../../wire/messages/index.ts';
-import type { Client } from '../client.ts';
+import type { Client, GuardOptions } from '../client.ts';
 import { checked, errorIn, type Outcome } from '../kafka-error.ts';
 import { compareNames } from '../partitions.ts';
+import { changeSameTopics, currentTopicId, type WithTopicId } from './same-topics.ts';
 import type { ChangeOptions } from './topics.ts';
 
 /** Codes of org.apache.kafka.common.config.ConfigResource.Type. */
@@ -78,13 +79,17 @@ export interface ConfigChange {
   readonly value?: string | null;
 }
 
-/** Changes the named configs and keeps the others. */
+/** Adds the current id to a topic, so that no attempt of `alterConfigs` changes a later topic of that name. */
+export const withTopicId = async (client: Client, resource: ConfigResource): Promise<ConfigResource & WithTopicId> =>
+  resource.type === 'topic' ? { ...resource, topicId: await currentTopicId(client, resource.name) } : resource;
+
+/** Changes the named configs and keeps the others. Rejects if a topic no longer has its `topicId`. */
 export async function alterConfigs(
   client: Client,
-  resources: readonly (ConfigResource & { readonly changes: readonly ConfigChange[] })[],
+  resources: readonly (ConfigResource & WithTopicId & { readonly changes: readonly ConfigChange[] })[],
   { validateOnly = false }: ChangeOptions = {},
 ): Promise<(ConfigResource & Outcome)[]> {
-  const answers = await toOwners(client, resources, IncrementalAlterConfigs, (share) => ({
+  const bodyOf = (share: typeof resources) => ({
     validateOnly,
     resources: share.map((resource) => ({
       ...onWire(resource),
@@ -94,13 +99,17 @@ export async function alterConfigs(
         value,
       })),
     })),
-  }));
-  const partOf = byResource(answers.flatMap(({ responses }) => responses));
-  return resources.map(({ type, name }) => ({
-    type,
-    name,
-    error: errorIn(partOf({ type, name }), `${type} ${name}`.trim()),
-  }));
+  });
+  const seen = resources.map(({ name: topic, topicId }) => ({ topic, topicId }));
+  return changeSameTopics(client, seen, '; check the configs of the new topic', async (guarded) => {
+    const answers = await toOwners(client, resources, IncrementalAlterConfigs, bodyOf, guarded);
+    const partOf = byResource(answers.flatMap(({ responses }) => responses));
+    return resources.map(({ type, name }) => ({
+      type,
+      name,
+      error: errorIn(partOf({ type, name }), `${type} ${name}`.trim()),
+    }));
+  });
 }
 
 interface WireResource {
@@ -125,13 +134,14 @@ function toOwners<T extends ConfigResource, Q extends Message, P extends Message
   resources: readonly T[],
   api: MessagePair<Q, P>,
   bodyOf: (share: readonly T[]) => Input<Q>,
+  options?: GuardOptions,
 ): Promise<Infer<P>[]> {
   const shares = groupBy(resources, ({ type, name }) =>
     type.startsWith('broker') && /^\d+$/.test(name) ? Number(name) : undefined,
   );
   return Promise.all(
     [...shares].map(([owner, share]) =>
-      owner === undefined ? client.toAny(api, bodyOf(share)) : client.toBroker(owner, api, bodyOf(share)),
+      owner === undefined ? client.toAny(api, bodyOf(share), options) : client.toBroker(owner, api, bodyOf(share)),
     ),
   );
 }

@@ -18,6 +18,8 @@ export interface Layout {
   readonly clusterId: string;
   readonly brokers: readonly BrokerLoad[];
   readonly partitions: readonly PartitionDescription[];
+  /** By the name of the topic. */
+  readonly topicIds: ReadonlyMap<string, string>;
 }
 
 export async function readLayout(client: Client): Promise<Layout> {
@@ -39,5 +41,10 @@ export async function readLayout(client: Client): Promise<Layout> {
       leaders: leaders.get(id) ?? 0,
     };
   });
-  return { clusterId: cluster.clusterId, brokers, partitions };
+  return {
+    clusterId: cluster.clusterId,
+    brokers,
+    partitions,
+    topicIds: new Map(topics.map(({ name, id }) => [name, id])),
+  };
 }

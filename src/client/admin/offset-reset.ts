@@ -7,7 +7,7 @@ import { commitOffsets, committedOffsets } from './group-offsets.ts';
 import { describeGroups, type GroupDescription } from './groups.ts';
 import { listOffsets, type OffsetSpec } from './log-offsets.ts';
 import { canBeHidden } from './rights.ts';
-import { checkChangedTopics, findRecreatedTopic, sameTopicCheck, type WithTopicId } from './same-topics.ts';
+import { changeSameTopics, sameTopicCheck, type WithTopicId } from './same-topics.ts';
 import { alterShareOffsets, shareOffsets, type ShareOffset } from './share-groups.ts';
 import { describeNewestTopics } from './topics.ts';
 
@@ -56,16 +56,9 @@ export async function resetOffsets(
   const obstacle = resetObstacle(group);
   if (obstacle !== undefined) throw obstacle;
   const commit = group.type === 'share' ? alterShareOffsets : commitOffsets;
-  const guard = async (): Promise<void> => {
-    const recreated = await findRecreatedTopic(client, offsets);
-    if (recreated !== undefined) throw recreated;
-  };
-  const results = await commit(client, group.groupId, offsets, { guard });
   // Requests for share groups and for older brokers have no topic ids.
-  const committed = offsets.filter((_, at) => results[at]?.error === undefined);
   const advice = `, so group ${group.groupId} may have wrong offsets for it; reset them again`;
-  await checkChangedTopics(client, committed, advice);
-  return results;
+  return changeSameTopics(client, offsets, advice, (guarded) => commit(client, group.groupId, offsets, guarded));
 }
 
 /**

@@ -17,6 +17,7 @@ import {
   partitionsIn,
   type TopicPartition,
 } from '../partitions.ts';
+import { changeSameTopics, type WithTopicId } from './same-topics.ts';
 
 export interface Reassignment extends TopicPartition {
   readonly replicas: readonly number[];
@@ -39,24 +40,26 @@ export async function listReassignments(client: Client): Promise<Reassignment[]>
 }
 
 /**
- * Starts reassignments. The replicas null cancel one.
+ * Starts reassignments. The replicas null cancel one. Rejects if a topic no longer has its `topicId`.
  * @param options.keepsFactor whether the controller refuses another number of replicas
  */
 export async function reassign(
   client: Client,
-  targets: readonly (TopicPartition & { readonly replicas: readonly number[] | null })[],
+  targets: readonly (TopicPartition & WithTopicId & { readonly replicas: readonly number[] | null })[],
   { keepsFactor = false }: { readonly keepsFactor?: boolean } = {},
 ): Promise<(TopicPartition & Outcome)[]> {
   const topics = byTopic(targets, ({ partition, replicas }) => ({ partitionIndex: partition, replicas }));
-  const { responses } = checked(
-    await client.toAny(AlterPartitionReassignments, { topics, allowReplicationFactorChange: !keepsFactor }),
-  );
-  const partOf = byPartition(partitionsIn(responses));
-  return targets.map((each) => ({
-    topic: each.topic,
-    partition: each.partition,
-    error: errorIn(partOf(each), partitionName(each)),
-  }));
+  return changeSameTopics(client, targets, '; check the replicas of the new topic', async (guarded) => {
+    const { responses } = checked(
+      await client.toAny(AlterPartitionReassignments, { topics, allowReplicationFactorChange: !keepsFactor }, guarded),
+    );
+    const partOf = byPartition(partitionsIn(responses));
+    return targets.map((each) => ({
+      topic: each.topic,
+      partition: each.partition,
+      error: errorIn(partOf(each), partitionName(each)),
+    }));
+  });
 }
 
 const ELECTION_TYPES = { preferred: 0, unclean: 1 } as const;

@@ -1,13 +1,18 @@
 import { ZERO_UUID } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import type { Client } from '../client.ts';
-import { asValue, KafkaError } from '../kafka-error.ts';
-import type { TopicPartition } from '../partitions.ts';
+import type { Client, GuardOptions } from '../client.ts';
+import { allSucceeded, asValue, KafkaError, type Outcome } from '../kafka-error.ts';
 
 export interface WithTopicId {
   /** The id that the topic had when the change was planned or shown. */
   readonly topicId?: string | undefined;
 }
+
+interface SeenTopic extends WithTopicId {
+  readonly topic: string;
+}
+
+const knownId = (client: Client, topic: string): string => client.knownLog({ topic, partition: 0 }).topicId;
 
 /**
  * Notes the ids of these topics, by default those in the client's metadata. The returned check gives an error if a topic has another id
@@ -16,13 +21,12 @@ export interface WithTopicId {
  */
 export function sameTopicCheck(
   client: Client,
-  partitions: readonly (TopicPartition & WithTopicId)[],
+  topics: readonly SeenTopic[],
   advice = '',
-): (checked: TopicPartition) => KafkaError | undefined {
-  const idOf = (topic: string): string => client.knownLog({ topic, partition: 0 }).topicId;
-  const ids = new Map(partitions.map(({ topic, topicId = idOf(topic) }) => [topic, topicId]));
+): (checked: SeenTopic) => KafkaError | undefined {
+  const ids = new Map(topics.map(({ topic, topicId = knownId(client, topic) }) => [topic, topicId]));
   return ({ topic }) => {
-    const [before, now] = [ids.get(topic), idOf(topic)];
+    const [before, now] = [ids.get(topic), knownId(client, topic)];
     if (before === now || before === ZERO_UUID || now === ZERO_UUID) return undefined;
     // Not UNKNOWN_TOPIC_ID, which the client would retry.
     const detail = `topic ${topic} was deleted and created again meanwhile${advice}`;
@@ -30,13 +34,24 @@ export function sameTopicCheck(
   };
 }
 
+/** Throws if the client's metadata has another id for a topic. */
+export function checkSameTopics(client: Client, topics: readonly SeenTopic[], advice?: string): void {
+  allSucceeded(topics.map(sameTopicCheck(client, topics, advice)).map((error) => ({ error })));
+}
+
+/** The id of a topic, for a change that the user has asked for by name. Zero if the topic is missing or hidden. */
+export async function currentTopicId(client: Client, topic: string): Promise<string> {
+  await client.metadata([topic]);
+  return knownId(client, topic);
+}
+
 /** Refreshes the metadata, and returns an error if a topic no longer has its `topicId`. Rejects if no broker answers. */
-export async function findRecreatedTopic(
+async function findRecreatedTopic(
   client: Client,
-  partitions: readonly (TopicPartition & WithTopicId)[],
+  topics: readonly SeenTopic[],
   advice?: string,
 ): Promise<KafkaError | undefined> {
-  const identified = partitions.filter(({ topicId }) => topicId !== undefined);
+  const identified = topics.filter(({ topicId }) => topicId !== undefined);
   if (identified.length === 0) return undefined;
   await client.metadata(identified.map(({ topic }) => topic));
   return identified.map(sameTopicCheck(client, identified, advice)).find((error) => error !== undefined);
@@ -46,11 +61,29 @@ export async function findRecreatedTopic(
  * For the end of a change whose request has no topic ids: a topic can be replaced while that is on its way. Rejects only in that case,
  * because a failure of this check must not hide the change.
  */
-export async function checkChangedTopics(
-  client: Client,
-  changed: readonly (TopicPartition & WithTopicId)[],
-  advice: string,
-): Promise<void> {
+export async function checkChangedTopics(client: Client, changed: readonly SeenTopic[], advice: string): Promise<void> {
   const recreated = await findRecreatedTopic(client, changed, advice).catch((error: unknown) => void asValue(error));
   if (recreated !== undefined) throw recreated;
+}
+
+/**
+ * Makes a change whose request names its topics. Rejects if a topic no longer has its `topicId`, before an attempt or after the change.
+ * @param change passes the guard to its requests, and resolves to a result for each of `topics`, in their order
+ * @param advice says what to do if the change may have reached a new topic
+ */
+export async function changeSameTopics<R extends Outcome>(
+  client: Client,
+  topics: readonly SeenTopic[],
+  advice: string,
+  change: (options: GuardOptions) => Promise<R[]>,
+): Promise<R[]> {
+  const results = await change({
+    async guard() {
+      const recreated = await findRecreatedTopic(client, topics);
+      if (recreated !== undefined) throw recreated;
+    },
+  });
+  const changed = topics.filter((_, at) => results[at]?.error === undefined);
+  await checkChangedTopics(client, changed, advice);
+  return results;
 }

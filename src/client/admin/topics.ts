@@ -10,6 +10,7 @@ import {
 import type { Client } from '../client.ts';
 import { allSucceeded, asValue, errorIn, isKafkaError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
 import { compareNames, type TopicPartition } from '../partitions.ts';
+import { changeSameTopics, type WithTopicId } from './same-topics.ts';
 
 export interface PartitionDescription extends TopicPartition {
   /** -1 without a leader. */
@@ -152,7 +153,7 @@ export async function deleteTopics(
   return results.map(({ name, error }) => ({ name, error }));
 }
 
-export interface NewPartitions {
+export interface NewPartitions extends WithTopicId {
   readonly name: string;
   /** The number of partitions afterwards. */
   readonly count: number;
@@ -160,21 +161,24 @@ export interface NewPartitions {
   readonly assignments?: readonly (readonly number[])[] | undefined;
 }
 
-/** Resolves when the brokers know the partitions. */
+/** Resolves when the brokers know the partitions. Rejects if a topic no longer has its `topicId`. */
 export async function createPartitions(
   client: Client,
   topics: readonly NewPartitions[],
   { validateOnly = false }: ChangeOptions = {},
 ): Promise<TopicOutcome[]> {
-  const results = await changeTopics(client, topics, async (open) => {
-    const entries = open.map(({ name, count, assignments }) => ({
-      name,
-      count,
-      assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
-    }));
-    const timeoutMs = client.requestTimeoutMs;
-    return (await client.toAny(CreatePartitions, { topics: entries, timeoutMs, validateOnly })).results;
-  });
+  const seen = topics.map(({ name: topic, topicId }) => ({ topic, topicId }));
+  const results = await changeSameTopics(client, seen, '; check the partitions of the new topic', (guarded) =>
+    changeTopics(client, topics, async (open) => {
+      const entries = open.map(({ name, count, assignments }) => ({
+        name,
+        count,
+        assignments: assignments?.map((brokerIds) => ({ brokerIds })) ?? null,
+      }));
+      const timeoutMs = client.requestTimeoutMs;
+      return (await client.toAny(CreatePartitions, { topics: entries, timeoutMs, validateOnly }, guarded)).results;
+    }),
+  );
   const counts = new Map<string | null, number>(topics.map(({ name, count }) => [name, count]));
   if (!validateOnly)
     await untilVisible(client, results, ({ name, partitions }) => partitions.length >= (counts.get(name) ?? 0));

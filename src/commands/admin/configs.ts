@@ -3,6 +3,7 @@ import {
   allSucceeded,
   alterConfigs,
   describeConfigs,
+  withTopicId,
   type ConfigChange,
   type ConfigResource,
 } from '../../client/index.ts';
@@ -122,7 +123,8 @@ const unset = (session: Session, names: readonly string[], options: ResourceOpti
 
 /** Prints no values, because they can be secrets. */
 async function change(session: Session, resource: ConfigResource, changes: readonly ConfigChange[]): Promise<void> {
-  allSucceeded(await alterConfigs(await session.client(), [{ ...resource, changes }]));
+  const client = await session.client();
+  allSucceeded(await alterConfigs(client, [{ ...(await withTopicId(client, resource)), changes }]));
   const changed = changes.map(({ name }) => name);
   const owner = resource.name === '' ? 'the cluster' : `${resource.type} ${resource.name}`;
   await session.output.result({ ...resource, changed }, `Changed ${changed.join(', ')} of ${owner}.`);

@@ -3,6 +3,7 @@ import {
   allSucceeded,
   createPartitions,
   createTopics,
+  currentTopicId,
   deleteTopics,
   describeConfigs,
   describeTiers,
@@ -163,7 +164,9 @@ async function create(session: Session, names: readonly string[], options: Creat
 }
 
 async function grow(session: Session, name: string, { partitions }: { readonly partitions: number }): Promise<void> {
-  allSucceeded(await createPartitions(await session.client(), [{ name, count: partitions }]));
+  const client = await session.client();
+  const topicId = await currentTopicId(client, name);
+  allSucceeded(await createPartitions(client, [{ name, topicId, count: partitions }]));
   await session.output.result({ name, partitions }, `${name} has ${partitions} partitions.`);
 }
 

@@ -54,10 +54,11 @@ export async function carryOut(session: Session, goal: MoveGoal, options: MoveOp
 
 async function report(
   { output, terminal }: Session,
-  moves: readonly SizedMove[],
+  planned: readonly SizedMove[],
   elections: number,
   { execute: executed = false }: MoveOptions,
 ): Promise<void> {
+  const moves = planned.map(({ topicId: _, ...move }) => move);
   const bytes = moves.reduce((sum, move) => sum + move.bytes, 0);
   const summary = `${counted(moves.length, 'reassignment')}, ${counted(elections, 'leader election')}, ${bytesText(bytes)} of copies`;
   const hasFailed = terminal.exitCode === 1;

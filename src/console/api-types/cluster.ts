@@ -114,6 +114,11 @@ export interface ConfigRow {
   readonly documentation: string;
 }
 
+/** With `topicId`, a call refuses to change another topic of that name. */
+export interface SameTopic {
+  readonly topicId?: string | undefined;
+}
+
 export interface ConfigOwner {
   readonly type: 'topic' | 'broker' | 'group';
   readonly name: string;

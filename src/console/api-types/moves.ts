@@ -1,11 +1,17 @@
 /** Plans that move replicas, and their progress. */
+import type { SameTopic } from './cluster.ts';
 import type { RecordPlace } from './records.ts';
 
 export type MoveGoal =
   | { readonly kind: 'balance' }
   | { readonly kind: 'drain'; readonly brokers: readonly number[] }
-  | { readonly kind: 'move'; readonly topic: string; readonly partition: number; readonly to: readonly number[] }
-  | { readonly kind: 'replicate'; readonly topic: string; readonly factor: number };
+  | (SameTopic & {
+      readonly kind: 'move';
+      readonly topic: string;
+      readonly partition: number;
+      readonly to: readonly number[];
+    })
+  | (SameTopic & { readonly kind: 'replicate'; readonly topic: string; readonly factor: number });
 
 export interface PlannedMoves {
   readonly moves: readonly (Omit<RecordPlace, 'offset'> &

@@ -6,6 +6,7 @@ import {
   describeTopics,
   listConfigResources,
   listGroups,
+  withTopicId,
   type Client,
   type ConfigChange,
   type ConfigEntry,
@@ -111,5 +112,5 @@ export async function alterResource(
     ...deleted.map((name): ConfigChange => ({ operation: 'delete', name, value: '' })),
     ...[...added].map(([name, value]): ConfigChange => ({ operation: 'set', name, value })),
   ];
-  allSucceeded(await alterConfigs(client, [{ ...resource, changes }]));
+  allSucceeded(await alterConfigs(client, [{ ...(await withTopicId(client, resource)), changes }]));
 }

@@ -47,6 +47,7 @@ export async function execute(client: Client, options: ReassignOptions, session:
   const running = await listReassignments(client);
   if (running.length > 0 && !options.has('additional')) return refuse(session, [ALREADY_RUNNING]);
   const current = await currentPlacements(client, partitions);
+  const targets = partitions.map((each) => ({ ...each, topicId: client.knownLog(each).topicId }));
   session.printAll([
     'Current partition replica assignment\n',
     await currentJson(client, current),
@@ -69,7 +70,7 @@ export async function execute(client: Client, options: ReassignOptions, session:
     session.print(`The replica-alter-dir throttle limit was set to ${directoryThrottle} B/s`);
   }
   const keepsFactor = options.has('disallow-replication-factor-change');
-  const failures = failuresIn(await reassign(client, partitions, { keepsFactor }));
+  const failures = failuresIn(await reassign(client, targets, { keepsFactor }));
   if (failures.length > 0) return refuse(session, ['Error reassigning partition(s):', ...failures]);
   session.print(
     `Successfully started partition reassignment${plural(partitions)} for ${partitions.map(partitionName).join()}`,

@@ -24,7 +24,12 @@ const actions: Record<Action, (client: Client, options: TopicOptions, session: S
     const count = options.integer('partitions') ?? options.missing('partitions');
     const all = assignmentsIn(options);
     const topics = await existingTopics(client, options);
-    const changes = topics.map(({ name, partitions }) => ({ name, count, assignments: all?.slice(partitions.length) }));
+    const changes = topics.map(({ name, id: topicId, partitions }) => ({
+      name,
+      topicId,
+      count,
+      assignments: all?.slice(partitions.length),
+    }));
     allSucceeded(await createPartitions(client, changes));
   },
   async delete(client, options) {

@@ -4,8 +4,8 @@ import { byPartition, partitionName, type TopicPartition } from '../../partition
 import { ErrorCode } from '../../../wire/index.ts';
 import { readLayout } from '../layout.ts';
 import { electPreferredLeaders, listReassignments, reassign } from '../reassignments.ts';
+import { checkSameTopics } from '../same-topics.ts';
 import { checkNoneHidden, planMoves, type MoveGoal, type MovePlan, type SizedMove } from './move-plan.ts';
-import type { Move } from './placement.ts';
 import { throttled } from './throttle.ts';
 
 export interface MoveExecution {
@@ -57,7 +57,7 @@ export async function executeMoves(
 
 async function moveAll(
   client: Client,
-  moves: readonly Move[],
+  moves: readonly SizedMove[],
   { throttle, stopped, onProgress }: MoveExecution,
 ): Promise<void> {
   let begun = 0;
@@ -71,7 +71,7 @@ async function moveAll(
 
 async function moveTogether(
   client: Client,
-  moves: readonly Move[],
+  moves: readonly SizedMove[],
   stopped: AbortSignal,
   onProgress: (left: number, obstacle: string | undefined) => void,
 ): Promise<void> {
@@ -102,6 +102,7 @@ async function moveTogether(
     const wrong = (await readLayout(client)).partitions.find(
       (each) => (moveOf(each)?.to ?? each.replicas).join() !== each.replicas.join(),
     );
+    checkSameTopics(client, moves, '; run the command again');
     if (wrong === undefined) return;
     if (!(await deadline.backOff()))
       throw new Error(`the reassignment of ${partitionName(wrong)} was cancelled or replaced; run the command again`);

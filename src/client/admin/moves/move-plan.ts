@@ -8,6 +8,7 @@ import { describeLogDirs } from '../cluster.ts';
 import { describeConfigs } from '../configs.ts';
 import { readLayout, type BrokerLoad, type Layout } from '../layout.ts';
 import { listReassignments } from '../reassignments.ts';
+import { checkSameTopics, type WithTopicId } from '../same-topics.ts';
 import { describeTopics } from '../topics.ts';
 import { planBalance, planDrain, planReplicationFactor, type Move, type Targets } from './placement.ts';
 import { addedBy } from './throttle.ts';
@@ -15,10 +16,10 @@ import { addedBy } from './throttle.ts';
 export type MoveGoal =
   | { readonly kind: 'balance' }
   | { readonly kind: 'drain'; readonly brokers: readonly number[] }
-  | (TopicPartition & { readonly kind: 'move'; readonly to: readonly number[] })
-  | { readonly kind: 'replicate'; readonly topic: string; readonly factor: number };
+  | (TopicPartition & WithTopicId & { readonly kind: 'move'; readonly to: readonly number[] })
+  | (WithTopicId & { readonly kind: 'replicate'; readonly topic: string; readonly factor: number });
 
-export interface SizedMove extends Move {
+export interface SizedMove extends Move, WithTopicId {
   /** Of all copies. */
   readonly bytes: number;
 }
@@ -39,6 +40,7 @@ const targetsOf = (brokers: readonly BrokerLoad[]): Targets =>
 export async function planMoves(client: Client, goal: MoveGoal): Promise<MovePlan> {
   if ('topic' in goal) allSucceeded(await describeTopics(client, [goal.topic]));
   const layout = await settledLayout(client);
+  if ('topic' in goal) checkSameTopics(client, [goal]);
   const { moves, elections } = draftOf(layout, goal);
   if ('topic' in goal) await checkMinInSync(client, goal.topic, moves);
   return { moves: await withSizes(client, layout, moves), elections };
@@ -120,7 +122,11 @@ async function withSizes(client: Client, layout: Layout, moves: readonly Move[])
   if (offline !== undefined)
     throw new Error(`${partitionName(offline)} has no leader to copy from; start broker ${offline.from.join(' or ')}`);
   const sizeOf = await replicaSizes(client, moves);
-  return moves.map((move) => ({ ...move, bytes: addedBy(move).length * sizeOf(move, stateOf(move)?.leader ?? -1) }));
+  return moves.map((move) => ({
+    ...move,
+    topicId: layout.topicIds.get(move.topic),
+    bytes: addedBy(move).length * sizeOf(move, stateOf(move)?.leader ?? -1),
+  }));
 }
 
 async function replicaSizes(

@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { ConfigOwner, ConfigRow } from '../../api.ts';
+import type { ConfigOwner, ConfigRow, SameTopic } from '../../api.ts';
 import { call, SLOW_MS, useAllowed, useCall } from '../calls.ts';
 import { bytes, duration, NONE } from '../format.ts';
 import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
@@ -30,7 +30,10 @@ const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => (
 const lossBy = ({ type, name }: ConfigOwner, config: string): JSX.Element | false =>
   type === 'topic' && DELETING.test(config) && <TopicUse topic={name} />;
 
-function openEdit(owner: ConfigOwner, { name: config, value, documentation, isSensitive }: ConfigRow): void {
+function openEdit(
+  owner: ConfigOwner & SameTopic,
+  { name: config, value, documentation, isSensitive }: ConfigRow,
+): void {
   openDialog(
     config,
     <Form
@@ -49,7 +52,7 @@ function openEdit(owner: ConfigOwner, { name: config, value, documentation, isSe
   );
 }
 
-const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
+const openRevert = (owner: ConfigOwner & SameTopic, { name: config }: ConfigRow): void =>
   confirm(
     'Use the default',
     <>
@@ -59,9 +62,9 @@ const openRevert = (owner: ConfigOwner, { name: config }: ConfigRow): void =>
     () => call('setConfig', { ...owner, config, value: null }).then(() => `Removed ${config}.`),
   );
 
-export function Configs({ type, name }: ConfigOwner): JSX.Element {
-  const owner = { type, name };
-  const configs = useCall('configs', owner, SLOW_MS);
+export function Configs(owner: ConfigOwner & SameTopic): JSX.Element {
+  const { type, name } = owner;
+  const configs = useCall('configs', { type, name }, SLOW_MS);
   const mayChange = useAllowed(type === 'broker' ? 'cluster' : type, name)('setConfig');
   const [matches, isChangedOnly] = [useFilter(), useRoute().query['changed'] !== undefined];
   return (

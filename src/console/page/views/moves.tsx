@@ -32,16 +32,16 @@ function open(goal: MoveGoal, fields?: JSX.Element, edited?: (values: Values) =>
 export const openBalance = (): void => open({ kind: 'balance' });
 export const openDrain = (broker: number): void => open({ kind: 'drain', brokers: [broker] });
 
-export const openReplicate = (topic: string, factor: number): void =>
+export const openReplicate = (topic: string, topicId: string, factor: number): void =>
   open(
-    { kind: 'replicate', topic, factor },
+    { kind: 'replicate', topic, topicId, factor },
     <Field label="Replicas afterwards" name="factor" type="number" initial={factor} required />,
-    ({ number }) => ({ kind: 'replicate', topic, factor: number('factor') ?? 0 }),
+    ({ number }) => ({ kind: 'replicate', topic, topicId, factor: number('factor') ?? 0 }),
   );
 
-export const openMove = (topic: string, partition: number, to: readonly number[]): void =>
+export const openMove = (topic: string, topicId: string, partition: number, to: readonly number[]): void =>
   open(
-    { kind: 'move', topic, partition, to },
+    { kind: 'move', topic, topicId, partition, to },
     <Field
       label="Brokers afterwards"
       name="to"
@@ -49,7 +49,7 @@ export const openMove = (topic: string, partition: number, to: readonly number[]
       hint="The first becomes the leader."
       required
     />,
-    ({ text }) => ({ kind: 'move', topic, partition, to: numbersIn(text('to')) }),
+    ({ text }) => ({ kind: 'move', topic, topicId, partition, to: numbersIn(text('to')) }),
   );
 
 interface MoveFormProps extends Parent {

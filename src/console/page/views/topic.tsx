@@ -19,13 +19,13 @@ import { recordsIn, ReplicaList } from './topic-parts.tsx';
 
 const TABS = { records: 'Records', partitions: 'Partitions', consumers: 'Consumers', configs: 'Configs' };
 
-const openGrow = (topic: string, partitions: number): void =>
+const openGrow = (topic: string, topicId: string, partitions: number): void =>
   openDialog(
     'Add partitions',
     <Form
       action="Add"
       run={({ number }) =>
-        call('growTopic', { topic, partitions: number('count') ?? 0 }).then(() => 'Added partitions.')
+        call('growTopic', { topic, topicId, partitions: number('count') ?? 0 }).then(() => 'Added partitions.')
       }
     >
       <Field
@@ -78,21 +78,25 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
       {tab === 'records' && <Records topic={topic} partitions={partitions?.length ?? 0} mayProduce={may('produce')} />}
       {tab === 'partitions' && <Moves topic={topic} />}
       {tab === 'partitions' && (
-        <Loaded from={loading}>{({ partitions }) => <Partitions topic={topic} rows={partitions} may={may} />}</Loaded>
+        <Loaded from={loading}>
+          {({ id, partitions }) => <Partitions topic={topic} topicId={id} rows={partitions} may={may} />}
+        </Loaded>
       )}
       {tab === 'partitions' && <Tiers rows={partitions ?? []} />}
       {tab === 'consumers' && <Consumers topic={topic} />}
-      {tab === 'configs' && <Configs type="topic" name={topic} />}
+      {tab === 'configs' && <Configs type="topic" name={topic} topicId={loading.data?.id} />}
     </Page>
   );
 }
 
 function Partitions({
   topic,
+  topicId,
   rows,
   may,
 }: {
   readonly topic: string;
+  readonly topicId: string;
   readonly rows: readonly PartitionRow[];
   readonly may: ReturnType<typeof useAllowed>;
 }): JSX.Element {
@@ -103,10 +107,13 @@ function Partitions({
       aside={
         <div class="actions">
           {may('startMoves') && (
-            <Button label="Replication factor" onClick={() => openReplicate(topic, rows[0]?.replicas.length ?? 1)} />
+            <Button
+              label="Replication factor"
+              onClick={() => openReplicate(topic, topicId, rows[0]?.replicas.length ?? 1)}
+            />
           )}
           {may('growTopic') && (
-            <Button icon="plus" label="Add partitions" onClick={() => openGrow(topic, rows.length)} />
+            <Button icon="plus" label="Add partitions" onClick={() => openGrow(topic, topicId, rows.length)} />
           )}
         </div>
       }
@@ -139,7 +146,7 @@ function Partitions({
                   kind="icon"
                   icon="transactions"
                   label={`Move partition ${partition}`}
-                  onClick={() => openMove(topic, partition, replicas)}
+                  onClick={() => openMove(topic, topicId, partition, replicas)}
                 />
               ),
           },

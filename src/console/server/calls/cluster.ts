@@ -108,7 +108,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     const change = input.has('value')
       ? ({ operation: 'set', name, value: input.text('value') } as const)
       : ({ operation: 'delete', name } as const);
-    allSucceeded(await alterConfigs(client, [{ ...ownerIn(input), changes: [change] }]));
+    allSucceeded(await alterConfigs(client, [{ ...ownerIn(input), topicId: input.topicId(), changes: [change] }]));
     return null;
   },
 };

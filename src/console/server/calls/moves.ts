@@ -22,16 +22,18 @@ function goalIn(input: Fields): MoveGoal {
   const kind = goal.oneOf('kind', ['balance', 'drain', 'move', 'replicate']);
   if (kind === 'balance') return { kind };
   if (kind === 'drain') return { kind, brokers: goal.ids('brokers') };
-  const topic = goal.text('topic');
+  const seen = { topic: goal.text('topic'), topicId: goal.topicId() };
   return kind === 'move'
-    ? { kind, topic, partition: goal.whole('partition', 0, INT32_MAX), to: goal.ids('to') }
-    : { kind, topic, factor: goal.whole('factor', 1, INT16_MAX) };
+    ? { kind, ...seen, partition: goal.whole('partition', 0, INT32_MAX), to: goal.ids('to') }
+    : { kind, ...seen, factor: goal.whole('factor', 1, INT16_MAX) };
 }
 
 /** Plans with the same digest do the same. Sizes change all the time. */
 const digestOf = ({ moves }: MovePlan): string =>
   createHash('sha256')
-    .update(moves.map((move) => `${partitionName(move)} ${move.from.join()} ${move.to.join()}`).join('\n'))
+    .update(
+      moves.map((move) => `${partitionName(move)} ${move.topicId} ${move.from.join()} ${move.to.join()}`).join('\n'),
+    )
     .digest('base64url');
 
 /** A refusal comes before the run, which would report it only later. */

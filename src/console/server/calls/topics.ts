@@ -123,6 +123,7 @@ export const topicCalls: Handlers<
   async growTopic(session, input) {
     const topic = {
       name: await unprotected(session.actionClient, input.text('topic')),
+      topicId: input.topicId(),
       count: input.whole('partitions', 1, INT32_MAX),
     };
     return changed(session, await createPartitions(session.actionClient, [topic]));
