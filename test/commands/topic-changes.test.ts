@@ -61,3 +61,15 @@ test('topics delete --match deletes whole names only with --execute, and no inte
   expect(await names()).toEqual(['_schemas']);
   for (const flags of ['', ' a --match a', ' --match *']) expect((await run(`topics delete${flags}`)).code).toBe(2);
 });
+
+test.each([
+  ['topics delete x y', 'topic y: the topic or partition does not exist', '`ottla topics` lists the topics'],
+  ['groups delete x y', 'group y: the group does not exist', '`ottla groups` lists the groups'],
+])('`%s` names the remedy for missing names once', async (line, error, remedy) => {
+  const { code, err } = await commandsFor((await broker()).bootstrapServers).run(line);
+  expect([code, ...err.trimEnd().split('\n').slice(1)]).toEqual([
+    1,
+    expect.stringContaining(error),
+    expect.stringContaining(remedy),
+  ]);
+});

@@ -8,7 +8,15 @@ import {
   type MetadataResponse,
 } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { allSucceeded, asValue, errorIn, isKafkaError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
+import {
+  allSucceeded,
+  asValue,
+  errorIn,
+  isKafkaError,
+  isMissingTopic,
+  type Outcome,
+  type WithErrorCode,
+} from '../kafka-error.ts';
 import { compareNames, type TopicPartition } from '../partitions.ts';
 import { changeSameTopics, type WithTopicId } from './same-topics.ts';
 
@@ -143,8 +151,8 @@ export async function deleteTopics(
     return responses.map((part) => ({
       ...part,
       name: part.name ?? namesById.get(part.topicId) ?? null,
-      // The broker's message is about an id, which the user has not given.
-      errorMessage: part.errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? null : part.errorMessage,
+      // The broker's message is about an id, which the user has not given, or about a partition on one server.
+      errorMessage: isMissingTopic(part.errorCode) ? null : part.errorMessage,
     }));
   });
   // A client may create a topic again at once; it then has another id.

@@ -1,7 +1,6 @@
 import type { Command } from 'commander';
 import { holdProcess } from '../../base/index.ts';
-import { HOW_TO_ENABLE_ACLS, isKafkaError } from '../../client/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { adviceFor } from '../output/advice.ts';
 import type { Terminal } from '../output/terminal.ts';
 import { connectionOptions } from './connection.ts';
 import { Session, type SessionOptions } from './session.ts';
@@ -32,7 +31,7 @@ async function inSession(
     await holdProcess(run(session));
   } catch (error) {
     const { name, message } = error as Error;
-    const advice = isKafkaError(error) ? ADVICE[error.code] : undefined;
+    const advice = adviceFor(error);
     session.progress.clear();
     session.output.fail(advice === undefined ? message : `${message}\n${advice}`, USAGE_ERRORS.has(name) ? 2 : 1);
   } finally {
@@ -41,19 +40,6 @@ async function inSession(
 }
 
 const USAGE_ERRORS: ReadonlySet<string> = new Set(['UsageError', 'ClientPropertiesError']);
-
-const ADVICE: Readonly<Record<number, string>> = {
-  [ErrorCode.NETWORK_EXCEPTION]:
-    'start a broker with `ottla start`, or name one with --bootstrap-server; TLS and SASL need --command-config',
-  [ErrorCode.REQUEST_TIMED_OUT]: 'check the brokers with `ottla cluster health`, or raise --timeout',
-  [ErrorCode.LEADER_NOT_AVAILABLE]: 'check the brokers with `ottla cluster health`',
-  [ErrorCode.SASL_AUTHENTICATION_FAILED]: 'check the user, the password and the certificates in the client properties',
-  [ErrorCode.UNSUPPORTED_SASL_MECHANISM]: 'set sasl.mechanism in the client properties',
-  [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION]: '`ottla topics` lists the topics, and `ottla topics create` adds one',
-  [ErrorCode.GROUP_ID_NOT_FOUND]: '`ottla groups` lists the groups',
-  [ErrorCode.TRANSACTIONAL_ID_NOT_FOUND]: '`ottla transactions` lists the transactional ids',
-  [ErrorCode.SECURITY_DISABLED]: HOW_TO_ENABLE_ACLS,
-};
 
 /** Adds the subcommand that also runs without its name. Another word in its place is reported as an unknown command. */
 export function defaultCommand(parent: Command, name: string): Command {
