@@ -24,6 +24,8 @@ const KEY_TYPES = { group: 0, transaction: 1 } as const;
 const BATCHED_VERSION = 4;
 /** A broker handles a FindCoordinator request in one turn of its event loop. */
 const KEYS_PER_REQUEST = 2_000;
+/** The brokers that are tried beside a slow one. Some of them can be other names of that one. */
+const MAX_SPARES = 3;
 
 /** What a client knows of brokers, leaders and coordinators. It asks the cluster for what it does not know. */
 export class ClusterView {
@@ -34,7 +36,7 @@ export class ClusterView {
   /** The leader of each partition, or the error code of the topic. */
   readonly #leaders = new Map<string, readonly LogIdentity[] | number>();
   readonly #coordinators = { group: new Map<string, Route>(), transaction: new Map<string, Route>() };
-  /** Selects the broker for requests that every broker can answer. It changes only after a failure. */
+  /** Selects the broker for requests that every broker can answer. It changes only if that broker fails or is slow. */
   #turn = 0;
   /** The `addressKey` of the brokers that `refreshFromAll` has found behind. They are asked last, until they may have caught up. */
   #outdated: { readonly keys: ReadonlySet<string>; readonly until: Deadline } | undefined;
@@ -82,10 +84,16 @@ export class ClusterView {
     const rank = (turn: number): number => Number(outdated?.has(addressKey(at(turn))) === true);
     const turns = candidates.map((_, index) => this.#turn + index).sort((one, other) => rank(one) - rank(other));
     let failure: KafkaError | undefined;
-    for (const turn of turns) {
+    for (const [index, turn] of turns.entries()) {
       if (failure !== undefined) await beforeNext?.();
+      const spares = turns.slice(index + 1, index + 1 + MAX_SPARES).filter((other) => rank(other) === rank(turn));
+      const send: Send = async (api, body, options) => {
+        const ready = await (options?.lane ?? this.#lane).firstReady(at(turn), spares.map(at), api, deadline);
+        if (ready !== at(turn)) this.#turn = candidates.indexOf(ready);
+        return this.#lane.sender(ready, deadline)(api, body, options);
+      };
       try {
-        const answer = await ask(this.#lane.sender(at(turn), deadline));
+        const answer = await ask(send);
         this.#wasReached = true;
         return answer;
       } catch (error) {

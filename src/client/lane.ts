@@ -1,4 +1,4 @@
-import { isError, type Clock } from '../base/index.ts';
+import { isError, within, type Clock } from '../base/index.ts';
 import type { NodeUnavailableError } from '../network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
 import type { Deadline } from './deadline.ts';
@@ -37,6 +37,9 @@ export interface LaneOptions {
 /** The last attempt of a call gets at least this time, ms, so that it reports the real cause instead of a timeout. */
 const MIN_ATTEMPT_MS = 2_000;
 
+/** The wait for a connection before other brokers are tried too, ms. */
+const HEAD_START_MS = 1_000;
+
 interface Peer {
   readonly channel: Channel;
   /** The broker reads no request before this time of the monotonic clock, because the client has exceeded a quota (KIP-219). */
@@ -65,13 +68,12 @@ export class Lane {
 
   sender(to: BrokerAddress, deadline: Deadline): Send {
     return async (api, body, { maxVersion = Infinity, lane = this, waitMs = 0, isQuick = false } = {}) => {
-      const { clock, requestTimeoutMs } = this.#options;
+      const { clock } = this.#options;
       const peer = lane.#peer(to);
       // A request on a separate lane has no limit of its own: a consumer under a quota is slow, but does not fail.
       if (peer.throttledUntil > clock.elapsed()) await lane.#awaitThrottle(peer, lane === this ? deadline : undefined);
-      const limit = (ms: number): number => Math.min(requestTimeoutMs, Math.max(Math.ceil(ms), MIN_ATTEMPT_MS));
-      const halfMs = limit(deadline.leftMs / 2);
-      const timeoutMs = isQuick ? halfMs : limit(deadline.leftMs);
+      const halfMs = this.#limit(deadline.leftMs / 2);
+      const timeoutMs = isQuick ? halfMs : this.#limit(deadline.leftMs);
       try {
         const version = Math.min(await peer.channel.versionOf(api, { timeoutMs: halfMs }), maxVersion);
         const input = typeof body === 'function' ? body(version) : body;
@@ -80,12 +82,29 @@ export class Lane {
         if (throttleTimeMs > 0) peer.throttledUntil = Math.max(peer.throttledUntil, clock.elapsed() + throttleTimeMs);
         return response;
       } catch (error) {
-        lane.#checkOpen();
-        const { reason } = error as Partial<NodeUnavailableError>;
-        if (reason === 'closed' || reason === 'timed out') lane.#hasLostRequests = true;
-        throw translated(error as Error);
+        return lane.#fail(error);
       }
     };
+  }
+
+  /**
+   * Resolves to the first broker that is ready for a request of this API. A frozen broker accepts a connection and then stays silent,
+   * so `spares` are tried if `preferred` is slow. Rejects like a `Send` if `preferred` fails first.
+   */
+  async firstReady(
+    preferred: BrokerAddress,
+    spares: readonly BrokerAddress[],
+    api: MessagePair,
+    deadline: Deadline,
+  ): Promise<BrokerAddress> {
+    if (spares.length === 0) return preferred;
+    const connect = async (to: BrokerAddress): Promise<BrokerAddress> => {
+      await this.#peer(to).channel.versionOf(api, { timeoutMs: this.#limit(deadline.leftMs / 2) });
+      return to;
+    };
+    const own = connect(preferred).catch((error: unknown) => this.#fail(error));
+    const quick = await within(this.#options.clock, HEAD_START_MS, own, undefined);
+    return quick ?? Promise.race([own, Promise.any(spares.map(connect)).catch(() => own)]);
   }
 
   /** Rejects the requests that wait for a response, and all later ones. */
@@ -94,6 +113,17 @@ export class Lane {
     for (const { channel } of this.#peers.values()) channel.close();
     this.#closing.notify();
     this.#closed();
+  }
+
+  #limit(ms: number): number {
+    return Math.min(this.#options.requestTimeoutMs, Math.max(Math.ceil(ms), MIN_ATTEMPT_MS));
+  }
+
+  #fail(error: unknown): never {
+    this.#checkOpen();
+    const { reason } = error as Partial<NodeUnavailableError>;
+    if (reason === 'closed' || reason === 'timed out') this.#hasLostRequests = true;
+    throw translated(error as Error);
   }
 
   #checkOpen(): void {

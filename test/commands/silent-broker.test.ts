@@ -40,3 +40,13 @@ test('a client asks such a broker again when it answers', async () => {
   await until(() => client.newestMetadata(['orders']).then(() => asked.count > 0)).finally(() => client.close());
   expect(asked.count).toBeGreaterThan(0);
 });
+
+test('a command uses another bootstrap server while it waits for the first one', async () => {
+  await start();
+  cluster.brokers[0]!.addFault({ api: 'ApiVersions', answer: false });
+  // With these limits, the first server has more time than the test.
+  const created = await commandsFor(cluster.bootstrapServers).json(
+    'topics create new --timeout 1h -X request.timeout.ms=3600000',
+  );
+  expect(created).toMatchObject([{ name: 'new' }]);
+});
