@@ -112,6 +112,8 @@ async function settledLayout(client: Client): Promise<Layout> {
     throw new Error(
       `wait for ${counted(running.length, 'reassignment')} in progress, or run \`ottla cluster reassignments --cancel\``,
     );
+  // This ends when each broker has answered or is fenced. Until then, a frozen one counts as running.
+  await describeLogDirs(client, []);
   return readLayout(client);
 }
 
