@@ -3,7 +3,7 @@ import { ErrorCode, isRetriable, type Infer, type Message, type MessagePair } fr
 import type { MetadataResponse } from '../wire/messages/index.ts';
 import { ClusterView, type CoordinatorType, type LogIdentity, type Route } from './cluster-view.ts';
 import { Deadline } from './deadline.ts';
-import { asValue, isKafkaError, type KafkaError } from './kafka-error.ts';
+import { asValue, isKafkaError, KafkaError } from './kafka-error.ts';
 import { Lane, type Body, type LaneOptions, type Send, type SendOptions } from './lane.ts';
 import { type TopicPartition } from './partitions.ts';
 import type { BrokerAddress, Transport } from './transport.ts';
@@ -19,6 +19,8 @@ export interface ClientOptions {
   readonly requestTimeoutMs?: number | undefined;
   /** Whether a call fails at once if no bootstrap server has ever accepted a connection. By default it waits for them to start. */
   readonly failsFast?: boolean | undefined;
+  /** Gets the cause of each retry of a call that has already taken some seconds. */
+  readonly onDelay?: ((cause: KafkaError) => void) | undefined;
 }
 
 export interface CallOptions {
@@ -47,6 +49,8 @@ type FindRoutes<T> = (items: readonly T[], deadline: Deadline, isStale: boolean)
 const MISSING_RETRIES = 4;
 /** With `failsFast`, the retries before the first response. A listener for TLS closes every connection without it. */
 const FIRST_RETRIES = 3;
+/** Elections and the loading of a coordinator usually end within this time, ms. */
+const USUAL_DELAY_MS = 3_000;
 
 /**
  * Routes requests to the brokers of a cluster. It repeats them after retriable errors until their deadline; the last error is then
@@ -59,6 +63,7 @@ export class Client {
   readonly reachesControllers: boolean;
   readonly #laneOptions: LaneOptions;
   readonly #failsFast: boolean;
+  readonly #onDelay: ClientOptions['onDelay'];
   readonly #lanes = new Set<Lane>();
   readonly #main: Lane;
   readonly #view: ClusterView;
@@ -72,6 +77,7 @@ export class Client {
     this.reachesControllers = transport.reachesControllers ?? false;
     this.#laneOptions = { transport, clock, clientId, requestTimeoutMs };
     this.#failsFast = options.failsFast ?? false;
+    this.#onDelay = options.onDelay;
     this.#main = this.lane();
     this.#view = new ClusterView(transport, this.#main, this.lane());
     this.#closing = new Wakeup(clock);
@@ -204,7 +210,8 @@ export class Client {
     for (let retries = 0; ; retries++) {
       const result = await attempt(deadline, retries > 0).catch(asValue);
       const code = isKafkaError(result) ? result.code : (errorCodeOf(result) ?? ErrorCode.NONE);
-      if (isRepeated && this.#mayRetry(code, retries) && (await deadline.backOff())) this.#view.askAnother();
+      if (isRepeated && this.#mayRetry(code, retries) && (await deadline.backOff()))
+        this.#prepareRetry(deadline, isKafkaError(result) ? result : new KafkaError(code));
       else if (isKafkaError(result)) throw result;
       else return result;
     }
@@ -238,8 +245,13 @@ export class Client {
         .filter(({ index, route }) => this.#isOpen(results[index], route, retries))
         .map(({ index }) => index);
       if (open.length === 0 || !isRepeated || !(await deadline.backOff())) return results;
-      this.#view.askAnother();
+      this.#prepareRetry(deadline, results[open[0] as number] as KafkaError);
     }
+  }
+
+  #prepareRetry(deadline: Deadline, cause: KafkaError): void {
+    this.#view.askAnother();
+    if (deadline.spentMs >= USUAL_DELAY_MS) this.#onDelay?.(cause);
   }
 
   #isOpen(result: unknown, route: Route, retries: number): boolean {

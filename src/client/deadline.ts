@@ -9,6 +9,7 @@ const MAX_BACKOFF_MS = 250;
 export class Deadline {
   readonly #clock: Clock;
   readonly #closing: Wakeup;
+  readonly #start: number;
   readonly #end: number;
   readonly #backoff = new Backoff(MIN_BACKOFF_MS, MAX_BACKOFF_MS);
 
@@ -16,7 +17,12 @@ export class Deadline {
   constructor(timeoutMs: number, clock: Clock, closing: Wakeup) {
     this.#clock = clock;
     this.#closing = closing;
-    this.#end = clock.elapsed() + timeoutMs;
+    this.#start = clock.elapsed();
+    this.#end = this.#start + timeoutMs;
+  }
+
+  get spentMs(): number {
+    return this.#clock.elapsed() - this.#start;
   }
 
   get leftMs(): number {

@@ -2,9 +2,10 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
+import { clientProgram } from '../../src/commands/index.ts';
 import { connectTcp } from '../../src/network/index.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { commandsFor, onTerminal } from '../kit/client-command.ts';
 import { scriptsFor } from '../kit/kafka-script.ts';
 import { until } from '../kit/until.ts';
 
@@ -56,4 +57,23 @@ test('a plan does not count on a broker that has just frozen', async () => {
   await cluster.brokers[2]!.pause();
   const ran = await commandsFor(cluster.bootstrapServers).run('cluster balance -X request.timeout.ms=1000');
   expect(ran).toMatchObject({ code: 1, out: '', err: expect.stringContaining('is down') });
+});
+
+test.each([
+  ['produce orders', 'Produce'],
+  ['topics describe orders', 'ListOffsets'],
+  ['groups reset a --to latest --execute', 'OffsetCommit'],
+] as const)('`%s` tells a terminal once why it waits', async (line, api) => {
+  await start();
+  const failing = cluster.addFault({ api, error: 'REQUEST_TIMED_OUT' });
+  const { code, err } = await onTerminal(
+    async (terminal) => {
+      const write = terminal.stderr.write.bind(terminal.stderr);
+      const watched = (text: string): boolean => (text.includes('Still trying') && failing.remove(), write(text));
+      Object.assign(terminal.stderr, { isTTY: true, write: watched });
+      await clientProgram(terminal).parseAsync(`${line} -b ${cluster.bootstrapServers}`.split(' '), { from: 'user' });
+    },
+    { input: 'x' },
+  );
+  expect([code, err.match(/Still trying: .*REQUEST_TIMED_OUT/g)?.length]).toEqual([0, 1]);
 });

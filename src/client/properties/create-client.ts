@@ -21,7 +21,7 @@ const DEFAULT_PORT = 9092;
 export async function createClient(
   properties: Properties,
   environment: ClientEnvironment,
-  defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast'> = {},
+  defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast' | 'onDelay'> = {},
 ): Promise<Client> {
   const reachesControllers = properties.has('bootstrap.controllers') && !properties.has('bootstrap.servers');
   const bootstrap = parseBootstrapServers(
@@ -37,6 +37,7 @@ export async function createClient(
     timeoutMs: numberIn(properties, 'default.api.timeout.ms') ?? defaults.timeoutMs,
     requestTimeoutMs: numberIn(properties, 'request.timeout.ms'),
     failsFast: defaults.failsFast,
+    onDelay: defaults.onDelay,
   });
 }
 

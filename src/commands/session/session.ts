@@ -9,6 +9,7 @@ import {
   type Client,
   type ClientEnvironment,
   type Incident,
+  type KafkaError,
 } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import type { RegistryClient } from '../../serde/index.ts';
@@ -33,6 +34,8 @@ export class Session {
   readonly environment: ClientEnvironment;
   readonly #options: SessionOptions;
   readonly #stopping = new AbortController();
+  /** The error codes of the delays that have a note. */
+  readonly #notedDelays = new Set<number>();
   #properties: Promise<Properties> | undefined;
   #client: Client | undefined;
 
@@ -50,7 +53,8 @@ export class Session {
   }
 
   async client(): Promise<Client> {
-    return (this.#client ??= await createClient(await this.properties(), this.environment, CLIENT_DEFAULTS));
+    const defaults = { ...CLIENT_DEFAULTS, onDelay: this.#noteDelay };
+    return (this.#client ??= await createClient(await this.properties(), this.environment, defaults));
   }
 
   async registry(timeoutMs?: number): Promise<RegistryClient> {
@@ -87,6 +91,14 @@ export class Session {
     this.progress.clear();
     this.#client?.close();
   }
+
+  /** Only for a terminal, because a script can take any text on stderr for a problem. */
+  readonly #noteDelay = ({ code, message }: KafkaError): void => {
+    if (this.terminal.stderr.isTTY !== true || this.#notedDelays.has(code)) return;
+    this.#notedDelays.add(code);
+    this.progress.clear();
+    this.output.note(`Still trying: ${message}`);
+  };
 
   async #chooseProperties(): Promise<Properties> {
     const { properties, found, currentProfile } = readConnection(this.#options, this.environment, this.terminal.cwd());
