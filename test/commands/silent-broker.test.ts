@@ -77,3 +77,16 @@ test.each([
   );
   expect([code, err.match(/Still trying: .*REQUEST_TIMED_OUT/g)?.length]).toEqual([0, 1]);
 });
+
+test.each([
+  ['REQUEST_TIMED_OUT', 1],
+  ['CLUSTER_AUTHORIZATION_FAILED', 0],
+] as const)(
+  'if the search for a throttle gets %s, `cluster reassignments --cancel` exits with %d',
+  async (error, code) => {
+    await start();
+    cluster.addFault({ api: 'DescribeConfigs', error });
+    const ran = await commandsFor(cluster.bootstrapServers).run('cluster reassignments --cancel');
+    expect(ran).toMatchObject({ code, err: expect.stringContaining('a throttle is left is unknown') });
+  },
+);

@@ -9,6 +9,7 @@ import {
   reassign,
   unregisterBroker,
 } from '../../client/index.ts';
+import { errorName } from '../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { listOf, wholeNumber } from '../session/arguments.ts';
@@ -54,7 +55,12 @@ async function reassignments(session: Session, { cancel = false }: { readonly ca
     await session.output.changes(results, (each) => `Cancelled the reassignment of ${partitionName(each)}.`);
   }
   const throttle = await leftThrottle(client).catch(asValue);
-  if (isKafkaError(throttle)) return session.output.note(`Whether a throttle is left is unknown: ${throttle.message}.`);
+  if (isKafkaError(throttle)) {
+    const doubt = `a throttle is left is unknown: ${throttle.message}`;
+    // The reassignments need no right to read configs.
+    const isUnfinished = cancel && !errorName(throttle.code).endsWith('AUTHORIZATION_FAILED');
+    return isUnfinished ? session.output.fail(`whether ${doubt}`) : session.output.note(`Whether ${doubt}.`);
+  }
   if (throttle.topics.length === 0) return;
   const topics = throttle.topics.join(', ');
   if (!cancel) return session.output.note(`An earlier move has left its throttle on ${topics}; --cancel removes it.`);
