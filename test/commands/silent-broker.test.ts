@@ -54,7 +54,7 @@ test('a command uses another bootstrap server while it waits for the first one',
 
 test('a plan does not count on a broker that has just frozen', async () => {
   await start();
-  await cluster.brokers[2]!.pause();
+  cluster.brokers[2]!.pause();
   const ran = await commandsFor(cluster.bootstrapServers).run('cluster balance -X request.timeout.ms=1000');
   expect(ran).toMatchObject({ code: 1, out: '', err: expect.stringContaining('is down') });
 });
