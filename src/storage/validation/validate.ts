@@ -130,7 +130,11 @@ async function validateLarge(
     const plan = planPacking(batch, records, checked, rules);
     if (plan === undefined) return batchToAppend(batch, checked, rules);
     if (plan.kind === 'invalid') return plan;
-    return batchToAppend(new RecordBatch(await packLargeBatch(batch, plan.records, plan.packing)), checked, rules);
+    return batchToAppend(
+      new RecordBatch(await packLargeBatch(batch, plan.records, plan.packing, clock)),
+      checked,
+      rules,
+    );
   } catch (error) {
     return refusalFor(error);
   }

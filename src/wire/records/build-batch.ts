@@ -1,3 +1,4 @@
+import type { Clock } from '../../base/index.ts';
 import { ATTRIBUTE, FIELD, RecordBatch, type TimestampType } from './batch.ts';
 import { compress, compressLarge } from './compression/index.ts';
 import { compressionIdOf, type CompressionType } from './compression-type.ts';
@@ -105,14 +106,15 @@ export function packBatch(batch: RecordBatch, records: Buffer, { compressionType
   return withRecords(batch.bytes, records, compressionType, level);
 }
 
-/** Like `packBatch`, but compresses large batches in another thread if the codec supports it. */
+/** Like `packBatch`, but compresses in another thread or in slices. */
 export async function packLargeBatch(
   batch: RecordBatch,
   records: Buffer,
   { compressionType, level }: Packing,
+  clock: Clock,
 ): Promise<Buffer> {
   if (compressionType === 'none') return packBatch(batch, records, { compressionType });
-  return withPacked(batch.bytes, await compressLarge(compressionType, records, level), compressionType);
+  return withPacked(batch.bytes, await compressLarge(compressionType, records, level, clock), compressionType);
 }
 
 /**

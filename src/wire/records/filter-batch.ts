@@ -61,7 +61,7 @@ export function* filteringBatch(
   const records = out.subarray(FIELD.records, end);
   if (type === 'none' || records.length <= maxBytesToCompressInATurn(type))
     return withRecords(out.subarray(0, end), records, type, undefined);
-  return yield* awaiting(packLargeBatch(new RecordBatch(out), records, { compressionType: type }));
+  return yield* awaiting(packLargeBatch(new RecordBatch(out), records, { compressionType: type }, clock));
 }
 
 /** Writes the kept records with timestamp deltas relative to `baseTimestampMs`. Returns the end position. */

@@ -6,6 +6,8 @@ import { openRecords, RecordCursor, type ReadOptions } from './record.ts';
 
 /** A step for each record would read the clock too often. */
 const RECORDS_PER_STEP = 512;
+/** Compaction copies the records that it visits. */
+const BYTES_PER_STEP = 1024 * 1024;
 
 /** Like `openRecords`. Loads the codec, and decompresses large records without blocking the event loop. */
 export function* openingRecords(batch: RecordBatch, options: ReadOptions, clock: Clock): WaitingWork<RecordCursor> {
@@ -19,9 +21,11 @@ export function* openingRecords(batch: RecordBatch, options: ReadOptions, clock:
 
 /** Calls `visit` at each further record, until it returns false. Returns whether the cursor has reached its end. */
 export function* visitingRecords(cursor: RecordCursor, visit: () => boolean): WaitingWork<boolean> {
-  for (let count = 1; cursor.next(); count++) {
+  for (let count = 1, stepAt = 0; cursor.next(); count++) {
     if (!visit()) return false;
-    if (count % RECORDS_PER_STEP === 0) yield;
+    if (count % RECORDS_PER_STEP !== 0 && cursor.end - stepAt < BYTES_PER_STEP) continue;
+    stepAt = cursor.end;
+    yield;
   }
   return true;
 }

@@ -9,8 +9,8 @@ export interface Codec {
   /** Loads the packages of the codec. @throws UnsupportedCompressionError if they are not installed */
   prepare(): Promise<void>;
   compress(data: Buffer, level: number | undefined): Buffer;
-  /** Like `compress`, in another thread. Only slow codecs have it. */
-  compressInThread?(data: Buffer, level: number | undefined): Promise<Buffer>;
+  /** Like `compress`, but in another thread or in slices. */
+  compressLarge(data: Buffer, level: number | undefined, clock: Clock): Promise<Buffer>;
   /** Whether the next call of `decompress` overwrites the result of the previous one. */
   readonly reusesMemory: boolean;
   /**

@@ -1,15 +1,15 @@
 import zlib from 'node:zlib';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { fc } from '../../../../test/kit/fast-check.ts';
-import { systemClock } from '../../../base/index.ts';
+import { atOnce, systemClock, type Clock } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 import { gzipCodec } from './gzip.ts';
-import { compressFrame } from './lz4-frame.ts';
+import { compressingFrame } from './lz4-frame.ts';
 import { lz4Codec } from './lz4.ts';
 import { nodeModules, type ModuleLoader } from './module-loader.ts';
 import { snappyCodec } from './snappy.ts';
-import { toXerial } from './xerial.ts';
+import { writingXerial } from './xerial.ts';
 import { zstdCodec, type NodeZstd } from './zstd.ts';
 
 /** Simulates a machine without these packages. */
@@ -189,7 +189,7 @@ describe('two implementations of a type', () => {
   });
 
   test('lz4: if both decompress a corrupt frame, the results are equal', () => {
-    const packed = compressFrame(text.subarray(0, 2_000));
+    const packed = atOnce(compressingFrame(text.subarray(0, 2_000)));
     const read = (codec: Codec, data: Buffer): Buffer | null => {
       try {
         return codec.decompress(data, 1 << 20);
@@ -223,12 +223,9 @@ describe('snappy without framing', () => {
     const block = Buffer.from([0xff, 0xff, 0xff, 0x7f, 0x00]);
     for (const codec of [codecs[1]![1], codecs[2]![1]]) {
       expect(() => codec.decompress(block, 1 << 30)).toThrow(CorruptRecordError);
-      expect(() =>
-        codec.decompress(
-          toXerial(Buffer.from('x'), () => block),
-          1 << 30,
-        ),
-      ).toThrow(CorruptRecordError);
+      expect(() => codec.decompress(atOnce(writingXerial(Buffer.from('x'), () => block)), 1 << 30)).toThrow(
+        CorruptRecordError,
+      );
     }
   });
 });
@@ -266,6 +263,39 @@ describe('data compressed by other libraries', () => {
   });
 });
 
+/** Ends a slice after each step, and counts the pauses. */
+function slowClock(): Clock & { pauses: number } {
+  let nowMs = 0;
+  const clock = {
+    ...systemClock,
+    pauses: 0,
+    elapsed: () => (nowMs += 10),
+    endOfTurn(then: () => void): void {
+      clock.pauses++;
+      systemClock.endOfTurn(then);
+    },
+  };
+  return clock;
+}
+
+test.each([codecs[1]!, codecs[2]!, codecs[4]!, codecs[5]!])(
+  '%s needs the event loop for large data, and uses it in slices',
+  async (_name, codec) => {
+    const [data, clock] = [Buffer.alloc(5_000_000, text), slowClock()];
+    const packed = await codec.compressLarge(data, undefined, clock);
+    expect(clock.pauses).toBeGreaterThanOrEqual(5);
+    expect(packed.equals(codec.compress(data, undefined))).toBe(true);
+  },
+);
+
+test('native lz4 compresses large data in another thread, to the same frame', async () => {
+  const { compressFrame } = nodeModules.require('lz4-napi') as { compressFrame: unknown };
+  const onlyInThread = lz4Codec({ ...nodeModules, require: () => ({ compressFrame }) });
+  const data = Buffer.alloc(5_000_000, text);
+  const packed = await onlyInThread.compressLarge(data, undefined, systemClock);
+  expect(packed.equals(lz4Codec().compress(data, undefined))).toBe(true);
+});
+
 test('zstd in WebAssembly leaves the event loop free for a high level and for a large frame', async () => {
   const blocking = (): never => {
     throw new Error('called on the event loop');
@@ -274,7 +304,10 @@ test('zstd in WebAssembly leaves the event loop free for a high level and for a 
   const codec = zstdCodec({ ...nodeModules, require: () => guarded }, {});
   await Promise.all([codec.prepare(), wasmZstd.prepare()]);
   const [small, large] = [Buffer.alloc(20_000, 'small'), Buffer.alloc(5 * 2 ** 20, 'large')];
-  const [high, usual] = await Promise.all([codec.compressInThread!(small, 19), codec.compressInThread!(large, 3)]);
+  const [high, usual] = await Promise.all([
+    codec.compressLarge(small, 19, systemClock),
+    codec.compressLarge(large, 3, systemClock),
+  ]);
   expect(wasmZstd.decompress(high, small.length).equals(small)).toBe(true);
   expect((await codec.decompressLarge(usual, large.length, systemClock)).equals(large)).toBe(true);
   usual.fill(0xff, 13, 20);

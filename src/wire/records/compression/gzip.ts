@@ -17,7 +17,7 @@ export function gzipCodec(): Codec {
     isReady: () => true,
     prepare: async () => {},
     compress: (data, level = DEFAULT_LEVEL) => nodeZlib().gzipSync(data, { level }),
-    compressInThread: (data, level = DEFAULT_LEVEL) =>
+    compressLarge: (data, level = DEFAULT_LEVEL) =>
       new Promise((resolve, reject) => {
         nodeZlib().gzip(data, { level }, (error, packed) => (error === null ? resolve(packed) : reject(error)));
       }),

@@ -17,6 +17,7 @@ const none: Codec = {
   isReady: () => true,
   prepare: async () => {},
   compress: (data) => data,
+  compressLarge: async (data) => data,
   reusesMemory: false,
   decompress: (data) => data,
   estimatedBytes: (data) => data.length,
@@ -50,10 +51,14 @@ export function compress(type: CompressionType, data: Buffer, level?: number): B
   return codecs[type].compress(data, level);
 }
 
-/** Like `compress`, but slow codecs compress large data in another thread. */
-export async function compressLarge(type: CompressionType, data: Buffer, level?: number): Promise<Buffer> {
-  const codec = codecs[type];
-  return codec.compressInThread?.(data, level) ?? codec.compress(data, level);
+/** Like `compress`, but large data do not block the event loop. */
+export async function compressLarge(
+  type: CompressionType,
+  data: Buffer,
+  level: number | undefined,
+  clock: Clock,
+): Promise<Buffer> {
+  return codecs[type].compressLarge(data, level, clock);
 }
 
 /** @throws CorruptCompressionError, RecordsTooLargeError before more than `maxBytes` are allocated */

@@ -1,3 +1,4 @@
+import type { Work } from '../../../base/index.ts';
 import { CorruptRecordError } from '../errors.ts';
 import type { Block } from './block-decoder.ts';
 import { compressBlock, maxCompressedBytes } from './lz4-block.ts';
@@ -22,7 +23,7 @@ const FLAG = {
 } as const;
 
 /** Returns one frame with no checksum except that of the header, as Kafka's clients write it. */
-export function compressFrame(data: Buffer): Buffer {
+export function* compressingFrame(data: Buffer): Work<Buffer> {
   const blocks = Math.ceil(data.length / BLOCK_BYTES);
   const out = Buffer.allocUnsafe(HEADER_BYTES + maxCompressedBytes(data.length) + blocks * (4 + 16) + 4);
   out.writeUInt32LE(LZ4_MAGIC, 0);
@@ -40,6 +41,7 @@ export function compressFrame(data: Buffer): Buffer {
       out.writeUInt32LE(RAW + (to - from), at);
       at += 4 + data.copy(out, at + 4, from, to);
     }
+    yield;
   }
   return out.subarray(0, out.writeUInt32LE(0, at));
 }

@@ -1,11 +1,13 @@
+import { atOnce, resultInSlices } from '../../../base/index.ts';
 import { bytesOf, decompressBlocks, decompressInSlices } from './block-decoder.ts';
 import type { Codec } from './codec.ts';
-import { compressFrame, lz4Blocks } from './lz4-frame.ts';
+import { compressingFrame, lz4Blocks } from './lz4-frame.ts';
 import { nodeModules, type ModuleLoader } from './module-loader.ts';
 
 /** The used part of the optional package lz4-napi. */
 interface Lz4Napi {
   compressFrameSync(data: Buffer): Buffer;
+  compressFrame(data: Buffer): Promise<Buffer>;
 }
 
 /**
@@ -22,7 +24,9 @@ export function lz4Codec(modules: ModuleLoader = nodeModules): Codec {
   return {
     isReady: () => true,
     prepare: async () => {},
-    compress: (data) => native()?.compressFrameSync(data) ?? compressFrame(data),
+    compress: (data) => native()?.compressFrameSync(data) ?? atOnce(compressingFrame(data)),
+    compressLarge: async (data, _level, clock) =>
+      native()?.compressFrame(data) ?? resultInSlices(clock, compressingFrame(data)),
     reusesMemory: true,
     decompress: (data, maxBytes) => decompressBlocks('lz4', data, lz4Blocks(data), maxBytes),
     estimatedBytes: (data) => bytesOf(lz4Blocks(data)),

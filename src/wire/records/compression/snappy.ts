@@ -1,10 +1,10 @@
-import { assert } from '../../../base/index.ts';
+import { assert, atOnce, resultInSlices, type Work } from '../../../base/index.ts';
 import { UnsupportedCompressionError } from '../errors.ts';
 import { bytesOf, decompressBlocks, decompressInSlices, type Block } from './block-decoder.ts';
 import type { Codec } from './codec.ts';
 import { nodeModules, type ModuleLoader } from './module-loader.ts';
 import { readSnappyBlock } from './snappy-block.ts';
-import { isXerial, toXerial, xerialBlocks } from './xerial.ts';
+import { isXerial, writingXerial, xerialBlocks } from './xerial.ts';
 
 /** The used part of the optional package snappy. */
 interface Snappy {
@@ -33,6 +33,11 @@ export function snappyCodec(modules: ModuleLoader = nodeModules): Codec {
     }
     return compressBlock;
   };
+  const compressing = (data: Buffer): Work<Buffer> => {
+    const compress = loaded();
+    assert(compress !== null, "await prepare('snappy') before using snappy");
+    return writingXerial(data, compress);
+  };
   return {
     isReady: () => loaded() !== null,
     prepare: async () => {
@@ -41,11 +46,8 @@ export function snappyCodec(modules: ModuleLoader = nodeModules): Codec {
       if (wasm === null) throw new UnsupportedCompressionError('snappy', 'neither snappy nor hysnappy is installed');
       compressBlock = wasm.snappyCompressor();
     },
-    compress: (data) => {
-      const compress = loaded();
-      assert(compress !== null, "await prepare('snappy') before using snappy");
-      return toXerial(data, compress);
-    },
+    compress: (data) => atOnce(compressing(data)),
+    compressLarge: async (data, _level, clock) => resultInSlices(clock, compressing(data)),
     reusesMemory: true,
     decompress: (data, maxBytes) => decompressBlocks('snappy', data, snappyBlocks(data), maxBytes),
     estimatedBytes: (data) => bytesOf(snappyBlocks(data)),

@@ -1,3 +1,4 @@
+import type { Work } from '../../../base/index.ts';
 import { CorruptRecordError } from '../errors.ts';
 
 /** Stream header of snappy-java: magic, version 1, minimum compatible version 1. */
@@ -37,13 +38,14 @@ export function xerialBlocks(data: Buffer): { readonly from: number; readonly en
 }
 
 /** Returns a xerial stream of `data` with blocks compressed by `compressBlock`. */
-export function toXerial(data: Buffer, compressBlock: (block: Buffer) => Uint8Array): Buffer {
+export function* writingXerial(data: Buffer, compressBlock: (block: Buffer) => Uint8Array): Work<Buffer> {
   const parts: Uint8Array[] = [HEADER];
   for (let at = 0; at < data.length; at += BLOCK_BYTES) {
     const block = compressBlock(data.subarray(at, at + BLOCK_BYTES));
     const length = Buffer.allocUnsafe(4);
     length.writeInt32BE(block.length);
     parts.push(length, block);
+    yield;
   }
   return Buffer.concat(parts);
 }
