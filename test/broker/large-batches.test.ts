@@ -1,7 +1,7 @@
 /** One batch with very many records, or a segment with very many aborted transactions, leaves turns to other clients. */
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
-import { ListOffsets } from '../../src/wire/messages/index.ts';
+import { Fetch, ListOffsets } from '../../src/wire/messages/index.ts';
 import {
   batchesOf,
   buildBatch,
@@ -106,14 +106,23 @@ test.each<CompressionType>(['none', 'gzip', 'snappy', 'lz4', 'zstd'])(
   },
 );
 
+test('compaction takes several turns for one batch with few large records', async () => {
+  await start();
+  await createTopic(wire, topic);
+  const values = Array.from({ length: 400 }, (_, i) => String(i));
+  const records = values.map((value, i) => [`key ${i >> 1}`, value.padEnd(100_000)] as const);
+  await produceTo(wire, topic, batchOf(records, { compressionType: 'gzip' }));
+  expect(await mostReadsInTurn(compact)).toBeLessThan(values.length * 0.75);
+});
+
 const TRANSACTIONS = 9_000;
 const isCommitted = (transaction: number): boolean => transaction % 100 === 0;
 
 /** Producer 1 has transaction `i` at offset `2 + 2 * i`. An aborted one of producer 2 spans all of them. */
-async function startWithTransactions(): Promise<void> {
+async function startWithTransactions(partitions = [0]): Promise<void> {
   await start();
-  await createTopic(wire, topic);
-  await produceTo(wire, topic, batchOf([['key', 'plain']]));
+  await createTopic(wire, topic, partitions.length);
+  for (const partition of partitions) await produceTo(wire, topic, batchOf([['key', 'plain']]), { partition });
   const crashed = fs.copy();
   await stop();
   const batches = [crashed.readFile(SEGMENT)];
@@ -135,7 +144,8 @@ async function startWithTransactions(): Promise<void> {
   }
   add(2, Buffer.from('key'), Buffer.from('aborted'), 1);
   add(2, controlRecordKey('ABORT'), endTransactionMarker(0));
-  crashed.replaceFile(SEGMENT, Buffer.concat(batches));
+  for (const partition of partitions)
+    crashed.replaceFile(SEGMENT.replace('-0/', `-${partition}/`), Buffer.concat(batches));
   await start(crashed);
 }
 
@@ -151,6 +161,40 @@ test('a fetch with read_committed ends after 8,192 abort markers, and lists the 
   expect(first.abortedTransactions).toEqual([spanning, ...aborted.slice(0, 8_192)]);
   expect(second.abortedTransactions).toEqual([spanning, ...aborted.slice(8_192)]);
   expect(first.records!.length + second.records!.length).toBe(fs.info(SEGMENT)!.size);
+});
+
+test('a response with 16,384 aborted transactions leaves further partitions to the next fetch of the session', async () => {
+  const all = [0, 1, 2];
+  await startWithTransactions(all);
+  const partitions = all.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 2 ** 24 }));
+  const fetch = (sessionId: number, sessionEpoch: number) =>
+    wire.request(Fetch, 12, {
+      maxWaitMs: 0,
+      minBytes: 1,
+      isolationLevel: 1,
+      sessionId,
+      sessionEpoch,
+      topics: [{ topic, partitions }],
+    });
+  // Only incremental fetches change the order of a session.
+  const { sessionId } = await fetch(0, 0);
+  const first = await fetch(sessionId, 1);
+  const second = await fetch(sessionId, 2);
+  const [one, other] = [first, second].map(({ responses }) =>
+    responses[0]!.partitions.map((each) => [
+      each.partitionIndex,
+      each.abortedTransactions?.length,
+      each.records!.length > 0,
+    ]),
+  );
+  expect(one).toEqual([
+    [0, 8_193, true],
+    [1, 8_193, true],
+  ]);
+  expect(other).toEqual([
+    [2, 8_193, true],
+    [0, 8_193, true],
+  ]);
 });
 
 test('compaction removes the records of more aborted transactions than it lists at a time', async () => {

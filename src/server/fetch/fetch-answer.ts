@@ -14,10 +14,19 @@ const NO_RECORDS = Buffer.alloc(0);
 const MAX_EAGER_READ_BYTES = 128 * 1024;
 /** Partitions with fewer bytes are read at once even in a large response. */
 const MIN_DEFERRED_READ_BYTES = 4 * 1024;
+/** After so many aborted transactions, further local partitions get no records, because a longer list would block. */
+const MAX_ABORTED = 16_384;
 
 type TopicAnswer = NonNullable<Input<typeof FetchResponse>['responses']>[number];
 export type FetchAnswer = Input<typeof FetchResponse>;
 type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number];
+
+/** What the partitions of one response share. */
+interface Totals {
+  readonly isLarge: boolean;
+  /** The number of aborted transactions that local partitions have listed. */
+  aborted: number;
+}
 
 /**
  * Reads the planned records and builds the response. Returns a promise only if records must be verified, or come from disk or
@@ -41,10 +50,11 @@ export function answer(
     reads++;
   }
   if (reads > READS_AT_ONCE) return answerInSlices(query, isFirst);
+  const totals: Totals = { isLarge: bytes > MAX_EAGER_READ_BYTES, aborted: 0 };
   let isSettled = true;
   const begun: (PartitionAnswer | Promise<PartitionAnswer>)[] = [];
   for (const outcome of ordered) {
-    const partition = partitionAnswer(query, outcome, bytes > MAX_EAGER_READ_BYTES);
+    const partition = partitionAnswer(query, outcome, totals);
     if (partition instanceof Promise) isSettled = false;
     begun.push(partition);
   }
@@ -57,10 +67,11 @@ export function answer(
 /** Plans each partition in the turn of its read, because logs and leaders can change between two slices. */
 async function answerInSlices(query: Query, isFirst: boolean): Promise<FetchAnswer> {
   const planner = new Planner(query, isFirst);
+  const totals: Totals = { isLarge: true, aborted: 0 };
   const reading = mapping(query.session.targets(), (target) => {
     const outcome = planner.plan(target);
     if (outcome === undefined) return undefined;
-    const partition = Promise.resolve(partitionAnswer(query, outcome, true));
+    const partition = Promise.resolve(partitionAnswer(query, outcome, totals));
     // A rejection is handled only after the last slice.
     partition.catch(() => undefined);
     return { outcome, partition };
@@ -130,7 +141,7 @@ function errorAnswer(outcome: Outcome & { kind: 'error' }, version: number): Par
 function partitionAnswer(
   { services, context, isolation, follower }: Query,
   outcome: Outcome,
-  isLarge: boolean,
+  totals: Totals,
 ): PartitionAnswer | Promise<PartitionAnswer> {
   const { target } = outcome;
   if (outcome.kind === 'error') return errorAnswer(outcome, context.version);
@@ -167,6 +178,7 @@ function partitionAnswer(
         ? { divergingEpoch: { epoch: outcome.epoch, endOffset: outcome.endOffset } }
         : { preferredReadReplica: outcome.brokerId }),
     };
+  if (totals.aborted >= MAX_ABORTED) return { ...offsets, abortedTransactions: [], records: NO_RECORDS };
   let { plan } = outcome;
   const failed = (error: unknown): PartitionAnswer => {
     if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
@@ -178,6 +190,7 @@ function partitionAnswer(
     if (isolation === 'read committed' && plan.sizeInBytes > 0) {
       plan = replica.log.withFewAborted(plan);
       abortedTransactions = replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
+      totals.aborted += abortedTransactions.length;
     }
   } catch (error) {
     return failed(error);
@@ -200,7 +213,7 @@ function partitionAnswer(
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);
   if (follower !== undefined) verifyIfRepeated(follower, replica, target, plan);
-  const isDeferred = isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES;
+  const isDeferred = totals.isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES;
   const later = isDeferred ? replica.log.readPiecewise(plan) : undefined;
   if (later !== undefined) return filled(later);
   if (isDeferred || !isInPageCache(plan))
