@@ -13,9 +13,25 @@ export interface HttpRequest {
 /** Sends a request to another node. Redirects are not followed. */
 export type SendHttpRequest = (url: string, request: HttpRequest) => Promise<Response>;
 
+/** A response without the classes of `fetch`, whose first use blocks the event loop. */
+interface ReceivedResponse {
+  readonly status: number;
+  readonly headers: { readonly 'content-type'?: string; readonly location?: string };
+  readonly body: Buffer<ArrayBuffer>;
+}
+
 /** @param tls returns the options for a request to an `https:` URL */
 export const httpSender =
   (tls: () => RequestOptions): SendHttpRequest =>
+  async (url, request) => {
+    const { status, headers, body } = await plainHttpSender(tls)(url, request);
+    // Responses with these status codes must not have a body.
+    return new Response([204, 205, 304].includes(status) ? null : body, { status, headers });
+  };
+
+/** Like `httpSender`, for callers that need no `Response`. */
+export const plainHttpSender =
+  (tls: () => RequestOptions): ((url: string, request: HttpRequest) => Promise<ReceivedResponse>) =>
   async (url, { method, headers, body, timeoutMs, maxResponseBytes = Infinity }) => {
     const isSecure = url.startsWith('https:');
     const { request } = isSecure ? nodeHttps() : nodeHttp();
@@ -42,14 +58,11 @@ export const httpSender =
           const { statusCode: status = 502, headers: received } = response;
           if (status < 200 || status > 599) return failed(new Error(`the response has the invalid status ${status}`));
           const { 'content-type': type, location } = received;
-          // Responses with these status codes must not have a body.
-          const content = [204, 205, 304].includes(status) ? null : Buffer.concat(chunks);
-          done(
-            new Response(content, {
-              status,
-              headers: { ...(type && { 'content-type': type }), ...(location && { location }) },
-            }),
-          );
+          done({
+            status,
+            headers: { ...(type && { 'content-type': type }), ...(location && { location }) },
+            body: Buffer.concat(chunks),
+          });
         });
       });
       sent.on('error', failed);

@@ -8,7 +8,7 @@ export {
   type HttpEndpoint,
 } from './http-address.ts';
 export { HttpListener, useLightHttpClasses, type HttpListenerOptions, type RequestHandler } from './http-listener.ts';
-export { httpSender, type HttpRequest, type SendHttpRequest } from './http-request.ts';
+export { httpSender, plainHttpSender, type HttpRequest, type SendHttpRequest } from './http-request.ts';
 export type { HttpClient, HttpSecurity } from './http-security.ts';
 export { readHttpSettings, withPort, type HttpConfigs, type HttpSettings } from './http-settings.ts';
 export type { PlainResponse } from './plain-response.ts';

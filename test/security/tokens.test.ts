@@ -1,5 +1,5 @@
 /** OAUTHBEARER with the keys of an identity provider. */
-import { beforeEach, expect, test } from '@jest/globals';
+import { beforeEach, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { CreateTopics, SaslAuthenticate, SaslHandshake } from '../../src/wire/messages/index.ts';
@@ -44,6 +44,18 @@ test('all clients wait for one download, at the start and after the provider has
     expect(await Promise.all(Array.from({ length: 10 }, () => accepts(started)))).not.toContain(false);
     expect(provider.requests).toHaveLength(downloads);
     provider.replaceKey();
+  }
+});
+
+test('the download of keys needs no Response, whose first use blocks the event loop', async () => {
+  const started = await start();
+  const Original = Response;
+  const responses = jest.spyOn(globalThis, 'Response').mockImplementation((body, init) => new Original(body, init));
+  try {
+    expect(await accepts(started)).toBe(true);
+    expect(responses).not.toHaveBeenCalled();
+  } finally {
+    responses.mockRestore();
   }
 });
 

@@ -1,8 +1,8 @@
 /** Access to the endpoints of an identity provider. */
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { FileSystem } from '../../base/index.ts';
-import { httpSender, type HttpRequest } from '../../http/index.ts';
+import { withoutByteOrderMark, type FileSystem } from '../../base/index.ts';
+import { plainHttpSender, type HttpRequest } from '../../http/index.ts';
 import type { JaasModule } from '../sasl/jaas.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
 import { clientOptions } from '../tls/tls-client.ts';
@@ -12,11 +12,17 @@ export const PROVIDER_TIMEOUT_MS = 10_000;
 const MAX_RESPONSE_BYTES = 4 * 1024 * 1024;
 const MAX_REDIRECTS = 5;
 
+interface ProviderResponse {
+  readonly status: number;
+  readonly ok: boolean;
+  readonly text: string;
+}
+
 export interface HttpEndpoint {
   /** For messages; without the parts of the URL that can have secrets. */
   readonly name: string;
   /** Rejects if there is no response. */
-  send(request: HttpRequest): Promise<Response>;
+  send(request: HttpRequest): Promise<ProviderResponse>;
 }
 
 export type Endpoint = HttpEndpoint | { readonly name: string; readonly path: string };
@@ -33,12 +39,17 @@ export function readEndpoint(config: string, text: string, { options }: JaasModu
   if (url === undefined || !['http:', 'https:'].includes(url.protocol))
     throw new SecuritySettingsError(`${config} must be an http, https or file URL`);
   const tls = readClientTls(url.protocol === 'https:' ? options : new Map(), fs);
-  const sender = httpSender(() => clientOptions(tls));
-  const send = async (to: URL, request: HttpRequest, redirects: number): Promise<Response> => {
-    const response = await sender(to.href, { ...request, maxResponseBytes: MAX_RESPONSE_BYTES });
-    const location = response.headers.get('location');
+  const sender = plainHttpSender(() => clientOptions(tls));
+  const send = async (to: URL, request: HttpRequest, redirects: number): Promise<ProviderResponse> => {
+    const {
+      status,
+      headers: { location },
+      body,
+    } = await sender(to.href, { ...request, maxResponseBytes: MAX_RESPONSE_BYTES });
+    const response = { status, ok: status < 300, text: withoutByteOrderMark(body).toString() };
     // Other requests carry credentials, which are meant for the configured address only.
-    if (request.method !== 'GET' || response.ok || location === null || redirects === MAX_REDIRECTS) return response;
+    if (request.method !== 'GET' || response.ok || location === undefined || redirects === MAX_REDIRECTS)
+      return response;
     const next = new URL(location, to);
     return ['https:', to.protocol].includes(next.protocol) ? send(next, request, redirects + 1) : response;
   };

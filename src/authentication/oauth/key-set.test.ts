@@ -6,7 +6,7 @@ import { KeySet } from './key-set.ts';
 test('the tokens that wait for one download are verified in several turns', async () => {
   const turns: (() => void)[] = [];
   const keys = new KeySet(
-    { name: 'provider', send: async () => Response.json({ keys: [] }) },
+    { name: 'provider', send: async () => ({ status: 200, ok: true, text: '{"keys":[]}' }) },
     { refreshMs: 60_000, backoffMs: 100, maxBackoffMs: 100 },
     { clock: new SimulatedClock(0, (then) => turns.push(then)), files: diskFileSystem, logger: new RecordingLogger() },
   );

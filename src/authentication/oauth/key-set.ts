@@ -95,6 +95,6 @@ export class KeySet {
       timeoutMs: PROVIDER_TIMEOUT_MS,
     });
     if (!response.ok) throw new Error(`status ${response.status}`);
-    return response.text();
+    return response.text;
   }
 }

@@ -78,7 +78,7 @@ async function download(endpoint: HttpEndpoint, request: HttpRequest, clock: Clo
   const response = await endpoint.send(request).catch((cause: Error) => {
     throw new Error(`${name} did not answer: ${cause.message}`, { cause });
   });
-  const body = (jsonOf(await response.text()) ?? {}) as Readonly<Record<string, unknown>>;
+  const body = (jsonOf(response.text) ?? {}) as Readonly<Record<string, unknown>>;
   if (!response.ok) {
     // Only the error code of RFC 6749 is shown, because a description may repeat the credentials.
     const code = typeof body['error'] === 'string' && /^\w{1,64}$/.test(body['error']) ? `: ${body['error']}` : '';
