@@ -4,7 +4,7 @@ import type { DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { OffsetDeleteRequest } from '../wire/messages/index.ts';
 import { offsetTombstone } from './group-records.ts';
-import type { GroupApis, GroupRequest } from './group-requests.ts';
+import type { DeletedTopics, GroupApis, GroupRequest } from './group-requests.ts';
 import type { GroupState } from './group-state.ts';
 import { loadedKinds } from './kinds.ts';
 import type { Step } from './step.ts';
@@ -76,21 +76,29 @@ function removeOffsets(step: Step, { groupId, topics }: OffsetDeleteRequest): Re
   };
 }
 
+type Topics = DeletedTopics['topics'];
+
+/** All shards get the same list in the same turn, so they share its index. */
+const indexes = new WeakMap<Topics, ReadonlyMap<string, Topics>>();
+
+function byName(topics: Topics): ReadonlyMap<string, Topics> {
+  let index = indexes.get(topics);
+  if (index === undefined) indexes.set(topics, (index = groupBy(topics, ({ name }) => name)));
+  return index;
+}
+
 /**
  * Deletes the committed offsets of deleted topics, and tells the kinds. Offsets without a topic id come from earlier releases of Apache Kafka.
  */
 export function* topicsDeleted(step: Step, requestId: RequestId, { request }: GroupRequest<'topicsDeleted'>): Work {
   const { topics, isLate } = request;
-  let byName: ReadonlyMap<string, typeof topics> | undefined;
   for (const [groupId, state] of step.hard.groups) {
     yield;
     // Iterates over the shorter list, because either can have thousands of topics.
     const candidates =
       topics.length <= state.offsets.size
         ? topics
-        : [...topicsWithOffset(state)].flatMap(
-            (name) => (byName ??= groupBy(topics, (each) => each.name)).get(name) ?? [],
-          );
+        : [...topicsWithOffset(state)].flatMap((name) => byName(topics).get(name) ?? []);
     for (const { name, id } of candidates) {
       const stored = offsetsOf(state).flatMap((offsets) => offsets.get(name) ?? []);
       const isDeleted = (partition: number): boolean =>

@@ -242,7 +242,7 @@ describe('deleting', () => {
     expect(groups.log.filter((record) => 'value' in record && record.value === null)).toHaveLength(3);
   });
 
-  test('many topics does not look each of them up in each group', () => {
+  test('many topics does not look each of them up in each group or shard', () => {
     const groups = new SimulatedGroups();
     let reads = 0;
     const topics = Array.from({ length: 50 }, (_, i) => ({
@@ -256,6 +256,12 @@ describe('deleting', () => {
     groups.request('topicsDeleted', { topics, isLate: false });
     expect(reads).toBeLessThan(5 * topics.length);
     for (const { name } of topics) expect(groups.offsets(name)).toEqual({ 'payments-0': 1 });
+    const otherShard = new SimulatedGroups();
+    otherShard.commit(1, { topic: 'orders-7' });
+    reads = 0;
+    otherShard.request('topicsDeleted', { topics, isLate: false });
+    expect(reads).toBeLessThan(topics.length);
+    expect(otherShard.offsets()).toEqual({});
   });
 
   test('a topic keeps the offsets of a new topic with the same name', () => {
