@@ -63,8 +63,8 @@ describe('awaitInSlices', () => {
       startedAtTurns.push(started);
       setImmediate(then);
     });
-    expect(await awaitInSlices(clock, numbers(1200), async () => started++)).toEqual(numbers(1200));
-    expect(startedAtTurns).toEqual([500, 1000]);
+    expect(await awaitInSlices(clock, numbers(250), async () => started++)).toEqual(numbers(250));
+    expect(startedAtTurns).toEqual([100, 200]);
   });
 });
 

@@ -144,7 +144,7 @@ export function forEachInSlices<T>(
 }
 
 /** Number of asynchronous calls that `awaitInSlices` starts together. */
-const CALLS_PER_SLICE = 500;
+const CALLS_PER_SLICE = 100;
 
 /**
  * Like `Promise.all(items.map(call))`, for a long list in slices. The work of a call continues in microtasks, which block the event loop
