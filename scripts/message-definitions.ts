@@ -82,6 +82,7 @@ const withDataEpoch = new Set([
 ]);
 /** Apache Kafka numbers its tags from 0, and ignores unknown ones. */
 const DATA_EPOCH: JsonField = { name: 'DataEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000, default: -1 };
+const COMPLETE_SINCE: JsonField = { name: 'CompleteSinceEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000 };
 /** Ottla adds these to each topic of a TransactionLogValue. */
 const POSITIONS: readonly JsonField[] = [
   { name: 'PositionsTopicId', type: 'uuid', taggedVersions: '1+', tag: 15_000 },
@@ -101,6 +102,7 @@ const POSITIONS: readonly JsonField[] = [
 function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
   const has = (field: string): boolean => fields.some(({ name }) => name === field);
   if (withDataEpoch.has(message) && has('StartOffset')) return [DATA_EPOCH];
+  if (message === 'PartitionRecord') return [COMPLETE_SINCE];
   return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
 }
 

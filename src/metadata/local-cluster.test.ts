@@ -97,13 +97,7 @@ async function setTopicConfig(cluster: LocalCluster, topic: string, name: string
 /** The content of an image, in a form that is equal for equal images. */
 function contentOf(image: MetadataImage): unknown {
   return {
-    topics: [...image.topics]
-      // No record stores this field.
-      .map((topic) => ({
-        ...topic,
-        partitions: topic.partitions.map((each) => ({ ...each, completeSinceEpoch: 0 })),
-      }))
-      .sort((a, b) => (a.id < b.id ? -1 : 1)),
+    topics: [...image.topics].sort((a, b) => (a.id < b.id ? -1 : 1)),
     brokers: [...image.brokers.values()],
     configs: [...image.configs]
       .map(([{ type, name }, values]) => [type, name, [...values].sort()])

@@ -90,5 +90,6 @@ export function partitionRecord(
     directories: [...partition.directories],
     eligibleLeaderReplicas: elr.length === 0 ? null : [...elr],
     lastKnownElr: lastKnown.length === 0 ? null : [...lastKnown],
+    completeSinceEpoch: partition.completeSinceEpoch,
   };
 }

@@ -27,7 +27,10 @@ export interface Partition {
    * elections, it is the snapshot's leader epoch.
    */
   readonly cleanSinceEpoch: number;
-  /** Like `cleanSinceEpoch`, but without the returns of a last leader that was only killed: its files had all records. */
+  /**
+   * The last leader epoch whose leader was elected out of sync, or after a power loss or damage. Unlike `cleanSinceEpoch`, it does not
+   * count a return after a kill. A snapshot of Apache Kafka resets it to 0.
+   */
   readonly completeSinceEpoch: number;
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
@@ -203,7 +206,7 @@ export class TopicsDelta {
       leaderRecoveryState: record.leaderRecoveryState,
       leaderEpoch: record.leaderEpoch,
       cleanSinceEpoch: record.leaderEpoch,
-      completeSinceEpoch: record.leaderEpoch,
+      completeSinceEpoch: record.completeSinceEpoch,
       partitionEpoch: record.partitionEpoch,
       replicas: record.replicas,
       directories: directoriesFor(record.replicas, record.directories),

@@ -65,6 +65,7 @@ export function* metadataRecords(
           partitionEpoch: leaderEpoch,
           eligibleLeaderReplicas: null,
           lastKnownElr: null,
+          completeSinceEpoch: 0,
         },
       };
   }

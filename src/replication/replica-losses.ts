@@ -118,14 +118,12 @@ export class ReplicaLosses {
   removeFormerSegments(log: PartitionLog, { topics }: MetadataImage): void {
     const partition = log.formerSegments && topics.byId(log.topicId)?.partitions[log.partition];
     if (partition === undefined || partition.leader === NO_LEADER) return;
-    const { directories, nodeId, unsynced } = this.#options;
+    const { directories, nodeId } = this.#options;
     const saved = directories.directoryOf(log)?.saved;
     if (saved === undefined) return;
     void log.formerSegments?.removeCopied({
       isInSync: partition.isr.includes(nodeId),
-      // A leader that runs Apache Kafka does not show its power loss, but this broker's has probably hit it too.
-      completeSinceEpoch:
-        unsynced?.mayBeLostIn(log) === true ? partition.cleanSinceEpoch : partition.completeSinceEpoch,
+      completeSinceEpoch: partition.completeSinceEpoch,
       makeFolder: (isLoss) => saved.makeFolder(log, isLoss),
     });
   }

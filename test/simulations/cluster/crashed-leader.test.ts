@@ -110,13 +110,6 @@ describe('a late broker fails health checks for records above its stored high wa
       expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
     }));
 
-  test('if only its own machine shows the power loss', () =>
-    staged(async (stage, first, second) => {
-      await loseLastRecord(stage);
-      await leadAlone(stage, Object.assign(first, { reboots: 0 }));
-      expect(await savedAtReturn(stage, Object.assign(second, { reboots: 1 }))).toEqual([['record 3'], true]);
-    }));
-
   test('if it was started once before the leader', () =>
     staged(async (stage, first, second) => {
       await loseLastRecord(stage);
@@ -147,7 +140,7 @@ describe('a late broker fails health checks for records above its stored high wa
       expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
     }));
 
-  test('if a metadata snapshot hides the election', () =>
+  test('if it gets a metadata snapshot instead of the election', () =>
     staged(async (stage, first, second) => {
       await loseLastRecord(stage);
       await leadAlone(stage, first);
@@ -169,18 +162,21 @@ describe('a late broker fails health checks for records above its stored high wa
     }));
 });
 
-test('records that were not acknowledged before a kill of all brokers are no loss', () =>
-  staged(async (stage, first, second, third) => {
-    const { cluster, client } = stage;
-    await stage.create();
-    cluster.network.separate(first.host, [second.host, third.host]);
-    await client.produceAttempt(0, 'record 99', {}, 50)(1);
-    await crash(stage, first, second, third);
-    cluster.network.heal();
-    await stage.start(second, third);
-    await stage.produce();
-    expect(await savedAtReturn(stage, first)).toEqual([['record 99'], false]);
-  }));
+test.each([{}, EACH_CHANGE_IN_A_SNAPSHOT])(
+  'unacknowledged records are no loss after a kill of all brokers (%j)',
+  (configs) =>
+    staged(async (stage, first, second, third) => {
+      const { cluster, client } = stage;
+      await stage.create();
+      cluster.network.separate(first.host, [second.host, third.host]);
+      await client.produceAttempt(0, 'record 99', {}, 50)(1);
+      await crash(stage, first, second, third);
+      cluster.network.heal();
+      await stage.start(second, third);
+      await stage.produce();
+      expect(await savedAtReturn(stage, first)).toEqual([['record 99'], false]);
+    }, configs),
+);
 
 test.each(['a power loss of the others', 'a metadata snapshot'])(
   'records that an ordinary failover has replaced are no loss after %s',

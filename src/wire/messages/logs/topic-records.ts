@@ -38,6 +38,7 @@ export const PartitionRecord = message('PartitionRecord', { apiKey: 3, versions:
   directories: array(uuid()).since(1),
   eligibleLeaderReplicas: array(int32()).since(2).nullable().tagged(1).default(null),
   lastKnownElr: array(int32()).since(2).nullable().tagged(2).default(null),
+  completeSinceEpoch: int32().tagged(15000),
 }));
 export type PartitionRecord = Infer<typeof PartitionRecord>;
 
