@@ -32,17 +32,17 @@ export function findAborted(
 }
 
 /** Fewer aborted transactions fit into the default `max.partition.fetch.bytes`, so this shortens only larger fetches. */
-export const MAX_LISTED_ABORTS = 8_192;
+const MAX_LISTED = 8_192;
 
-/** Lowers `to` so that the range has at most MAX_LISTED_ABORTS abort markers. @param rebuild as for `findAborted` */
+/** Lowers `to` so that the range has at most MAX_LISTED abort markers. @param rebuild as for `findAborted` */
 export function endOfListable(
   segments: readonly Segment[],
   from: number,
   to: number,
   rebuild: (index: number) => void,
 ): number {
-  if (to - from <= MAX_LISTED_ABORTS) return to;
-  let left = MAX_LISTED_ABORTS;
+  if (to - from <= MAX_LISTED) return to;
+  let left = MAX_LISTED;
   for (let index = floorSegment(segments, from); (segments[index]?.baseOffset ?? to) < to; index++) {
     const segment = segments[index] as Segment;
     if (!segment.indexes.mayHaveTransactions) continue;

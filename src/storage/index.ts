@@ -48,7 +48,6 @@ export { OffsetIndex } from './segments/offset-index.ts';
 export { SegmentScan } from './segments/segment-scan.ts';
 export { TimeIndex } from './segments/time-index.ts';
 export { TransactionIndex } from './segments/transaction-index.ts';
-export { MAX_LISTED_ABORTS } from './aborted-transactions.ts';
 export { firstRecord } from './timestamp-search.ts';
 export type { ProducerEntry } from './producers/producer-entry.ts';
 export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer-snapshot.ts';

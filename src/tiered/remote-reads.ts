@@ -190,10 +190,7 @@ export class RemoteReads implements RemoteTier {
       if (span === undefined) return this.#readLocal(log, { ...request, from: Math.max(next, offset) });
       const { segment, to } = span;
       const following = (): Iterable<RemoteSegment> => coverages.of(log).segmentsFrom(to);
-      const found = await this.#from(log, segment, async () => {
-        const listable = needsAborted ? await this.#reader.listableBytes(segment, span.from) : Infinity;
-        return this.#reader.read(segment, span.from, Math.min(maxBytes, listable), following);
-      });
+      const found = await this.#from(log, segment, () => this.#reader.read(segment, span.from, maxBytes, following));
       offset = to;
       if (found === undefined || (found.batches[0] as RecordBatch).baseOffset >= to) continue;
       const last = found.batches.findLast(({ lastOffset }) => lastOffset < Math.min(to, request.upTo));

@@ -6,7 +6,6 @@ import {
   firstRecord,
   decodeProducerSnapshot,
   isProducerSnapshot,
-  MAX_LISTED_ABORTS,
   OffsetIndex,
   TimeIndex,
   TransactionIndex,
@@ -113,17 +112,6 @@ export class SegmentReader {
     return index;
   }
 
-  /** Roughly the size of the batches from `from` on that have MAX_LISTED_ABORTS abort markers; Infinity if it is unknown or they have fewer. */
-  async listableBytes(segment: RemoteSegment, from: number): Promise<number> {
-    if (segment.isTransactionIndexEmpty) return Infinity;
-    const transactions = await this.transactions(segment);
-    const count = transactions.countBefore(from) + MAX_LISTED_ABORTS;
-    const index = count < transactions.count ? await this.#offsetIndex(segment) : undefined;
-    if (index === undefined) return Infinity;
-    const [earlier, end] = [index.floor(from - 1), index.floor(transactions.at(count - 1).lastOffset)];
-    return end === index.count ? Infinity : index.positionAt(end) - (earlier === 0 ? 0 : index.positionAt(earlier - 1));
-  }
-
   /** The state of the producers at the end of the segment. */
   async producers(segment: RemoteSegment): Promise<ProducerEntry[]> {
     const producers = decodeProducerSnapshot(valueOf(await this.#remote.index(segment, 'producerSnapshot')));
@@ -167,19 +155,14 @@ export class SegmentReader {
     return undefined;
   }
 
-  /** Undefined if it is damaged. */
-  async #offsetIndex(segment: RemoteSegment): Promise<OffsetIndex | undefined> {
+  /** The position of a batch before `offset`, from the offset index. 0 if the index is wrong, so that no record is skipped. */
+  async #positionBefore(segment: RemoteSegment, read: ReadBytes, offset: number): Promise<number> {
     const outcome = await this.#remote.index(segment, 'offset');
-    if (!outcome.ok && outcome.kind === 'damaged') return undefined;
+    if (!outcome.ok && outcome.kind === 'damaged') return 0;
     const bytes = valueOf(outcome);
     if (!this.#offsetIndexes.has(bytes))
       this.#offsetIndexes.set(bytes, OffsetIndex.from(segment.startOffset, bytes, segment.sizeInBytes));
-    return this.#offsetIndexes.get(bytes);
-  }
-
-  /** The position of a batch before `offset`, from the offset index. 0 if the index is wrong, so that no record is skipped. */
-  async #positionBefore(segment: RemoteSegment, read: ReadBytes, offset: number): Promise<number> {
-    const index = await this.#offsetIndex(segment);
+    const index = this.#offsetIndexes.get(bytes);
     const earlier = index?.floor(offset - 1) ?? 0;
     if (index === undefined || earlier === 0) return 0;
     const position = index.positionAt(earlier - 1);

@@ -11,7 +11,6 @@ import {
   Fetch,
   InitProducerId,
   Produce,
-  WriteTxnMarkers,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
 import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/requests.ts';
@@ -146,45 +145,6 @@ describe('a tiered partition', () => {
       expect((await stage.fetch(offset, { isolationLevel: 1 })).abortedTransactions).toEqual([
         { producerId, firstOffset },
       ]);
-  });
-
-  test('ends a read_committed fetch after about 8,192 abort markers', async () => {
-    const stage = await TieredStage.start(
-      { 'segment.index.bytes': '1000000', 'segment.ms': '3600000' },
-      { 'transaction.partition.verification.enable': 'false' },
-    );
-    const { wire } = stage;
-    const aborted = Array.from({ length: 9_000 }, (_, i) => ({
-      producerId: i,
-      firstOffset: i + 100 * Math.floor(i / 100),
-    }));
-    const record = { timestampMs: stage.clock.now(), key: null, value: Buffer.from('aborted') };
-    for (let from = 0; from < aborted.length; from += 100) {
-      const producers = aborted.slice(from, from + 100).map(({ producerId }) => ({ producerId, producerEpoch: 0 }));
-      const sent = producers.map((producer) => {
-        const records = batchOf([], { ...producer, baseSequence: 0, isTransactional: true, records: [record] });
-        const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
-        return wire.request(Produce, 9, { transactionalId: 'writer', acks: -1, timeoutMs: 60_000, topicData });
-      });
-      await Promise.all(sent);
-      const abort = { producerEpoch: 1, transactionResult: false, coordinatorEpoch: 0, transactionVersion: 2 };
-      const topics = [{ name: TOPIC, partitionIndexes: [0] }];
-      await wire.request(WriteTxnMarkers, 2, {
-        markers: producers.map(({ producerId }) => ({ producerId, ...abort, topics })),
-      });
-    }
-    await stage.produceBatch(['rolls the segment'], { timestampMs: record.timestampMs + 3_600_001 });
-    await stage.broker.cleanLogs();
-    expect(await stage.offset(EARLIEST_LOCAL)).toBe(18_000);
-    const limits = { maxBytes: 2 ** 24, partitionMaxBytes: 2 ** 24 };
-    const first = await stage.fetch(0, { ...limits, isolationLevel: 1 });
-    const next = [...batchesOf(first.records!)].at(-1)!.nextOffset;
-    const second = await stage.fetch(next, { ...limits, isolationLevel: 1 });
-    expect(first.abortedTransactions!.length).toBeGreaterThanOrEqual(8_192);
-    expect(first.abortedTransactions!.length).toBeLessThanOrEqual(8_300);
-    expect(first.abortedTransactions).toEqual(aborted.filter(({ firstOffset }) => firstOffset < next));
-    expect(second.abortedTransactions).toEqual(aborted.filter(({ firstOffset }) => firstOffset + 100 >= next));
-    expect(Buffer.concat([first.records!, second.records!]).equals((await stage.fetch(0, limits)).records!)).toBe(true);
   });
 
   test('recognizes the retry of a batch that only remote storage has, and is retriable while that fails', async () => {
