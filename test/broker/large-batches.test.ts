@@ -1,4 +1,5 @@
 /** One batch with very many records, or a segment with very many aborted transactions, leaves turns to other clients. */
+import { createHash } from 'node:crypto';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { Fetch, ListOffsets } from '../../src/wire/messages/index.ts';
@@ -102,6 +103,22 @@ test.each<CompressionType>(['none', 'gzip', 'snappy', 'lz4', 'zstd'])(
     };
     expect(await mostReadsInTurn(search)).toBeLessThan(RECORDS / 4);
     expect(await mostReadsInTurn(compact)).toBeLessThan(RECORDS / 4);
+    expect(await storedValues()).toEqual(values.filter((_, i) => i % 2 === 1));
+  },
+);
+
+test.each<CompressionType>(['none', 'gzip', 'snappy', 'lz4', 'zstd'])(
+  'compaction removes a part of a large batch whose records do not compress: %s',
+  async (compressionType) => {
+    await start();
+    await createTopic(wire, topic);
+    await prepareCompression(compressionType);
+    const values = Array.from({ length: 10 }, (_, i) =>
+      createHash('shake128', { outputLength: 75_000 }).update(String(i)).digest('base64'),
+    );
+    const records = values.map((value, i) => [`key ${i >> 1}`, value] as const);
+    await produceTo(wire, topic, batchOf(records, { compressionType }));
+    await compact();
     expect(await storedValues()).toEqual(values.filter((_, i) => i % 2 === 1));
   },
 );

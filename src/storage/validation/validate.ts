@@ -131,7 +131,7 @@ async function validateLarge(
     if (plan === undefined) return batchToAppend(batch, checked, rules);
     if (plan.kind === 'invalid') return plan;
     return batchToAppend(
-      new RecordBatch(await packLargeBatch(batch, plan.records, plan.packing, clock)),
+      new RecordBatch(await packLargeBatch(batch.bytes, plan.records, plan.packing, clock)),
       checked,
       rules,
     );

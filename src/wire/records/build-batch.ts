@@ -106,15 +106,15 @@ export function packBatch(batch: RecordBatch, records: Buffer, { compressionType
   return withRecords(batch.bytes, records, compressionType, level);
 }
 
-/** Like `packBatch`, but compresses in another thread or in slices. */
+/** Like `withRecords`, but compresses in another thread or in slices. */
 export async function packLargeBatch(
-  batch: RecordBatch,
+  header: Buffer,
   records: Buffer,
   { compressionType, level }: Packing,
   clock: Clock,
 ): Promise<Buffer> {
-  if (compressionType === 'none') return packBatch(batch, records, { compressionType });
-  return withPacked(batch.bytes, await compressLarge(compressionType, records, level, clock), compressionType);
+  if (compressionType === 'none') return withRecords(header, records, compressionType, level);
+  return withPacked(header, await compressLarge(compressionType, records, level, clock), compressionType);
 }
 
 /**

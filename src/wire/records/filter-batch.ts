@@ -1,5 +1,5 @@
 import { awaiting, type Clock, type WaitingWork } from '../../base/index.ts';
-import { ATTRIBUTE, FIELD, RecordBatch } from './batch.ts';
+import { ATTRIBUTE, FIELD, type RecordBatch } from './batch.ts';
 import { emptyBatch, packLargeBatch, withRecords } from './build-batch.ts';
 import { maxBytesToCompressInATurn } from './compression/index.ts';
 import type { BatchFilter } from './batch-filter.ts';
@@ -61,7 +61,7 @@ export function* filteringBatch(
   const records = out.subarray(FIELD.records, end);
   if (type === 'none' || records.length <= maxBytesToCompressInATurn(type))
     return withRecords(out.subarray(0, end), records, type, undefined);
-  return yield* awaiting(packLargeBatch(new RecordBatch(out), records, { compressionType: type }, clock));
+  return yield* awaiting(packLargeBatch(out, records, { compressionType: type }, clock));
 }
 
 /** Writes the kept records with timestamp deltas relative to `baseTimestampMs`. Returns the end position. */
