@@ -1,4 +1,5 @@
 import { connect } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { lookUpName } from './name-lookup.ts';
 
 export interface Address {
@@ -7,6 +8,8 @@ export interface Address {
 }
 
 export interface LinkEvents {
+  /** Ends the attempt to connect, while the caller has no `Link` that it could close. */
+  readonly signal?: AbortSignal | undefined;
   /**
    * Returns a buffer into which the next bytes are received, which saves copying them. A connection may use buffers of its own.
    */
@@ -49,6 +52,7 @@ export const connectTcp: Connect = ({ host, port }, events) =>
       keepAlive: true,
       ...(onread && { onread }),
     });
+    if (events.signal !== undefined) addAbortSignal(events.signal, socket);
     if (onread === undefined) socket.on('data', (bytes: Buffer) => events.data(bytes));
     let error: Error | undefined;
     socket.setTimeout(SETUP_TIMEOUT_MS, () => socket.destroy(new Error(`no connection within ${SETUP_TIMEOUT_MS} ms`)));

@@ -33,6 +33,7 @@ export class Connection {
   readonly #clientId: string;
   readonly #frames: Frames;
   readonly #sent = new Queue<Sent>();
+  readonly #opening = new AbortController();
   #correlationId = 0;
   #link: Link | undefined;
   #error: NodeUnavailableError | undefined;
@@ -108,7 +109,8 @@ export class Connection {
   close(reason: NodeUnavailableError['reason'], message: string, cause?: unknown): NodeUnavailableError {
     if (this.#error !== undefined) return this.#error;
     const error = (this.#error = new NodeUnavailableError(reason, message, cause));
-    this.#link?.close();
+    if (this.#link === undefined) this.#opening.abort(error);
+    else this.#link.close();
     this.#notReady(error);
     for (let sent = this.#sent.shift(); sent !== undefined; sent = this.#sent.shift()) sent.failed(error);
     this.#retired?.();
@@ -119,6 +121,7 @@ export class Connection {
     let link: Link;
     try {
       link = await connect(to, {
+        signal: this.#opening.signal,
         target: () => this.#frames.target(),
         data: (bytes) => this.#received(bytes),
         closed: (cause) => void this.close('closed', this.#closedError(cause).message, cause),

@@ -17,7 +17,7 @@ const MAX_ANSWER_BYTES = 1024 * 1024;
 /** Version of SaslHandshake and SaslAuthenticate, which every broker since Apache Kafka 2.2 supports. */
 const VERSION = 1;
 
-/** The caller has no link that it could close if the broker stays silent. */
+/** For a silent broker: not every caller has a limit of its own. */
 const TIMEOUT_MS = 30_000;
 
 /** Opens a connection and authenticates by SASL before the caller can use it. */
@@ -26,6 +26,7 @@ export async function signIn(connect: Connect, login: Login, to: Address, events
   const answers = new Answers();
   let isOpen = false;
   const link = await connect(to, {
+    signal: events.signal,
     data: (bytes) => (isOpen ? events.data(bytes) : answers.received(bytes)),
     closed: (error) => (isOpen ? events.closed(error) : answers.closed(error)),
   });

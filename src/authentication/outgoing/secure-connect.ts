@@ -19,7 +19,7 @@ export function secureConnect({
 const overTls =
   (settings: TlsSettings): Connect =>
   async (to, events) => {
-    const socket = await connectTls(settings, to);
+    const socket = await connectTls(settings, to, events.signal);
     socket.on('data', (bytes: Buffer) => events.data(bytes));
     let error: Error | undefined;
     socket.on('error', (cause: Error) => {

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { RequestOptions } from 'node:https';
 import { isIP } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { checkServerIdentity, connect, createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { lookUpName, type Address } from '../../network/index.ts';
 import { contextOptions, type TlsSettings } from './tls-settings.ts';
@@ -11,7 +12,7 @@ const SETUP_TIMEOUT_MS = 10_000;
 const contexts = new WeakMap<TlsSettings, SecureContext>();
 
 /** Opens a TLS connection. Resolves when the certificate of the server is verified. */
-export function connectTls(settings: TlsSettings, { host, port }: Address): Promise<TLSSocket> {
+export function connectTls(settings: TlsSettings, { host, port }: Address, signal?: AbortSignal): Promise<TLSSocket> {
   return new Promise((connected, failed) => {
     const secureContext = contexts.get(settings) ?? createSecureContext(contextOptions(settings));
     contexts.set(settings, secureContext);
@@ -26,6 +27,7 @@ export function connectTls(settings: TlsSettings, { host, port }: Address): Prom
       // `problemOf` compares the names.
       checkServerIdentity: () => undefined,
     });
+    if (signal !== undefined) addAbortSignal(signal, socket);
     socket.setNoDelay(true).setKeepAlive(true);
     socket.setTimeout(SETUP_TIMEOUT_MS, () => socket.destroy(new Error(`no connection within ${SETUP_TIMEOUT_MS} ms`)));
     socket.on('error', failed);
