@@ -72,10 +72,9 @@ export class Lane {
       const peer = lane.#peer(to);
       // A request on a separate lane has no limit of its own: a consumer under a quota is slow, but does not fail.
       if (peer.throttledUntil > clock.elapsed()) await lane.#awaitThrottle(peer, lane === this ? deadline : undefined);
-      const halfMs = this.#limit(deadline.leftMs / 2);
-      const timeoutMs = isQuick ? halfMs : this.#limit(deadline.leftMs);
+      const timeoutMs = this.#limit(isQuick ? deadline.leftMs / 2 : deadline.leftMs);
       try {
-        const version = Math.min(await peer.channel.versionOf(api, { timeoutMs: halfMs }), maxVersion);
+        const version = Math.min(await this.#versionOf(peer, api, deadline), maxVersion);
         const input = typeof body === 'function' ? body(version) : body;
         const response = await peer.channel.send(api, input, { timeoutMs: timeoutMs + waitMs, version });
         const { throttleTimeMs = 0 } = response as { readonly throttleTimeMs?: number };
@@ -99,7 +98,7 @@ export class Lane {
   ): Promise<BrokerAddress> {
     if (spares.length === 0) return preferred;
     const connect = async (to: BrokerAddress): Promise<BrokerAddress> => {
-      await this.#peer(to).channel.versionOf(api, { timeoutMs: this.#limit(deadline.leftMs / 2) });
+      await this.#versionOf(this.#peer(to), api, deadline);
       return to;
     };
     const own = connect(preferred).catch((error: unknown) => this.#fail(error));
@@ -113,6 +112,11 @@ export class Lane {
     for (const { channel } of this.#peers.values()) channel.close();
     this.#closing.notify();
     this.#closed();
+  }
+
+  /** A silent broker gets half of the time left, so that another attempt can follow. One that answers slowly gets all of it. */
+  #versionOf({ channel }: Peer, api: MessagePair, { leftMs }: Deadline): Promise<number> {
+    return channel.versionOf(api, { timeoutMs: this.#limit(leftMs / 2), extendedMs: this.#limit(leftMs) });
   }
 
   #limit(ms: number): number {

@@ -10,6 +10,8 @@ export interface Address {
 export interface LinkEvents {
   /** Ends the attempt to connect, while the caller has no `Link` that it could close. */
   readonly signal?: AbortSignal | undefined;
+  /** Called when the other node has answered a step of the attempt to connect, and more steps follow. */
+  readonly progressed?: () => void;
   /**
    * Returns a buffer into which the next bytes are received, which saves copying them. A connection may use buffers of its own.
    */

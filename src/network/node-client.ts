@@ -39,6 +39,8 @@ export class NodeClient {
   /** The earliest time of the next attempt to connect, on the monotonic clock. */
   #connectAt = 0;
   #wait: { readonly timer: Timer; readonly end: () => void } | undefined;
+  /** The last answer to a step of an attempt to connect, on the monotonic clock. */
+  #progressedAt = -Infinity;
   #isClosed = false;
 
   constructor(options: NodeClientOptions) {
@@ -63,9 +65,15 @@ export class NodeClient {
     );
   }
 
-  /** The latest version of the API that both nodes support. Rejects as `send` does. */
-  versionOf(api: MessagePair, { timeoutMs }: { readonly timeoutMs: number }): Promise<number> {
-    return this.#within(timeoutMs, api, (connection) => connection.versionOf(api));
+  /**
+   * The latest version of the API that both nodes support. Rejects as `send` does.
+   * @param options.extendedMs for a slow link: `timeoutMs` starts again after each step of connecting, up to this total
+   */
+  versionOf(
+    api: MessagePair,
+    { timeoutMs, extendedMs }: { readonly timeoutMs: number; readonly extendedMs?: number },
+  ): Promise<number> {
+    return this.#within(timeoutMs, api, (connection) => connection.versionOf(api), extendedMs);
   }
 
   /** Closes the connection. Requests without a response are rejected. */
@@ -80,15 +88,20 @@ export class NodeClient {
     timeoutMs: number,
     { request }: MessagePair,
     use: (connection: Connection) => T | Promise<T>,
+    extendedMs = 0,
   ): Promise<T> {
     const { host, port, clock } = this.#options;
     let timer: Timer | undefined;
+    const latest = clock.elapsed() + extendedMs;
     const timeout = new Promise<never>((_, reject) => {
-      timer = clock.after(timeoutMs, () => {
+      const expire = (): void => {
+        const leftMs = Math.ceil(Math.min(this.#progressedAt + timeoutMs, latest) - clock.elapsed());
+        if (leftMs > 0) return void (timer = clock.after(leftMs, expire));
         const message = `${host}:${port} did not answer ${request.name} within ${timeoutMs} ms`;
         this.#connection?.close('timed out', message);
         reject(new NodeUnavailableError('timed out', message));
-      });
+      };
+      timer = clock.after(timeoutMs, expire);
     });
     try {
       return await Promise.race([this.#connected().then(use), timeout]);
@@ -112,8 +125,16 @@ export class NodeClient {
     return this.#ready;
   }
 
+  readonly #connect: Connect = (to, events) => {
+    const progressed = (): void => void (this.#progressedAt = this.#options.clock.elapsed());
+    const attempt = this.#options.connect(to, { ...events, progressed });
+    // ApiVersions follows. `Connection` reports a failure.
+    attempt.then(progressed, () => {});
+    return attempt;
+  };
+
   async #open(): Promise<Connection> {
-    const { clock, clientId, connect, allocate } = this.#options;
+    const { clock, clientId, allocate } = this.#options;
     this.#connection = undefined;
     this.#replaceAt = Infinity;
     const delayMs = this.#connectAt - clock.elapsed();
@@ -122,7 +143,7 @@ export class NodeClient {
     this.#wait = undefined;
     if (this.#isClosed) throw new NodeUnavailableError('closed', 'the client was closed');
     this.#connectAt = clock.elapsed() + this.#backoff.nextMs();
-    const connection = (this.#connection = new Connection(this.#options, clientId, connect, allocate));
+    const connection = (this.#connection = new Connection(this.#options, clientId, this.#connect, allocate));
     await connection.ready;
     this.#backoff.reset();
     this.#replaceAt = clock.elapsed() + USED_LIFETIME * (connection.lifetimeMs ?? Infinity);

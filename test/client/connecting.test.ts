@@ -1,11 +1,12 @@
 /** Connections that take long to open. */
 import { once } from 'node:events';
-import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { createConnection, createServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { diskFileSystem, SimulatedClock, systemRandom } from '../../src/base/index.ts';
-import { connectOf } from '../../src/client/properties/create-client.ts';
+import { connectOf, createClient } from '../../src/client/properties/create-client.ts';
 import { connectTcp, NodeClient } from '../../src/network/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
+import { broker } from '../kit/broker.ts';
 import { until } from '../kit/until.ts';
 
 const propertiesOf = (protocol: string): Map<string, string> =>
@@ -40,4 +41,39 @@ test.each([
   await expect(attempt).rejects.toMatchObject({ name: 'AbortError' });
   await asked;
   await once(server.close(), 'close');
+});
+
+/** Requests the metadata once within 5 s of simulated time. Each answer takes `answerMs`, and the first three open the connection. */
+async function askOverSlowLink(answerMs: number): Promise<unknown> {
+  const clock = new SimulatedClock();
+  const config = {
+    listeners: 'SASL_PLAINTEXT://127.0.0.1:0',
+    'security.inter.broker.protocol': 'SASL_PLAINTEXT',
+    'sasl.enabled.mechanisms': 'PLAIN',
+    'sasl.mechanism.inter.broker.protocol': 'PLAIN',
+    'listener.name.sasl_plaintext.plain.sasl.jaas.config':
+      'org.apache.kafka.common.security.plain.PlainLoginModule required username="alice" password="secret" user_alice="secret";',
+  };
+  const { port } = await broker({ config });
+  const { server, address } = await listen((socket) => {
+    const upstream = socket.pipe(createConnection(port, '127.0.0.1')).on('error', () => {});
+    upstream.on('data', (bytes: Buffer) => {
+      clock.advance(answerMs);
+      socket.write(bytes);
+    });
+  });
+  const properties = propertiesOf('SASL_PLAINTEXT').set('bootstrap.servers', `${address.host}:${address.port}`);
+  const client = await createClient(properties, environmentOf(clock));
+  return client.metadata([], { timeoutMs: 5_000, isRepeated: false }).finally(() => {
+    client.close();
+    server.close();
+  });
+}
+
+test('a slow sign-in may take more than half of the time of a call', async () => {
+  expect(await askOverSlowLink(1_000)).toMatchObject({ brokers: [{}] });
+});
+
+test('a slow sign-in may not take more than the time of a call', async () => {
+  await expect(askOverSlowLink(1_900)).rejects.toThrow('did not answer MetadataRequest');
 });

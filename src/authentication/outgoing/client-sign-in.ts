@@ -27,9 +27,14 @@ export async function signIn(connect: Connect, login: Login, to: Address, events
   let isOpen = false;
   const link = await connect(to, {
     signal: events.signal,
-    data: (bytes) => (isOpen ? events.data(bytes) : answers.received(bytes)),
+    data(bytes) {
+      if (isOpen) return events.data(bytes);
+      events.progressed?.();
+      answers.received(bytes);
+    },
     closed: (error) => (isOpen ? events.closed(error) : answers.closed(error)),
   });
+  events.progressed?.();
   const deadline = AbortSignal.timeout(TIMEOUT_MS);
   deadline.onabort = () => answers.closed(new Error(`the authentication took more than ${TIMEOUT_MS} ms`));
   try {
