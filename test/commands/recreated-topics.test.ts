@@ -205,6 +205,14 @@ test('`configs set` fails if its request may have reached a new topic', async ()
   expect(ran).toEqual({ code: 1, out: '', err: expect.stringContaining('check the configs of the new topic') });
 });
 
+test('`configs set` asks only once for the id of a topic that the user may not describe', async () => {
+  const acls = [{ principal: '*', operations: ['AlterConfigs'], topic: 'orders' }] as const;
+  const kafka = await broker({ topics: ['orders'], acls });
+  const looks = kafka.addFault({ api: 'Metadata', topic: 'orders', delay: 0 });
+  const { code } = await run(kafka, 'configs set -t orders retention.ms=1');
+  expect([code, looks.count]).toEqual([0, 1]);
+});
+
 test('the console changes no topic that was created again after its dialog opened', async () => {
   const kafka = await withOrders();
   const { call } = callsTo(await kafka.openConsole());

@@ -51,7 +51,8 @@ async function findRecreatedTopic(
   topics: readonly SeenTopic[],
   advice?: string,
 ): Promise<KafkaError | undefined> {
-  const identified = topics.filter(({ topicId }) => topicId !== undefined);
+  // A topic without an id can be hidden from the user, and the broker logs each denied request for it.
+  const identified = topics.filter(({ topicId = ZERO_UUID }) => topicId !== ZERO_UUID);
   if (identified.length === 0) return undefined;
   await client.metadata(identified.map(({ topic }) => topic));
   return identified.map(sameTopicCheck(client, identified, advice)).find((error) => error !== undefined);
