@@ -103,7 +103,7 @@ export {
   mayOnSomeTopic,
   topicRights,
 } from './admin/rights.ts';
-export { currentTopicId } from './admin/same-topics.ts';
+export { confirmedTopicIds, currentTopicId } from './admin/same-topics.ts';
 export { describeTiers, hasTiers, isRemoteUnknown } from './admin/tiers.ts';
 export {
   createPartitions,

@@ -1,4 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { systemClock } from '../../src/base/index.ts';
+import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
+import { connectTcp } from '../../src/network/index.ts';
 import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor, type Ran } from '../kit/client-command.ts';
@@ -230,6 +233,29 @@ test('the console changes no topic that was created again after its dialog opene
   expect([await offsetsOf(kafka, 'new'), (await kafka.records('orders')).length]).toEqual([[], 4]);
 });
 
+const plan = () =>
+  fileWith(JSON.stringify({ version: 1, partitions: [{ topic: 'orders', partition: 0, replicas: [1] }] }));
+
+describe('a broker that still reports the former topic', () => {
+  let cluster: TestCluster;
+  afterEach(() => cluster.stop());
+
+  test.each([
+    ...CHANGES,
+    ['kafka-reassign-partitions --execute --reassignment-json-file PLAN', 'AlterPartitionReassignments'] as const,
+  ])('does not fail `%s` if the new one is older than the command', async (line, api) => {
+    cluster = await startCluster({ config: { 'min.insync.replicas': 1 }, topics: ['orders'] });
+    const transport = networkTransport(parseBootstrapServers(cluster.bootstrapServers), connectTcp, 'client');
+    const client = new Client({ transport, clock: systemClock });
+    const former = await client.metadata(['orders']).finally(() => client.close());
+    await recreate(cluster);
+    const sent = cluster.addFault({ api, delay: 0 });
+    cluster.brokers[0]!.addFault({ api: 'Metadata', when: () => sent.count === 0, answer: former });
+    expect(await run(cluster, line.replace('PLAN', plan))).toMatchObject({ code: 0, err: '' });
+    expect(sent.count).toBeGreaterThan(0);
+  });
+});
+
 describe('a topic with three replicas that is created again keeps them', () => {
   let cluster: TestCluster;
   afterEach(() => cluster.stop());
@@ -237,8 +263,6 @@ describe('a topic with three replicas that is created again keeps them', () => {
   const start = async (): Promise<void> => {
     cluster = await startCluster({ config: { 'min.insync.replicas': 1 }, topics: ['orders'] });
   };
-  const plan = () =>
-    fileWith(JSON.stringify({ version: 1, partitions: [{ topic: 'orders', partition: 0, replicas: [1] }] }));
 
   test.each([
     'topics replicate orders -r 1 --execute',

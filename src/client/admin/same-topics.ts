@@ -1,7 +1,7 @@
 import { ZERO_UUID } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { Client, GuardOptions } from '../client.ts';
-import { allSucceeded, asValue, KafkaError, type Outcome } from '../kafka-error.ts';
+import { allSucceeded, asValue, isKafkaError, KafkaError, type Outcome } from '../kafka-error.ts';
 
 export interface WithTopicId {
   /** The id that the topic had when the change was planned or shown. */
@@ -39,10 +39,25 @@ export function checkSameTopics(client: Client, topics: readonly SeenTopic[], ad
   allSucceeded(topics.map(sameTopicCheck(client, topics, advice)).map((error) => ({ error })));
 }
 
-/** The id of a topic, for a change that the user has asked for by name. Zero if the topic is missing or hidden. */
-export async function currentTopicId(client: Client, topic: string): Promise<string> {
+/**
+ * The ids in the client's metadata that the other brokers confirm, by topic. A broker that lags can report the id of a topic that was
+ * replaced before the command started. Such a topic gets no id, so that its change neither fails nor waits.
+ */
+export async function confirmedTopicIds(
+  client: Client,
+  topics: readonly string[],
+): Promise<ReadonlyMap<string, string>> {
+  const ids = topics.map((topic) => [topic, knownId(client, topic)] as const).filter(([, id]) => id !== ZERO_UUID);
+  if (ids.length === 0) return new Map();
+  const names = ids.map(([topic]) => topic);
+  const newest = await client.newestMetadata(names, { timeoutMs: 0 }).catch(asValue);
+  return new Map(isKafkaError(newest) ? [] : ids.filter(([topic, id]) => knownId(client, topic) === id));
+}
+
+/** The id of a topic, for a change that the user has asked for by name. Undefined if the topic is missing, hidden or not confirmed. */
+export async function currentTopicId(client: Client, topic: string): Promise<string | undefined> {
   await client.metadata([topic]);
-  return knownId(client, topic);
+  return (await confirmedTopicIds(client, [topic])).get(topic);
 }
 
 /** Refreshes the metadata, and returns an error if a topic no longer has its `topicId`. Rejects if no broker answers. */

@@ -1,6 +1,7 @@
 /** `kafka-reassign-partitions --execute` and `--cancel`. */
 import {
   byPartition,
+  confirmedTopicIds,
   KafkaError,
   listReassignments,
   moveReplicas,
@@ -47,7 +48,11 @@ export async function execute(client: Client, options: ReassignOptions, session:
   const running = await listReassignments(client);
   if (running.length > 0 && !options.has('additional')) return refuse(session, [ALREADY_RUNNING]);
   const current = await currentPlacements(client, partitions);
-  const targets = partitions.map((each) => ({ ...each, topicId: client.knownLog(each).topicId }));
+  const topicIds = await confirmedTopicIds(
+    client,
+    partitions.map(({ topic }) => topic),
+  );
+  const targets = partitions.map((each) => ({ ...each, topicId: topicIds.get(each.topic) }));
   session.printAll([
     'Current partition replica assignment\n',
     await currentJson(client, current),

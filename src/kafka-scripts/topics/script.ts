@@ -1,5 +1,12 @@
 /** kafka-topics (Kafka's TopicCommand). */
-import { allSucceeded, createPartitions, createTopics, deleteTopics, type Client } from '../../client/index.ts';
+import {
+  allSucceeded,
+  confirmedTopicIds,
+  createPartitions,
+  createTopics,
+  deleteTopics,
+  type Client,
+} from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { connect, NO_ZOOKEEPER } from '../connecting.ts';
 import { fail, failureIn } from '../failures.ts';
@@ -24,9 +31,13 @@ const actions: Record<Action, (client: Client, options: TopicOptions, session: S
     const count = options.integer('partitions') ?? options.missing('partitions');
     const all = assignmentsIn(options);
     const topics = await existingTopics(client, options);
-    const changes = topics.map(({ name, id: topicId, partitions }) => ({
+    const ids = await confirmedTopicIds(
+      client,
+      topics.map(({ name }) => name),
+    );
+    const changes = topics.map(({ name, partitions }) => ({
       name,
-      topicId,
+      topicId: ids.get(name),
       count,
       assignments: all?.slice(partitions.length),
     }));
