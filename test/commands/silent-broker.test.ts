@@ -86,7 +86,17 @@ test.each([
   async (error, code) => {
     await start();
     cluster.addFault({ api: 'DescribeConfigs', error });
-    const ran = await commandsFor(cluster.bootstrapServers).run('cluster reassignments --cancel');
+    const ran = await commandsFor(cluster.bootstrapServers).run('cluster reassignments --cancel --timeout 2s');
     expect(ran).toMatchObject({ code, err: expect.stringContaining('a throttle is left is unknown') });
   },
 );
+
+test('`cluster reassignments --cancel` asks the remaining brokers if one leaves during the search for a throttle', async () => {
+  await start();
+  const leaving = cluster.brokers[2]!;
+  const asked = leaving.addFault({ api: 'DescribeConfigs', answer: false });
+  const running = commandsFor(cluster.bootstrapServers).run('cluster reassignments --cancel');
+  await asked.wait();
+  await leaving.kill();
+  expect(await running).toMatchObject({ code: 0, err: expect.not.stringContaining('throttle') });
+});

@@ -6,7 +6,7 @@ import {
   ListConfigResources,
   type DescribeConfigsResponse,
 } from '../../wire/messages/index.ts';
-import type { Client, GuardOptions } from '../client.ts';
+import type { CallOptions, Client, GuardOptions } from '../client.ts';
 import { checked, errorIn, type Outcome } from '../kafka-error.ts';
 import { compareNames } from '../partitions.ts';
 import { changeSameTopics, currentTopicId, type WithTopicId } from './same-topics.ts';
@@ -43,8 +43,9 @@ export async function describeConfigs(
   {
     keepsOrder = false,
     names,
+    timeoutMs,
     ...options
-  }: {
+  }: Pick<CallOptions, 'timeoutMs'> & {
     readonly keepsOrder?: boolean;
     /** By default all configs. */
     readonly names?: readonly string[];
@@ -52,10 +53,11 @@ export async function describeConfigs(
     readonly includeDocumentation?: boolean;
   } = {},
 ): Promise<ResourceConfigs[]> {
-  const responses = await toOwners(client, resources, DescribeConfigs, (share) => ({
+  const bodyOf = (share: typeof resources) => ({
     ...options,
     resources: share.map((resource) => ({ ...onWire(resource), configurationKeys: names ?? null })),
-  }));
+  });
+  const responses = await toOwners(client, resources, DescribeConfigs, bodyOf, { timeoutMs });
   const partOf = byResource(responses.flatMap(({ results }) => results));
   return resources.map(({ type, name }) => {
     const part = partOf({ type, name });
@@ -134,14 +136,16 @@ function toOwners<T extends ConfigResource, Q extends Message, P extends Message
   resources: readonly T[],
   api: MessagePair<Q, P>,
   bodyOf: (share: readonly T[]) => Input<Q>,
-  options?: GuardOptions,
+  options: CallOptions & GuardOptions,
 ): Promise<Infer<P>[]> {
   const shares = groupBy(resources, ({ type, name }) =>
     type.startsWith('broker') && /^\d+$/.test(name) ? Number(name) : undefined,
   );
   return Promise.all(
     [...shares].map(([owner, share]) =>
-      owner === undefined ? client.toAny(api, bodyOf(share), options) : client.toBroker(owner, api, bodyOf(share)),
+      owner === undefined
+        ? client.toAny(api, bodyOf(share), options)
+        : client.toBroker(owner, api, bodyOf(share), options),
     ),
   );
 }

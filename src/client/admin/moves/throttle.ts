@@ -1,8 +1,9 @@
 import { groupBy, messageOf } from '../../../base/index.ts';
 import { configSource } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
-import type { Client } from '../../client.ts';
+import type { CallOptions, Client } from '../../client.ts';
 import { allSucceeded } from '../../kafka-error.ts';
+import { askEachBroker } from '../cluster.ts';
 import { alterConfigs, describeConfigs, type ConfigChange, type ConfigResource } from '../configs.ts';
 import { listReassignments } from '../reassignments.ts';
 import { describeTopics } from '../topics.ts';
@@ -101,13 +102,10 @@ export interface LeftThrottle {
  * The list `*` is an operator's lasting choice, so it stays, and with it the rates.
  */
 export async function leftThrottle(client: Client): Promise<LeftThrottle> {
-  const { brokers } = await client.metadata([]);
-  const rates = await ownConfigs(
-    client,
-    'broker',
-    brokers.map(({ nodeId }) => String(nodeId)),
-    Object.values(THROTTLE_CONFIGS.rate),
+  const ofBrokers = await askEachBroker(client, (nodeId, options) =>
+    ownConfigs(client, 'broker', [String(nodeId)], Object.values(THROTTLE_CONFIGS.rate), options),
   );
+  const rates = ofBrokers.flat();
   const isIdle = rates.length > 0 && (await listReassignments(client)).length === 0;
   const names = isIdle ? (await describeTopics(client)).map(({ name }) => name) : [];
   const lists = await ownConfigs(client, 'topic', names, Object.values(THROTTLE_CONFIGS.replicas));
@@ -128,11 +126,12 @@ async function ownConfigs(
   type: 'broker' | 'topic',
   owners: readonly string[],
   names: readonly string[],
+  { timeoutMs }: CallOptions = {},
 ): Promise<(ConfigResource & { readonly config: string; readonly value: string })[]> {
   const described = await describeConfigs(
     client,
     owners.map((name) => ({ type, name })),
-    { names },
+    { names, timeoutMs },
   );
   return allSucceeded(described.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)).flatMap(
     ({ name, configs }) =>
