@@ -275,6 +275,14 @@ describe('a topic with three replicas that is created again keeps them', () => {
     expect(await ordersIn(cluster)).toMatchObject({ replicas: [3] });
   });
 
+  test('and gets no throttle in a retry of `kafka-reassign-partitions --throttle`', async () => {
+    await start();
+    const line = `kafka-reassign-partitions --execute --throttle 1000 --reassignment-json-file ${plan()}`;
+    const ran = await recreatedBetweenAttempts(cluster, 'IncrementalAlterConfigs', line);
+    expect([ran.code, ran.out + ran.err]).toEqual([1, expect.stringContaining('created again')]);
+    expect(JSON.stringify(await ordersIn(cluster))).not.toContain('throttled');
+  });
+
   test('while a move waits for its end', async () => {
     await start();
     const sent = cluster.addFault({ api: 'AlterPartitionReassignments', delay: 0 });

@@ -63,7 +63,7 @@ export async function execute(client: Client, options: ReassignOptions, session:
       'Warning: You must run --verify periodically, until the reassignment completes, to ensure the throttle is removed.',
     );
   if (throttle >= 0) {
-    await throttleCopies(client, copiesOf(running, current, partitions), throttle);
+    await throttleCopies(client, copiesOf(running, current, partitions), topicIds, throttle);
     session.print(`The inter-broker throttle limit was set to ${throttle} B/s`);
   }
   if (directoryThrottle >= 0) {

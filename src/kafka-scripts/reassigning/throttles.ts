@@ -36,13 +36,20 @@ async function setOnAll(
   allSucceeded(await alterConfigs(client, resources));
 }
 
-export async function throttleCopies(client: Client, copies: readonly Copy[], bytesPerSecond: number): Promise<void> {
+/** Rejects if a topic no longer has its id in `topicIds`. */
+export async function throttleCopies(
+  client: Client,
+  copies: readonly Copy[],
+  topicIds: ReadonlyMap<string, string>,
+  bytesPerSecond: number,
+): Promise<void> {
   const topics = [...groupBy(copies, ({ topic }) => topic)].map(([name, ofTopic]) => {
     const change = (config: string, side: 'sources' | 'destinations') => {
       const replicas = ofTopic.flatMap((copy) => copy[side].map((id) => `${copy.partition}:${id}`));
       return { operation: 'set', name: config, value: replicas.sort().join() } as const;
     };
-    return { type: 'topic', name, changes: [change(LEADERS, 'sources'), change(FOLLOWERS, 'destinations')] } as const;
+    const changes = [change(LEADERS, 'sources'), change(FOLLOWERS, 'destinations')];
+    return { type: 'topic', name, topicId: topicIds.get(name), changes } as const;
   });
   allSucceeded(await alterConfigs(client, topics));
   const brokers = copies.flatMap(({ sources, destinations }) => [...sources, ...destinations]);
