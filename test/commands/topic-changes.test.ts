@@ -70,6 +70,6 @@ test.each([
   expect([code, ...err.trimEnd().split('\n').slice(1)]).toEqual([
     1,
     expect.stringContaining(error),
-    expect.stringContaining(remedy),
+    `ottla: ${remedy}`,
   ]);
 });

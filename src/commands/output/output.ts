@@ -1,5 +1,5 @@
 import { exactJson } from '../../serde/index.ts';
-import { adviceFor } from './advice.ts';
+import { adviceForChange } from './advice.ts';
 import { aligned, type Row } from './table.ts';
 import type { Terminal } from './terminal.ts';
 import { printable, printableLines } from './text.ts';
@@ -44,7 +44,7 @@ export class Output {
   /** Prints a sentence for each change that succeeded, and the errors of the others with their remedies. */
   changes<T extends WithError>(outcomes: readonly T[], sentenceOf: (item: Omit<T, 'error'>) => string): Promise<void> {
     const done = this.succeeded(outcomes);
-    for (const advice of new Set(outcomes.flatMap(({ error }) => adviceFor(error) ?? []))) this.fail(advice);
+    for (const advice of new Set(outcomes.flatMap(({ error }) => adviceForChange(error) ?? []))) this.fail(advice);
     return this.result(done, done.map((item) => printable(sentenceOf(item))).join('\n'));
   }
 
