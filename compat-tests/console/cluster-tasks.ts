@@ -1,4 +1,5 @@
 /** The tasks that need three brokers. */
+import assert from 'node:assert/strict';
 import {
   allSucceeded,
   alterConfigs,
@@ -58,6 +59,15 @@ export const MOVING: Task = [
     await visitor.seesRow('Preview', 'moved-');
     await visitor.submit('Balance the brokers: done');
     await visitor.shoot('balanced');
+    await visitor.open('topics/moved/partitions');
+    await visitor.click('Replication factor');
+    await visitor.fill({ 'Replicas afterwards': '3' });
+    await visitor.seesRow('Preview', 'moved-0');
+    allSucceeded(await deleteTopics(client, ['moved']));
+    allSucceeded(await createTopics(client, [{ name: 'moved', assignments: [[1]] }]));
+    await visitor.submit('created again');
+    await visitor.sees('created again', visitor.dialog.locator('.preview'));
+    assert.equal(await visitor.dialog.getByText('created again').count(), 1);
     allSucceeded(await deleteTopics(client, ['moved']));
   },
 ];

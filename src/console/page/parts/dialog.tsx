@@ -52,6 +52,8 @@ interface FormProps extends Parent {
   readonly action: string;
   readonly isDangerous?: boolean;
   readonly isBlocked?: boolean;
+  /** The message of a failure that the children show, so that the form does not repeat it. */
+  readonly shownError?: string | undefined;
   /** Resolves to the confirmation, or to undefined if the form stays open. */
   readonly run: (values: Values) => Promise<string | undefined>;
   readonly onInput?: (values: Values) => void;
@@ -64,6 +66,7 @@ export function Form({
   action,
   isDangerous,
   isBlocked = false,
+  shownError,
   run,
   onInput,
   canCancel = true,
@@ -80,7 +83,7 @@ export function Form({
       toast(done);
       refresh();
     } catch (error) {
-      setState({ error: sentence(failureOf(error).message) });
+      setState({ error: failureOf(error).message });
     }
   };
   return (
@@ -93,7 +96,7 @@ export function Form({
       }}
     >
       {children}
-      {state.error !== undefined && <Notice tone="bad">{state.error}</Notice>}
+      {state.error !== undefined && state.error !== shownError && <Notice tone="bad">{sentence(state.error)}</Notice>}
       <div class="actions">
         {canCancel && <Button label="Cancel" onClick={closeDialog} />}
         <button

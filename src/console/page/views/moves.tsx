@@ -71,7 +71,13 @@ function MoveForm({ initial, edited, children }: MoveFormProps): JSX.Element {
   };
   const hasWork = plan.data !== undefined && plan.data.moves.length + plan.data.elections > 0;
   return (
-    <Form action="Start" isBlocked={!hasWork} run={start} onInput={(values) => setGoal(edited?.(values) ?? goal)}>
+    <Form
+      action="Start"
+      isBlocked={!hasWork}
+      shownError={plan.failure?.message}
+      run={start}
+      onInput={(values) => setGoal(edited?.(values) ?? goal)}
+    >
       <div class="fields">
         {children}
         <Field label="Throttle, MiB per second" name="throttle" type="number" placeholder="No limit" />
