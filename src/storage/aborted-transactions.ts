@@ -34,12 +34,16 @@ export function findAborted(
 /** Fewer aborted transactions fit into the default `max.partition.fetch.bytes`, so this shortens only larger fetches. */
 const MAX_LISTED = 8_192;
 
-/** Lowers `to` so that the range has at most MAX_LISTED abort markers. @param rebuild as for `findAborted` */
+/**
+ * Lowers `to` to the end of abort marker number MAX_LISTED of the range, or of the first later one that `mayEndAt` accepts.
+ * @param rebuild as for `findAborted`
+ */
 export function endOfListable(
   segments: readonly Segment[],
   from: number,
   to: number,
   rebuild: (index: number) => void,
+  mayEndAt: (entry: AbortedEntry) => boolean = () => true,
 ): number {
   if (to - from <= MAX_LISTED) return to;
   let left = MAX_LISTED;
@@ -48,8 +52,11 @@ export function endOfListable(
     if (!segment.indexes.mayHaveTransactions) continue;
     const transactions = transactionsOf(segment, () => rebuild(index));
     const end = transactions.countBefore(from) + left;
-    if (end <= transactions.count) return Math.min(to, transactions.at(end - 1).lastOffset + 1);
-    left = end - transactions.count;
+    for (let i = end - 1; i < transactions.count; i++) {
+      const entry = transactions.at(i);
+      if (entry.lastOffset >= to || mayEndAt(entry)) return Math.min(to, entry.lastOffset + 1);
+    }
+    left = Math.max(1, end - transactions.count);
   }
   return to;
 }

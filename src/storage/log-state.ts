@@ -257,9 +257,9 @@ export class LogState {
   }
 
   /** Lowers `to` so that `aborted` does not block the event loop. @throws FileError, CorruptSegmentError */
-  endOfListable(from: number, to: number): number {
+  endOfListable(from: number, to: number, mayEndAt?: (entry: AbortedEntry) => boolean): number {
     if (this.isClosed) throw new FileError('EBADF', 'read', this.directory);
-    return endOfListable(this.segments.all, from, to, (index) => this.#rebuildTransactions(index));
+    return endOfListable(this.segments.all, from, to, (index) => this.#rebuildTransactions(index), mayEndAt);
   }
 
   /** Makes sure that the index of aborted transactions of segment number `index` is valid. @throws FileError */

@@ -392,7 +392,8 @@ export class PartitionLog {
   /** Shortens a plan with so many aborted transactions that their list would block. @throws FileError, CorruptSegmentError */
   withFewAborted(plan: ReadPlan): ReadPlan {
     const from = plan.parts[0]?.fromOffset ?? plan.endOffset;
-    const upTo = this.#state.endOfListable(from, plan.endOffset);
+    // kafkajs skips committed records if a fetch starts within aborted transactions, so no transaction may be open at the end.
+    const upTo = this.#state.endOfListable(from, plan.endOffset, (entry) => entry.lastStableOffset > entry.lastOffset);
     const shorter =
       upTo < plan.endOffset ? this.plan({ from, upTo, maxBytes: plan.sizeInBytes, minOneBatch: true }) : plan;
     return shorter.kind === 'plan' && shorter.sizeInBytes > 0 ? shorter : plan;

@@ -133,9 +133,10 @@ test('compaction takes several turns for one batch with few large records', asyn
 });
 
 const TRANSACTIONS = 9_000;
+const SPANNED = 8_400;
 const isCommitted = (transaction: number): boolean => transaction % 100 === 0;
 
-/** Producer 1 has transaction `i` at offset `2 + 2 * i`. An aborted one of producer 2 spans all of them. */
+/** Producer 1 has these transactions. An aborted one of producer 2 spans the first SPANNED of them. */
 async function startWithTransactions(partitions = [0]): Promise<void> {
   await start();
   await createTopic(wire, topic, partitions.length);
@@ -158,9 +159,10 @@ async function startWithTransactions(partitions = [0]): Promise<void> {
   for (let i = 0; i < TRANSACTIONS; i++) {
     add(1, Buffer.from(`key ${Math.floor(i / 100)}`), Buffer.from(String(i)), i);
     add(1, controlRecordKey(isCommitted(i) ? 'COMMIT' : 'ABORT'), endTransactionMarker(0));
+    if (i !== SPANNED - 1) continue;
+    add(2, Buffer.from('key'), Buffer.from('aborted'), 1);
+    add(2, controlRecordKey('ABORT'), endTransactionMarker(0));
   }
-  add(2, Buffer.from('key'), Buffer.from('aborted'), 1);
-  add(2, controlRecordKey('ABORT'), endTransactionMarker(0));
   for (const partition of partitions)
     crashed.replaceFile(SEGMENT.replace('-0/', `-${partition}/`), Buffer.concat(batches));
   await start(crashed);
@@ -168,15 +170,16 @@ async function startWithTransactions(partitions = [0]): Promise<void> {
 
 const transactions = Array.from({ length: TRANSACTIONS }, (_, i) => i);
 
-test('a fetch with read_committed ends after 8,192 abort markers, and lists the transactions of its records', async () => {
+test('a fetch with read_committed ends after 8,192 abort markers, as soon as no transaction is open', async () => {
   await startWithTransactions();
-  const aborted = transactions.filter((i) => !isCommitted(i)).map((i) => ({ producerId: 1, firstOffset: 2 + 2 * i }));
+  const aborted = (some: readonly number[], base: number) =>
+    some.filter((i) => !isCommitted(i)).map((i) => ({ producerId: 1, firstOffset: base + 2 * i }));
   const spanning = { producerId: 2, firstOffset: 1 };
   const first = await fetchFrom(wire, topic, 0, { ...UNLIMITED, isolationLevel: 1 });
   const next = [...batchesOf(first.records!)].at(-1)!.nextOffset;
   const second = await fetchFrom(wire, topic, next, { ...UNLIMITED, isolationLevel: 1 });
-  expect(first.abortedTransactions).toEqual([spanning, ...aborted.slice(0, 8_192)]);
-  expect(second.abortedTransactions).toEqual([spanning, ...aborted.slice(8_192)]);
+  expect(first.abortedTransactions).toEqual([spanning, ...aborted(transactions.slice(0, SPANNED), 2)]);
+  expect(second.abortedTransactions).toEqual(aborted(transactions.slice(SPANNED), 4));
   expect(first.records!.length + second.records!.length).toBe(fs.info(SEGMENT)!.size);
 });
 
@@ -205,12 +208,12 @@ test('a response with 16,384 aborted transactions leaves further partitions to t
     ]),
   );
   expect(one).toEqual([
-    [0, 8_193, true],
-    [1, 8_193, true],
+    [0, 8_317, true],
+    [1, 8_317, true],
   ]);
   expect(other).toEqual([
-    [2, 8_193, true],
-    [0, 8_193, true],
+    [2, 8_317, true],
+    [0, 8_317, true],
   ]);
 });
 
