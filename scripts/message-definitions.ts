@@ -82,6 +82,7 @@ const withDataEpoch = new Set([
 ]);
 /** Apache Kafka numbers its tags from 0, and ignores unknown ones. */
 const DATA_EPOCH: JsonField = { name: 'DataEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000, default: -1 };
+/** Ottla adds this to a PartitionRecord. */
 const COMPLETE_SINCE: JsonField = { name: 'CompleteSinceEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000 };
 /** Ottla adds these to each topic of a TransactionLogValue. */
 const POSITIONS: readonly JsonField[] = [
