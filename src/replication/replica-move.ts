@@ -142,6 +142,8 @@ export class ReplicaMove {
       if (follows !== undefined) await nextTurn(this.#options.clock);
       // The plan may have restarted the copy. A second restart would run those syncs on the event loop.
       await this.future.settled;
+      // Otherwise a target that is slower than the source would collect a whole segment in memory.
+      await this.future.untilInFile();
       if (this.#isStopped || this.#validEndOffset !== undefined) break;
       if (follows !== undefined && follows !== this.future.logEndOffset) break;
       try {
