@@ -86,6 +86,8 @@ export interface FileSystem {
    * block; at other times, a slow write probably has another cause. Undefined if this is not known.
    */
   isWritingBack(): boolean | undefined;
+  /** Whether a write would wait now. Only a simulated disk knows this in advance. */
+  isKnownSlow?(): boolean;
   /** Opens a file for reading and writing; `isReadOnly` needs no right to write. Without `create`, a missing file is ENOENT. */
   open(path: string, options?: OpenOptions): File;
   openLater(path: string, options?: OpenOptions): Promise<File>;

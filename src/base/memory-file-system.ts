@@ -46,6 +46,8 @@ export class MemoryFileSystem implements FileSystem {
   fault: FaultHook | undefined;
   /** Set this to simulate a busy disk: asynchronous writes wait for the promise. */
   busy: (() => Promise<void>) | undefined;
+  /** Set this to observe the writes that would block the event loop. */
+  onBlockingWrite: ((path: string) => void) | undefined;
   /** Set this to simulate slow syncs. An asynchronous sync waits for the promise; a blocking one only calls the function. */
   slowSync: ((path: string, isBlocking: boolean) => Promise<void> | undefined) | undefined;
 
@@ -57,6 +59,10 @@ export class MemoryFileSystem implements FileSystem {
 
   isWritingBack(): boolean {
     return false;
+  }
+
+  isKnownSlow(): boolean {
+    return this.busy !== undefined;
   }
 
   #find(path: string): MemoryNode | undefined {
@@ -120,7 +126,10 @@ export class MemoryFileSystem implements FileSystem {
     return {
       path,
       size: () => use().live.size,
-      write,
+      write: (buffers, position) => {
+        this.onBlockingWrite?.(path);
+        write(buffers, position);
+      },
       writeLater: async (source, position) => {
         node.writing++;
         try {

@@ -1,6 +1,6 @@
 import { type DiskSteps, isFileError, type Syncable } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
-import type { RecordBatch } from '../wire/records/index.ts';
+import { batchAt, type RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
 import { splitForReplica } from './replica-batches.ts';
 import { isRollDue } from './rolling.ts';
@@ -60,8 +60,7 @@ function appendAsReplica(
   if (split.kind === 'invalid') return refused(log, 'batch', split.errorCode, split.message);
   const baseOffset = split.batches[0]?.baseOffset ?? log.logEndOffset;
   for (const batch of split.batches) {
-    const isHeld = log.context.steps.released !== undefined;
-    if (mayStop === true && isHeld && mustRoll(log, batch, batch.lastOffset)) break;
+    if (mayStop === true && log.writer.wouldBlock && mustRoll(log, batch, batch.lastOffset)) break;
     rollIfDue(log, batch, batch.lastOffset);
     addBatch(log, batch, batch.partitionLeaderEpoch);
   }
@@ -118,14 +117,20 @@ const mustRoll = (log: LogState, batch: RecordBatch, lastOffset: number): boolea
     log.context.steps.released === undefined ? log.context.clock.now() : undefined,
   );
 
-/** A coordinator cannot await `rollPreparation`, so its segment exceeds `segment.bytes` while the writes are held. */
-const postponesRoll = ({ context, segments, logEndOffset }: LogState, batch: RecordBatch): boolean =>
-  context.steps.released !== undefined &&
+/**
+ * A coordinator cannot await `rollPreparation`, so its segment exceeds `segment.bytes` while the writes are held.
+ * On a busy disk, the writer may never catch up, so that only delays the roll until twice this size.
+ */
+const postponesRoll = ({ context, segments, logEndOffset, writer, config }: LogState, batch: RecordBatch): boolean =>
+  (context.steps.released !== undefined || (writer.isBehind && segments.active.size < 2 * config.segmentBytes)) &&
   segments.active.size + batch.sizeInBytes <= MAX_SEGMENT_BYTES &&
   logEndOffset + batch.lastOffsetDelta - segments.active.baseOffset <= MAX_RELATIVE_OFFSET;
 
 function rollIfDue(log: LogState, batch: RecordBatch, lastOffset: number): void {
-  if (mustRoll(log, batch, lastOffset)) roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
+  if (!mustRoll(log, batch, lastOffset)) return;
+  // Other batches have arrived since `rollPreparation`. A roll by age can wait for the next one.
+  if (log.writer.isBehind && !isRollDue(log.segments.active, batch, lastOffset, log.config, undefined)) return;
+  roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
 }
 
 /**
@@ -170,19 +175,22 @@ function* creatingAfter(unsynced: readonly Syncable[], segment: Segment): DiskSt
   segment.createFile();
 }
 
-/** A promise to await before a batch of this size is appended, if its roll would otherwise wait for the disk. */
-export function rollPreparation(log: LogState, bytes: number): Promise<void> | undefined {
+/** A promise to await before this batch is appended, if its roll would otherwise wait for the disk. */
+export function rollPreparation(log: LogState, records: Buffer): Promise<void> | undefined {
   const { segments, config, writer, context } = log;
-  if (segments.active.size > config.segmentBytes - bytes && !log.isUnavailable) return prepareRoll(log, bytes);
-  return context.steps.released === undefined ? undefined : writer.untilInFile();
+  if (segments.active.size > config.segmentBytes - records.length && !log.isUnavailable)
+    return prepareRoll(log, records);
+  if (context.steps.released !== undefined) return writer.untilInFile();
+  const batch = writer.isBehind ? batchAt(records) : undefined;
+  return batch !== undefined && mustRoll(log, batch, log.logEndOffset) ? writer.untilInFile() : undefined;
 }
 
-async function prepareRoll(log: LogState, bytes: number): Promise<void> {
+async function prepareRoll(log: LogState, records: Buffer): Promise<void> {
   const { segments, writer, context } = log;
   const { active } = segments;
   await active.indexes.createFileLater();
   await writer.untilInFile();
   await context.entries.untilUnlocked();
   // Another request may have rolled the segment, and the next one may be full too.
-  await (segments.active === active ? writer.untilInFile() : rollPreparation(log, bytes));
+  await (segments.active === active ? writer.untilInFile() : rollPreparation(log, records));
 }

@@ -18,7 +18,6 @@ import {
 import { defaultLogConfig, type LogConfig } from './segments/log-config.ts';
 import type { Appended, AppendOrigin, AppendRefused, PartitionLogOptions, ReadRequest } from './segments/log-types.ts';
 import { PartitionLog } from './partition-log.ts';
-import { WriteScheduler } from './segments/write-scheduler.ts';
 
 /** For tests: a log in memory, with a clock that only the test advances. */
 export class LogFixture {
@@ -66,11 +65,6 @@ export class LogFixture {
       config: { ...defaultLogConfig, ...config },
       producerIdExpirationMs: () => 86_400_000,
       cleanShutdown: true,
-      writeScheduler: new WriteScheduler(
-        options.clock ?? this.clock,
-        this.fs,
-        () => this.fs instanceof MemoryFileSystem && this.fs.busy !== undefined,
-      ),
       ...options,
     });
   }

@@ -223,9 +223,15 @@ export class LogState {
   }
 
   /** Writes the queued batches, and returns a view that includes those that wait for the sync of `flush.messages`. */
-  viewOfAll(segments?: readonly Segment[]): ReadView {
+  viewOfAll(): ReadView {
     this.writer.writeAll();
-    return { ...this.view(segments), ...this.writer.fileEnd };
+    return { ...this.view(), ...this.writer.fileEnd };
+  }
+
+  /** Like `viewOfAll`, with a fixed list of segments, and without the batches that wait for the disk. They are not committed. */
+  viewForSearch(): ReadView {
+    if (!this.writer.wouldBlock) this.writer.writeAll();
+    return { ...this.view([...this.segments.all]), ...this.writer.fileEnd };
   }
 
   setHighWatermark(offset: number): void {

@@ -100,6 +100,18 @@ export class LogWriter {
     return { writtenEndOffset: this.#fileEndOffset, writtenEnd: this.#fileEnd };
   }
 
+  /** Whether batches wait for the thread pool. */
+  get isBehind(): boolean {
+    return (
+      this.#writing !== undefined || (this.#queue.length > 0 && this.#options.scheduler.isLater(this.#queuedBytes))
+    );
+  }
+
+  /** Whether `writeAll` or a roll may wait for the disk: for earlier writes, or for the syncs that hold them. */
+  get wouldBlock(): boolean {
+    return this.#options.steps.released !== undefined || this.isBehind;
+  }
+
   /** Resolves when all batches so far are in the file, or the writer has stopped; undefined if they are. */
   untilInFile(): Promise<void> | undefined {
     if (this.#isStopped || this.#fileEndOffset >= this.#endOffset) return this.#options.steps.released;

@@ -39,9 +39,10 @@ export async function findOriginal(
   // Each later sequence number of the producer has taken an offset.
   const highestOffset = latest.lastOffset - distance;
   const search = new SequenceSearch(log, retry, readRemote);
+  if (log.writer.wouldBlock) await log.writer.untilInFile();
+  else log.writer.writeAll();
   for (const { steps } = log.context; steps.released !== undefined;) await steps.released;
   try {
-    log.writer.writeAll();
     await search.between(entry.epochStartOffset, highestOffset + 1);
   } catch (error) {
     if (isFileError(error)) log.disk.report(error);

@@ -209,7 +209,7 @@ export class PartitionLog {
   preparationFor(records: Buffer): Promise<unknown> | undefined {
     const state = this.#state;
     const validating = preparationFor(records, rulesFor(state, true), state.context.clock);
-    return validating?.then(() => rollPreparation(state, records.length)) ?? rollPreparation(state, records.length);
+    return validating?.then(() => rollPreparation(state, records)) ?? rollPreparation(state, records);
   }
 
   /** Resolves when all appended batches are in the file, even if they still wait for a sync; undefined if they are. */

@@ -26,8 +26,10 @@ function assertUnchanged(log: LogState, view: ReadView): void {
 
 /** The first record from the log start offset on with a timestamp of at least `timestampMs`. */
 export async function findTimestamp(log: LogState, timestampMs: number): Promise<TimestampOffset | undefined> {
-  const view = log.viewOfAll([...log.segments.all]);
+  const view = log.viewForSearch();
   for (const [index, segment] of view.segments.entries()) {
+    // An empty active segment may still wait for its file.
+    if (view.writtenEnd === 0 && segment === view.segments.at(-1)) break;
     // Loading the indexes of many segments may block for long.
     if (index > 0) await nextTurn(log.context.clock);
     const found = await findInSegment(log, view, index, timestampMs);
@@ -111,7 +113,7 @@ function skipOlder(
 /** The first record with the maximum timestamp of the log. */
 export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset | undefined> {
   const { clock, scans } = log.context;
-  const view = log.viewOfAll([...log.segments.all]);
+  const view = log.viewForSearch();
   let best: Segment | undefined;
   let greatest = { timestampMs: -1, offset: -1 };
   // Starts with the active segment, which may get batches during the search that are not written yet.
@@ -129,8 +131,12 @@ export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset |
     greatest = largest;
   }
   if (best === undefined) return undefined;
+  if (greatest.offset >= log.writer.fileEnd.writtenEndOffset) {
+    await log.writer.untilInFile();
+    assertUnchanged(log, view);
+  }
   if (best.isRemoved) return findMaxTimestamp(log);
-  const scan = best.scan(best.positionOf(greatest.offset, best.size), best.size);
+  const scan = best.scan(best.positionOf(greatest.offset, best.end), best.end);
   const batch = scan.next();
   const found = batch && (await firstRecord(batch, 0, batch.maxTimestamp, clock));
   assertUnchanged(log, view);

@@ -120,7 +120,7 @@ export class CleanerFixture {
   append(log: PartitionLog, batch: Buffer, options: Partial<AppendOptions> = {}): number {
     const result = log.append(batch, { leaderEpoch: 0, origin: 'client', ...options });
     if (result.kind === 'refused') throw new Error(`refused: ${result.errorCode} ${result.errorMessage}`);
-    log.writeQueued();
+    if (this.fs.isKnownSlow?.() !== true) log.writeQueued();
     if (this.commitsAppends) log.setHighWatermark(log.logEndOffset);
     return result.baseOffset;
   }

@@ -295,7 +295,8 @@ class Cleaning {
       },
       pieceDone: async () => {
         if (bytes === 0) return;
-        cleaned.write(retained, bytes);
+        await cleaned.writeLater(retained.length === 1 ? (retained[0] as Buffer) : Buffer.concat(retained, bytes), 0);
+        cleaned.wrote(bytes);
         const written = bytes;
         retained = [];
         bytes = 0;

@@ -76,10 +76,11 @@ async function crashesAfter(from: Crash, shape: Shape, random: SeededRandom): Pr
       history: isKill ? history : { ...history, writtenEnd: history.syncedEnd },
     });
   };
-  if (shape.isSlow)
-    fs.slowSync = async () => {
-      for (let turns = random.below(4); turns > 0; turns--) await nextTurn(systemClock);
-    };
+  const wait = async (): Promise<void> => {
+    for (let turns = random.below(4); turns > 0; turns--) await nextTurn(systemClock);
+  };
+  if (shape.isSlow) fs.slowSync = wait;
+  if (shape.isSlow && dice.chance(50)) fs.busy = wait;
   const { fixture, log, sent } = recover(fs, from.history, shape);
   // Like a broker whose replica leads or follows again.
   fixture.directory.incomplete.remove(() => true);

@@ -16,6 +16,8 @@ const SLOW_IN_A_ROW = 2;
 /** The scheduler asks after this many bytes whether the system is writing back: that takes longer than a small write. */
 const CHECK_BYTES = 256 * 1024;
 
+type Disk = Pick<FileSystem, 'isWritingBack' | 'isKnownSlow'>;
+
 /**
  * Decides for each write whether it runs synchronously, which is cheapest, or in the thread pool: while the disk is slow, and while the
  * system writes dirty pages back. A write then waits until ext4 has allocated the blocks of the file's earlier data.
@@ -23,24 +25,23 @@ const CHECK_BYTES = 256 * 1024;
 export class WriteScheduler {
   readonly turns: WriteTurns;
   readonly #clock: Clock;
-  readonly #fs: Pick<FileSystem, 'isWritingBack'>;
-  readonly #isKnownSlow: () => boolean;
+  readonly #fs: Disk;
   readonly #slots = new WriteSlots();
   #slowUntilMs = -Infinity;
   #slowInARow = 0;
   #uncheckedBytes = 0;
 
-  /** @param isKnownSlow for simulated disks */
-  constructor(clock: Clock, fs: Pick<FileSystem, 'isWritingBack'>, isKnownSlow: () => boolean = () => false) {
+  constructor(clock: Clock, fs: Disk) {
     this.#clock = clock;
     this.turns = new WriteTurns(clock);
     this.#fs = fs;
-    this.#isKnownSlow = isKnownSlow;
   }
 
   /** Whether the thread pool should do a write of this size. */
   isLater(bytes: number): boolean {
-    return bytes > LARGEST_WRITE_BYTES || this.#clock.elapsed() < this.#slowUntilMs || this.#isKnownSlow();
+    return (
+      bytes > LARGEST_WRITE_BYTES || this.#clock.elapsed() < this.#slowUntilMs || this.#fs.isKnownSlow?.() === true
+    );
   }
 
   /** Runs a synchronous write, and records whether the disk was slow. */

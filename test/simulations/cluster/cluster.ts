@@ -40,7 +40,7 @@ export interface ClusterOptions {
   readonly configs?: Readonly<Record<string, string>>;
   /** The identity of the files on the disks, by which a broker tells a copied folder. */
   readonly filesId?: string;
-  /** Whether syncs take time. */
+  /** Whether syncs and writes take time. */
   readonly hasSlowDisks?: boolean;
 }
 
@@ -71,7 +71,7 @@ export async function simulateOn<C extends SimulatedCluster>(
 ): Promise<void> {
   try {
     await cluster.time.drive(cluster.start().then(() => scenario(cluster)));
-    cluster.disks.assertNoBlockingSync();
+    cluster.disks.assertNoBlockingCall();
   } catch (cause) {
     const lines = cluster.log.slice(-Number(process.env['OTTLA_CLUSTER_LOG_LINES'] ?? 20));
     throw new Error([`seed ${seed}: ${String(cause)}`, ...lines].join('\n'), { cause });
