@@ -38,7 +38,7 @@ export type {
 export { PartitionLog } from './partition-log.ts';
 export type { PiecewiseRead } from './piecewise-read.ts';
 export { isSameTopicId } from './segments/partition-metadata.ts';
-export { distrustSegments, isInPageCache, isSameRead, type ReadPlan } from './read-plan.ts';
+export { distrustSegments, hasDeletedSegment, isInPageCache, isSameRead, type ReadPlan } from './read-plan.ts';
 export { TopicIdMismatchError } from './loading.ts';
 export { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 export { decodeEpochs, encodeEpochs } from './checkpoint-file.ts';

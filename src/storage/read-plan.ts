@@ -121,6 +121,11 @@ export function isInPageCache(plan: ReadPlan): boolean {
   return plan.parts.every(({ segment, position, bytes }) => segment.isWarm(position, bytes));
 }
 
+/** Whether compaction, retention or a truncation has removed a segment of the plan from its log. */
+export function hasDeletedSegment(plan: ReadPlan): boolean {
+  return plan.parts.some(({ segment }) => segment.isMarkedDeleted);
+}
+
 /** Whether the planned bytes are already verified. */
 export function isVerified(plan: ReadPlan): boolean {
   return plan.parts.every(({ segment, position, bytes }) => segment.verified.covers(position, position + bytes));

@@ -1,6 +1,6 @@
 import { extended, type Clock } from '../../base/index.ts';
 import { readCurrentLog, type PartitionLeader, type RemoteRecords, type RemoteTier } from '../../replication/index.ts';
-import { isInPageCache } from '../../storage/index.ts';
+import { hasDeletedSegment, isInPageCache } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { storageErrorCode } from '../expected-errors.ts';
 import { failure, isFailed, type Failure } from '../failure.ts';
@@ -67,6 +67,16 @@ function firstLostOffset(stored: StateResult, { log, epochStartOffset }: Partiti
   return Math.max(stored.startOffset, statesEnd) > endOffset ? endOffset : undefined;
 }
 
+/** The result of a read from disk or remote storage, for the next request. */
+interface ReadAhead {
+  readonly from: number;
+  readonly records: Buffer | number;
+  /** Only for remote records. */
+  readonly aborted?: RemoteRecords['aborted'];
+  /** Whether local records have left the log since their read. It may then no longer list their aborted transactions. */
+  readonly isOutdated?: () => boolean;
+}
+
 /** A share partition on the leader of its partition: loads its state, reads its records, and notifies waiting requests. */
 export class LedPartition {
   readonly key: ShareKey;
@@ -84,10 +94,7 @@ export class LedPartition {
   readonly #waiters = new Set<() => void>();
   #isWakeScheduled = false;
   #isReading = false;
-  /** The result of a read from disk or remote storage, for the next request. */
-  #readAhead:
-    | { readonly from: number; readonly records: Buffer | number; readonly aborted?: RemoteRecords['aborted'] }
-    | undefined;
+  #readAhead: ReadAhead | undefined;
 
   /**
    * @param earlierWrites the writes of an earlier instance, which must be in the state that this one loads
@@ -288,9 +295,8 @@ export class LedPartition {
     const { log } = this.leader;
     const ahead = this.#readAhead;
     this.#readAhead = undefined;
-    // Only remote storage knows the aborted transactions of records that have left the local disk since their read.
-    const isUsable = range.from >= log.localStartOffset || ahead?.aborted !== undefined;
-    if (ahead?.from === range.from && isUsable) return ahead.records;
+    const isOfTier = range.from >= log.localStartOffset || ahead?.aborted !== undefined;
+    if (ahead?.from === range.from && isOfTier && ahead.isOutdated?.() !== true) return ahead.records;
     const later = { ...range, maxBytes: Math.min(range.maxBytes, maxReadAheadBytes) };
     if (range.from < log.localStartOffset) return this.#readRemote(later);
     const preparation = log.planPreparation(range.from, range.maxBytes, range.isolation === 'read committed');
@@ -308,13 +314,16 @@ export class LedPartition {
 
   /** Reads without blocking the event loop. Other requests wait, because they would read the same records. */
   #readLater(range: ReadRange, preparation: Promise<void> | undefined): Buffer {
+    let isOutdated = (): boolean => false;
     const read = async (): Promise<Buffer | number> => {
       await preparation;
       if (this.#ended !== undefined) return this.#ended.errorCode;
       const plan = planRead(this.leader, { ...range, minOneBatch: true });
       if (plan.kind === 'refused')
         return plan.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE ? NO_DELIVERY.records : plan.errorCode;
-      const records = await this.leader.log.readLater(plan, this.#services.buffers.take(plan.sizeInBytes));
+      const { log } = this.leader;
+      isOutdated = () => log !== this.leader.log || hasDeletedSegment(plan);
+      const records = await log.readLater(plan, this.#services.buffers.take(plan.sizeInBytes));
       // If the read has found the first batch damaged, a new plan returns the error.
       const again = records.length === 0 && this.#ended === undefined ? planRead(this.leader, range) : plan;
       return again.kind === 'refused' && again.errorCode === ErrorCode.CORRUPT_MESSAGE ? again.errorCode : records;
@@ -324,7 +333,7 @@ export class LedPartition {
       .catch(storageErrorCode)
       .then((records) => {
         this.#isReading = false;
-        this.#readAhead = { from: range.from, records };
+        this.#readAhead = { from: range.from, records, isOutdated };
         this.#wakeLater();
       });
     return NO_DELIVERY.records;
