@@ -259,6 +259,9 @@ export class ReplicaFetcher {
   async #untilDurable(truncated: readonly PartitionFollower[]): Promise<void> {
     await this.#options.checkpointRecovery();
     for (const { log } of truncated) await log.settled;
+    // The first segment of a tiered log does not tell its start. After a crash, an emptied one would count as damaged.
+    const tiered = truncated.map(({ log }) => log).filter(({ config }) => config.tiering !== undefined);
+    if (tiered.length > 0) await this.#options.storeLogStarts(tiered);
   }
 
   /** The other partitions do not wait for remote storage: these followers pause until it has answered. */

@@ -4,6 +4,7 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryStore, type StoreOperation } from '../../../src/object-store/index.ts';
 import { RemoteSegments } from '../../../src/remote-segments/index.ts';
 import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
+import { AlterPartitionReassignments, DeleteRecords } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, SimulatedCluster, type Machine } from './cluster.ts';
 import { inflict } from './damage.ts';
@@ -66,6 +67,22 @@ const staged = (
   simulate({ seed: 1, configs: { ...BROKER, ...configs } }, (cluster) =>
     scenario(new Stage(cluster), ...cluster.brokers),
   );
+
+test('a new replica that starts after deleted records keeps its log after a kill', () =>
+  staged(async (stage, leader, added) => {
+    const { cluster, client } = stage;
+    await stage.create({ 'local.retention.bytes': '-2' }, [leader.nodeId]);
+    await stage.produce();
+    const partitions = [{ partitionIndex: 0, offset: 1, replicas: [leader.nodeId, added.nodeId] }];
+    const request = { topics: [{ name: TOPIC, partitions }], timeoutMs: 1_000 };
+    await client.send(leader.nodeId, DeleteRecords, request);
+    await client.send(leader.nodeId, AlterPartitionReassignments, request);
+    await cluster.time.until('the replica has all records', () => logOf(added)?.writtenEndOffset === 3);
+    cluster.kill(added);
+    await cluster.up(added);
+    await cluster.untilInSync();
+    expect(cluster.log.filter((line) => line.includes('has lost records'))).toEqual([]);
+  }));
 
 test('an upload is slow, unless a later segment waits', () =>
   staged(async (stage, leader) => {
