@@ -66,6 +66,17 @@ describe('awaitInSlices', () => {
     expect(await awaitInSlices(clock, numbers(250), async () => started++)).toEqual(numbers(250));
     expect(startedAtTurns).toEqual([100, 200]);
   });
+
+  test('starts later slices while a call waits', async () => {
+    let release = (): void => {};
+    const released = new Promise<void>((done) => (release = done));
+    const call = async (i: number): Promise<number> => {
+      if (i === 249) release();
+      if (i % 100 === 0) await released;
+      return i;
+    };
+    expect(await awaitInSlices(systemClock, numbers(250), call)).toEqual(numbers(250));
+  });
 });
 
 test.each([1_000, 300])('concurrent computations of %i steps divide the time of a turn', async (steps) => {

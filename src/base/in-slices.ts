@@ -1,5 +1,6 @@
 import type { Clock } from './clock.ts';
 import { nextTurn } from './next-turn.ts';
+import { within } from './sleep.ts';
 
 /** Maximum time that a slice blocks the event loop, ms. */
 const SLICE_MS = 4;
@@ -145,20 +146,26 @@ export function forEachInSlices<T>(
 
 /** Number of asynchronous calls that `awaitInSlices` starts together. */
 const CALLS_PER_SLICE = 100;
+/** Limits the wait for a slice, because the timeouts of stuck calls would otherwise add up, ms. */
+const SLICE_WAIT_MS = 20;
 
 /**
  * Like `Promise.all(items.map(call))`, for a long list in slices. The work of a call continues in microtasks, which block the event loop
- * too, so a slice starts in a later turn than the end of the previous one.
+ * too, so a slice starts in a later turn than the end of the previous one, unless that is slow.
  */
 export async function awaitInSlices<T, R>(
   clock: Clock,
   items: readonly T[],
   call: (item: T) => Promise<R>,
 ): Promise<R[]> {
-  const results: R[] = [];
+  const slices: Promise<R[]>[] = [];
   for (let from = 0; from < items.length; from += CALLS_PER_SLICE) {
-    if (from > 0) await nextTurn(clock);
-    results.push(...(await Promise.all(items.slice(from, from + CALLS_PER_SLICE).map((item) => call(item)))));
+    const previous = slices.at(-1);
+    if (previous !== undefined) {
+      await within(clock, SLICE_WAIT_MS, previous, undefined);
+      await nextTurn(clock);
+    }
+    slices.push(Promise.all(items.slice(from, from + CALLS_PER_SLICE).map((item) => call(item))));
   }
-  return results;
+  return (await Promise.all(slices)).flat();
 }
