@@ -308,3 +308,13 @@ describe('a topic with three replicas that is created again keeps them', () => {
     expect(await ordersIn(cluster)).toMatchObject({ replicas: [3] });
   });
 });
+
+test('a change keeps its check if the confirmation of the topic id fails', async () => {
+  const kafka = await withOrders();
+  let looks = 0;
+  // The bootstrap server and the advertised address each get one attempt.
+  const lost = kafka.addFault({ api: 'Metadata', topic: 'orders', when: () => ++looks > 1, times: 2, close: 'before' });
+  const ran = await recreatedBetweenAttempts(kafka, 'IncrementalAlterConfigs', 'configs set -t orders retention.ms=1');
+  expect([lost.count, ran.code, ran.err]).toEqual([2, 1, expect.stringContaining('created again')]);
+  expect(await ordersIn(kafka)).toEqual(UNCHANGED);
+});

@@ -40,18 +40,20 @@ export function checkSameTopics(client: Client, topics: readonly SeenTopic[], ad
 }
 
 /**
- * The ids in the client's metadata that the other brokers confirm, by topic. A broker that lags can report the id of a topic that was
- * replaced before the command started. Such a topic gets no id, so that its change neither fails nor waits.
+ * The newest ids of the topics in the client's metadata. A broker that lags can report the id of a topic that was replaced before the
+ * command started. If the brokers disagree, there are no ids, so that the change neither fails nor waits.
  */
 export async function confirmedTopicIds(
   client: Client,
   topics: readonly string[],
 ): Promise<ReadonlyMap<string, string>> {
-  const ids = topics.map((topic) => [topic, knownId(client, topic)] as const).filter(([, id]) => id !== ZERO_UUID);
-  if (ids.length === 0) return new Map();
-  const names = ids.map(([topic]) => topic);
-  const newest = await client.newestMetadata(names, { timeoutMs: 0 }).catch(asValue);
-  return new Map(isKafkaError(newest) ? [] : ids.filter(([topic, id]) => knownId(client, topic) === id));
+  const knownIds = (): (readonly [string, string])[] =>
+    topics.map((topic) => [topic, knownId(client, topic)] as const).filter(([, id]) => id !== ZERO_UUID);
+  const first = new Map(knownIds());
+  if (first.size === 0) return first;
+  const newest = await client.newestMetadata([...first.keys()], { isRepeated: false }).catch(asValue);
+  if (isKafkaError(newest) && newest.code === ErrorCode.INCONSISTENT_TOPIC_ID) return new Map();
+  return new Map([...first, ...knownIds()]);
 }
 
 /** The id of a topic, for a change that the user has asked for by name. Undefined if the topic is missing, hidden or not confirmed. */
