@@ -92,7 +92,8 @@ export {
   type ResetStrategy,
 } from './admin/offset-reset.ts';
 export { executeMoves, previewMoves } from './admin/moves/move-execution.ts';
-export { leftThrottle, THROTTLE_CONFIGS } from './admin/moves/throttle.ts';
+export { leftThrottle, mayHaveThrottle } from './admin/moves/left-throttle.ts';
+export { THROTTLE_CONFIGS } from './admin/moves/throttle.ts';
 export { planMoves, type MoveGoal, type MovePlan, type SizedMove } from './admin/moves/move-plan.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
 export {

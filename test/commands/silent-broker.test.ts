@@ -90,13 +90,3 @@ test.each([
     expect(ran).toMatchObject({ code, err: expect.stringContaining('a throttle is left is unknown') });
   },
 );
-
-test('`cluster reassignments --cancel` asks the remaining brokers if one leaves during the search for a throttle', async () => {
-  await start();
-  const leaving = cluster.brokers[2]!;
-  const asked = leaving.addFault({ api: 'DescribeConfigs', answer: false });
-  const running = commandsFor(cluster.bootstrapServers).run('cluster reassignments --cancel');
-  await asked.wait();
-  await leaving.kill();
-  expect(await running).toMatchObject({ code: 0, err: expect.not.stringContaining('throttle') });
-});

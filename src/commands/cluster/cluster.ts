@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import {
   asValue,
+  canBeHidden,
   isKafkaError,
   leftThrottle,
   listReassignments,
@@ -61,6 +62,8 @@ async function reassignments(session: Session, { cancel = false }: { readonly ca
     const isUnfinished = cancel && !errorName(throttle.code).endsWith('AUTHORIZATION_FAILED');
     return isUnfinished ? session.output.fail(`whether ${doubt}`) : session.output.note(`Whether ${doubt}.`);
   }
+  if (cancel && (await canBeHidden(client, 'Topic')))
+    session.output.note('ACLs can hide topics from this user. Their throttles and the rates of the brokers stay.');
   if (throttle.topics.length === 0) return;
   const topics = throttle.topics.join(', ');
   if (!cancel) return session.output.note(`An earlier move has left its throttle on ${topics}; --cancel removes it.`);

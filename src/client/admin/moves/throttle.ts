@@ -1,12 +1,9 @@
 import { groupBy, messageOf } from '../../../base/index.ts';
 import { configSource } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
-import type { CallOptions, Client } from '../../client.ts';
+import type { Client } from '../../client.ts';
 import { allSucceeded } from '../../kafka-error.ts';
-import { askEachBroker } from '../cluster.ts';
 import { alterConfigs, describeConfigs, type ConfigChange, type ConfigResource } from '../configs.ts';
-import { listReassignments } from '../reassignments.ts';
-import { describeTopics } from '../topics.ts';
 import type { Move } from './placement.ts';
 
 /** The configs of brokers that limit the rate of copies, and those of topics that list the replicas to which the rate applies. */
@@ -15,7 +12,7 @@ export const THROTTLE_CONFIGS = {
   replicas: { leader: 'leader.replication.throttled.replicas', follower: 'follower.replication.throttled.replicas' },
 } as const;
 
-const OWN_SOURCES: readonly number[] = [configSource.topic, configSource.dynamicBroker];
+export const OWN_SOURCES: readonly number[] = [configSource.topic, configSource.dynamicBroker];
 
 /** Null unsets the config. */
 type Setting = ConfigResource & { readonly config: string; readonly value: string | null };
@@ -90,53 +87,3 @@ async function restore(client: Client, settings: readonly Setting[]): Promise<vo
 
 const commandFor = ({ name, config, value }: Setting): string =>
   value === null ? `configs unset --broker ${name} ${config}` : `configs set --broker ${name} ${config}=${value}`;
-
-export interface LeftThrottle {
-  /** The topics whose replicas it slows down when they catch up; none if no throttle is left. */
-  readonly topics: readonly string[];
-  readonly remove: () => Promise<void>;
-}
-
-/**
- * Finds the throttle of a move whose process has ended early: topics list single replicas, and no reassignment is in progress.
- * The list `*` is an operator's lasting choice, so it stays, and with it the rates.
- */
-export async function leftThrottle(client: Client): Promise<LeftThrottle> {
-  const ofBrokers = await askEachBroker(client, (nodeId, options) =>
-    ownConfigs(client, 'broker', [String(nodeId)], Object.values(THROTTLE_CONFIGS.rate), options),
-  );
-  const rates = ofBrokers.flat();
-  const isIdle = rates.length > 0 && (await listReassignments(client)).length === 0;
-  const names = isIdle ? (await describeTopics(client)).map(({ name }) => name) : [];
-  const lists = await ownConfigs(client, 'topic', names, Object.values(THROTTLE_CONFIGS.replicas));
-  const left = lists.filter(({ value }) => value !== '*');
-  const removed = left.length > 0 && left.length === lists.length ? [...left, ...rates] : left;
-  const resources = [...groupBy(removed, ({ type, name }) => `${type} ${name}`).values()].map((all) => ({
-    ...(all[0] as ConfigResource),
-    changes: all.map(({ config }): ConfigChange => ({ operation: 'delete', name: config })),
-  }));
-  return {
-    topics: [...new Set(left.map(({ name }) => name))],
-    remove: async () => void allSucceeded(await alterConfigs(client, resources)),
-  };
-}
-
-async function ownConfigs(
-  client: Client,
-  type: 'broker' | 'topic',
-  owners: readonly string[],
-  names: readonly string[],
-  { timeoutMs }: CallOptions = {},
-): Promise<(ConfigResource & { readonly config: string; readonly value: string })[]> {
-  const described = await describeConfigs(
-    client,
-    owners.map((name) => ({ type, name })),
-    { names, timeoutMs },
-  );
-  return allSucceeded(described.filter(({ error }) => error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)).flatMap(
-    ({ name, configs }) =>
-      configs.flatMap(({ name: config, value, configSource }) =>
-        value && OWN_SOURCES.includes(configSource) ? { type, name, config, value } : [],
-      ),
-  );
-}

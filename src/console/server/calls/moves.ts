@@ -3,6 +3,7 @@ import {
   clusterRights,
   describeLogDirs,
   leftThrottle,
+  mayHaveThrottle,
   listReassignments,
   partitionName,
   previewMoves,
@@ -85,7 +86,9 @@ export const moveCalls: Handlers<
 
   // Between two rounds, a run has a throttle and no reassignment.
   leftThrottle: async ({ client, moveRun }) =>
-    moveRun.progress?.state === 'running' ? [] : (await leftThrottle(client)).topics,
+    moveRun.progress?.state === 'running' || !(await mayHaveThrottle(client))
+      ? []
+      : (await leftThrottle(client)).topics,
 
   async removeThrottle({ actionClient: client, moveRun }) {
     if (moveRun.progress?.state === 'running' || (await listReassignments(client)).length > 0)
