@@ -4,6 +4,11 @@ import { AddPartitionsToTxn, EndTxn, InitProducerId } from '../../../src/wire/me
 import { SimulatedClient, TOPIC, type ReadRecord, type Sender } from './client.ts';
 import type { SimulatedCluster } from './cluster.ts';
 
+const OUTDATED: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.INVALID_PRODUCER_EPOCH,
+  ErrorCode.TRANSACTION_ABORTABLE,
+]);
+
 export const PARTITIONS = [0, 1] as const;
 /** Longer than any accident, so that each transaction has the outcome that its producer chose. */
 const TRANSACTION_TIMEOUT_MS = 600_000;
@@ -92,12 +97,12 @@ export class SimulatedProducer {
     const { errorCode, baseOffset } = await this.#client.retry(async () => {
       const id = this.#client.leaderOf(partition);
       const response = await sendTo(id);
-      // A former leader that wakes up refuses the epoch because of its outdated coordinator. It stores nothing.
+      // A former leader refuses the epoch or the transaction because of its outdated coordinator. It stores nothing.
       const isFormer = this.#cluster.brokers.some(
         ({ running }) =>
           running !== undefined && running.node.image().topics.partition(TOPIC, partition)?.leader !== id,
       );
-      return isFormer && response?.errorCode === ErrorCode.INVALID_PRODUCER_EPOCH ? undefined : response;
+      return isFormer && OUTDATED.has(response?.errorCode) ? undefined : response;
     });
     if (errorCode === ErrorCode.INVALID_TXN_STATE) return undefined;
     assert(errorCode === ErrorCode.NONE, `${value} got ${errorName(errorCode)}`);
