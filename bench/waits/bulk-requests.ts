@@ -1,6 +1,7 @@
 import { assert } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, ConfigResourceType } from '../../src/metadata/index.ts';
 import {
+  AlterClientQuotas,
   AlterConfigs,
   CreateAcls,
   CreateTopics,
@@ -50,6 +51,11 @@ const REQUESTS: Record<string, (wire: WireClient) => Promise<readonly { readonly
       permissionType: AclPermission.allow,
     }));
     return (await wire.request(CreateAcls, 3, { creations })).results;
+  },
+  async AlterClientQuotas(wire) {
+    const ops = [{ key: 'producer_byte_rate', value: 1_000_000, remove: false }];
+    const entries = NAMES.map((entityName) => ({ entity: [{ entityType: 'client-id', entityName }], ops }));
+    return (await wire.request(AlterClientQuotas, 1, { entries, validateOnly: false })).entries;
   },
   async DeleteTopics(wire) {
     return (await wire.request(DeleteTopics, 5, { topicNames: NAMES, timeoutMs })).responses;
