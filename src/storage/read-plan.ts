@@ -165,6 +165,8 @@ export function* batchesBetween(
     const segment = view.segments[index] as Segment;
     if (segment.baseOffset >= upTo) return;
     const end = endOfReadable(view, index, upTo);
+    // The index is not valid after a yield: compaction and retention remove earlier segments from the list.
+    const nextOffset = view.segments[index + 1]?.baseOffset;
     const scan = segment.scan(segment.positionOf(next, end), end);
     let batch = scan.next();
     while (batch !== undefined) {
@@ -179,7 +181,6 @@ export function* batchesBetween(
     }
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
     if (batch !== undefined) continue;
-    const nextOffset = view.segments[index + 1]?.baseOffset;
     if (nextOffset !== undefined && next < Math.min(nextOffset, upTo) && end === segment.size)
       assertWholeEnd(segment, nextOffset, view);
     next = Math.max(next, nextOffset ?? upTo);
