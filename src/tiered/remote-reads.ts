@@ -174,8 +174,9 @@ export class RemoteReads implements RemoteTier {
     const { coverages, status, logger } = this.#context;
     const { from, maxBytes, minOneBatch, needsAborted } = request;
     // Segments at the start are missing if another leader has deleted them. The log start offset follows soon.
-    if (from < log.logStartOffset || from < (coverages.of(log).spans[0]?.from ?? log.localStartOffset))
-      return ErrorCode.OFFSET_OUT_OF_RANGE;
+    const isDeleted = (): boolean =>
+      from < log.logStartOffset || from < (coverages.of(log).spans[0]?.from ?? log.localStartOffset);
+    if (isDeleted()) return ErrorCode.OFFSET_OUT_OF_RANGE;
     // Compaction, before the topic was tiered, may have removed the rest of a segment.
     for (let offset = from; ;) {
       const span = this.#spanFrom(log, offset);
@@ -198,6 +199,8 @@ export class RemoteReads implements RemoteTier {
       if (last === undefined || (bytes > maxBytes && !minOneBatch)) return noRecords(from);
       const aborted = needsAborted ? await this.#aborted(log, span.from, last.nextOffset) : [];
       status.succeeded('fetch', log, bytes);
+      // The search omits the aborted transactions of segments that were deleted during the read.
+      if (needsAborted && isDeleted()) return ErrorCode.OFFSET_OUT_OF_RANGE;
       return { records: found.bytes.subarray(0, bytes), endOffset: last.nextOffset, aborted };
     }
   }

@@ -68,8 +68,7 @@ function firstLostOffset(stored: StateResult, { log, epochStartOffset }: Partiti
 }
 
 /** The result of a read from disk or remote storage, for the next request. */
-interface ReadAhead {
-  readonly from: number;
+interface ReadAhead extends Pick<ReadRange, 'from' | 'isolation'> {
   readonly records: Buffer | number;
   /** Only for remote records. */
   readonly aborted?: RemoteRecords['aborted'];
@@ -161,8 +160,9 @@ export class LedPartition {
     const { isolation } = this.#settings();
     const from = state.nextOffset;
     const range = extended(limit, { from, lastWantedOffset: state.lastWantedOffset(demand), isolation });
-    const remote = this.#readAhead?.from === from ? this.#readAhead.aborted : undefined;
-    const records = this.#read(range, limit.maxReadAheadBytes);
+    const ahead = this.#takeReadAhead(range);
+    const remote = ahead?.aborted;
+    const records = ahead?.records ?? this.#read(range, limit.maxReadAheadBytes);
     if (typeof records === 'number') return records;
     const batches = batchesIn(records, range);
     const source = remote === undefined ? leader.log : { abortedTransactions: () => [...remote] };
@@ -291,12 +291,16 @@ export class LedPartition {
     }
   }
 
-  #read(range: ReadRange, maxReadAheadBytes: number): Buffer | number {
-    const { log } = this.leader;
+  /** Undefined if there is none that is still valid for this range. */
+  #takeReadAhead({ from, isolation }: ReadRange): ReadAhead | undefined {
     const ahead = this.#readAhead;
     this.#readAhead = undefined;
-    const isOfTier = range.from >= log.localStartOffset || ahead?.aborted !== undefined;
-    if (ahead?.from === range.from && isOfTier && ahead.isOutdated?.() !== true) return ahead.records;
+    if (ahead?.from !== from || ahead.isolation !== isolation || ahead.isOutdated?.() === true) return undefined;
+    return from >= this.leader.log.localStartOffset || ahead.aborted !== undefined ? ahead : undefined;
+  }
+
+  #read(range: ReadRange, maxReadAheadBytes: number): Buffer | number {
+    const { log } = this.leader;
     const later = { ...range, maxBytes: Math.min(range.maxBytes, maxReadAheadBytes) };
     if (range.from < log.localStartOffset) return this.#readRemote(later);
     const preparation = log.planPreparation(range.from, range.maxBytes, range.isolation === 'read committed');
@@ -333,7 +337,7 @@ export class LedPartition {
       .catch(storageErrorCode)
       .then((records) => {
         this.#isReading = false;
-        this.#readAhead = { from: range.from, records, isOutdated };
+        this.#readAhead = { from: range.from, isolation: range.isolation, records, isOutdated };
         this.#wakeLater();
       });
     return NO_DELIVERY.records;
@@ -347,7 +351,7 @@ export class LedPartition {
     const request = { from, maxBytes, upTo: leader.endFor(isolation), minOneBatch: true, needsAborted: true };
     void tier.read(leader.log, request).then((read) => {
       this.#isReading = false;
-      this.#readAhead = typeof read === 'number' ? { from, records: read, aborted: [] } : { from, ...read };
+      this.#readAhead = { from, isolation, ...(typeof read === 'number' ? { records: read, aborted: [] } : read) };
       this.#wakeLater();
     });
     return NO_DELIVERY.records;
