@@ -66,6 +66,10 @@ function connected({
   return {
     begun: () => begun,
     advance: (ms: number): void => clock.advance(ms),
+    disconnect: async (): Promise<void> => {
+      socket.destroy();
+      await soon();
+    },
     isClosed: () => socket.destroyed,
     /** Simulates a client that reads the oldest unread write. */
     take: async (): Promise<void> => {
@@ -119,6 +123,28 @@ describe('producers that send faster than the disk writes', () => {
     bytesWithSize.writeInt32BE(bytes);
     return bytesWithSize;
   };
+
+  test('wait at their next connection while closed ones have left more than 64 MiB', async () => {
+    const among = shared();
+    let written: (reply: readonly Chunk[]) => void = () => undefined;
+    const reply = new Promise<readonly Chunk[]>((resolve) => (written = resolve));
+    const send = async (bytes: number) => {
+      const producer = connected({ requestMs: 0, isPipelined: true, maxRequestBytes: 40 * MIB, reply, among });
+      await producer.receive(frame(bytes));
+      return producer;
+    };
+    const earlier = [await send(40 * MIB), await send(40 * MIB), await send(10)];
+    expect(earlier.map(({ begun }) => begun())).toEqual([1, 1, 1]);
+    for (const { disconnect } of earlier) await disconnect();
+    const delayed = await send(10);
+    expect(delayed.begun()).toBe(0);
+    delayed.advance(5_000);
+    await among.endTurn();
+    expect(delayed.begun()).toBe(1);
+    written([]);
+    await soon();
+    expect((await send(10)).begun()).toBe(1);
+  });
 
   test('start no further requests while 64 MiB are unanswered, except one on each connection', async () => {
     const among = shared();

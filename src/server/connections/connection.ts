@@ -151,6 +151,8 @@ export class Connection {
 
   /** Starts reading. */
   open(): void {
+    const delayMs = this.#memory.connectionDelayMs;
+    if (delayMs > 0) this.context.mute(delayMs);
     this.#socket.resume();
   }
 
@@ -192,7 +194,8 @@ export class Connection {
     if (this.#closed) return;
     this.#closed = true;
     this.#metrics.closed[cause]++;
-    this.#slots.clear();
+    for (let slot = this.#slots.shift(); slot !== undefined; slot = this.#slots.shift())
+      this.#memory.abandoned(slot.heldBytes);
     this.#memory.release(this.#frames.admittedBytes);
     this.#memory.forget(this.#onMemoryAvailable);
     this.context.closed();
@@ -323,7 +326,7 @@ export class Connection {
 
   /** Stops counting the request as active. */
   #releaseMemory(slot: Slot): void {
-    this.#memory.ended(slot.heldBytes);
+    this.#memory.ended(slot.heldBytes, this.#closed);
     slot.heldBytes = 0;
   }
 

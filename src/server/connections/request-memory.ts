@@ -2,6 +2,10 @@ import type { Clock } from '../../base/index.ts';
 
 /** While more bytes of requests are unanswered, a producer with an unanswered request starts no other. */
 const MAX_ACTIVE_BYTES = 64 * 1024 * 1024;
+/** For so many further bytes that closed connections have left, a new connection waits 1 ms. */
+const ABANDONED_BYTES_PER_MS = 32 * 1024;
+/** Below the 10 s in which clients expect a connection. The abandoned requests may also wait for a follower that connects. */
+const MAX_DELAY_MS = 5_000;
 
 /**
  * Counts the bytes of requests that have not begun over all connections, limited by `queued.max.request.bytes`. As in Apache
@@ -14,6 +18,8 @@ export class RequestMemory {
   readonly #maxBytes: number;
   #leftBytes: number;
   #activeBytes = 0;
+  /** The part of the active bytes whose connections are closed. */
+  #abandonedBytes = 0;
   /** Callbacks of connections that wait for memory, in order of arrival. */
   readonly #waiting = new Set<() => void>();
   #isWaking = false;
@@ -45,8 +51,20 @@ export class RequestMemory {
     this.release(sizeInBytes);
   }
 
-  ended(sizeInBytes: number): void {
+  /** Must be called for the active requests of a connection that closes. */
+  abandoned(sizeInBytes: number): void {
+    this.#abandonedBytes += sizeInBytes;
+  }
+
+  ended(sizeInBytes: number, isAbandoned: boolean): void {
     this.#activeBytes -= sizeInBytes;
+    if (isAbandoned) this.#abandonedBytes -= sizeInBytes;
+  }
+
+  /** The wait of a new connection, ms. Producers that connect for each batch and expect no response would otherwise never slow down. */
+  get connectionDelayMs(): number {
+    const excessBytes = Math.max(0, this.#abandonedBytes - MAX_ACTIVE_BYTES);
+    return Math.min(MAX_DELAY_MS, Math.floor(excessBytes / ABANDONED_BYTES_PER_MS));
   }
 
   release(sizeInBytes: number): void {
