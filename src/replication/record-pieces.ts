@@ -1,4 +1,4 @@
-import { batchesOf } from '../wire/records/index.ts';
+import { batchesOf, type RecordBatch } from '../wire/records/index.ts';
 
 /** A replica appends so many batches or bytes in a few ms. */
 const MAX_BATCHES = 500;
@@ -7,23 +7,32 @@ const MAX_BYTES = 2 * 1024 * 1024;
 export interface RecordPiece {
   readonly records: Buffer;
   /**
-   * The end offset of the previous piece; undefined for the first one. A log must end exactly there before this piece is
-   * appended, because an append can stop early, and a replica accepts gaps.
+   * The log end offset after the previous piece; undefined for the first one. After a wait, the log must still end there,
+   * because a replica accepts gaps.
    */
   readonly follows: number | undefined;
 }
 
-/** Divides copied records between batches, so that they can be appended in slices. Yields at least one piece. */
-export function* piecesOf(records: Buffer): Generator<RecordPiece, void, undefined> {
-  let [from, count, nextOffset] = [0, 0, 0];
+/**
+ * Divides copied records between batches, so that they can be appended in slices. Yields at least one piece. An append can stop
+ * before a roll, so each further piece starts at the end of the log. There is none after an append without effect.
+ */
+export function* piecesOf(records: Buffer, logEndOffset: () => number): Generator<RecordPiece, void, undefined> {
+  let rest = records;
   let follows: number | undefined;
-  for (const batch of batchesOf(records)) {
-    if (count === MAX_BATCHES || batch.at - from >= MAX_BYTES) {
-      yield { records: records.subarray(from, batch.at), follows };
-      [from, count, follows] = [batch.at, 0, nextOffset];
-    }
-    count++;
-    nextOffset = batch.nextOffset;
-  }
-  yield { records: from === 0 ? records : records.subarray(from), follows };
+  do {
+    const before = logEndOffset();
+    const bytes = bytesBefore(rest, ({ at }, count) => count === MAX_BATCHES || at >= MAX_BYTES);
+    yield { records: bytes === undefined ? rest : rest.subarray(0, bytes), follows };
+    const end = (follows = logEndOffset());
+    if (end <= before) return;
+    rest = rest.subarray(bytesBefore(rest, ({ lastOffset }) => lastOffset >= end) ?? rest.length);
+  } while (rest.length > 0);
+}
+
+/** The position of the first whole batch that matches. `count` is the number of earlier ones. */
+function bytesBefore(records: Buffer, matches: (batch: RecordBatch, count: number) => boolean): number | undefined {
+  let count = 0;
+  for (const batch of batchesOf(records)) if (matches(batch, count++)) return batch.at;
+  return undefined;
 }

@@ -138,7 +138,7 @@ export class ReplicaMove {
     const plan = this.#plan();
     if (plan.sizeInBytes === 0) return 0;
     const records = await this.#replica.log.readLater(plan);
-    for (const { records: piece, follows } of piecesOf(records)) {
+    for (const { records: piece, follows } of piecesOf(records, () => this.future.logEndOffset)) {
       if (follows !== undefined) await nextTurn(this.#options.clock);
       // The plan may have restarted the copy. A second restart would run those syncs on the event loop.
       await this.future.settled;

@@ -127,10 +127,7 @@ const postponesRoll = ({ context, segments, logEndOffset, writer, config }: LogS
   logEndOffset + batch.lastOffsetDelta - segments.active.baseOffset <= MAX_RELATIVE_OFFSET;
 
 function rollIfDue(log: LogState, batch: RecordBatch, lastOffset: number): void {
-  if (!mustRoll(log, batch, lastOffset)) return;
-  // Other batches have arrived since `rollPreparation`. A roll by age can wait for the next one.
-  if (log.writer.isBehind && !isRollDue(log.segments.active, batch, lastOffset, log.config, undefined)) return;
-  roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
+  if (mustRoll(log, batch, lastOffset)) roll(log, { firstOffset: lastOffset - batch.lastOffsetDelta, lastOffset });
 }
 
 /**

@@ -354,11 +354,11 @@ export class ReplicaFetcher {
     }
     const records = answer.records ?? NO_RECORDS;
     throttle.record(topic, partition, records.length);
-    for (const { records: piece, follows } of piecesOf(records)) {
+    for (const { records: piece, follows } of piecesOf(records, () => follower.log.logEndOffset)) {
       if (follows !== undefined) {
         // A roll would write the queued batches on the event loop.
         yield follower.log.untilInFile();
-        // If the append has stopped early or the follower has changed, a later request fetches the rest.
+        // If the follower has changed, a later request fetches the rest.
         if (this.#isClosed || !this.#session.has(follower) || !follower.isAt({ ...position, fetchOffset: follows }))
           return;
       }

@@ -58,7 +58,7 @@ export type AppendOrigin = 'client' | 'coordinator' | 'replication';
 export interface AppendOptions {
   readonly leaderEpoch: number;
   readonly origin: AppendOrigin;
-  /** Whether fetched batches may end before a roll that would wait for the disk. The follower fetches the rest again. */
+  /** Whether fetched batches may end before a roll that would wait for the disk. The caller appends the rest later. */
   readonly mayStop?: boolean;
   /** Transaction version of the client, for markers. From version 2 on, a marker's epoch is higher than that of the records. */
   readonly transactionVersion?: number | undefined;

@@ -56,6 +56,14 @@ describe('a log on a busy disk', () => {
 
   const fileSize = (): number => fs.info(`${kit.directory}/00000000000000000000.log`)?.size ?? 0;
 
+  test('rolls by age although other batches are always being written', () => {
+    open({ segmentMs: 100 });
+    send('a');
+    kit.clock.advance(101);
+    send('b');
+    expect(log.segmentCount).toBe(2);
+  });
+
   test('reports and serves batches only after they are written to the file', async () => {
     const { length } = send('a', 'b');
     expect([log.logEndOffset, log.writtenEndOffset, fileSize()]).toEqual([2, 0, 0]);

@@ -1,6 +1,12 @@
 /** Every simulated cluster fails if a serving node writes records to a busy disk on its event loop. */
 import { describe, expect, test } from '@jest/globals';
-import { AlterReplicaLogDirs, DescribeLogDirs, ListOffsets, Produce } from '../../../src/wire/messages/index.ts';
+import {
+  AlterPartitionReassignments,
+  AlterReplicaLogDirs,
+  DescribeLogDirs,
+  ListOffsets,
+  Produce,
+} from '../../../src/wire/messages/index.ts';
 import { buildBatch } from '../../../src/wire/records/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type SimulatedCluster } from './cluster.ts';
@@ -96,3 +102,23 @@ test('a move reads no faster than its target writes', () =>
     await cluster.time.until('the log has moved', () => logOf(broker)?.directory.startsWith('/b') === true);
     expect(logOf(broker)?.writtenEndOffset).toBe(16);
   }));
+
+test.each(['a new replica', 'a move'])('%s reads many small segments only once', (copy) =>
+  withTopic([1], { 'segment.index.bytes': '12' }, async (cluster, client) => {
+    const [source, added] = cluster.brokers;
+    for (let count = 0; count < 20; count++) await produce(cluster, 'x');
+    makeBusy(cluster);
+    const lastSegment = `/a/${TOPIC}-0/${'19'.padStart(20, '0')}.log`;
+    let reads = 0;
+    source.fs.fault = (operation, path) => void (operation === 'read' && path === lastSegment && reads++);
+    if (copy === 'a move') {
+      await client.send(1, AlterReplicaLogDirs, { dirs: [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }] });
+      await cluster.time.until('the log has moved', () => logOf(source)?.directory.startsWith('/b') === true);
+    } else {
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas: [1, 2] }] }];
+      await client.send(1, AlterPartitionReassignments, { topics, timeoutMs: 1_000 });
+      await cluster.time.until('the replica has all records', () => logOf(added)?.writtenEndOffset === 20);
+    }
+    expect(reads).toBe(1);
+  }),
+);

@@ -5,7 +5,9 @@ import type { Process } from './process.ts';
 /** A broker that stops by itself, because another process has replaced it, serves no partition any more. */
 const STOPPING = /Replicas\.close/;
 /** A replica completes its writes on the event loop when its role or its log directory changes (docs/design/performance.md). */
-const CHANGING = /Replicas\.end|PartitionLeader\.update|ReplicaMove\.#?replace/;
+const CHANGING = /Replicas\.end|PartitionLeader\.update|ReplicaMove\.#tryToReplace/;
+/** So does a roll, for the batches that have overtaken its preparation. Random delays cause that. */
+const OVERTAKEN = /rollIfDue.*PartitionLeader\.append/;
 
 /** Most slow syncs take up to the first time, and one in twenty up to the second, ms. */
 const SYNC_MS = [30, 600] as const;
@@ -31,8 +33,9 @@ export class Disks {
 
   watch(fs: MemoryFileSystem, { clock }: Process, isServing: () => boolean): void {
     const random = this.#random;
+    const writers = [STOPPING, CHANGING, ...(random === undefined ? [] : [OVERTAKEN])];
     fs.onBlockingWrite = (path) => {
-      if (fs.isKnownSlow() && SEGMENT.test(path) && isServing()) this.#note(`write ${path}`, [STOPPING, CHANGING]);
+      if (fs.isKnownSlow() && SEGMENT.test(path) && isServing()) this.#note(`write ${path}`, writers);
     };
     fs.slowSync = (path, isBlocking) => {
       if (isBlocking && isServing()) this.#note(`sync ${path}`, [STOPPING]);

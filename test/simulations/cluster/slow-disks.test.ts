@@ -204,5 +204,5 @@ describe('a follower that gets another leader during the sync of a batch', () =>
 
 test('a simulation fails if a sync blocks the event loop', async () => {
   const run = simulate({ seed: 1 }, async ({ brokers }) => brokers[0].fs.syncDirectory('/a'));
-  await expect(run).rejects.toThrow('no sync blocks the event loop');
+  await expect(run).rejects.toThrow('the event loop waits for the disk');
 });
