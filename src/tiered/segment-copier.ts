@@ -102,6 +102,8 @@ export class SegmentCopier {
       status.refused('copy', leader.log, claimed);
       return false;
     }
+    // The records were deleted during the waits. The segment would have no leader epochs, which RemoteLogSegmentMetadata refuses.
+    if (local.nextOffset <= leader.log.logStartOffset) return true;
     const indexes = local.indexes();
     const attempt = this.#attemptFor(leader, local, indexes);
     const { segment } = attempt;
