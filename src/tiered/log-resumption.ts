@@ -121,7 +121,8 @@ export class LogResumption {
       return nextOffset <= copiedEnd && sizeInBytes < copiedBytes;
     });
     if (incomplete === undefined) return true;
-    for (const { segment, from, to } of coverage.spans) {
+    // The spans can change during a verification.
+    for (const { segment, from, to } of [...coverage.spans]) {
       if (to <= log.localStartOffset || from >= incomplete.nextOffset || !isCurrent()) continue;
       try {
         await this.#reader.verify(segment);
