@@ -154,9 +154,10 @@ async function compareReads(kit: LogFixture, log: PartitionLog, model: LogModel,
   if (all.length === 0) return;
   const wanted = random.pick(all).timestampMs - random.below(2);
   const first = all.find(({ timestampMs }) => timestampMs >= wanted) as Kept;
+  // A search omits the batches that wait for a busy disk, or for a sync that holds the writes.
+  const mayBeOmitted = first.base >= written && (kit.fs.isKnownSlow?.() === true || log.released !== undefined);
   const found = await kit.settled(log.offsetForTimestamp(wanted));
-  // A search omits the batches that wait for the disk.
-  if (found !== undefined || first.base < written) expect(found?.offset).toBe(Math.max(first.base, model.start));
+  if (found !== undefined || !mayBeOmitted) expect(found?.offset).toBe(Math.max(first.base, model.start));
 }
 
 describe('a log under random operations', () => {
