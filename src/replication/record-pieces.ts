@@ -15,7 +15,7 @@ export interface RecordPiece {
 
 /**
  * Divides copied records between batches, so that they can be appended in slices. Yields at least one piece. An append can stop
- * before a roll, so each further piece starts at the end of the log. There is none after an append without effect.
+ * before a roll, so each further piece starts at the end of the log. Stops if the log has not grown.
  */
 export function* piecesOf(records: Buffer, logEndOffset: () => number): Generator<RecordPiece, void, undefined> {
   let rest = records;

@@ -119,7 +119,7 @@ const mustRoll = (log: LogState, batch: RecordBatch, lastOffset: number): boolea
 
 /**
  * A coordinator cannot await `rollPreparation`, so its segment exceeds `segment.bytes` while the writes are held.
- * On a busy disk, the writer may never catch up, so that only delays the roll until twice this size.
+ * Unwritten batches postpone the roll only up to twice that size, because a busy disk may never catch up.
  */
 const postponesRoll = ({ context, segments, logEndOffset, writer, config }: LogState, batch: RecordBatch): boolean =>
   (context.steps.released !== undefined || (writer.isBehind && segments.active.size < 2 * config.segmentBytes)) &&

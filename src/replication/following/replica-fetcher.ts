@@ -259,7 +259,7 @@ export class ReplicaFetcher {
   async #untilDurable(truncated: readonly PartitionFollower[]): Promise<void> {
     await this.#options.checkpointRecovery();
     for (const { log } of truncated) await log.settled;
-    // The first segment of a tiered log does not tell its start. After a crash, an emptied one would count as damaged.
+    // Only the checkpoint has the start offset of a tiered log. Without it, an emptied log would report a loss after a crash.
     const tiered = truncated.map(({ log }) => log).filter(({ config }) => config.tiering !== undefined);
     if (tiered.length > 0) await this.#options.storeLogStarts(tiered);
   }

@@ -2,7 +2,7 @@ import type { Clock } from '../../base/index.ts';
 
 /** While more bytes of requests are unanswered, a producer with an unanswered request starts no other. */
 const MAX_ACTIVE_BYTES = 64 * 1024 * 1024;
-/** For so many further bytes that closed connections have left, a new connection waits 1 ms. */
+/** Converts the abandoned bytes above MAX_ACTIVE_BYTES into the delay of a new connection. */
 const ABANDONED_BYTES_PER_MS = 32 * 1024;
 /** Below the 10 s in which clients expect a connection. The abandoned requests may also wait for a follower that connects. */
 const MAX_DELAY_MS = 5_000;

@@ -72,7 +72,7 @@ interface ReadAhead extends Pick<ReadRange, 'from' | 'isolation'> {
   readonly records: Buffer | number;
   /** Only for remote records. */
   readonly aborted?: RemoteRecords['aborted'];
-  /** Whether local records have left the log since their read. It may then no longer list their aborted transactions. */
+  /** Whether the log or a segment was replaced or deleted since a local read. The log may then lack its aborted transactions. */
   readonly isOutdated?: () => boolean;
 }
 
@@ -291,7 +291,7 @@ export class LedPartition {
     }
   }
 
-  /** Undefined if there is none that is still valid for this range. */
+  /** Removes the stored read, and returns it if it is still valid for this range. */
   #takeReadAhead({ from, isolation }: ReadRange): ReadAhead | undefined {
     const ahead = this.#readAhead;
     this.#readAhead = undefined;

@@ -17,7 +17,7 @@ const RATES = Object.values(THROTTLE_CONFIGS.rate);
 export interface LeftThrottle {
   /** The topics whose replicas it slows down when they catch up; none if no throttle is left. */
   readonly topics: readonly string[];
-  /** Rejects if a broker that is down may keep its rate, after it has removed the rest. */
+  /** Removes what it can, and then rejects if a broker that is down may keep its rate. */
   readonly remove: () => Promise<void>;
 }
 
