@@ -2,7 +2,7 @@ import type { Logger } from '../base/index.ts';
 import type { BrokerAccess, Transport } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../http/index.ts';
 import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
-import { RegistryServer, SCHEMAS_TOPIC } from '../registry/index.ts';
+import { RegistryServer, SCHEMAS_TOPIC, type HighestIds } from '../registry/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, ListenError, topicToCreate, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
@@ -21,6 +21,8 @@ export interface RegistryListener extends HttpEndpoint {
   readonly isOptional?: boolean;
   /** Whether only one broker of the cluster gets requests at a time, so that its registry needs no election. */
   readonly isOnlyWriter?: boolean;
+  /** Shared by the registries of one process that serve the same address in turn. */
+  readonly highestIds?: HighestIds | undefined;
 }
 
 export interface BrokerRegistryOptions {
@@ -80,6 +82,7 @@ function schemaRegistry(
   return new RegistryServer({
     ...options,
     listener,
+    highestIds: listener.highestIds ?? (new Map() as HighestIds),
     clock,
     networkClock,
     random,

@@ -1,5 +1,6 @@
 export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './exported-contents.ts';
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
+export type { HighestIds } from './store.ts';
 export { parseSubject } from './subject.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

@@ -10,10 +10,11 @@ import { SchemaRegistry } from './registry.ts';
 import { SchemaParser } from './schema-parser.ts';
 import { schemaProcesses } from './schema-process/index.ts';
 import { SchemasLog, type SchemasLogOptions } from './schemas-log.ts';
-import { RegistryStore } from './store.ts';
+import { RegistryStore, type HighestIds } from './store.ts';
 
 export interface RequestHandlerOptions extends SchemasLogOptions, OtherRegistries {
   readonly clusterId: string;
+  readonly highestIds: HighestIds;
   /** Creates the topic. Resolves when its partition has a leader. */
   readonly createTopic: () => Promise<void>;
   readonly access: BrokerAccess | Transport;
@@ -43,17 +44,15 @@ export function openRegistry(options: RequestHandlerOptions, address: Omit<Ident
   const { access, networkClock } = options;
   const transport = 'local' in access ? brokerTransport(access) : access;
   const client = new Client({ transport, clock: networkClock, clientId: 'schema-registry', ...TIMEOUTS });
+  const store = new RegistryStore({ ...options, log: new SchemasLog(client, options) });
   const elections = new Elections({
     ...options,
     client,
     identity: { ...address, canLead: true },
+    preserveIds: () => store.preserveIds(),
   });
   const tasks = schemaProcesses.open();
-  const registry = new SchemaRegistry(
-    new RegistryStore({ ...options, log: new SchemasLog(client, options) }),
-    new SchemaParser(tasks.run),
-    () => randomGuid(options.random),
-  );
+  const registry = new SchemaRegistry(store, new SchemaParser(tasks.run), () => randomGuid(options.random));
   const { fetch } = registryApp(registry, { ...options, elections, groupId: GROUP_ID, runTask: tasks.run });
   const close = (): Promise<void> => {
     tasks.close();

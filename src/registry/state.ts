@@ -28,7 +28,6 @@ export interface StoredAssociation extends Association {
 
 /** The ids of the schemas in a context. */
 class Ids {
-  highest = 0;
   /** The id in the context's NOOP record. */
   kept = 0;
   /** The newest version with an id, by id and subject. */
@@ -48,12 +47,11 @@ export class RegistryState {
   readonly #associations = new Map<string, StoredAssociation>();
   /** Versions that refer to a version, by `subject version`. */
   readonly #referrers = new Map<string, Set<Version>>();
+  readonly #highestIds: Map<string, number>;
 
-  /** An empty state that gives out none of this one's ids. */
-  emptied(): RegistryState {
-    const state = new RegistryState();
-    for (const [context, { highest }] of this.#ids) state.#ids.set(context, Object.assign(new Ids(), { highest }));
-    return state;
+  /** @param highestIds by context. The state raises them, and gives out only higher ones. */
+  constructor(highestIds: Map<string, number>) {
+    this.#highestIds = highestIds;
   }
 
   replay(record: RegistryRecord, timestampMs: number): void {
@@ -80,12 +78,9 @@ export class RegistryState {
         return put(this.#modes, record.subject, record.value?.mode ?? null);
       case 'ASSOC':
         return this.#associate(textOf(record.key), record.value, timestampMs);
-      case 'NOOP': {
-        const ids = this.#idsOf(record.context);
-        ids.kept = record.value.highestId;
-        ids.highest = Math.max(ids.highest, ids.kept);
-        return;
-      }
+      case 'NOOP':
+        this.#idsOf(record.context).kept = record.value.highestId;
+        return this.#noteId(record.context, record.value.highestId);
       case 'CONTEXT':
         if (record.value === null) this.#contexts.delete(record.context);
         else this.#contexts.add(record.context);
@@ -137,7 +132,7 @@ export class RegistryState {
 
   /** The highest id of a context in all replayed records, also if its schema was deleted since. */
   highestId(context: string): number {
-    return this.#ids.get(context)?.highest ?? 0;
+    return this.#highestIds.get(context) ?? 0;
   }
 
   /** The records that must precede a change, so that compaction cannot remove the last record with the highest id of a context. */
@@ -148,11 +143,12 @@ export class RegistryState {
       if (record.type === 'SCHEMA') newIds.set(this.version(record.subject, record.version), record.value?.id);
     const losesId = (version: Version): boolean => newIds.has(version) && newIds.get(version) !== version.id;
     // Thousands of subjects can share an id, and a change names few of them.
-    const losesHighest = (context: string, { highest, versions }: Ids): boolean =>
-      (versions.get(highest)?.size ?? 0) <= newIds.size && this.withId(context, highest).every(losesId);
-    return [...this.#ids]
-      .filter(([context, ids]) => ids.highest > ids.kept && losesHighest(context, ids))
-      .map(([context, { highest }]) => ({ type: 'NOOP', context, value: { highestId: highest } }));
+    const losesHighest = (context: string, highest: number): boolean =>
+      (this.#idsOf(context).versions.get(highest)?.size ?? 0) <= newIds.size &&
+      this.withId(context, highest).every(losesId);
+    return [...this.#highestIds]
+      .filter(([context, highest]) => highest > this.#idsOf(context).kept && losesHighest(context, highest))
+      .map(([context, highest]) => ({ type: 'NOOP', context, value: { highestId: highest } }));
   }
 
   referrers(subject: string, version: number): readonly Version[] {
@@ -188,6 +184,10 @@ export class RegistryState {
     return ids;
   }
 
+  #noteId(context: string, id: number): void {
+    if (id > this.highestId(context)) this.#highestIds.set(context, id);
+  }
+
   #associate(key: string, value: Association | null, timestampMs: number): void {
     if (value === null) this.#associations.delete(key);
     else {
@@ -208,11 +208,12 @@ export class RegistryState {
     const versions = this.#subjects.get(next.subject) ?? new Map<number, Version>();
     if (versions.size === 0) this.#listed?.added.add(next.subject);
     this.#subjects.set(next.subject, versions.set(next.version, next));
-    const ids = this.#idsOf(parseSubject(next.subject).context);
+    const { context } = parseSubject(next.subject);
+    const ids = this.#idsOf(context);
     const withId = ids.versions.get(next.id) ?? new Map<string, number>();
     ids.versions.set(next.id, withId.set(next.subject, Math.max(next.version, withId.get(next.subject) ?? 0)));
     ids.byGuid.set(next.guid, next.id);
-    ids.highest = Math.max(ids.highest, next.id);
+    this.#noteId(context, next.id);
     for (const key of referenceKeys(next)) this.#referrers.set(key, (this.#referrers.get(key) ?? new Set()).add(next));
   }
 

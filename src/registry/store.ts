@@ -15,8 +15,12 @@ import { SCHEMAS_TOPIC } from './topic.ts';
 /** Bytes of the records that are replayed within one turn of the event loop. */
 const SLICE_BYTES = 128 * 1024;
 
+/** The highest schema ids that were read, by the id of the topic and by context. They outlast lost records. */
+export type HighestIds = Map<string | undefined, Map<string, number>>;
+
 export interface RegistryStoreOptions {
   readonly log: SchemasLog;
+  readonly highestIds: HighestIds;
   /** Creates the topic. Resolves when its partition has a leader. */
   readonly createTopic: () => Promise<void>;
   readonly clock: Clock;
@@ -29,7 +33,7 @@ export type Step = <T>(decide: Decide<T>) => Promise<T>;
 export class RegistryStore {
   readonly #options: RegistryStoreOptions;
   #topicId: string | undefined;
-  #state = new RegistryState();
+  #state = new RegistryState(new Map());
   /** Offset of the next record to replay. */
   #next = 0;
   /** The epoch of the last leader that had all replayed records. */
@@ -79,6 +83,15 @@ export class RegistryStore {
     return this.#changeInTurn(() => run((decide) => this.#step(decide)));
   }
 
+  /**
+   * Reads the new records, and stores the highest ids that the topic no longer has, so that every successor of the elected registry
+   * skips them. Any registry may write these records, because they give out no id.
+   */
+  async preserveIds(): Promise<void> {
+    const records = (await this.read()).keepingHighestIds([]);
+    if (records.length > 0) await this.#options.log.append(records);
+  }
+
   async #decide<T>(decide: Decide<T>): Promise<{ readonly change: Change<T>; readonly revision: number }> {
     const state = await this.read();
     const revision = this.#revision;
@@ -116,7 +129,7 @@ export class RegistryStore {
     const { log, logger } = this.#options;
     if (log.topicId !== this.#topicId) {
       this.#topicId = log.topicId;
-      this.#startWith(new RegistryState());
+      this.#startAgain();
     }
     if (this.#isCurrent()) return this.#state;
     try {
@@ -126,7 +139,7 @@ export class RegistryStore {
           `reading ${SCHEMAS_TOPIC} again, because it has lost records, or compaction has removed the last one read`,
           { before: this.#next },
         );
-        this.#startWith(this.#state.emptied());
+        this.#startAgain();
       }
       this.#leaderEpoch = end.leaderEpoch;
       await this.#replayAll(log.read(this.#next, end.offset));
@@ -146,9 +159,12 @@ export class RegistryStore {
     return last.leaderEpoch > this.#leaderEpoch || !(await this.#options.log.has(last));
   }
 
-  #startWith(state: RegistryState): void {
+  #startAgain(): void {
+    const { highestIds } = this.#options;
+    const ofTopic = highestIds.get(this.#topicId) ?? new Map<string, number>();
+    highestIds.set(this.#topicId, ofTopic);
     this.#lastReplayed = undefined;
-    this.#state = state;
+    this.#state = new RegistryState(ofTopic);
     this.#next = 0;
     this.#revision++;
   }

@@ -130,6 +130,21 @@ test('a running registry gives out new ids after an unclean election', async () 
   expect(await subjects()).toEqual(['bytes', 'int', 'string']);
 });
 
+test('a test cluster gives out new ids after an unclean election and the end of the broker with its registry', async () => {
+  const { cluster, url } = await afterElection('unclean', 3);
+  await cluster.brokers[0]?.kill();
+  expect(await register(url, 'string')).toMatchObject({ id: 3 });
+});
+
+test('a restored test cluster gives out the ids after its snapshot again', async () => {
+  await using cluster = await startCluster({ brokers: 2, schemaRegistry: true });
+  await register(cluster.schemaRegistryUrl, 'int');
+  const snapshot = await cluster.snapshot();
+  await register(cluster.schemaRegistryUrl, 'long');
+  await cluster.restore(snapshot);
+  expect(await register(cluster.schemaRegistryUrl, 'string')).toMatchObject({ id: 2 });
+});
+
 test.each([[['null']], [['null', 'string']]])(
   'a registry finds %j of another one at the lost offsets',
   async (types) => {

@@ -8,6 +8,9 @@ import { GroupMember } from '../../src/registry/election/member.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { until } from '../kit/until.ts';
 
+/** The clock of the other registry runs so many times faster. */
+const SPEED = 30;
+
 let broker: TestBroker;
 let other: Server;
 let otherMember: GroupMember | undefined;
@@ -42,10 +45,11 @@ async function join(host: string): Promise<void> {
   otherMember = new GroupMember({
     identity: { scheme: 'http', host, port, canLead: true },
     client: new Client({ transport, clock: systemClock }),
-    clock: { ...systemClock, after: (delayMs, then) => systemClock.after(delayMs / 30, then) },
+    clock: { ...systemClock, after: (delayMs, then) => systemClock.after(delayMs / SPEED, then) },
     logger: silentLogger,
+    preserveIds: () => Promise.resolve(),
   });
-  expect(await otherMember.leader(10_000)).toBeDefined();
+  expect(await otherMember.leader(10_000 * SPEED)).toBeDefined();
 }
 
 /** Listens on the first free port from 20000: the smallest URL wins the election, and the broker's registry has a higher port. */
@@ -75,6 +79,22 @@ describe('with another registry in the group', () => {
     expect(await (await registry('/compatibility/subjects/before/versions', 'POST')).json()).toEqual({
       is_compatible: true,
     });
+  });
+
+  test('that removes the highest id, it is stored without a request', async () => {
+    await listenOnSmallPort();
+    await join('127.0.0.1');
+    expect((await registry('/subjects/s/versions', 'POST')).status).toBe(409);
+    const key = JSON.stringify({ keytype: 'SCHEMA', subject: 's', version: 1, magic: 1 });
+    const value = JSON.stringify({ subject: 's', version: 1, id: 7, schema: '"int"', deleted: false });
+    await broker.produce('_schemas', [
+      { key, value },
+      { key, value: null },
+    ]);
+    await until(async () => (await broker.records('_schemas')).length > 2);
+    expect((await broker.records('_schemas')).slice(2)).toMatchObject([
+      { key: '{"keytype":"NOOP","context":".","magic":0}', value: '{"highestId":7}' },
+    ]);
   });
 
   test('that left, changes are made here again', async () => {

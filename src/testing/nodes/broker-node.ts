@@ -2,6 +2,7 @@ import { assert, isError, sleep, systemClock, systemRandom, type Clock, type Fau
 import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
 import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../object-store/index.ts';
+import type { HighestIds } from '../../registry/index.ts';
 import { KeptPorts, type Interceptor, type ListenError } from '../../server/index.ts';
 import type { ClusterBroker } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
@@ -25,6 +26,8 @@ export interface BrokerNodeOptions {
   readonly network: NodeNetwork | undefined;
   /** Remote storage in memory, which all brokers share. */
   readonly objectStore: ObjectStore | undefined;
+  /** Undefined for a single node. */
+  readonly schemaIds: HighestIds | undefined;
   readonly onStarted: (broker: Broker) => void;
   readonly onKilled: (nodeId: number) => Promise<void>;
   /** Called when the state of the broker has changed. */
@@ -188,7 +191,7 @@ export class BrokerNode {
     return startBroker(config, listeners, environment, metrics, {
       // The brokers of a cluster get the id from the controller.
       newClusterId: network === undefined ? kit.newClusterId : undefined,
-      schemaRegistry,
+      schemaRegistry: schemaRegistry && { ...schemaRegistry, highestIds: this.#options.schemaIds },
       remoteStorage,
       objectStore: this.#options.objectStore,
       controls: {

@@ -5,6 +5,7 @@ import { formatUrl } from '../../http/index.ts';
 import { TEST_CONTROLLER } from '../../launch/index.ts';
 import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
 import { MemoryStore } from '../../object-store/index.ts';
+import type { HighestIds } from '../../registry/index.ts';
 import { PortForwarder, type Address } from '../../network/index.ts';
 import type { QuorumBackup } from '../../quorum-store/index.ts';
 import { ListenError } from '../../server/index.ts';
@@ -45,6 +46,7 @@ export class Nodes implements TestTarget {
   readonly #controllers: Controllers | undefined;
   readonly #network = new NodeNetwork((address) => this.#listenerAt(address));
   readonly #registry = new PortForwarder(() => this.brokers()[0]?.schemaRegistryPort);
+  readonly #schemaIds: HighestIds = new Map();
   readonly #store: MemoryStore | undefined;
   readonly #steps = new Sequence();
   #registryPort: number | undefined;
@@ -75,6 +77,7 @@ export class Nodes implements TestTarget {
           time: this.clock,
           network: this.#controllers && this.#network,
           objectStore: this.#store,
+          schemaIds: this.#controllers && this.#schemaIds,
           onStarted: (broker) => void clearLogs(broker, this.#cleared),
           onKilled: async (nodeId) => this.#controllers?.brokerEnded(nodeId),
           onChanged: () => this.#changed(),
@@ -274,6 +277,7 @@ export class Nodes implements TestTarget {
   async #startNodes(saved: SavedNodes | undefined): Promise<void> {
     this.clock.aheadMs = saved?.aheadMs ?? 0;
     this.#cleared = saved?.cleared ?? [];
+    this.#schemaIds.clear();
     this.#store?.objects.clear();
     for (const [key, object] of saved?.objects ?? []) this.#store?.objects.set(key, object);
     for (const { nodeId, disk } of this.#all()) {
