@@ -18,6 +18,8 @@ export interface Clock {
   after(delayMs: number, then: () => void): Timer;
   /** Calls `then` at the end of this turn of the event loop, after all pending input is handled. */
   endOfTurn(then: () => void): void;
+  /** For simulations, in which computing takes no time: called after each step of `inSlices`, which pauses for a returned promise. */
+  interruption?(): Promise<void> | undefined;
 }
 
 /** The maximum delay of Node's timers; with a longer one, they fire at once. */

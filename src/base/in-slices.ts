@@ -80,7 +80,8 @@ export function resultInSlices<Result>(
     do {
       const step = steps.next();
       if (step.done === true) return step;
-      if (step.value !== undefined) return { value: step.value };
+      const waiting = step.value ?? clock.interruption?.();
+      if (waiting !== undefined) return { value: waiting };
     } while (clock.elapsed() < endMs);
     endMs = undefined;
     time.paused++;

@@ -31,6 +31,7 @@ interface Options {
   /** See Workload. */
   readonly overtakes?: boolean;
   readonly hasSlowDisks?: boolean;
+  readonly interrupts?: boolean;
   readonly configs?: Readonly<Record<string, string>>;
 }
 
@@ -51,7 +52,7 @@ export function underLoad(options: Options, scenario: (accidents: Accidents) => 
 /** Runs the accidents of a seed. */
 export function runSeed(seed: number): Promise<void> {
   return underLoad(
-    { seed, minIsr: seed % 4 === 0 ? 1 : 2, overtakes: true, hasSlowDisks: seed % 3 !== 0 },
+    { seed, minIsr: seed % 4 === 0 ? 1 : 2, overtakes: true, hasSlowDisks: seed % 3 !== 0, interrupts: seed % 5 !== 0 },
     async (accidents) => {
       for (let left = 6; left > 0; left--) await accidents.any();
     },

@@ -42,6 +42,8 @@ export interface ClusterOptions {
   readonly filesId?: string;
   /** Whether syncs and writes take time. */
   readonly hasSlowDisks?: boolean;
+  /** Whether sliced computations pause, so that other events come between their steps. */
+  readonly interrupts?: boolean;
 }
 
 export interface Machine {
@@ -210,6 +212,7 @@ export class SimulatedCluster {
 
   protected newProcess(machine: Machine): Process {
     const process = new Process(machine.host, this.time.clock);
+    if (this.#options.interrupts === true) process.interruptSlices(this.random);
     // A voter without metadata is still starting.
     const isServing = (): boolean =>
       machine.running?.process === process && !process.isStopping && machine.running.node.image().features.size > 0;

@@ -37,7 +37,7 @@ const failing =
 const countMoves = ({ log }: SimulatedCluster): number => log.filter((line) => line.includes('moved a replica')).length;
 
 test.each(SEEDS)('replicas that keep moving, with elections and restarts, have all records (seed %i)', (seed) =>
-  simulate({ seed, hasSlowDisks: true }, async (cluster) => {
+  simulate({ seed, hasSlowDisks: true, interrupts: true }, async (cluster) => {
     const { random, time, brokers } = cluster;
     const [admin, workload] = [new SimulatedClient(cluster), new Workload(cluster)];
     await workload.start(seed % 2 === 0 ? { 'flush.messages': '1' } : {});

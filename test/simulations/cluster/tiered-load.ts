@@ -38,33 +38,36 @@ export async function deleteTopic(cluster: SimulatedCluster): Promise<void> {
 
 /** Runs the accidents of a seed with a failing store, checks all records, and deletes the topic, which must leave no object. */
 export const runUnderLoad = (seed: number): Promise<void> =>
-  simulate({ seed, configs: TIERED_BROKER, hasSlowDisks: seed % 3 !== 0 }, async (cluster) => {
-    const { store, random, time } = cluster;
-    const failSometimes = (): void => {
-      store.fault = () => ({
-        delayMs: random.chance(5) ? random.below(5_000) : random.below(30),
-        ...(random.chance(10) && { fail: 'unreachable', hasEffect: random.chance(50) }),
-      });
-    };
-    const workload = new Workload(cluster);
-    failSometimes();
-    await workload.start(TIERED);
-    const accidents = new Accidents(cluster, workload, { seed, minIsr: 2 });
-    for (let left = 6; left > 0; left--) await accidents.any();
-    await cluster.untilInSync();
-    store.fault = undefined;
-    await time.until('all replicas have records that are only remote', () =>
-      cluster.brokers.every((broker) =>
-        [0, 1].every((partition) => (logOf(broker, partition)?.localStartOffset ?? 0) > 0),
-      ),
-    );
-    await time.sleep(6_000);
-    await workload.verify();
-    await untilNoOrphans(cluster);
-    failSometimes();
-    await deleteTopic(cluster);
-    const broker = random.pick(cluster.brokers);
-    cluster.kill(broker, { powerLoss: true });
-    await cluster.up(broker);
-    await time.until('the store is empty', () => hasSegments(cluster, 0));
-  });
+  simulate(
+    { seed, configs: TIERED_BROKER, hasSlowDisks: seed % 3 !== 0, interrupts: seed % 5 !== 0 },
+    async (cluster) => {
+      const { store, random, time } = cluster;
+      const failSometimes = (): void => {
+        store.fault = () => ({
+          delayMs: random.chance(5) ? random.below(5_000) : random.below(30),
+          ...(random.chance(10) && { fail: 'unreachable', hasEffect: random.chance(50) }),
+        });
+      };
+      const workload = new Workload(cluster);
+      failSometimes();
+      await workload.start(TIERED);
+      const accidents = new Accidents(cluster, workload, { seed, minIsr: 2 });
+      for (let left = 6; left > 0; left--) await accidents.any();
+      await cluster.untilInSync();
+      store.fault = undefined;
+      await time.until('all replicas have records that are only remote', () =>
+        cluster.brokers.every((broker) =>
+          [0, 1].every((partition) => (logOf(broker, partition)?.localStartOffset ?? 0) > 0),
+        ),
+      );
+      await time.sleep(6_000);
+      await workload.verify();
+      await untilNoOrphans(cluster);
+      failSometimes();
+      await deleteTopic(cluster);
+      const broker = random.pick(cluster.brokers);
+      cluster.kill(broker, { powerLoss: true });
+      await cluster.up(broker);
+      await time.until('the store is empty', () => hasSegments(cluster, 0));
+    },
+  );

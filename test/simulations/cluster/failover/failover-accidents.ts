@@ -52,6 +52,7 @@ export function runSeed(seed: number, { ignoresCondition = false } = {}): Promis
       isCombined: seed % 2 === 1,
       hasRecords: seed % 5 === 0,
       hasSlowDisks: seed % 4 < 2,
+      interrupts: seed % 5 !== 0,
       ignoresCondition,
     },
     async (accidents) => {
