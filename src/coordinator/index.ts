@@ -15,9 +15,9 @@ export {
   CommitTimeoutError,
   CoordinatorLoadInProgressError,
   NotCoordinatorError,
-  Shard,
-  type ShardOptions,
-} from './shard.ts';
+  type PreconditionError,
+} from './shard-errors.ts';
+export { Shard, type Precondition, type ShardOptions } from './shard.ts';
 export { partitionFor } from './partition-for.ts';
 export {
   AppendRefusedError,

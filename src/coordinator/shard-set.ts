@@ -2,7 +2,8 @@ import { TurnLimit, type Clock, type Logger } from '../base/index.ts';
 import type { CompressionType } from '../wire/records/index.ts';
 import type { AnyMachine } from './machine.ts';
 import { PartitionedLog, type CoordinatedPartition, type RecordSerializer } from './partitioned-log.ts';
-import { NotCoordinatorError, Shard } from './shard.ts';
+import { NotCoordinatorError } from './shard-errors.ts';
+import { Shard, type Precondition } from './shard.ts';
 
 /** Delay before a failed shard is reloaded, ms, so that a failed disk does not cause constant reloads. */
 const RELOAD_MS = 1_000;
@@ -91,17 +92,14 @@ export class ShardSet<Hard, Soft, Request, Reply, Rec, Event = never> {
     return this.canCommit(partition) || this.#shards.get(partition)?.shard.isCommitted !== false;
   }
 
-  /**
-   * The shard's reply. Rejects with NotCoordinatorError, CoordinatorLoadInProgressError or CommitTimeoutError, which
-   * have Kafka's `code`.
-   */
-  request(partition: number, request: Request): Promise<Reply> {
+  /** The shard's reply. Rejects like `Shard.request`, with errors that have Kafka's `code`. */
+  request(partition: number, request: Request, precondition?: Precondition): Promise<Reply> {
     const entry = this.#shards.get(partition);
     if (entry === undefined)
       return Promise.reject(
         new NotCoordinatorError(`this broker is not the coordinator of ${this.topic}-${partition}`),
       );
-    return entry.shard.request(request);
+    return entry.shard.request(request, precondition);
   }
 
   close(): void {

@@ -2,7 +2,8 @@ import { describe, expect, test } from '@jest/globals';
 import { SeededRandom, silentLogger, SimulatedClock } from '../base/index.ts';
 import type { Log, LogEntry } from './log.ts';
 import type { Machine } from './machine.ts';
-import { CoordinatorLoadInProgressError, NotCoordinatorError, Shard } from './shard.ts';
+import { CoordinatorLoadInProgressError, NotCoordinatorError } from './shard-errors.ts';
+import { Shard } from './shard.ts';
 
 /** The test machine is an account: requests pay money in, and can wait for a minimum balance. */
 interface Account {

@@ -12,28 +12,19 @@ import {
 } from '../base/index.ts';
 import type { Log } from './log.ts';
 import type { Input, AnyMachine, Moment, Outcome, DeepReadonly, RequestId } from './machine.ts';
+import {
+  CommitTimeoutError,
+  CoordinatorLoadInProgressError,
+  NotCoordinatorError,
+  PreconditionError,
+} from './shard-errors.ts';
 import { UncommittedKeys } from './uncommitted-keys.ts';
 
-/** NOT_COORDINATOR (16): the shard is closed or has failed. The client must find the coordinator again. */
-export class NotCoordinatorError extends Error {
-  override name = 'NotCoordinatorError';
-  readonly code = 16;
-}
-
-/** COORDINATOR_LOAD_IN_PROGRESS (14): the shard is still reading its log. The client must retry. */
-export class CoordinatorLoadInProgressError extends Error {
-  override name = 'CoordinatorLoadInProgressError';
-  readonly code = 14;
-}
-
 /**
- * COORDINATOR_NOT_AVAILABLE (15): the reply depends on records that were not committed in time. They may be committed
- * later.
+ * Checks state outside of the machine that earlier inputs can change, such as the producers of the log. The shard calls it when
+ * those have appended their records. Returns an error code, or 0.
  */
-export class CommitTimeoutError extends Error {
-  override name = 'CommitTimeoutError';
-  readonly code = 15;
-}
+export type Precondition = () => number;
 
 export interface ShardOptions<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly machine: AnyMachine<Hard, Soft, Request, Reply, Rec, Event>;
@@ -74,6 +65,7 @@ interface QueuedInput<Request> {
   readonly input: Input<Request>;
   /** The time of arrival, which a `SlicedMachine` uses so that a session does not expire while its heartbeat waits. */
   readonly moment?: Moment | undefined;
+  readonly precondition?: Precondition | undefined;
 }
 
 type State = 'loading' | 'active' | 'closed';
@@ -194,18 +186,18 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
 
   /**
    * Resolves to the machine's reply when the records that it depends on are committed.
-   * Rejects with CoordinatorLoadInProgressError, NotCoordinatorError or CommitTimeoutError.
+   * Rejects with CoordinatorLoadInProgressError, NotCoordinatorError, CommitTimeoutError or PreconditionError.
    */
-  request(request: Request): Promise<Reply> {
+  request(request: Request, precondition?: Precondition): Promise<Reply> {
     if (this.#state === 'loading')
       return Promise.reject(new CoordinatorLoadInProgressError(`${this.#name} is loading`));
     if (this.#state === 'closed') return Promise.reject(this.#notCoordinator());
     const preparing = this.#machine.prepare?.(request);
-    if (preparing !== undefined) return preparing.then(() => this.request(request));
+    if (preparing !== undefined) return preparing.then(() => this.request(request, precondition));
     const requestId = this.#nextRequestId++;
     return new Promise((resolve, reject) => {
       this.#waiting.set(requestId, { resolve, reject, reads: this.#machine.reads?.readBy(request) });
-      this.#step({ kind: 'request', requestId, request });
+      this.#step({ kind: 'request', requestId, request }, precondition);
     });
   }
 
@@ -222,10 +214,10 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     return { now: this.#clock.now(), elapsed: this.#clock.elapsed() };
   }
 
-  #step(input: Input<Request>): void {
+  #step(input: Input<Request>, precondition?: Precondition): void {
     const sliced = 'handling' in this.#machine ? this.#machine : undefined;
     const queue = sliced?.isUrgent?.(input) === true ? this.#urgentInputs : this.#inputs;
-    queue.push({ input, moment: sliced && this.#moment() });
+    queue.push({ input, moment: sliced && this.#moment(), precondition });
     this.#work();
   }
 
@@ -254,7 +246,10 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#isWorking = false;
   }
 
-  *#taking({ input, moment = this.#moment() }: QueuedInput<Request>): Work {
+  *#taking({ input, moment = this.#moment(), precondition }: QueuedInput<Request>): Work {
+    const errorCode = precondition?.() ?? 0;
+    if (errorCode !== 0 && input.kind === 'request')
+      return this.#reject(input.requestId, new PreconditionError(errorCode));
     const [machine, hard, soft] = [this.#machine, this.#reading(), this.#soft as Soft];
     const outcome =
       'handling' in machine
@@ -303,6 +298,11 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#waiting.delete(requestId);
   }
 
+  #reject(requestId: RequestId, error: Error): void {
+    this.#waiting.get(requestId)?.reject(error);
+    this.#waiting.delete(requestId);
+  }
+
   #continueLater(rest: Input<Request>, comesNext: boolean): void {
     this.#mustFinishInput = comesNext;
     this.#clock.endOfTurn(() => {
@@ -346,10 +346,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
         this.#commitTimer = this.#clock.after(leftMs, () => this.#limitWait());
         return;
       }
-      this.#waiting
-        .get(requestId)
-        ?.reject(new CommitTimeoutError(`${this.#name} could not commit its records in time`));
-      this.#waiting.delete(requestId);
+      this.#reject(requestId, new CommitTimeoutError(`${this.#name} could not commit its records in time`));
     }
   }
 

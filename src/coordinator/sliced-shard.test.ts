@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals';
 import { mapInSlices, silentLogger, SimulatedClock } from '../base/index.ts';
 import type { Log } from './log.ts';
 import type { SlicedMachine } from './machine.ts';
-import { NotCoordinatorError, Shard } from './shard.ts';
+import { NotCoordinatorError } from './shard-errors.ts';
+import { Shard } from './shard.ts';
 
 interface Reply {
   readonly recordsBefore: number;

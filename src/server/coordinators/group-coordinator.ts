@@ -1,4 +1,4 @@
-import type { ShardSet } from '../../coordinator/index.ts';
+import type { Precondition, ShardSet } from '../../coordinator/index.ts';
 import type {
   GroupApi,
   GroupApis,
@@ -22,6 +22,7 @@ export interface GroupCoordinator extends CoordinatorTopic, MetadataFollower {
     groupId: string,
     request: GroupApis[A]['request'],
     context: RequestContext,
+    precondition?: Precondition,
   ): Promise<GroupApis[A]['response'] | number>;
   /** Sends the request to every shard on this broker. */
   requestFromAll<A extends GroupApi>(
@@ -32,7 +33,7 @@ export interface GroupCoordinator extends CoordinatorTopic, MetadataFollower {
   /**
    * Commits or aborts the offsets of a transaction in one partition of the internal topic. Resolves to an error code.
    */
-  endTransaction(partition: number, end: TransactionEnd): Promise<number>;
+  endTransaction(partition: number, end: TransactionEnd, precondition: Precondition): Promise<number>;
   /** Gives these members more time to send heartbeats and to rejoin. */
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
 }
@@ -63,26 +64,27 @@ export function groupCoordinator(shards: GroupShards, options: GroupCoordinatorO
     api: A,
     request: GroupApis[A]['request'],
     context: GroupContext,
+    precondition?: Precondition,
   ): Promise<GroupApis[A]['response'] | number> => {
     if (WRITING.has(api) && !shards.canCommit(partition)) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
     const groupRequest = { api, request, context } as GroupRequest;
-    const reply = await requestFromShard(shards, partition, groupRequest);
+    const reply = await requestFromShard(shards, partition, groupRequest, precondition);
     return typeof reply === 'number' ? reply : reply.response;
   };
   return {
     ...topic,
-    request(api, groupId, request, context) {
+    request(api, groupId, request, context, precondition) {
       const partition = topic.partitionOf(groupId);
       // A shard can load before the update with its election ends. Until then, it would take new topics for deleted ones.
       if (!options.isElected(partition)) return Promise.resolve(ErrorCode.NOT_COORDINATOR);
-      return requestFromPartition(partition, api, request, groupContext(context));
+      return requestFromPartition(partition, api, request, groupContext(context), precondition);
     },
     requestFromAll: (api, request, context) =>
       requestFromAllShards(shards, options, (partition) =>
         requestFromPartition(partition, api, request, groupContext(context)),
       ),
-    async endTransaction(partition, end) {
-      const answer = await requestFromPartition(partition, 'endTransaction', end, BROKER_ITSELF);
+    async endTransaction(partition, end, precondition) {
+      const answer = await requestFromPartition(partition, 'endTransaction', end, BROKER_ITSELF, precondition);
       return typeof answer === 'number' ? answer : ErrorCode.NONE;
     },
     follow({ topics: { deleted: topics } }) {

@@ -1,4 +1,5 @@
 import { isError } from '../../base/index.ts';
+import type { Precondition, PreconditionError } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
 export interface ListingOptions {
@@ -24,18 +25,20 @@ export async function requestFromAllShards<Reply>(
   return hasOfflineLog() ? [...replies, ErrorCode.COORDINATOR_NOT_AVAILABLE] : replies;
 }
 
-/** Returns a shard's reply, or an error code after which clients look for the coordinator or retry. */
+/** Returns a shard's reply, the error code of the precondition, or one after which clients look for the coordinator or retry. */
 export async function requestFromShard<Request, Reply>(
-  shards: { request(partition: number, request: Request): Promise<Reply> },
+  shards: { request(partition: number, request: Request, precondition?: Precondition): Promise<Reply> },
   partition: number,
   request: Request,
+  precondition?: Precondition,
 ): Promise<Reply | number> {
   try {
-    return await shards.request(partition, request);
+    return await shards.request(partition, request, precondition);
   } catch (error) {
     if (isError(error, 'NotCoordinatorError')) return ErrorCode.NOT_COORDINATOR;
     if (isError(error, 'CoordinatorLoadInProgressError')) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
     if (isError(error, 'CommitTimeoutError')) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    if (isError<PreconditionError>(error, 'PreconditionError')) return error.code;
     throw error;
   }
 }

@@ -95,12 +95,11 @@ async function endInGroups(
   { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion }: TransactionMarker,
   partition: number,
 ): Promise<number> {
-  const refusal = leader.log.producerChecks.checkProducer(producerId, producerEpoch, {
-    coordinatorEpoch,
-    transactionVersion,
-  });
-  if (refusal !== ErrorCode.NONE) return refusal;
-  const errorCode = await groups.endTransaction(partition, { producerId, producerEpoch, coordinatorEpoch, isCommit });
+  const errorCode = await groups.endTransaction(
+    partition,
+    { producerId, producerEpoch, coordinatorEpoch, isCommit },
+    () => leader.log.producerChecks.checkProducer(producerId, producerEpoch, { coordinatorEpoch, transactionVersion }),
+  );
   // The marker writer retries NOT_LEADER_OR_FOLLOWER, but does not expect errors of a group coordinator.
   return COORDINATOR_ERRORS.has(errorCode) ? ErrorCode.NOT_LEADER_OR_FOLLOWER : errorCode;
 }

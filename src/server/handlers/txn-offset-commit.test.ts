@@ -11,13 +11,16 @@ import type { TransactionMembership } from '../coordinators/transaction-membersh
 import type { RequestContext } from '../route.ts';
 import { txnOffsetCommit } from './txn-offset-commit.ts';
 
+const refuse: GroupCoordinator['request'] = (_api, _groupId, _request, _context, precondition) =>
+  Promise.resolve(precondition?.() ?? ErrorCode.NONE);
+
 async function errorOfCommit(
   version: number,
   leader: Replicas['leader'],
   check: TransactionMembership['check'],
 ): Promise<number | undefined> {
   const route = txnOffsetCommit({
-    groups: { topic: '__consumer_offsets', partitionOf: () => 0 } as unknown as GroupCoordinator,
+    groups: { topic: '__consumer_offsets', partitionOf: () => 0, request: refuse } as unknown as GroupCoordinator,
     replicas: { leader } as unknown as Replicas,
     membership: { isNeeded: () => true, check },
     image: () =>

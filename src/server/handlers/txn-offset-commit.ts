@@ -9,6 +9,7 @@
  */
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { Replicas } from '../../replication/index.ts';
+import type { VerificationGuard } from '../../storage/index.ts';
 import { ErrorCode, errorResponse, type Input } from '../../wire/index.ts';
 import { TxnOffsetCommit, TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '../../wire/messages/index.ts';
 import { mergeTopics, resolveTopics } from '../coordinators/committed-topics.ts';
@@ -56,25 +57,27 @@ async function commit(
 
   const kind = membershipOf(context.version);
   const batch = { producerId, producerEpoch, baseSequence: -1, raisesEpochs: kind === 'add' };
-  const guard = membership.isNeeded(kind) ? leader.log.producerChecks.startVerification(batch) : undefined;
+  const isVerified = membership.isNeeded(kind);
+  const verification = (): VerificationGuard | undefined =>
+    isVerified ? leader.log.producerChecks.startVerification(batch) : undefined;
+  const guard = verification();
   if (guard !== undefined) {
     const partitions = new Map([[groups.topic, new Set([partition])]]);
     const errors = await membership.check({ transactionalId, producerId, producerEpoch }, partitions, kind);
     const errorCode = errors.get(groups.topic)?.get(partition) ?? ErrorCode.NONE;
     if (errorCode !== ErrorCode.NONE) return errorForAll(errorCode);
   }
-  const refusal = leader.log.producerChecks.checkProducer(producerId, producerEpoch);
-  if (refusal !== ErrorCode.NONE) return errorForAll(refusal);
-  if (guard !== undefined) {
-    // During the coordinator's check, the transaction may have ended and the verification of another one started.
-    const now = leader.log.producerChecks.startVerification(batch);
-    if (now !== undefined && now !== guard) {
-      // A replica that has become a follower can lose its guards too. INVALID_TXN_STATE would end the producer.
-      const hasMoved = replicas.leader(groups.topic, partition) !== leader;
-      return errorForAll(hasMoved ? ErrorCode.NOT_COORDINATOR : ErrorCode.INVALID_TXN_STATE);
-    }
-  }
-  const answer = await groups.request('txnOffsetCommit', groupId, request, context);
+  // A marker can end the transaction during the coordinator's check, and while the request waits in the shard's queue.
+  const checkProducer = (): number => {
+    const refusal = leader.log.producerChecks.checkProducer(producerId, producerEpoch);
+    if (refusal !== ErrorCode.NONE) return refusal;
+    const now = verification();
+    if (now === undefined || now === guard) return ErrorCode.NONE;
+    // A replica that has become a follower can lose its guards too. INVALID_TXN_STATE would end the producer.
+    const hasMoved = replicas.leader(groups.topic, partition) !== leader;
+    return hasMoved ? ErrorCode.NOT_COORDINATOR : ErrorCode.INVALID_TXN_STATE;
+  };
+  const answer = await groups.request('txnOffsetCommit', groupId, request, context, checkProducer);
   return typeof answer === 'number' ? errorForAll(answer) : [...answer.topics];
 }
 

@@ -86,10 +86,10 @@ export class SimulatedClient {
     return this.#partitions.get(partition)?.leader ?? -1;
   }
 
-  async coordinatorOf(transactionalId: string): Promise<number> {
+  async coordinatorOf(key: string, type: 'group' | 'transaction' = 'transaction'): Promise<number> {
     const response = await this.send(this.anyBroker(), FindCoordinator, {
-      keyType: 1,
-      coordinatorKeys: [transactionalId],
+      keyType: type === 'group' ? 0 : 1,
+      coordinatorKeys: [key],
     });
     return response?.coordinators[0]?.nodeId ?? -1;
   }
