@@ -145,9 +145,10 @@ export class LogWriter {
   write(): void {
     if (this.#queue.length === 0 || this.#isStopped) return;
     const { scheduler, steps } = this.#options;
-    if (steps.released !== undefined) return;
+    // The end of the steps or of the running write calls this again.
+    if (steps.released !== undefined || this.#writing !== undefined) return;
     if (!scheduler.isLater(this.#queuedBytes)) this.writeNow();
-    else if (!this.#isWaitingForSlot && this.#writing === undefined) void this.#writeLater();
+    else if (!this.#isWaitingForSlot) void this.#writeLater();
   }
 
   /** Removes batches from the front of the queue: as many as fit into `mostBytes`, but at least one. */

@@ -98,7 +98,15 @@ describe('a log on a busy disk', () => {
     send('a');
     send('b');
     fs.busy = undefined;
-    kit.clock.advance(2_000);
+    await finishWrites();
+    expect(written).toEqual([1, 2]);
+  });
+
+  test('does not repeat a running write on the event loop when the disk counts as fast again', async () => {
+    send('a');
+    fs.busy = undefined;
+    send('b');
+    expect(fileSize()).toBe(0);
     await finishWrites();
     expect(written).toEqual([1, 2]);
   });
@@ -390,9 +398,20 @@ describe('the write scheduler', () => {
     const pace = new WriteScheduler(clock, disk);
     pace.measure(0, () => clock.advance(5));
     isWritingBack = false;
-    clock.advance(200);
-    await pace.inTurn(async () => clock.advance(50));
+    clock.advance(210);
+    await pace.inTurn(async () => clock.advance(40));
     expect(pace.isLater(1)).toBe(false);
+  });
+
+  test('uses the thread pool during a stalled write and after it, also if the system is not writing back', async () => {
+    isWritingBack = false;
+    const pace = new WriteScheduler(clock, disk);
+    const isLaterAfter = (ms: number): boolean => {
+      clock.advance(ms);
+      return pace.isLater(1);
+    };
+    await pace.inTurn(async () => expect([49, 1, 5_000].map(isLaterAfter)).toEqual([false, true, true]));
+    expect([249, 1].map(isLaterAfter)).toEqual([true, false]);
   });
 
   test('uses the thread pool for writes above 4 MiB, which would block the event loop for too long on any disk', () => {

@@ -12,6 +12,8 @@ const LINGER_MS = 250;
  * were not.
  */
 const SLOW_IN_A_ROW = 2;
+/** A write in the thread pool that takes this long shows a slow disk, also before its end and without writeback. */
+const STALLED_MS = 50;
 
 /** The scheduler asks after this many bytes whether the system is writing back: that takes longer than a small write. */
 const CHECK_BYTES = 256 * 1024;
@@ -27,6 +29,8 @@ export class WriteScheduler {
   readonly #clock: Clock;
   readonly #fs: Disk;
   readonly #slots = new WriteSlots();
+  /** The start times of the writes in the thread pool, oldest first. */
+  readonly #runningSinceMs: number[] = [];
   #slowUntilMs = -Infinity;
   #slowInARow = 0;
   #uncheckedBytes = 0;
@@ -40,8 +44,16 @@ export class WriteScheduler {
   /** Whether the thread pool should do a write of this size. */
   isLater(bytes: number): boolean {
     return (
-      bytes > LARGEST_WRITE_BYTES || this.#clock.elapsed() < this.#slowUntilMs || this.#fs.isKnownSlow?.() === true
+      bytes > LARGEST_WRITE_BYTES ||
+      this.#clock.elapsed() < this.#slowUntilMs ||
+      this.#isStalled ||
+      this.#fs.isKnownSlow?.() === true
     );
+  }
+
+  get #isStalled(): boolean {
+    const sinceMs = this.#runningSinceMs[0];
+    return sinceMs !== undefined && this.#clock.elapsed() - sinceMs >= STALLED_MS;
   }
 
   /** Runs a synchronous write, and records whether the disk was slow. */
@@ -57,6 +69,7 @@ export class WriteScheduler {
   inTurn(write: (copy: CopyParts) => Promise<void> | undefined): Promise<void> {
     return this.#slots.inTurn(async (copy) => {
       const startedMs = this.#clock.elapsed();
+      this.#runningSinceMs.push(startedMs);
       let written = 0;
       try {
         await write((parts, bytes) => {
@@ -64,8 +77,10 @@ export class WriteScheduler {
           return copy(parts, bytes);
         });
       } finally {
-        // Unless the system is writing back, a long write does not show a slow disk: on a busy machine, threads wait for a CPU.
-        if (this.#isSlow(startedMs, written) && this.#fs.isWritingBack() !== false) this.#useThreadPool();
+        // Unless the system is writing back, a short delay does not show a slow disk: on a busy machine, threads wait for a CPU.
+        if (this.#isStalled || (this.#isSlow(startedMs, written) && this.#fs.isWritingBack() !== false))
+          this.#useThreadPool();
+        this.#runningSinceMs.splice(this.#runningSinceMs.indexOf(startedMs), 1);
         this.#count(written);
       }
     });
