@@ -88,6 +88,7 @@ export class Share {
       stateTopic,
       settings: settings.coordinator,
       partitionCount: (topicId) => image().topics.byId(topicId)?.partitions.length ?? 0,
+      isElected: (partition) => image().topics.partition(stateTopic.topic, partition)?.leader === nodeId,
       clock,
       logger,
     });

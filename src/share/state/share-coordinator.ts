@@ -39,6 +39,8 @@ export interface StateTopic {
 export interface ShareCoordinatorOptions extends Pick<StateMachineOptions, 'partitionCount'> {
   readonly stateTopic: StateTopic;
   readonly settings: CoordinatorSettings;
+  /** Whether this broker leads the partition in the metadata that `partitionCount` reads. */
+  readonly isElected: (partition: number) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -67,10 +69,12 @@ export class ShareCoordinator {
   /** One heartbeat or fetch can cause a request for each of thousands of partitions. */
   readonly #turns: TurnLimit;
   readonly #leaders = new Map<number, PartitionLeader>();
+  readonly #isElected: (partition: number) => boolean;
   readonly #stops: readonly (() => void)[];
 
-  constructor({ stateTopic, settings, partitionCount, clock, logger }: ShareCoordinatorOptions) {
+  constructor({ stateTopic, settings, partitionCount, isElected, clock, logger }: ShareCoordinatorOptions) {
     this.#stateTopic = stateTopic;
+    this.#isElected = isElected;
     this.#clock = clock;
     this.#turns = new TurnLimit(clock, REQUESTS_PER_TURN);
     this.#shards = new ShardSet({
@@ -142,6 +146,8 @@ export class ShareCoordinator {
   }
 
   async #request(partition: number, request: StateRequest): Promise<StateResult> {
+    // A shard can load before the update with its election ends. Until then, it would take new topics for deleted ones.
+    if (!this.#isElected(partition)) return failedResult(failure(ErrorCode.NOT_COORDINATOR));
     const isWriting = request.api !== 'summary';
     if (isWriting && !this.#shards.canCommit(partition))
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));

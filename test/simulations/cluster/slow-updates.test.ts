@@ -8,11 +8,13 @@ import {
   CreateTopics,
   DeleteTopics,
   ElectLeaders,
+  InitializeShareGroupState,
   OffsetCommit,
   OffsetFetch,
+  ReadShareGroupStateSummary,
 } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
-import { simulate } from './cluster.ts';
+import { simulate, type SimulatedCluster } from './cluster.ts';
 import { logOf } from './remote-store.ts';
 
 /** The lagging broker is not fenced. */
@@ -39,37 +41,71 @@ test('followers of a recreated topic get no records of the deleted one', () =>
     expect(await client.read(2, 0)).toEqual([{ offset: 0, value: 'new' }]);
   }));
 
+/** Broker 1 learns in one slow update of the topic, and that it leads the coordinator's log. Broker 2 handles `store` before. */
+async function electLate(
+  cluster: SimulatedCluster,
+  coordinatorTopic: string,
+  store: () => Promise<unknown>,
+): Promise<void> {
+  const { brokers, controller, network, time } = cluster;
+  const [client, [lagging], timeoutMs] = [new SimulatedClient(cluster), brokers, 1_000];
+  const create = (name: string) => {
+    const assignments = [{ partitionIndex: 0, brokerIds: [2, 1] }];
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+    return client.send(2, CreateTopics, { topics, timeoutMs, validateOnly: false });
+  };
+  const reassign = (name: string, replicas: number[]) =>
+    client.send(2, AlterPartitionReassignments, {
+      timeoutMs,
+      topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }],
+    });
+  for (const name of [coordinatorTopic, 'moved']) await create(name);
+  await time.sleep(2_000);
+  network.separate(lagging.host, [controller.host]);
+  await create(TOPIC);
+  await store();
+  await reassign(coordinatorTopic, [1, 2]);
+  await client.send(2, ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs });
+  await reassign('moved', [2]);
+  const synced = time.sleep(3_000);
+  lagging.fs.slowSync = (path) => (path.includes('__cluster_metadata') ? undefined : synced);
+  network.heal();
+}
+
 test('a new group coordinator does not hide the offsets of a topic that was created before its election', () =>
   simulate({ seed: 1, configs }, async (cluster) => {
-    const { brokers, controller, network, time } = cluster;
-    const [client, [lagging], timeoutMs] = [new SimulatedClient(cluster), brokers, 1_000];
-    const create = (name: string) => {
-      const assignments = [{ partitionIndex: 0, brokerIds: [2, 1] }];
-      const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
-      return client.send(2, CreateTopics, { topics, timeoutMs, validateOnly: false });
-    };
-    const reassign = (name: string, replicas: number[]) =>
-      client.send(2, AlterPartitionReassignments, {
-        timeoutMs,
-        topics: [{ name, partitions: [{ partitionIndex: 0, replicas }] }],
-      });
-    for (const name of ['__consumer_offsets', 'moved']) await create(name);
-    await time.sleep(2_000);
-    network.separate(lagging.host, [controller.host]);
-    await create(TOPIC);
+    const client = new SimulatedClient(cluster);
     const partitions = [{ partitionIndex: 0, committedOffset: 7, committedMetadata: '' }];
     const commit = { groupId: 'group', memberId: '', topics: [{ name: TOPIC, partitions }] };
-    await client.retry(async () => (await client.send(2, OffsetCommit, commit, 8))?.topics[0]?.partitions[0]);
-    await reassign('__consumer_offsets', [1, 2]);
-    await client.send(2, ElectLeaders, { electionType: 0, topicPartitions: null, timeoutMs });
-    await reassign('moved', [2]);
-    const synced = time.sleep(3_000);
-    lagging.fs.slowSync = (path) => (path.includes('__cluster_metadata') ? undefined : synced);
-    network.heal();
+    await electLate(cluster, '__consumer_offsets', () =>
+      client.retry(async () => (await client.send(2, OffsetCommit, commit, 8))?.topics[0]?.partitions[0]),
+    );
     const request = { groupId: 'group', topics: [{ name: TOPIC, partitionIndexes: [0] }] };
     const { topics } = await client.retry(() => client.send(1, OffsetFetch, request, 7));
     expect(topics[0]?.partitions).toMatchObject([{ committedOffset: 7 }]);
   }));
+
+test('a new share coordinator does not delete the state of a topic that was created before its election', () =>
+  simulate(
+    { seed: 1, configs: { ...configs, 'share.coordinator.cold.partition.snapshot.interval.ms': '200' } },
+    async (cluster) => {
+      const client = new SimulatedClient(cluster);
+      const partitions = [{ partition: 0, stateEpoch: 1, leaderEpoch: 0, startOffset: 7 }];
+      const request = () => ({
+        groupId: 'group',
+        topics: [{ topicId: cluster.image.topics.byName(TOPIC)?.id ?? '', partitions }],
+      });
+      await electLate(cluster, '__share_group_state', () =>
+        client.retry(
+          async () => (await client.send(2, InitializeShareGroupState, request()))?.results[0]?.partitions[0],
+        ),
+      );
+      const state = await client.retry(
+        async () => (await client.send(1, ReadShareGroupStateSummary, request()))?.results[0]?.partitions[0],
+      );
+      expect(state).toMatchObject({ errorCode: 0, startOffset: 7 });
+    },
+  ));
 
 const slowMoves = { ...configs, 'replica.alter.log.dirs.io.max.bytes.per.second': '5' };
 
