@@ -1,4 +1,4 @@
-import { ZERO_UUID, type Clock } from '../base/index.ts';
+import { within, ZERO_UUID, type Clock } from '../base/index.ts';
 import { ErrorCode, type Input } from '../wire/index.ts';
 import type {
   FetchRequest,
@@ -91,6 +91,9 @@ export class LogServer {
     if (isValid && !this.#isClosed && !this.#admits(request, wanted)) return OTHER_CLUSTER;
     const storing = this.#readers.untilStored();
     if (storing !== undefined) await storing;
+    // A candidate commits a batch before its own disk has it. The broker would repeat its request without a pause.
+    const writing = this.#options.store.log.untilReadable(wanted.fetchOffset);
+    if (writing !== undefined) await within(this.#options.clock, maxWaitMs, writing, undefined);
     const answer = (): PartitionAnswer =>
       isValid ? this.#read(wanted, maxBytes) : this.#failed(ErrorCode.INVALID_REQUEST);
     let partition = answer();

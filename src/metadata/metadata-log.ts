@@ -158,6 +158,11 @@ export class MetadataLog {
     return this.#log.read(plan);
   }
 
+  /** Resolves when `readCommitted` can return the committed batch at `from`; undefined unless that batch waits for the disk. */
+  untilReadable(from: number): Promise<void> | undefined {
+    return from < this.#committed && from >= this.#log.writtenEndOffset ? this.#log.untilInFile() : undefined;
+  }
+
   /**
    * Writes the records as one batch, in the record versions of this level of metadata.version. Throws MetadataLogError
    * if the log refuses it.

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { executeRebuild, planRebuild } from '../../../../src/metadata/rebuild/index.ts';
 import { NodeClient } from '../../../../src/network/index.ts';
 import { ErrorCode } from '../../../../src/wire/index.ts';
-import { CreateTopics, DescribeCluster, DescribeQuorum } from '../../../../src/wire/messages/index.ts';
+import { CreateTopics, DescribeCluster, DescribeQuorum, Fetch } from '../../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from '../client.ts';
 import { DISKS, simulateOn, type Machine } from '../cluster.ts';
 import { Process } from '../process.ts';
@@ -44,6 +44,21 @@ function rebuild(cluster: FailoverCluster, target: Machine): void {
   const plan = planRebuild({ target: { fs: target.fs, path: FOLDER }, nodeId: target.nodeId, sources, without: [] });
   executeRebuild(plan, { clock: cluster.time.clock, random: cluster.random });
 }
+
+test('fetches of the metadata wait for the slow disk of the active controller', () =>
+  run({}, async (cluster) => {
+    (await leaderOf(cluster)).fs.busy = () => cluster.time.sleep(1_000);
+    let fetches = 0;
+    cluster.network.delayOf = (apiKey) => {
+      if (apiKey === Fetch.request.apiKey) fetches++;
+      return 0;
+    };
+    expect(await createTopic(cluster, 'a')).toBe(ErrorCode.NONE);
+    await cluster.time.until('the brokers know the topic', () =>
+      cluster.brokers.every((broker) => topicsOf(broker).includes('a')),
+    );
+    expect(fetches).toBeLessThan(30);
+  }));
 
 describe('with one accident after another', () => {
   test.each(Array.from({ length: SEEDS }, (_, index) => FIRST_SEED + index))(
