@@ -99,6 +99,28 @@ describe('Fetch', () => {
     expect(valuesOf((await answer).records)).toEqual(['a']);
   });
 
+  test('does not wait if the first batch of the next segment does not fit', async () => {
+    const wire = await client(await broker({ config: { 'log.index.size.max.bytes': '12' } }));
+    await createTopic(wire, 'orders');
+    for (const value of ['a', 'b']) await produceTo(wire, 'orders', batchOf([value]));
+    const answer = fetchFrom(wire, 'orders', 0, { maxWaitMs: 60_000, minBytes: 100, partitionMaxBytes: 100 });
+    expect(valuesOf((await answer).records)).toEqual(['a']);
+  });
+
+  test('does not wait if the batch of a later partition does not fit', async () => {
+    const wire = await client(await broker());
+    const topics = ['a', 'b'].map((topic) => ({
+      topic,
+      partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }],
+    }));
+    for (const { topic } of topics) {
+      await createTopic(wire, topic);
+      await produceTo(wire, topic, batchOf([topic]));
+    }
+    const { responses } = await wire.request(Fetch, 12, { maxWaitMs: 60_000, minBytes: 100, maxBytes: 100, topics });
+    expect(responses.map(({ partitions }) => valuesOf(partitions[0]?.records ?? null))).toEqual([['a'], []]);
+  });
+
   test('returns an empty response after maxWaitMs', async () => {
     const wire = await client(await broker());
     await createTopic(wire, 'orders');

@@ -169,10 +169,10 @@ function isComplete(outcomes: readonly Outcome[], { minBytes, session, isolation
     isWaiting = true;
     if (outcome.kind === 'error' && outcome.isDelayed === true) continue;
     if (outcome.kind !== 'records') return true;
-    const { plan, target, replica } = outcome;
+    const { plan, replica } = outcome;
     bytes += plan.sizeInBytes;
-    const isFull = plan.sizeInBytes > 0 && plan.sizeInBytes >= target.maxBytes;
-    if (isFull && plan.endOffset < replica.endFor(isolation)) return true;
+    // A plan ends below its limit if the next batch does not fit. Only a throttled one is empty without earlier records.
+    if (bytes > 0 && plan.endOffset < replica.endFor(isolation)) return true;
   }
   return !isWaiting || bytes >= minBytes;
 }
