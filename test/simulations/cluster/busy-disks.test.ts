@@ -89,6 +89,17 @@ describe('on busy disks, no write of records blocks the event loop', () => {
   );
 });
 
+test('a search for the maximum timestamp waits until the only replica has committed that record', () =>
+  withTopic([1], { 'flush.messages': '1' }, async (cluster, client) => {
+    await client.produce(0, 'first');
+    cluster.brokers[0].fs.slowSync = () => cluster.time.sleep(WRITE_MS);
+    const waiting = produce(cluster, 'newest');
+    await cluster.time.sleep(WRITE_MS / 2);
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, timestamp: MAX_TIMESTAMP }] }];
+    const response = await client.send(1, ListOffsets, { replicaId: -1, topics });
+    expect(response?.topics[0]?.partitions[0]).toMatchObject({ errorCode: 0, offset: await waiting });
+  }));
+
 test('a move reads no faster than its target writes', () =>
   withTopic([1], {}, async (cluster, client) => {
     const [broker] = cluster.brokers;
