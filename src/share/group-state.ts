@@ -21,6 +21,7 @@ import type {
   DescribeShareGroupOffsetsResponse,
 } from '../wire/messages/index.ts';
 import { failure, isFailed, SUCCESS, type Failure } from './failure.ts';
+import { GroupOperations } from './group-operations.ts';
 import type { Leaders } from './leaders.ts';
 import { joinTopics, partitionText, type ShareKey } from './share-key.ts';
 import { COORDINATOR_ERRORS, type Persister } from './state/persister.ts';
@@ -63,13 +64,18 @@ const workOf = (answer: StateWork | Failure | number): StateWork | Failure =>
 
 export class GroupState {
   readonly #options: GroupStateOptions;
+  readonly #operations = new GroupOperations();
 
   constructor(options: GroupStateOptions) {
     this.#options = options;
   }
 
   /** Creates the state of newly subscribed partitions. After a failure, the next heartbeat begins again. */
-  async initialize(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
+  initialize(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
+    return this.#operations.run(groupId, 'initialize', () => this.#initializeSubscribed(ask, groupId, work));
+  }
+
+  async #initializeSubscribed(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
     const startOffsetOf = (topicId: string): number => (work.grownTopicIds.has(topicId) ? 0 : UNSET);
     const failures = await this.#initialize(groupId, work, startOffsetOf, 'keep');
     // A topic fails as a whole: otherwise its other partitions would count as added ones at the next attempt.
@@ -121,7 +127,19 @@ export class GroupState {
     return described;
   }
 
-  async alterOffsets(
+  /** Whether a new member would get records from offsets that are being replaced. */
+  isAltering(groupId: string): boolean {
+    return this.#operations.isAltering(groupId);
+  }
+
+  alterOffsets(
+    ask: AskGroup,
+    request: AlterShareGroupOffsetsRequest,
+  ): Promise<Input<typeof AlterShareGroupOffsetsResponse>> {
+    return this.#operations.run(request.groupId, 'alter', () => this.#alterOffsets(ask, request));
+  }
+
+  async #alterOffsets(
     ask: AskGroup,
     { groupId, topics: given }: AlterShareGroupOffsetsRequest,
   ): Promise<Input<typeof AlterShareGroupOffsetsResponse>> {
@@ -176,7 +194,7 @@ export class GroupState {
     if (groupId === '') return { ...failure(ErrorCode.INVALID_GROUP_ID), responses: [] };
     const { topics } = this.#options.image();
     const topicIds = wanted.flatMap(({ topicName }) => topics.byName(topicName)?.id ?? []);
-    const results = await this.#delete(ask, { groupId, topicIds });
+    const results = await this.#operations.run(groupId, 'delete', () => this.#delete(ask, { groupId, topicIds }));
     if (!(results instanceof Map)) return { ...results, responses: [] };
     const responses = wanted.map(({ topicName }) => {
       const topicId = topics.byName(topicName)?.id;
@@ -190,7 +208,7 @@ export class GroupState {
 
   /** Deletes the whole state of an empty group, for DeleteGroups. Resolves to the first failure, if any. */
   async deleteAll(ask: AskGroup, groupId: string): Promise<Failure | undefined> {
-    const results = await this.#delete(ask, { groupId });
+    const results = await this.#operations.run(groupId, 'delete', () => this.#delete(ask, { groupId }));
     return results instanceof Map ? [...results.values()].find(isFailed) : results;
   }
 

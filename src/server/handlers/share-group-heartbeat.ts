@@ -10,10 +10,14 @@ import type { Route } from '../route.ts';
 
 /** The length of a UUID as text. */
 const MAX_MEMBER_ID_LENGTH = 36;
+/** The epoch of a member that joins. */
+const JOINING = 0;
 
 export function shareGroupHeartbeat({ share, groups }: ShareServices): Route {
   return shareRoute(ShareGroupHeartbeat, share, async (request, context, { groupState }) => {
-    const { groupId, memberId } = request;
+    const { groupId, memberId, memberEpoch } = request;
+    if (memberEpoch === JOINING && groupState.isAltering(groupId))
+      return errorResponse(ShareGroupHeartbeat, context.version, request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);
     const ask = askGroup(groups, context);
     const isValid = memberId !== '' && memberId.length <= MAX_MEMBER_ID_LENGTH;
     const answer = isValid ? await ask('shareGroupHeartbeat', request) : ErrorCode.INVALID_REQUEST;
