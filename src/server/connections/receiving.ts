@@ -31,6 +31,7 @@ export function receiveInto(receiver: Receiver, accepted: Socket): Socket {
         receiver.received(taken);
       }
     });
+    closeAfterPause(accepted);
     return accepted.pause();
   }
   (accepted as Socket & Handled)._handle = null;
@@ -50,4 +51,13 @@ export function receiveInto(receiver: Receiver, accepted: Socket): Socket {
   // `Server.close` waits until the originally accepted socket is closed.
   socket.once('close', () => accepted.destroy());
   return socket.pause();
+}
+
+/** Such a socket reads the client's end also while it is paused. Closing it then would drop the requests that wait for their turn. */
+function closeAfterPause(socket: Socket): void {
+  const closeIfEnded = (): void => {
+    if (socket.readableEnded && !socket.isPaused()) socket.end();
+  };
+  socket.allowHalfOpen = true;
+  socket.on('end', closeIfEnded).on('resume', closeIfEnded);
 }
