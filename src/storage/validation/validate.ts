@@ -45,7 +45,10 @@ export function validate(records: Buffer, rules: ValidationRules): ValidBatch | 
   const known = mayBeChecked ? checkedBefore.get(records) : undefined;
   if (known !== undefined) {
     checkedBefore.delete(records);
-    return known;
+    if (known.kind === 'invalid' || known.logAppendTimeMs < 0) return known;
+    // Other batches may have been appended during the check.
+    known.batch.setMaxTimestamp('LogAppendTime', rules.now);
+    return { ...known, logAppendTimeMs: rules.now };
   }
   const problem = problemOfHeader(batch, rules) ?? problemOfCompression(batch, rules);
   if (problem !== undefined) return problem;
@@ -231,7 +234,9 @@ function planPacking(
   { config, isClient, name }: ValidationRules,
 ): PackingPlan | InvalidRecords | undefined {
   const from = batch.compressionType;
-  const target = batch.isControl ? from : targetType(from, config);
+  const wanted = targetType(from, config);
+  // A codec is missing if `compression.type` has changed since `preparationFor`. The batch has arrived before that change.
+  const target = batch.isControl || !isCompressionReady(wanted) ? from : wanted;
   if (areOffsetsInOrder && from === target) return undefined;
   if (!areOffsetsInOrder && from !== 'none' && from === target) {
     const message = `the offset deltas of the ${from} records for ${name} are not 0, 1, 2 and so on`;
