@@ -7,7 +7,6 @@ import { GROUP_VERSION, SERVED_FEATURES, type Cluster, type MetadataImage, type 
 import type { Replicas, ReplicationThrottle } from '../replication/index.ts';
 import { AlterConfigs, IncrementalAlterConfigs } from '../wire/messages/index.ts';
 import type { LogDirectories } from '../storage/index.ts';
-import type { MarkerChannel } from '../transactions/index.ts';
 import type { TopicCreation } from './auto-topics.ts';
 import type { BufferPool } from './connections/buffer-pool.ts';
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts';
@@ -97,6 +96,7 @@ import type { ProducerIdSource } from './coordinators/producer-ids.ts';
 import { askGroup, type ShareAccess } from './coordinators/share-access.ts';
 import type { Route } from './route.ts';
 import type { TransactionCoordinator } from './coordinators/transaction-coordinator.ts';
+import type { LocalMarkers } from './coordinators/transaction-markers.ts';
 import type { TransactionMembership } from './coordinators/transaction-membership.ts';
 
 /** The replica selector that Apache Kafka includes (KIP-392). */
@@ -116,7 +116,7 @@ export interface Services {
   readonly transactions: TransactionCoordinator;
   readonly share: ShareAccess;
   readonly membership: TransactionMembership;
-  readonly markers: MarkerChannel;
+  readonly markers: LocalMarkers;
   readonly autoTopics: TopicCreation;
   readonly sessions: FetchSessions;
   /** Limits the rate at which this broker sends records to followers (KIP-73). */

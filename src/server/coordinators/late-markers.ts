@@ -30,18 +30,21 @@ export class LateMarkers {
     this.#services = services;
   }
 
-  /** Must be called for each WriteTxnMarkers request. Returns the check for its markers. */
+  /** Must be called for each WriteTxnMarkers request. Returns the check to run right before each append. */
   received({ clientId, connection }: Pick<RequestContext, 'clientId' | 'connection'>): MayBeLate {
     const { brokers, topics } = this.#services.image();
     const brokerId = Number(COORDINATOR.exec(clientId ?? '')?.[1]);
     if (!brokers.has(brokerId)) return () => false;
     const previous = this.#previous.get(brokerId);
-    this.#previous.set(brokerId, { connectionId: connection.id, topics });
+    const current = { connectionId: connection.id, topics };
+    this.#previous.set(brokerId, current);
     const before = previous?.connectionId === connection.id ? previous.topics : undefined;
     return ({ transactionVersion, producerId, producerEpoch, coordinatorEpoch }, topic, partition) => {
       const leader = this.#services.replicas.leader(topic, partition);
       if (transactionVersion >= 2 || typeof leader === 'number') return false;
-      if (before?.partition(topic, partition)?.leaderEpoch === leader.leaderEpoch) return false;
+      // Markers are written in slices, so the repetition can also arrive after this request.
+      const isLatest = this.#previous.get(brokerId) === current;
+      if (isLatest && before?.partition(topic, partition)?.leaderEpoch === leader.leaderEpoch) return false;
       // After a repetition, the log has a marker of this coordinator already.
       const producer = leader.log.producerChecks.entry(producerId);
       return producer?.producerEpoch === producerEpoch && producer.coordinatorEpoch === coordinatorEpoch;

@@ -3,16 +3,17 @@
  * other brokers send it, and admin clients that abort a hanging transaction. v2 adds the transaction version, which
  * determines whether the marker's epoch must be higher than that of the records.
  */
-import type { MarkerChannel, MarkerOutcome } from '../../transactions/index.ts';
-import { ErrorCode, type Input } from '../../wire/index.ts';
+import type { MarkerOutcome } from '../../transactions/index.ts';
+import type { Input } from '../../wire/index.ts';
 import { WriteTxnMarkers, WriteTxnMarkersResponse, type WriteTxnMarkersRequest } from '../../wire/messages/index.ts';
 import { LateMarkers, type LateMarkersServices, type MayBeLate } from '../coordinators/late-markers.ts';
+import type { LocalMarkers } from '../coordinators/transaction-markers.ts';
 import { route, type Route } from '../route.ts';
 
 type RequestedMarker = WriteTxnMarkersRequest['markers'][number];
 type Answer = Input<typeof WriteTxnMarkersResponse>['markers'][number];
 
-export function writeTxnMarkers(services: LateMarkersServices & { readonly markers: MarkerChannel }): Route {
+export function writeTxnMarkers(services: LateMarkersServices & { readonly markers: LocalMarkers }): Route {
   const lateMarkers = new LateMarkers(services);
   return route(WriteTxnMarkers, {}, async ({ markers }, context) => {
     const mayBeLate = lateMarkers.received(context);
@@ -28,21 +29,18 @@ export function writeTxnMarkers(services: LateMarkersServices & { readonly marke
   });
 }
 
-async function write(
-  channel: MarkerChannel,
+function write(
+  channel: LocalMarkers,
   requested: RequestedMarker,
   mayBeLate: MayBeLate,
 ): Promise<readonly MarkerOutcome[]> {
   const { producerId, producerEpoch, transactionResult: isCommit, coordinatorEpoch, transactionVersion } = requested;
   const partitions = new Map<string, Set<number>>();
   const marker = { producerId, producerEpoch, isCommit, coordinatorEpoch, transactionVersion, partitions };
-  const refused: MarkerOutcome[] = [];
   for (const { name: topic, partitionIndexes } of requested.topics)
     for (const partition of partitionIndexes)
-      if (mayBeLate(marker, topic, partition))
-        refused.push({ topic, partition, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
-      else partitions.set(topic, (partitions.get(topic) ?? new Set()).add(partition));
-  return [...(await channel.write(marker)), ...refused];
+      partitions.set(topic, (partitions.get(topic) ?? new Set()).add(partition));
+  return channel.write(marker, mayBeLate);
 }
 
 const topicResults = (topics: ReadonlyMap<string, ReadonlyMap<number, number>>): Answer['topics'] =>
