@@ -13,8 +13,12 @@ test('AlterReplicaLogDirs: a move continues when a controller is available again
   const links = new Set<Link>();
   let isCut = false;
   const connect: Connect = async (to, events) => {
-    if (isCut) throw new Error('connection refused');
     const link = await connectTcp(to, events);
+    // The cut can begin while the connection opens.
+    if (isCut) {
+      link.close();
+      throw new Error('connection refused');
+    }
     links.add(link);
     return link;
   };
