@@ -4,7 +4,10 @@ import { MemoryFileSystem, SeededRandom, silentLogger, systemClock } from '../..
 import { SchemasLog } from '../../src/registry/schemas-log.ts';
 import { startBroker, startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { CreateTopics } from '../../src/wire/messages/index.ts';
+import { buildBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
+import { client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
+import { controller, member } from '../kit/quorum.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
 jest.setTimeout(30_000);
@@ -85,6 +88,20 @@ test('the next change keeps the highest id that another registry has deleted, on
   expect((await broker.records('_schemas')).filter((record) => record.key?.includes('NOOP'))).toMatchObject([
     { key: '{"keytype":"NOOP","context":".","magic":0}', value: '{"highestId":1}' },
   ]);
+});
+
+test('a registry of a cluster stores a missing highest id, also if it has only served a read', async () => {
+  const quorum = await controller();
+  const reader = await member(1, quorum, { configs: { 'ottla.schema.registry.listener': '127.0.0.1:0' } });
+  const wire = await client(reader);
+  await createTopic(wire, '_schemas');
+  await member(2, quorum);
+  await call(`http://127.0.0.1:${reader.broker.schemaRegistryPort}/subjects`, 'GET');
+  const key = Buffer.from(JSON.stringify({ keytype: 'SCHEMA', subject: 's', version: 1, magic: 1 }));
+  const schema = Buffer.from(JSON.stringify({ subject: 's', version: 1, id: 7, schema: '"int"', deleted: false }));
+  const records = [schema, null].map((value) => ({ timestampMs: Date.now(), key, value }));
+  await produceTo(wire, '_schemas', buildBatch({ baseOffset: 0, records }));
+  expect(String((await fetchFrom(wire, '_schemas', 2, { maxWaitMs: 20_000 })).records)).toContain('{"highestId":7}');
 });
 
 let running: TestCluster | undefined;

@@ -47,7 +47,6 @@ async function join(host: string): Promise<void> {
     client: new Client({ transport, clock: systemClock }),
     clock: { ...systemClock, after: (delayMs, then) => systemClock.after(delayMs / SPEED, then) },
     logger: silentLogger,
-    preserveIds: () => Promise.resolve(),
   });
   expect(await otherMember.leader(10_000 * SPEED)).toBeDefined();
 }

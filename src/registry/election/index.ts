@@ -1,3 +1,4 @@
+import { every } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import { DescribeGroups } from '../../wire/messages/index.ts';
 import { GROUP_ID, GroupMember, type GroupMemberOptions, type Leader } from './member.ts';
@@ -12,20 +13,35 @@ export interface OtherRegistries {
   readonly hasGroups: () => boolean;
 }
 
-export type ElectionsOptions = GroupMemberOptions & OtherRegistries;
+export interface ElectionsOptions extends GroupMemberOptions, OtherRegistries {
+  /** Runs regularly if there are other registries, because a registry otherwise reads `_schemas` only for a request. */
+  readonly preserveIds: () => Promise<void>;
+}
 
 /** Maximum wait for the members of the group. */
 const DESCRIBE_TIMEOUT_MS = 3_000;
 /** Longer than Confluent's default of `kafkastore.timeout.ms` (500 ms), so that clients need not retry during an election. */
 const ELECTION_TIMEOUT_MS = 15_000;
+const PRESERVE_INTERVAL_MS = 3_000;
 
 /** Determines which registry writes to `_schemas`. */
 export class Elections {
   readonly #options: ElectionsOptions;
+  readonly #stopPreserving: () => void;
   #member: GroupMember | undefined;
+  #preserving: Promise<void> | undefined;
 
   constructor(options: ElectionsOptions) {
     this.#options = options;
+    this.#stopPreserving = every(options.clock, PRESERVE_INTERVAL_MS, () => this.#preserveIds());
+  }
+
+  #preserveIds(): void {
+    const { preserveIds, hasOtherWriters, logger } = this.#options;
+    if (this.#member === undefined && !hasOtherWriters()) return;
+    this.#preserving ??= preserveIds()
+      .catch((error: unknown) => logger.debug('the highest schema ids were not checked', { error }))
+      .finally(() => (this.#preserving = undefined));
   }
 
   /** Resolves to the registry that writes; to undefined if none is elected in time. */
@@ -60,6 +76,7 @@ export class Elections {
   }
 
   async close(): Promise<void> {
+    this.#stopPreserving();
     await this.#member?.close();
   }
 }

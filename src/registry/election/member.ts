@@ -20,8 +20,6 @@ const LASTING: readonly number[] = [ErrorCode.INCONSISTENT_GROUP_PROTOCOL, Error
 export interface GroupMemberOptions {
   readonly identity: Identity;
   readonly client: Client;
-  /** Runs with each heartbeat, because a registry otherwise reads `_schemas` only for a request. */
-  readonly preserveIds: () => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -39,7 +37,6 @@ export class GroupMember {
   #leader: Leader | undefined;
   #waiting: (() => void)[] = [];
   #pause: { readonly timer: Timer; readonly end: () => void } | undefined;
-  #preserving: Promise<void> | undefined;
   #isClosed = false;
 
   constructor(options: GroupMemberOptions) {
@@ -75,7 +72,7 @@ export class GroupMember {
     while (!this.#isClosed) {
       try {
         if (this.#leader === undefined) await this.#join();
-        else await this.#heartbeat();
+        else if (!(await this.#member.heartbeat())) this.#elected(undefined);
       } catch (error) {
         if (isKafkaError(error) && LASTING.includes(error.code))
           logger.warn(`the schema registry cannot join the group ${GROUP_ID}: ${errorName(error.code)}`);
@@ -84,15 +81,6 @@ export class GroupMember {
       }
       await this.#sleep(this.#leader === undefined ? RETRY_MS : HEARTBEAT_MS);
     }
-  }
-
-  /** Does not wait for `_schemas`, which can be unavailable for longer than a session. */
-  async #heartbeat(): Promise<void> {
-    const { preserveIds, logger } = this.#options;
-    this.#preserving ??= preserveIds()
-      .catch((error: unknown) => logger.debug('the highest schema ids were not checked', { error }))
-      .finally(() => (this.#preserving = undefined));
-    if (!(await this.#member.heartbeat())) this.#elected(undefined);
   }
 
   async #join(): Promise<void> {
