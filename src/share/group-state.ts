@@ -64,15 +64,18 @@ const workOf = (answer: StateWork | Failure | number): StateWork | Failure =>
 
 export class GroupState {
   readonly #options: GroupStateOptions;
-  readonly #operations = new GroupOperations();
+  readonly #operations: GroupOperations;
+  /** The groups whose offsets are being replaced. */
+  readonly #altering = new Set<string>();
 
   constructor(options: GroupStateOptions) {
     this.#options = options;
+    this.#operations = new GroupOperations(options.clock);
   }
 
   /** Creates the state of newly subscribed partitions. After a failure, the next heartbeat begins again. */
   initialize(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
-    return this.#operations.run(groupId, 'initialize', () => this.#initializeSubscribed(ask, groupId, work));
+    return this.#operations.track(groupId, this.#initializeSubscribed(ask, groupId, work));
   }
 
   async #initializeSubscribed(ask: AskGroup, groupId: string, work: SubscribedWork): Promise<void> {
@@ -129,14 +132,19 @@ export class GroupState {
 
   /** Whether a new member would get records from offsets that are being replaced. */
   isAltering(groupId: string): boolean {
-    return this.#operations.isAltering(groupId);
+    return this.#altering.has(groupId);
   }
 
-  alterOffsets(
+  async alterOffsets(
     ask: AskGroup,
     request: AlterShareGroupOffsetsRequest,
   ): Promise<Input<typeof AlterShareGroupOffsetsResponse>> {
-    return this.#operations.run(request.groupId, 'alter', () => this.#alterOffsets(ask, request));
+    const { groupId } = request;
+    const result = await this.#operations.run(groupId, () => {
+      this.#altering.add(groupId);
+      return this.#alterOffsets(ask, request).finally(() => this.#altering.delete(groupId));
+    });
+    return { responses: [], ...result };
   }
 
   async #alterOffsets(
@@ -194,7 +202,7 @@ export class GroupState {
     if (groupId === '') return { ...failure(ErrorCode.INVALID_GROUP_ID), responses: [] };
     const { topics } = this.#options.image();
     const topicIds = wanted.flatMap(({ topicName }) => topics.byName(topicName)?.id ?? []);
-    const results = await this.#operations.run(groupId, 'delete', () => this.#delete(ask, { groupId, topicIds }));
+    const results = await this.#operations.run(groupId, () => this.#delete(ask, { groupId, topicIds }));
     if (!(results instanceof Map)) return { ...results, responses: [] };
     const responses = wanted.map(({ topicName }) => {
       const topicId = topics.byName(topicName)?.id;
@@ -208,7 +216,7 @@ export class GroupState {
 
   /** Deletes the whole state of an empty group, for DeleteGroups. Resolves to the first failure, if any. */
   async deleteAll(ask: AskGroup, groupId: string): Promise<Failure | undefined> {
-    const results = await this.#operations.run(groupId, 'delete', () => this.#delete(ask, { groupId }));
+    const results = await this.#operations.run(groupId, () => this.#delete(ask, { groupId }));
     return results instanceof Map ? [...results.values()].find(isFailed) : results;
   }
 
