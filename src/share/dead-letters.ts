@@ -39,6 +39,8 @@ const CAUSES = {
   'delivery limit': 'Offset delivery count exceeded the threshold.',
 } as const;
 
+const NOT_CREATED = 'it could not be created';
+
 /** The size of a batch header, and the maximum size that lengths and deltas add to a record with its headers. */
 const BATCH_OVERHEAD_BYTES = 61;
 const RECORD_OVERHEAD_BYTES = 60;
@@ -46,7 +48,7 @@ const READ_BYTES = 1024 * 1024;
 const MAX_DECOMPRESSED_BYTES = 256 * 1024 * 1024;
 
 /**
- * Resolves to false if the share partition has ended meanwhile. As in Apache Kafka, records that cannot be written are given up,
+ * Resolves to false if the leadership has ended meanwhile. As in Apache Kafka, records that cannot be written are given up,
  * so that they do not stop the group.
  */
 export async function writeDeadLetters(
@@ -64,7 +66,13 @@ export async function writeDeadLetters(
     const fields = { group: source.key.groupId, source: `${log.topic}-${log.partition}`, topic, records };
     logger.error(`records were not written to the dead-letter topic: ${reason}`, fields);
   };
-  const problem = await topicProblem(options, topic);
+  // The end of the share partition is no reason to stop: after a reset, no stored state lists these records.
+  const isLeader = (): boolean => source.leader.checkEpoch(-1) === ErrorCode.NONE && !retries.isClosed;
+  const problem = await retries.run(
+    () => topicProblem(options, topic),
+    (reason) => reason === NOT_CREATED && isLeader(),
+  );
+  if (!isLeader()) return false;
   if (problem !== undefined) {
     giveUp(
       ranges.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0),
@@ -75,15 +83,15 @@ export async function writeDeadLetters(
   const partition = source.key.partition % (image().topics.byName(topic)?.partitions.length ?? 1);
   const letters = lettersOf(options, source, ranges, copiesRecords);
   for await (const records of inBatches(letters, rulesOf(topic).maxMessageBytes)) {
-    if (source.ended !== undefined) return false;
+    if (!isLeader()) return false;
     const errorCode = await retries.run(
       () => leaders.append({ topic, partition }, buildBatch({ baseOffset: 0, records })),
-      (code) => isRetriable(code) && source.ended === undefined,
+      (code) => isRetriable(code) && isLeader(),
     );
     if (errorCode === ErrorCode.NONE) counts.written += records.length;
-    else if (source.ended === undefined) giveUp(records.length, errorName(errorCode));
+    else if (isLeader()) giveUp(records.length, errorName(errorCode));
   }
-  return source.ended === undefined;
+  return isLeader();
 }
 
 /** Creates the topic if that is allowed. Resolves to the reason if it cannot be used. */
@@ -95,7 +103,7 @@ async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions,
   if (!exists() && !createsTopics)
     return 'it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false';
   if (!exists()) await createTopic(topic);
-  if (!exists()) return 'it could not be created';
+  if (!exists()) return NOT_CREATED;
   return rulesOf(topic).isEnabled ? undefined : 'its config errors.deadletterqueue.group.enable is false';
 }
 

@@ -72,6 +72,8 @@ export class Share {
   readonly #retries: Retries;
   readonly #peers: readonly Peers[];
   readonly #settingsByGroup = new Map<string, GroupSettings>();
+  /** The source of the cached settings. `follow` cannot renew them, because it runs before its image is published. */
+  #settingsSource: Pick<MetadataImage, 'configs' | 'features'> | undefined;
   readonly #counts: RecordCounts = { acquired: 0, accept: 0, release: 0, reject: 0, renew: 0, gap: 0, expired: 0 };
   readonly #deadLetterCounts = { written: 0, failed: 0 };
 
@@ -109,6 +111,7 @@ export class Share {
     };
     const partitions = new LedPartitions(replicas, {
       persister: states,
+      storesState: settings.storesState,
       settingsOf,
       writeDeadLetters: (source, ranges) => writeDeadLetters(deadLetters, source, ranges),
       buffers: options.buffers,
@@ -120,7 +123,7 @@ export class Share {
     const sessions = new ShareSessions({
       maxSessions: settings.maxSessions,
       onLeft: (groupId, memberId) => partitions.release(groupId, memberId),
-      onGroupGone: forget,
+      onGroupGone: (groupId) => partitions.free(groupId),
     });
     this.#delivery = { sessions, partitions, image, settingsOf, maxBytes: settings.maxBytes, clock: networkClock };
     this.groupState = new GroupState({ persister: states, leaders, image, onReplaced: forget, clock, logger });
@@ -147,8 +150,7 @@ export class Share {
     };
   }
 
-  follow({ topics: { deleted }, configs, features }: MetadataDelta): void {
-    if (configs.changed.length > 0 || features.changed.size > 0) this.#settingsByGroup.clear();
+  follow({ topics: { deleted } }: MetadataDelta): void {
     if (deleted.length > 0) this.coordinator.forgetTopics(new Set(deleted.map(({ id }) => id)));
     if (!this.#settings.isEnabled()) this.#forgetAll();
   }
@@ -166,6 +168,11 @@ export class Share {
   }
 
   #settingsOf(groupId: string): GroupSettings {
+    const { configs, features } = this.#delivery.image();
+    if (configs !== this.#settingsSource?.configs || features !== this.#settingsSource.features) {
+      this.#settingsByGroup.clear();
+      this.#settingsSource = { configs, features };
+    }
     let settings = this.#settingsByGroup.get(groupId);
     if (settings === undefined) {
       if (this.#settingsByGroup.size >= MAX_CACHED_SETTINGS) this.#settingsByGroup.clear();

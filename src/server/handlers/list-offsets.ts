@@ -187,7 +187,7 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
         : (tier?.offsetForTimestamp(current, timestamp, wanted.timeoutMs) ?? current.offsetForTimestamp(timestamp)),
     );
     if (typeof record === 'number') return failed(record);
-    // Under load, this is mostly the newest record, which the high watermark passes only at the end of the turn.
+    // Under load, this is mostly the newest record, which the high watermark of an only replica passes at the end of the turn.
     if (timestamp === MAX_TIMESTAMP && record !== undefined && leader !== undefined) {
       const errorCode = await new Promise<number>((written) => leader.whenWritten(record.offset + 1, written));
       if (errorCode !== ErrorCode.NONE) return failed(errorCode);

@@ -118,8 +118,10 @@ async function acquire(
     if (typeof name === 'number') outcomes.set(entry, name);
     else if (maxRecords !== 0 && request.maxBytes !== 0) {
       const opened = services.partitions.open({ groupId, topicId, partition }, name);
-      if (typeof opened === 'number') outcomes.set(entry, opened);
-      else led.push([entry, opened]);
+      if (typeof opened === 'number') return void outcomes.set(entry, opened);
+      if (!entry.hasJoined) opened.join();
+      entry.hasJoined = true;
+      led.push([entry, opened]);
     }
   });
   const rest = resultInSlices(services.clock, opening, { onResumed: (ms) => (context.connection.slicedMs += ms) });

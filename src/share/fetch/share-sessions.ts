@@ -13,6 +13,8 @@ export interface SessionPartition {
   readonly partition: number;
   /** Whether the next response lists the partition even without records: it is new, or had an error. */
   mustReport: boolean;
+  /** Whether `LedPartition.join` was called for this session. */
+  hasJoined: boolean;
 }
 
 /** The connection of a request. */
@@ -42,7 +44,7 @@ export class ShareSession {
 
   add(topicId: string, partition: number): void {
     const id = partitionText(topicId, partition);
-    if (!this.partitions.has(id)) this.partitions.set(id, { topicId, partition, mustReport: true });
+    if (!this.partitions.has(id)) this.partitions.set(id, { topicId, partition, mustReport: true, hasJoined: false });
   }
 
   remove(topicId: string, partition: number): void {

@@ -22,6 +22,7 @@ async function loaded() {
   fixture.write(1);
   const services = {
     persister: noOpPersister,
+    storesState: true,
     remoteTier: () => undefined,
     settingsOf: () => SETTINGS,
     writeDeadLetters: () => Promise.resolve(true),

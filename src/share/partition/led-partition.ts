@@ -19,6 +19,7 @@ import {
   type SharePartitionOptions,
 } from './share-partition.ts';
 import { sizeOf, Spans } from './spans.ts';
+import { StoredState } from './stored-state.ts';
 
 /** Provides the buffers that hold records until they are sent. */
 export interface Buffers {
@@ -28,6 +29,7 @@ export interface Buffers {
 
 export interface LedPartitionServices {
   readonly persister: Persister;
+  readonly storesState: boolean;
   readonly settingsOf: (groupId: string) => GroupSettings;
   readonly writeDeadLetters: (source: LedPartition, ranges: readonly DeadRange[]) => Promise<boolean>;
   readonly buffers: Buffers;
@@ -49,14 +51,6 @@ export interface SizeLimit extends Pick<ReadRange, 'maxBytes' | 'minOneBatch'> {
 }
 
 export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords: [], count: 0 };
-
-/** After these errors of the share coordinator, the state in memory is not the stored one. */
-const FENCING: ReadonlySet<number> = new Set([
-  ErrorCode.NOT_LEADER_OR_FOLLOWER,
-  ErrorCode.GROUP_ID_NOT_FOUND,
-  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
-  ErrorCode.UNKNOWN_SERVER_ERROR,
-]);
 
 /** The offset from which a stored state describes records that the log has lost, if any. Consumers find it in the same way (KIP-320). */
 function firstLostOffset(stored: StateResult, { log, epochStartOffset }: PartitionLeader): number | undefined {
@@ -86,7 +80,9 @@ export class LedPartition {
   /** Up to this epoch, no other broker was leader. */
   #leaderEpoch: number;
   #state: SharePartition | undefined;
+  #stored: StoredState | undefined;
   #ended: Failure | undefined;
+  #isAbandoned = false;
   /** The write of the start offset that `share.auto.offset.reset` has given. */
   #storingStart: Promise<Failure> | undefined;
   /** In the order of their arrival. */
@@ -190,6 +186,22 @@ export class LedPartition {
     return () => this.#waiters.delete(waiter);
   }
 
+  /** Must be called when a session begins to use the partition. Its member may belong to a group that was reset or created again. */
+  join(): void {
+    this.#isAbandoned = false;
+    this.#checkStored();
+  }
+
+  /** Ends the partition when its dead letters are written, unless a session joins before. */
+  abandon(): void {
+    this.#isAbandoned = true;
+    if (this.#state?.hasDeadLetters !== true) this.end(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+  }
+
+  #checkStored(): void {
+    if (this.#services.storesState && this.#ended === undefined) this.#stored?.check();
+  }
+
   end(reason: Failure): void {
     if (this.#ended !== undefined) return;
     this.#ended = reason;
@@ -215,13 +227,10 @@ export class LedPartition {
     const read = await persister.request('read', this.key, { leaderEpoch });
     const stored = await this.#withoutLost(read, leaderEpoch);
     if (isFailed(stored)) return this.end(clientFailure(stored));
-    const { stateEpoch, stateBatches } = stored;
-    const store: SharePartitionOptions['store'] = async (state) => {
-      const epochs = { stateEpoch, leaderEpoch, dataEpoch: this.leader.leaderEpoch };
-      const result = clientFailure(await persister.request('write', this.key, extended(state, epochs)));
-      if (FENCING.has(result.errorCode)) this.end(result);
-      return result;
-    };
+    const { stateBatches } = stored;
+    const target = (this.#stored = new StoredState(persister, this.key, stored, (reason) => this.end(reason)));
+    const store: SharePartitionOptions['store'] = (state) =>
+      target.write(extended(state, { leaderEpoch, dataEpoch: this.leader.leaderEpoch }));
     const { offsetReset } = this.#settings();
     const startOffset = stored.startOffset === UNSET ? await this.#resetOffset(offsetReset) : stored.startOffset;
     if (typeof startOffset !== 'number') return this.end(startOffset);
@@ -237,8 +246,13 @@ export class LedPartition {
       stateBatches,
       settings: () => this.#settings(),
       store,
-      writeDeadLetters: (ranges) => writeDeadLetters(this, ranges),
-      onAvailable: () => this.#wakeLater(),
+      writeDeadLetters: async (ranges) => {
+        const isDone = await writeDeadLetters(this, ranges);
+        // An operator can delete a group without members meanwhile.
+        if (this.#isAbandoned) this.#checkStored();
+        return isDone;
+      },
+      onAvailable: () => (this.#isAbandoned ? this.abandon() : this.#wakeLater()),
       counts,
       clock,
     });

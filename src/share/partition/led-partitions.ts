@@ -51,7 +51,12 @@ export class LedPartitions {
     for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.state?.release(memberId);
   }
 
-  /** Frees the memory of a group. Its next request loads the stored state, which an operator may have changed. */
+  /** Frees the memory of a group without sessions, when its dead letters are written. */
+  free(groupId: string): void {
+    for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.abandon();
+  }
+
+  /** The group's next request loads the stored state, which an operator may have changed. */
   forget(groupId: string): void {
     for (const partition of this.#groups.get(groupId)?.values() ?? [])
       partition.end(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER));

@@ -94,6 +94,11 @@ export class SharePartition {
     return this.nextOffset < this.#spans.endOffset || this.inFlight < this.#options.settings().maxRecordLocks;
   }
 
+  /** Whether records wait for the dead-letter topic. */
+  get hasDeadLetters(): boolean {
+    return this.#spans.all.some((span) => (span.nextState ?? span.deliveryState) === DeliveryState.archiving);
+  }
+
   /** The last offset that a read for this demand needs. */
   lastWantedOffset({ maxRecords, isRecordLimit }: Demand): number {
     const allowed = allowance(this.#spans, maxRecords, this.#options.settings().maxRecordLocks);
@@ -224,7 +229,7 @@ export class SharePartition {
     });
     this.#archiving = this.#archiving.then(async () => {
       // The next owner of the partition finds the stored state, and continues.
-      if (this.#isClosed || !(await this.#options.writeDeadLetters(ranges)) || this.#isClosed) return;
+      if (!(await this.#options.writeDeadLetters(ranges)) || this.#isClosed) return;
       for (const span of dead) this.#spans.setState(span, DeliveryState.archived);
       this.#changeNow(dead);
     });

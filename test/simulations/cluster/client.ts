@@ -74,6 +74,10 @@ export class SimulatedClient {
     return running.length === 0 ? undefined : this.#cluster.random.pick(running).node.image();
   }
 
+  close(): void {
+    this.#peers.close();
+  }
+
   anyBroker(): number {
     return this.#cluster.random.pick(this.#cluster.brokers).nodeId;
   }

@@ -1,75 +1,174 @@
-/** A second request for a share group arrives while a change of its offsets waits for other brokers. */
-import { expect, test } from '@jest/globals';
-import { ErrorCode } from '../../../src/wire/index.ts';
+/** An operator changes a share group while other work for it is in progress. */
+import { describe, expect, test } from '@jest/globals';
+import { ErrorCode, type MessagePair } from '../../../src/wire/index.ts';
 import {
-  AlterShareGroupOffsets,
   DeleteGroups,
   DeleteShareGroupOffsets,
-  DescribeShareGroupOffsets,
+  DeleteTopics,
   ListOffsets,
-  ShareGroupHeartbeat,
+  Produce,
+  ReadShareGroupStateSummary,
 } from '../../../src/wire/messages/index.ts';
-import { SimulatedClient, TOPIC } from './client.ts';
-import { simulate, type SimulatedCluster } from './cluster.ts';
+import { ACCEPT, REJECT } from '../../kit/share-member.ts';
+import { TOPIC } from './client.ts';
+import { groupId, onShareStage, type ShareStage } from './share-stage.ts';
 
-const groupId = 'workers';
-const configs = { 'offsets.topic.num.partitions': '1', 'share.coordinator.state.topic.num.partitions': '1' };
-const DELAY_MS = 1_000;
+const { NONE } = ErrorCode;
 
-/** Calls `meanwhile` during a reset to offset 1 that waits for the partition's leader. Resolves to the start offset afterwards. */
-async function duringReset(
-  cluster: SimulatedCluster,
-  meanwhile: (client: SimulatedClient, coordinator: number) => Promise<void>,
-): Promise<number | undefined> {
-  const { time, network } = cluster;
-  const admin = new SimulatedClient(cluster);
-  let coordinator = -1;
-  while (coordinator === -1) coordinator = await admin.coordinatorOf(groupId, 'group');
-  await admin.createTopic([[1, 2, 3].filter((id) => id !== coordinator)]);
-  await admin.produce(0, 'a');
-  const resetTo = (startOffset: number) => {
-    const topics = [{ topicName: TOPIC, partitions: [{ partitionIndex: 0, startOffset }] }];
-    return admin.retry(() => admin.send(coordinator, AlterShareGroupOffsets, { groupId, topics }));
-  };
-  await resetTo(0);
-  network.delayOf = (apiKey) => (apiKey === ListOffsets.request.apiKey ? DELAY_MS : 0);
-  const reset = resetTo(1);
-  await time.sleep(DELAY_MS / 2);
-  await meanwhile(new SimulatedClient(cluster), coordinator);
-  expect((await reset).responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.NONE }] }]);
-  const groups = [{ groupId, topics: [{ topicName: TOPIC, partitions: [0] }] }];
-  const described = await admin.send(coordinator, DescribeShareGroupOffsets, { groups });
-  return described?.groups[0]?.topics[0]?.partitions[0]?.startOffset;
+function delay({ cluster }: ShareStage, { request }: MessagePair, ms: number): void {
+  cluster.network.delayOf = (apiKey) => (apiKey === request.apiKey ? ms : 0);
 }
 
-test('a group that is deleted during a reset leaves no offset to the next group with its name', () =>
-  simulate({ seed: 1, configs }, async (cluster) => {
-    const startOffset = await duringReset(cluster, async (client, coordinator) => {
-      const response = await client.send(coordinator, DeleteGroups, { groupsNames: [groupId] });
-      expect(response?.results).toMatchObject([{ errorCode: ErrorCode.NONE }]);
-    });
-    expect(startOffset).toBe(-1);
+const deleteGroup = async ({ admin }: ShareStage): Promise<number | undefined> =>
+  (await admin.send(1, DeleteGroups, { groupsNames: [groupId] }))?.results[0]?.errorCode;
+
+const deleteOffsets = async ({ admin }: ShareStage): Promise<number | undefined> =>
+  (await admin.send(1, DeleteShareGroupOffsets, { groupId, topics: [{ topicName: TOPIC }] }))?.responses[0]?.errorCode;
+
+describe('during a reset', () => {
+  /** Resolves to the error codes of both requests. */
+  function duringReset(stage: ShareStage, request: () => Promise<number | undefined>): Promise<unknown> {
+    delay(stage, ListOffsets, 1_000);
+    return Promise.all([stage.reset(1), stage.cluster.time.sleep(500).then(request)]);
+  }
+
+  test.each([
+    ['the group', deleteGroup],
+    ['its offsets', deleteOffsets],
+  ])('a deletion of %s leaves no offset', (_, remove) =>
+    onShareStage(async (stage) => {
+      expect(await duringReset(stage, () => remove(stage))).toEqual([NONE, NONE]);
+      expect(await stage.startOffset()).toBe(-1);
+    }),
+  );
+
+  test('no member can join', () =>
+    onShareStage(async (stage) => {
+      expect(await duringReset(stage, () => stage.heartbeat('a', 0))).toEqual([
+        NONE,
+        ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+      ]);
+      expect(await (await stage.member('a')).fetch()).toBe('1-2');
+    }));
+});
+
+test('resets that wait for an unavailable share coordinator fail in time, and let members join', () =>
+  onShareStage(async (stage) => {
+    stage.cluster.kill(stage.cluster.brokers[1]);
+    await stage.member('a');
+    const resets = Promise.all([stage.reset(1), stage.reset(2)]);
+    await stage.cluster.time.sleep(500);
+    expect(await stage.heartbeat('b', 0)).toBe(NONE);
+    expect(await resets).toEqual([ErrorCode.COORDINATOR_NOT_AVAILABLE, ErrorCode.COORDINATOR_NOT_AVAILABLE]);
   }));
 
-test('offsets that are deleted during a reset do not return', () =>
-  simulate({ seed: 1, configs }, async (cluster) => {
-    const startOffset = await duringReset(cluster, async (client, coordinator) => {
-      const response = await client.send(coordinator, DeleteShareGroupOffsets, {
-        groupId,
-        topics: [{ topicName: TOPIC }],
-      });
-      expect(response?.responses).toMatchObject([{ errorCode: ErrorCode.NONE }]);
-    });
-    expect(startOffset).toBe(-1);
-  }));
+describe('a leader with the open session of another member', () => {
+  async function acceptAndLeave(stage: ShareStage): Promise<void> {
+    const former = await stage.member('former');
+    await former.fetch();
+    expect(await former.acknowledge(ACCEPT, 0, 2)).toBe(NONE);
+    await stage.heartbeat('former', -1);
+  }
 
-test('a member can join only after a reset', () =>
-  simulate({ seed: 1, configs }, async (cluster) => {
-    const request = { groupId, memberId: 'member', memberEpoch: 0, subscribedTopicNames: [TOPIC] };
-    const startOffset = await duringReset(cluster, async (client, coordinator) => {
-      const join = () => client.send(coordinator, ShareGroupHeartbeat, request);
-      expect(await join()).toMatchObject({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS });
-      expect(await client.retry(join)).toMatchObject({ errorCode: ErrorCode.NONE });
-    });
-    expect(startOffset).toBe(1);
-  }));
+  test.each([
+    ['a deletion', deleteGroup],
+    ['a reset', (stage: ShareStage) => stage.reset(0)],
+  ])('delivers all records again after %s', (_, change) =>
+    onShareStage(async (stage) => {
+      await acceptAndLeave(stage);
+      expect(await change(stage)).toBe(NONE);
+      expect(await (await stage.member('new')).fetch()).toBe('0-2');
+    }),
+  );
+
+  test('does not store the position of a deleted group in the next one', () =>
+    onShareStage(async (stage) => {
+      await acceptAndLeave(stage);
+      await deleteGroup(stage);
+      await stage.admin.produce(0, 'd');
+      const member = await stage.member('new');
+      delay(stage, ReadShareGroupStateSummary, 500);
+      await member.fetch();
+      await member.acknowledge(ACCEPT, 3);
+      expect(await member.fetch()).toBe('0-3');
+    }));
+
+  test('keeps its locks if nothing has changed', () =>
+    onShareStage(async (stage) => {
+      const first = await stage.member('first');
+      await first.fetch();
+      for (const offset of [0, 1, 2]) {
+        expect(await (await stage.member(`other-${offset}`)).fetch()).toBe('');
+        expect(await first.acknowledge(ACCEPT, offset)).toBe(NONE);
+      }
+    }));
+});
+
+describe('rejected records reach the dead-letter topic', () => {
+  const name = 'dlq.orders';
+  const create = (stage: ShareStage): Promise<void> =>
+    stage.createTopic(name, 1, [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }]);
+  const choose = (stage: ShareStage): Promise<void> => stage.configure('errors.deadletterqueue.topic.name', name);
+
+  async function countLater({ cluster, admin }: ShareStage): Promise<number | undefined> {
+    await cluster.time.sleep(20_000);
+    const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp: -1 }] }];
+    const leader = cluster.image.topics.partition(name, 0)?.leader ?? -1;
+    return (await admin.send(leader, ListOffsets, { replicaId: -1, topics }))?.topics[0]?.partitions[0]?.offset;
+  }
+
+  test.each([
+    ['nothing', () => Promise.resolve(NONE), ''],
+    ['a reset', (stage: ShareStage) => stage.reset(1), '1-2'],
+    ['a deletion', deleteGroup, '0-2'],
+  ])('once, if the last consumer closes and %s follows', (_, change, delivered) =>
+    onShareStage(async (stage) => {
+      await create(stage);
+      await choose(stage);
+      const member = await stage.member('a');
+      await member.fetch();
+      delay(stage, Produce, 3_000);
+      for (const offset of [0, 1, 2]) await member.acknowledge(REJECT, offset);
+      member.client.close();
+      await stage.heartbeat('a', -1);
+      expect(await change(stage)).toBe(NONE);
+      const next = await stage.member('b');
+      expect(await countLater(stage)).toBe(3);
+      expect(await next.fetch()).toBe(delivered);
+      expect(await countLater(stage)).toBe(3);
+    }),
+  );
+
+  test('if its automatic creation is slow', () =>
+    onShareStage(async (stage) => {
+      const { network, controller, time } = stage.cluster;
+      await choose(stage);
+      const member = await stage.member('a');
+      await member.fetch();
+      network.separate(stage.leader.host, [controller.host]);
+      await member.acknowledge(REJECT, 0, 2);
+      await time.sleep(6_000);
+      network.heal();
+      expect(await countLater(stage)).toBe(3);
+    }));
+
+  test('if the group has fetched during the slow update with that config', () =>
+    onShareStage(async (stage) => {
+      const { network, controller, time } = stage.cluster;
+      await create(stage);
+      await stage.createTopic('deleted', 3);
+      const member = await stage.member('a');
+      await member.fetch();
+      network.separate(stage.leader.host, [controller.host]);
+      // Answers the leader's waiting fetch, so that the next two changes arrive together.
+      await stage.createTopic('other', 1);
+      await stage.admin.send(1, DeleteTopics, { topicNames: ['deleted'], timeoutMs: 1_000 }, 5);
+      await choose(stage);
+      const synced = time.sleep(6_000);
+      stage.leader.fs.slowSync = (path) => (path.includes('__cluster_metadata') ? undefined : synced);
+      network.heal();
+      for (let count = 0; count < 10; count++) await member.fetch();
+      expect(await member.acknowledge(REJECT, 0, 2)).toBe(NONE);
+      expect(await countLater(stage)).toBe(3);
+    }));
+});
