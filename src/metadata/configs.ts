@@ -92,6 +92,7 @@ export class ConfigsDelta {
   }
 
   apply(): Configs {
+    if (this.#drafts.size === 0) return this.#before;
     return this.#before.with([...this.#drafts.values()].map(({ resource, values }) => [resource, values] as const));
   }
 

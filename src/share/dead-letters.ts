@@ -25,8 +25,8 @@ export interface DeadLettersOptions {
   readonly image: () => MetadataImage;
   readonly settingsOf: (groupId: string) => GroupSettings;
   readonly rulesOf: (topic: string) => DeadLetterRules;
-  /** Resolves when this broker knows the topic, or its creation has failed. */
-  readonly createTopic: (topic: string) => Promise<unknown>;
+  /** Resolves when this broker knows the topic, or to the error code if its creation has failed. */
+  readonly createTopic: (topic: string) => Promise<number | undefined>;
   readonly leaders: Pick<Leaders, 'append'>;
   readonly retries: Retries;
   readonly counts: { written: number; failed: number };
@@ -39,7 +39,7 @@ const CAUSES = {
   'delivery limit': 'Offset delivery count exceeded the threshold.',
 } as const;
 
-const NOT_CREATED = 'it could not be created';
+const NOT_CREATED = 'it was not created in time';
 
 /** The size of a batch header, and the maximum size that lengths and deltas add to a record with its headers. */
 const BATCH_OVERHEAD_BYTES = 61;
@@ -68,6 +68,7 @@ export async function writeDeadLetters(
   };
   // The end of the share partition is no reason to stop: after a reset, no stored state lists these records.
   const isLeader = (): boolean => source.leader.checkEpoch(-1) === ErrorCode.NONE && !retries.isClosed;
+  if (!isLeader()) return false;
   const problem = await retries.run(
     () => topicProblem(options, topic),
     (reason) => reason === NOT_CREATED && isLeader(),
@@ -102,7 +103,8 @@ async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions,
     return `its name must start with '${namePrefix}' (errors.deadletterqueue.topic.name.prefix)`;
   if (!exists() && !createsTopics)
     return 'it does not exist, and errors.deadletterqueue.auto.create.topics.enable is false';
-  if (!exists()) await createTopic(topic);
+  const errorCode = exists() ? undefined : await createTopic(topic);
+  if (errorCode !== undefined && !isRetriable(errorCode)) return `it could not be created: ${errorName(errorCode)}`;
   if (!exists()) return NOT_CREATED;
   return rulesOf(topic).isEnabled ? undefined : 'its config errors.deadletterqueue.group.enable is false';
 }

@@ -30,7 +30,12 @@ export class GroupOperations {
 
   /** Runs `change` after the earlier operations. Resolves to a retriable failure instead if they take too long. */
   run<T>(groupId: string, change: () => Promise<T>): Promise<T | Failure> {
-    const earlier = within(this.#clock, MAX_WAIT_MS, Promise.allSettled(this.#pending.get(groupId) ?? []), undefined);
+    const earlier = within(
+      this.#clock,
+      MAX_WAIT_MS,
+      Promise.allSettled([...(this.#pending.get(groupId) ?? [])]),
+      undefined,
+    );
     return this.track(
       groupId,
       earlier.then<T | Failure>((ended) => (ended === undefined ? BUSY : change())),

@@ -37,8 +37,8 @@ export interface GroupStateOptions {
   readonly persister: Persister;
   readonly leaders: Pick<Leaders, 'endOffset'>;
   readonly image: () => MetadataImage;
-  /** Called when the stored state of an empty group was replaced or deleted. */
-  readonly onReplaced: (groupId: string) => void;
+  /** Called when the stored state of a partition of an empty group was replaced or deleted. */
+  readonly onReplaced: (key: ShareKey) => void;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -179,7 +179,6 @@ export class GroupState {
       offsets.get(partitionText(topicId, partition)) ?? UNSET;
     const failures = await this.#initialize(groupId, work, offsetOf, 'replace');
     await this.#endInitialization(ask, groupId, work, failures);
-    this.#options.onReplaced(groupId);
     const responses = wanted.map(({ topicName, partitions }) => {
       const topicId = topics.byName(topicName)?.id ?? ZERO_UUID;
       const resultOf = (id: string): Failure => (offsets.has(id) ? (failures.get(id) ?? SUCCESS) : UNKNOWN);
@@ -244,6 +243,7 @@ export class GroupState {
         startOffset,
       };
       const result = isFailed(stored) || isKept ? stored : await persister.request('initialize', key, given);
+      if (progress === 'replace') this.#options.onReplaced(key);
       if (isFailed(result)) failures.set(id, failure(result.errorCode, result.errorMessage));
     });
     return failures;
@@ -299,10 +299,11 @@ export class GroupState {
     if ('errorCode' in work) return work;
     const results = new Map(work.topics.map(({ topicId }) => [topicId, SUCCESS]));
     await this.#forEachPartition(work.topics, async (topicId, partition) => {
-      const result = await this.#options.persister.request('delete', { groupId, topicId, partition }, {});
+      const key = { groupId, topicId, partition };
+      const result = await this.#options.persister.request('delete', key, {});
+      this.#options.onReplaced(key);
       if (isFailed(result)) results.set(topicId, failure(result.errorCode));
     });
-    this.#options.onReplaced(groupId);
     const topicIds = [...results].filter(([, result]) => !isFailed(result)).map(([topicId]) => topicId);
     const answer = await ask('endShareDeletion', { groupId, topicIds });
     return typeof answer === 'number' ? failure(answer) : results;

@@ -15,6 +15,7 @@ import { LedPartitions } from './partition/led-partitions.ts';
 import type { RecordCounts } from './partition/share-partition.ts';
 import { Retries } from './retries.ts';
 import type { GroupSettings } from './settings.ts';
+import type { ShareKey } from './share-key.ts';
 import { noOpPersister, persister } from './state/persister.ts';
 import { ShareCoordinator, type CoordinatorSettings, type StateTopic } from './state/share-coordinator.ts';
 
@@ -39,8 +40,11 @@ export interface ShareOptions {
   readonly image: () => MetadataImage;
   readonly replicas: Pick<Replicas, 'leader' | 'remoteTier'>;
   readonly stateTopic: StateTopic;
-  /** Resolves when this broker knows the topic, or its creation has failed. */
-  readonly createTopic: (name: string, configs?: Readonly<Record<string, string>>) => Promise<unknown>;
+  /** Resolves when this broker knows the topic, or its creation has failed: to the error code by its name. */
+  readonly createTopic: (
+    name: string,
+    configs?: Readonly<Record<string, string>>,
+  ) => Promise<ReadonlyMap<string, number>>;
   readonly peersFor: (clientId: string) => Peers;
   readonly buffers: Buffers;
   /** The clock for locks and records. */
@@ -105,7 +109,7 @@ export class Share {
     const deadLetters = {
       ...{ image, settingsOf, leaders, retries, clock, logger },
       rulesOf: settings.deadLetterRulesOf,
-      createTopic: (name: string) => createTopic(name, DEAD_LETTER_CONFIGS),
+      createTopic: async (name: string) => (await createTopic(name, DEAD_LETTER_CONFIGS)).get(name),
       counts: this.#deadLetterCounts,
       remoteTier: () => replicas.remoteTier,
     };
@@ -119,7 +123,7 @@ export class Share {
       counts: this.#counts,
       clock,
     });
-    const forget = (groupId: string): void => partitions.forget(groupId);
+    const forget = (key: ShareKey): void => partitions.forget(key);
     const sessions = new ShareSessions({
       maxSessions: settings.maxSessions,
       onLeft: (groupId, memberId) => partitions.release(groupId, memberId),

@@ -83,6 +83,8 @@ export class LedPartition {
   #stored: StoredState | undefined;
   #ended: Failure | undefined;
   #isAbandoned = false;
+  /** Whether deliveries wait for the check of the stored state, because the group has had no session. */
+  #isInDoubt = false;
   /** The write of the start offset that `share.auto.offset.reset` has given. */
   #storingStart: Promise<Failure> | undefined;
   /** In the order of their arrival. */
@@ -134,7 +136,8 @@ export class LedPartition {
   /** Whether `deliver` may find records. */
   get hasRecords(): boolean {
     const state = this.#state;
-    if (state === undefined || this.#isReading || this.#hasMissedEpoch || !state.canAcquire) return false;
+    if (state === undefined || this.#isReading || this.#isInDoubt || this.#hasMissedEpoch || !state.canAcquire)
+      return false;
     const { nextOffset } = state;
     return nextOffset < this.leader.endFor(this.#settings().isolation) || nextOffset < this.leader.logStartOffset;
   }
@@ -188,8 +191,9 @@ export class LedPartition {
 
   /** Must be called when a session begins to use the partition. Its member may belong to a group that was reset or created again. */
   join(): void {
+    this.#isInDoubt ||= this.#isAbandoned;
     this.#isAbandoned = false;
-    this.#checkStored();
+    void this.#checkStored();
   }
 
   /** Ends the partition when its dead letters are written, unless a session joins before. */
@@ -198,8 +202,11 @@ export class LedPartition {
     if (this.#state?.hasDeadLetters !== true) this.end(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER));
   }
 
-  #checkStored(): void {
-    if (this.#services.storesState && this.#ended === undefined) this.#stored?.check();
+  async #checkStored(): Promise<void> {
+    if (this.#services.storesState && this.#ended === undefined) await this.#stored?.check();
+    if (!this.#isInDoubt) return;
+    this.#isInDoubt = false;
+    this.#wakeLater();
   }
 
   end(reason: Failure): void {
@@ -228,9 +235,11 @@ export class LedPartition {
     const stored = await this.#withoutLost(read, leaderEpoch);
     if (isFailed(stored)) return this.end(clientFailure(stored));
     const { stateBatches } = stored;
-    const target = (this.#stored = new StoredState(persister, this.key, stored, (reason) => this.end(reason)));
+    const target = (this.#stored = new StoredState(persister, this.key, { ...stored, leaderEpoch }, (reason) =>
+      this.end(reason),
+    ));
     const store: SharePartitionOptions['store'] = (state) =>
-      target.write(extended(state, { leaderEpoch, dataEpoch: this.leader.leaderEpoch }));
+      target.write(extended(state, { dataEpoch: this.leader.leaderEpoch }));
     const { offsetReset } = this.#settings();
     const startOffset = stored.startOffset === UNSET ? await this.#resetOffset(offsetReset) : stored.startOffset;
     if (typeof startOffset !== 'number') return this.end(startOffset);
@@ -249,7 +258,7 @@ export class LedPartition {
       writeDeadLetters: async (ranges) => {
         const isDone = await writeDeadLetters(this, ranges);
         // An operator can delete a group without members meanwhile.
-        if (this.#isAbandoned) this.#checkStored();
+        if (this.#isAbandoned) void this.#checkStored();
         return isDone;
       },
       onAvailable: () => (this.#isAbandoned ? this.abandon() : this.#wakeLater()),

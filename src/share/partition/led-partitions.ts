@@ -56,14 +56,13 @@ export class LedPartitions {
     for (const partition of this.#groups.get(groupId)?.values() ?? []) partition.abandon();
   }
 
-  /** The group's next request loads the stored state, which an operator may have changed. */
-  forget(groupId: string): void {
-    for (const partition of this.#groups.get(groupId)?.values() ?? [])
-      partition.end(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+  /** The next request loads the stored state, which an operator may have changed. */
+  forget(key: ShareKey): void {
+    this.get(key)?.end(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER));
   }
 
   forgetAll(): void {
-    for (const groupId of this.#groups.keys()) this.forget(groupId);
+    for (const { key } of this.all()) this.forget(key);
   }
 
   #awaitBeforeLoad(id: string, writing: Promise<void>): void {

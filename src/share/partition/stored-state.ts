@@ -1,8 +1,8 @@
 import { extended } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { failure, isFailed, type Failure } from '../failure.ts';
+import { failure, isFailed, SUCCESS, type Failure } from '../failure.ts';
 import type { ShareKey } from '../share-key.ts';
-import type { Persister } from '../state/persister.ts';
+import { COORDINATOR_ERRORS, type Persister } from '../state/persister.ts';
 import type { StateArguments, StateResult } from '../state/state-requests.ts';
 import { clientFailure } from './share-partition.ts';
 
@@ -16,50 +16,59 @@ const FENCING: ReadonlySet<number> = new Set([
 
 const REPLACED = failure(ErrorCode.NOT_LEADER_OR_FOLLOWER);
 
+type Epochs = Pick<StateArguments['write'], 'stateEpoch' | 'leaderEpoch'>;
+type Progress = Pick<StateResult, 'startOffset' | 'stateBatches'>;
+
+/** The offset after the last record that has a state. No write lowers it. */
+const endOf = ({ startOffset, stateBatches }: Progress): number =>
+  stateBatches.reduce((end, { lastOffset }) => Math.max(end, lastOffset + 1), startOffset);
+
 /** The state at the share coordinator that a leader has loaded and writes. */
 export class StoredState {
   readonly #persister: Persister;
   readonly #key: ShareKey;
-  readonly #stateEpoch: number;
+  readonly #epochs: Epochs;
   readonly #onFenced: (reason: Failure) => void;
-  /** The highest start offset that the coordinator has confirmed. No write lowers it. */
-  #startOffset: number;
-  #checking: Promise<void> | undefined;
-  #isReplaced = false;
+  /** The highest end that the coordinator has confirmed. */
+  #endOffset: number;
+  #checking: Promise<Failure> | undefined;
+  /** The result of the last check. */
+  #checked = SUCCESS;
 
-  constructor(persister: Persister, key: ShareKey, loaded: StateResult, onFenced: (reason: Failure) => void) {
+  constructor(persister: Persister, key: ShareKey, loaded: Progress & Epochs, onFenced: (reason: Failure) => void) {
     this.#persister = persister;
     this.#key = key;
-    this.#stateEpoch = loaded.stateEpoch;
-    this.#startOffset = loaded.startOffset;
+    this.#epochs = { stateEpoch: loaded.stateEpoch, leaderEpoch: loaded.leaderEpoch };
+    this.#endOffset = endOf(loaded);
     this.#onFenced = onFenced;
   }
 
-  async write(state: Omit<StateArguments['write'], 'stateEpoch'>): Promise<Failure> {
-    if (this.#checking !== undefined) await this.#checking;
-    if (this.#isReplaced) return REPLACED;
-    const result = clientFailure(
-      await this.#persister.request('write', this.#key, extended(state, { stateEpoch: this.#stateEpoch })),
-    );
+  async write(state: Omit<StateArguments['write'], keyof Epochs>): Promise<Failure> {
+    const checked = this.#checking !== undefined || isFailed(this.#checked) ? await this.check() : SUCCESS;
+    if (isFailed(checked)) return checked;
+    const result = clientFailure(await this.#persister.request('write', this.#key, extended(state, this.#epochs)));
     if (FENCING.has(result.errorCode)) this.#onFenced(result);
-    else if (!isFailed(result)) this.#startOffset = Math.max(this.#startOffset, state.startOffset);
+    else if (!isFailed(result)) this.#endOffset = Math.max(this.#endOffset, endOf(state));
     return result;
   }
 
   /**
-   * Finds out whether an operator has replaced the state. Writes wait for the result: a group that was deleted and created again
-   * repeats its state epochs, so the coordinator would accept the former position.
+   * Finds out whether an operator has replaced the state. Writes wait for the result, and repeat a check that had no answer: a group
+   * that was deleted and created again repeats its state epochs, so the coordinator would accept the former position.
    */
-  check(): void {
-    this.#checking ??= this.#compare().finally(() => (this.#checking = undefined));
+  async check(): Promise<Failure> {
+    if (this.#checked === REPLACED) return REPLACED;
+    this.#checked = await (this.#checking ??= this.#compare());
+    this.#checking = undefined;
+    if (this.#checked === REPLACED) this.#onFenced(REPLACED);
+    return this.#checked;
   }
 
-  async #compare(): Promise<void> {
-    const startOffset = this.#startOffset;
-    const stored = await this.#persister.request('summary', this.#key, { leaderEpoch: 0 });
-    if (!isFailed(stored) && stored.stateEpoch === this.#stateEpoch && stored.startOffset >= startOffset) return;
-    // Without an answer, the next load decides.
-    this.#isReplaced = true;
-    this.#onFenced(REPLACED);
+  async #compare(): Promise<Failure> {
+    const endOffset = this.#endOffset;
+    const { stateEpoch, leaderEpoch } = this.#epochs;
+    const stored = await this.#persister.request('read', this.#key, { leaderEpoch });
+    if (COORDINATOR_ERRORS.has(stored.errorCode)) return clientFailure(stored);
+    return !isFailed(stored) && stored.stateEpoch === stateEpoch && endOf(stored) >= endOffset ? SUCCESS : REPLACED;
   }
 }

@@ -7,7 +7,7 @@ import {
   DeleteTopics,
   ListOffsets,
   Produce,
-  ReadShareGroupStateSummary,
+  ReadShareGroupState,
 } from '../../../src/wire/messages/index.ts';
 import { ACCEPT, REJECT } from '../../kit/share-member.ts';
 import { TOPIC } from './client.ts';
@@ -87,10 +87,23 @@ describe('a leader with the open session of another member', () => {
       await deleteGroup(stage);
       await stage.admin.produce(0, 'd');
       const member = await stage.member('new');
-      delay(stage, ReadShareGroupStateSummary, 500);
+      delay(stage, ReadShareGroupState, 500);
       await member.fetch();
       await member.acknowledge(ACCEPT, 3);
       expect(await member.fetch()).toBe('0-3');
+    }));
+
+  test('keeps its locks during an outage of the share coordinator', () =>
+    onShareStage(async (stage) => {
+      const { network, brokers, time } = stage.cluster;
+      await stage.configure('share.record.lock.duration.ms', '60000');
+      const [first, second] = [await stage.member('first'), await stage.member('second')];
+      await first.fetch();
+      network.separate(stage.leader.host, [brokers[1].host]);
+      await second.fetch();
+      await time.sleep(35_000);
+      network.heal();
+      expect(await first.acknowledge(ACCEPT, 0, 2)).toBe(NONE);
     }));
 
   test('keeps its locks if nothing has changed', () =>
@@ -121,10 +134,13 @@ describe('rejected records reach the dead-letter topic', () => {
     ['nothing', () => Promise.resolve(NONE), ''],
     ['a reset', (stage: ShareStage) => stage.reset(1), '1-2'],
     ['a deletion', deleteGroup, '0-2'],
+    ['a deletion with a reset', (stage: ShareStage) => deleteGroup(stage).then(() => stage.reset(0)), '0-2'],
   ])('once, if the last consumer closes and %s follows', (_, change, delivered) =>
     onShareStage(async (stage) => {
       await create(stage);
       await choose(stage);
+      // Gives the state the same epoch as that of a later group.
+      await stage.reset(0);
       const member = await stage.member('a');
       await member.fetch();
       delay(stage, Produce, 3_000);
@@ -138,6 +154,32 @@ describe('rejected records reach the dead-letter topic', () => {
       expect(await countLater(stage)).toBe(3);
     }),
   );
+
+  test('while the next member starts at the offset of a reset', () =>
+    onShareStage(async (stage) => {
+      await create(stage);
+      await choose(stage);
+      const member = await stage.member('a');
+      await member.fetch();
+      delay(stage, Produce, 3_000);
+      await member.acknowledge(REJECT, 0);
+      member.client.close();
+      await stage.heartbeat('a', -1);
+      await stage.reset(2);
+      expect(await (await stage.member('b')).fetch()).toBe('2-2');
+      expect(await countLater(stage)).toBe(1);
+    }));
+
+  test('or are given up at once if it can never be created', () =>
+    onShareStage(async (stage) => {
+      await stage.createTopic(name.replace('.', '_'), 1);
+      await choose(stage);
+      const member = await stage.member('a');
+      await member.fetch();
+      await member.acknowledge(REJECT, 0);
+      await stage.cluster.time.sleep(1_000);
+      expect(stage.cluster.log.join()).toContain('it could not be created: INVALID_TOPIC_EXCEPTION');
+    }));
 
   test('if its automatic creation is slow', () =>
     onShareStage(async (stage) => {
