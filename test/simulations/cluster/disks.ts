@@ -16,7 +16,8 @@ const WRITE_MS = [10, 300] as const;
 /** A slow disk is busy in some phases, which repeat. Logs then write in the thread pool. */
 const [PHASES, PHASE_MS, BUSY_PERCENT] = [50, 250, 70];
 
-const SEGMENT = /\d\.log\b/;
+/** A temporary segment is empty. */
+const SEGMENT = /\d\.log\b(?!\.tmp)/;
 
 /**
  * Notes the calls that would block the event loop of a node that serves clients: each sync, and each write of records to a busy
