@@ -63,6 +63,8 @@ export interface Broker {
   postponeTimeouts(memberIds: ReadonlySet<string>, byMs: number): void;
   /** Resolves when the coordinators of groups and transactions are loaded, and have appended the records of their current work. */
   coordinatorsIdle(): Promise<void>;
+  /** Whether records of share groups wait for their dead-letter topics. */
+  hasDeadLetters(): boolean;
   /** Runs retention, compaction and the tasks of tiered storage now. Resolves when they are done. */
   cleanLogs(): Promise<void>;
   /** Returns the response that a client with this connection context would get. Both frames are without their size. */

@@ -71,6 +71,10 @@ export class LazyShare implements ShareAccess {
     return this.#share?.figures;
   }
 
+  get hasDeadLetters(): boolean {
+    return this.#share?.hasDeadLetters ?? false;
+  }
+
   load(): Share | Promise<Share> {
     return this.#share ?? this.#import();
   }

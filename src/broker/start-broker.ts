@@ -115,6 +115,7 @@ async function start(
     forConsole: consoleAccess(context, serving),
     replicas,
     tiered,
+    hasDeadLetters: () => serving.coordinators.share.hasDeadLetters,
     postponeTimeouts: (memberIds, byMs) => serving.coordinators.groups.postponeTimeouts(memberIds, byMs),
     coordinatorsIdle: () => serving.coordinators.idle(),
     async cleanLogs() {

@@ -154,6 +154,10 @@ export class Share {
     };
   }
 
+  get hasDeadLetters(): boolean {
+    return [...this.#delivery.partitions.all()].some(({ state }) => state?.hasDeadLetters);
+  }
+
   follow({ topics: { deleted } }: MetadataDelta): void {
     if (deleted.length > 0) this.coordinator.forgetTopics(new Set(deleted.map(({ id }) => id)));
     if (!this.#settings.isEnabled()) this.#forgetAll();

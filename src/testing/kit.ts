@@ -1,7 +1,7 @@
 import { messageOf } from '../base/index.ts';
 import type { OpenConsole } from '../console/index.ts';
 import { missingApis } from '../server/index.ts';
-import { settle } from './access/settling.ts';
+import { letDeadLettersEnd, settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
 import type { Contents } from './api/index.ts';
 import { ContentsError } from './contents/contents-input.ts';
@@ -143,6 +143,7 @@ export class Kit {
       // The requests that faults and pauses have held are appended first, so that their records go too.
       for (const node of nodes.brokerNodes) await node.whileRunning((_, process) => process.appended());
       await untilMarkersAreWritten(nodes, this.activity);
+      await letDeadLettersEnd(nodes);
       await letReplicasCatchUp(nodes);
       const ends = logEnds(nodes).filter(isApplicationTopic);
       await settle(() => uncommitted(nodes, ends));

@@ -340,6 +340,20 @@ describe('dead letters', () => {
     ]);
   });
 
+  test('do not reach the test after `clear`', async () => {
+    const { broker, wire, first } = await withAcquired({ group });
+    await createTopic(wire, 'dlq.jobs', 1, {
+      'errors.deadletterqueue.group.enable': 'true',
+      'max.message.bytes': '500',
+    });
+    await produceTo(wire, 'jobs', batchOf(Array<string>(100).fill('x')));
+    await values(first);
+    await first.acknowledge(REJECT, 3, 102);
+    await broker.clear();
+    await until(async () => (await fetchFrom(wire, 'dlq.jobs', 100)).highWatermark === 100);
+    expect(await broker.records('dlq.jobs')).toHaveLength(0);
+  });
+
   test('have all values of a compressed batch that is larger than one read', async () => {
     const { wire, first } = await withAcquired({ group });
     await createTopic(wire, 'dlq.jobs', 1, { 'errors.deadletterqueue.group.enable': 'true' });

@@ -33,3 +33,13 @@ export function brokerBehind(target: TestTarget, offset: number): string | undef
   const late = target.brokers().find((broker) => broker.image().position.offset < offset);
   return late && `broker ${late.nodeId} has old metadata`;
 }
+
+/** The wait ends without an error, because a dead-letter topic can be unusable, and a running application can go on rejecting. */
+const DEAD_LETTERS_MS = 5_000;
+
+/** Waits for dead letters, which brokers write after the response to a rejection. */
+export async function letDeadLettersEnd(target: TestTarget): Promise<void> {
+  const end = systemClock.elapsed() + DEAD_LETTERS_MS;
+  while (target.brokers().some((broker) => broker.hasDeadLetters()) && systemClock.elapsed() < end)
+    await sleep(systemClock, 1);
+}
