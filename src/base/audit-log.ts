@@ -81,18 +81,15 @@ export class AuditLog {
     this.#write(event);
   }
 
-  /** Writes the events in slices, which can also end at a step without an event. Returns a promise unless the first slice is enough. */
-  writeAll(events: Iterable<AuditEvent | void>): Promise<void> | undefined {
+  /** Writes the events in slices. Returns a promise unless the first slice is enough. */
+  writeAll(events: Iterable<AuditEvent>): Promise<void> | undefined {
     this.#finish();
     this.#unfinished = this.#writing(events);
     return inSlices(this.#clock, this.#unfinished);
   }
 
-  *#writing(events: Iterable<AuditEvent | void>): Work {
-    for (const event of events) {
-      if (event !== undefined) this.#write(event);
-      yield;
-    }
+  *#writing(events: Iterable<AuditEvent>): Work {
+    for (const event of events) yield this.#write(event);
   }
 
   /** Writes the remaining lines of `writeAll`, so that they precede later events and a shutdown. */

@@ -123,8 +123,6 @@ interface Draft {
 export class ClientQuotasDelta {
   readonly #before: ClientQuotas;
   readonly #drafts = new Map<string, Draft>();
-  /** Updated for each record, because the records of a large change arrive in several turns, while `apply` has only one. */
-  readonly #changed = new Map<string, ClientQuota>();
 
   constructor(before: ClientQuotas) {
     this.#before = before;
@@ -137,11 +135,11 @@ export class ClientQuotasDelta {
     let draft = this.#drafts.get(id);
     if (draft === undefined) this.#drafts.set(id, (draft = { entity, changes: new Map() }));
     draft.changes.set(key, remove ? undefined : value);
-    this.#changed.set(id, this.#applied(draft));
   }
 
   apply(): ClientQuotas {
-    return this.#before.with(this.#changed);
+    const changed = [...this.#drafts].map(([id, draft]) => [id, this.#applied(draft)] as const);
+    return this.#before.with(new Map(changed));
   }
 
   #applied({ entity, changes }: Draft): ClientQuota {

@@ -74,7 +74,7 @@ export function autoTopics(services: {
     const response = await send(topics, client);
     if (client === undefined || audit === undefined) return response;
     const changes = [...createdTopics.read({ topics }, response, cluster.image())];
-    const created = changes.filter((change) => change?.errorCode === ErrorCode.NONE);
+    const created = changes.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
     await audit.writeAll(auditEvents('AutoCreateTopics', created, client));
     return response;
   };

@@ -71,15 +71,15 @@ export const accessChanges: readonly ChangeReader[] = [
     }
   }),
 
-  changesOf(AlterUserScramCredentials, function* ({ deletions, upsertions }, { results }) {
-    const codeOf = yield* codesBy(results, ({ user }) => user);
-    for (const [operation, credentials] of Object.entries({ deleted: deletions, set: upsertions }))
-      for (const { name, mechanism } of credentials)
-        yield {
-          resource: `User:${name}`,
-          errorCode: codeOf(name),
-          details: [[nameOfCode(ScramMechanism, mechanism), operation]],
-        };
+  changesOf(AlterUserScramCredentials, ({ deletions, upsertions }, { results }) => {
+    const codeOf = codesBy(results, ({ user }) => user);
+    return Object.entries({ deleted: deletions, set: upsertions }).flatMap(([operation, credentials]) =>
+      credentials.map(({ name, mechanism }): Change => ({
+        resource: `User:${name}`,
+        errorCode: codeOf(name),
+        details: [[nameOfCode(ScramMechanism, mechanism), operation]],
+      })),
+    );
   }),
 
   changesOf(CreateDelegationToken, (_, { errorCode, tokenId, principalType, principalName }) => [

@@ -5,7 +5,7 @@ import { OffsetCommit, Produce, type OffsetCommitRequest, type ProduceRequest } 
 import type { ConnectionContext } from '../connections/connection-context.ts';
 import type { RequestContext, Route } from '../route.ts';
 import { accessChanges } from './access-changes.ts';
-import type { Change, Changes } from './change.ts';
+import type { Change } from './change.ts';
 import { configChanges } from './config-changes.ts';
 import { offsetChanges } from './offset-changes.ts';
 import { OffsetResets } from './offset-resets.ts';
@@ -76,25 +76,23 @@ export function audited(
 }
 
 /** @param action the name of the API */
-export function* auditEvents(action: string, changes: Changes, context: RequestContext): Generator<AuditEvent | void> {
-  for (const change of changes) yield change === undefined ? undefined : eventOf(action, change, context);
-}
-
-function eventOf(
+export function* auditEvents(
   action: string,
-  { resource, errorCode, details }: Change,
+  changes: Iterable<Change>,
   { connection, clientId }: RequestContext,
-): AuditEvent {
-  const isUndecided = UNDECIDED.includes(errorCode);
-  const isOk = errorCode === ErrorCode.NONE;
-  return {
-    kind: !isOk && !isUndecided ? 'refusal' : (KINDS.get(action) ?? 'change'),
-    action,
-    resource,
-    principal: principalText(connection.principal),
-    address: connection.clientAddress,
-    client: clientId ?? undefined,
-    result: isOk ? 'ok' : isUndecided ? 'unknown' : errorName(errorCode as number),
-    details,
-  };
+): Generator<AuditEvent> {
+  for (const { resource, errorCode, details } of changes) {
+    const isUndecided = UNDECIDED.includes(errorCode);
+    const isOk = errorCode === ErrorCode.NONE;
+    yield {
+      kind: !isOk && !isUndecided ? 'refusal' : (KINDS.get(action) ?? 'change'),
+      action,
+      resource,
+      principal: principalText(connection.principal),
+      address: connection.clientAddress,
+      client: clientId ?? undefined,
+      result: isOk ? 'ok' : isUndecided ? 'unknown' : errorName(errorCode as number),
+      details,
+    };
+  }
 }

@@ -1,4 +1,4 @@
-import type { AuditDetails, Work } from '../../base/index.ts';
+import type { AuditDetails } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
 
@@ -10,19 +10,16 @@ export interface Change {
   readonly details?: AuditDetails;
 }
 
-/** Computed while the lines are written in slices. A step without a change only allows a pause. */
-export type Changes = Iterable<Change | void>;
-
 /** Lists the changes of the requests of one API. */
 export interface ChangeReader {
   readonly apiKey: number;
   /** @param response empty if the request got none */
-  readonly read: (request: unknown, response: unknown, image: MetadataImage) => Changes;
+  readonly read: (request: unknown, response: unknown, image: MetadataImage) => Iterable<Change>;
 }
 
 export function changesOf<Q extends Message, P extends Message>(
   { request }: MessagePair<Q, P>,
-  read: (request: Infer<Q>, response: Partial<Input<P>>, image: MetadataImage) => Changes,
+  read: (request: Infer<Q>, response: Partial<Input<P>>, image: MetadataImage) => Iterable<Change>,
 ): ChangeReader {
   return {
     apiKey: request.apiKey,
@@ -35,15 +32,11 @@ export interface Result {
 }
 
 /** Returns a function that finds the error code of a result by its key. */
-export function* codesBy<R extends Result>(
+export function codesBy<R extends Result>(
   results: readonly R[] | undefined,
   keyOf: (result: R) => string | null | undefined,
-): Work<(key: string) => number | undefined> {
-  const codes = new Map<string | null | undefined, number>();
-  for (const each of results ?? []) {
-    codes.set(keyOf(each), each.errorCode ?? ErrorCode.NONE);
-    yield;
-  }
+): (key: string) => number | undefined {
+  const codes = new Map(results?.map((each) => [keyOf(each), each.errorCode ?? ErrorCode.NONE]));
   return (key) => codes.get(key);
 }
 

@@ -3,7 +3,7 @@ import { LOG_LEVELS } from '../../base/index.ts';
 import { clientMetricsConfigs, groupConfigs, HIDDEN, isSecretConfig, topicConfigs } from '../../config/index.ts';
 import { ConfigResourceType } from '../../metadata/index.ts';
 import { AlterClientQuotas, AlterConfigs, IncrementalAlterConfigs } from '../../wire/messages/index.ts';
-import { changesOf, codesBy, nameOfCode, type ChangeReader, type Changes, type Result } from './change.ts';
+import { changesOf, codesBy, nameOfCode, type Change, type ChangeReader, type Result } from './change.ts';
 
 /** By the code of an operation of IncrementalAlterConfigs: SET, DELETE, APPEND, SUBTRACT. */
 const OPERATION_SIGNS = ['', '', '+', '-'];
@@ -39,24 +39,22 @@ function resourceText({ resourceType, resourceName }: Resource): string {
   return `${type.charAt(0).toUpperCase()}${type.slice(1)}:${resourceName || '<default>'}`;
 }
 
-function* alteredConfigs(
+function alteredConfigs(
   request: {
     readonly resources: readonly (Resource & { readonly resourceType: number; readonly configs: readonly Config[] })[];
     readonly validateOnly: boolean;
   },
   { responses }: { readonly responses?: readonly (Resource & Result)[] | undefined },
-): Changes {
-  if (request.validateOnly) return;
-  const codeOf = yield* codesBy(responses, resourceText);
-  for (const each of request.resources)
-    yield {
-      resource: resourceText(each),
-      errorCode: codeOf(resourceText(each)),
-      details: each.configs.map((config) => [
-        config.name + (OPERATION_SIGNS[config.configOperation ?? 0] ?? ''),
-        config.configOperation === DELETE ? null : shownValue(each.resourceType, config),
-      ]),
-    };
+): Change[] {
+  const codeOf = codesBy(responses, resourceText);
+  return (request.validateOnly ? [] : request.resources).map((each) => ({
+    resource: resourceText(each),
+    errorCode: codeOf(resourceText(each)),
+    details: each.configs.map((config) => [
+      config.name + (OPERATION_SIGNS[config.configOperation ?? 0] ?? ''),
+      config.configOperation === DELETE ? null : shownValue(each.resourceType, config),
+    ]),
+  }));
 }
 
 type Entity = readonly { readonly entityType?: string | undefined; readonly entityName?: string | null | undefined }[];
@@ -70,14 +68,12 @@ const entityText = (entity: Entity = []): string =>
 export const configChanges: readonly ChangeReader[] = [
   changesOf(AlterConfigs, alteredConfigs),
   changesOf(IncrementalAlterConfigs, alteredConfigs),
-  changesOf(AlterClientQuotas, function* ({ entries, validateOnly }, response) {
-    if (validateOnly) return;
-    const codeOf = yield* codesBy(response.entries, ({ entity }) => entityText(entity));
-    for (const { entity, ops } of entries)
-      yield {
-        resource: `Quota:${entityText(entity)}`,
-        errorCode: codeOf(entityText(entity)),
-        details: ops.map(({ key, value, remove }) => [key, remove ? null : value]),
-      };
+  changesOf(AlterClientQuotas, ({ entries, validateOnly }, response) => {
+    const codeOf = codesBy(response.entries, ({ entity }) => entityText(entity));
+    return (validateOnly ? [] : entries).map(({ entity, ops }) => ({
+      resource: `Quota:${entityText(entity)}`,
+      errorCode: codeOf(entityText(entity)),
+      details: ops.map(({ key, value, remove }) => [key, remove ? null : value]),
+    }));
   }),
 ];

@@ -33,9 +33,9 @@ export const offsetChanges: readonly ChangeReader[] = [
     ),
   ),
 
-  changesOf(DeleteGroups, function* ({ groupsNames }, { results }) {
-    const codeOf = yield* codesBy(results, ({ groupId }) => groupId);
-    for (const groupId of groupsNames) yield { resource: `Group:${groupId}`, errorCode: codeOf(groupId) };
+  changesOf(DeleteGroups, ({ groupsNames }, { results }) => {
+    const codeOf = codesBy(results, ({ groupId }) => groupId);
+    return groupsNames.map((groupId) => ({ resource: `Group:${groupId}`, errorCode: codeOf(groupId) }));
   }),
 
   changesOf(AlterShareGroupOffsets, ({ groupId, topics }, { errorCode, responses }) =>
@@ -49,13 +49,12 @@ export const offsetChanges: readonly ChangeReader[] = [
     ),
   ),
 
-  changesOf(DeleteShareGroupOffsets, function* ({ groupId, topics }, { errorCode, responses }) {
-    const codeOf = yield* codesBy(responses, ({ topicName }) => topicName);
-    for (const { topicName } of topics)
-      yield {
-        resource: `Group:${groupId}`,
-        errorCode: failure(errorCode) ?? codeOf(topicName),
-        details: [['topic', topicName]],
-      };
+  changesOf(DeleteShareGroupOffsets, ({ groupId, topics }, { errorCode, responses }) => {
+    const codeOf = codesBy(responses, ({ topicName }) => topicName);
+    return topics.map(({ topicName }) => ({
+      resource: `Group:${groupId}`,
+      errorCode: failure(errorCode) ?? codeOf(topicName),
+      details: [['topic', topicName]],
+    }));
   }),
 ];

@@ -18,21 +18,19 @@ import { shownValue } from './config-changes.ts';
 
 const UNCLEAN_ELECTION = 1;
 
-export const createdTopics = changesOf(CreateTopics, function* ({ topics, validateOnly }, response) {
-  if (validateOnly) return;
-  const codeOf = yield* codesBy(response.topics, ({ name }) => name);
-  for (const { name, numPartitions, replicationFactor, assignments, configs } of topics)
-    yield {
-      resource: `Topic:${name}`,
-      errorCode: codeOf(name),
-      details: [
-        ...Object.entries({
-          partitions: assignments.length || numPartitions,
-          replicationFactor: assignments[0]?.brokerIds.length ?? replicationFactor,
-        }).filter(([, count]) => count !== -1),
-        ...configs.map((each) => [each.name, shownValue(ConfigResourceType.topic, each)] as const),
-      ],
-    };
+export const createdTopics = changesOf(CreateTopics, ({ topics, validateOnly }, response) => {
+  const codeOf = codesBy(response.topics, ({ name }) => name);
+  return (validateOnly ? [] : topics).map(({ name, numPartitions, replicationFactor, assignments, configs }) => ({
+    resource: `Topic:${name}`,
+    errorCode: codeOf(name),
+    details: [
+      ...Object.entries({
+        partitions: assignments.length || numPartitions,
+        replicationFactor: assignments[0]?.brokerIds.length ?? replicationFactor,
+      }).filter(([, count]) => count !== -1),
+      ...configs.map((each) => [each.name, shownValue(ConfigResourceType.topic, each)] as const),
+    ],
+  }));
 });
 
 export const topicChanges: readonly ChangeReader[] = [
@@ -46,11 +44,13 @@ export const topicChanges: readonly ChangeReader[] = [
     );
   }),
 
-  changesOf(CreatePartitions, function* ({ topics, validateOnly }, { results }) {
-    if (validateOnly) return;
-    const codeOf = yield* codesBy(results, ({ name }) => name);
-    for (const { name, count } of topics)
-      yield { resource: `Topic:${name}`, errorCode: codeOf(name), details: [['partitions', count]] };
+  changesOf(CreatePartitions, ({ topics, validateOnly }, { results }) => {
+    const codeOf = codesBy(results, ({ name }) => name);
+    return (validateOnly ? [] : topics).map(({ name, count }) => ({
+      resource: `Topic:${name}`,
+      errorCode: codeOf(name),
+      details: [['partitions', count]],
+    }));
   }),
 
   changesOf(DeleteRecords, ({ topics }, response) =>
