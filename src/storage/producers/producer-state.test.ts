@@ -136,6 +136,15 @@ describe('the first batch of a transaction that was verified with its coordinato
     expect(overlapping(false)).toMatchObject({ kind: 'refused', errorCode: ErrorCode.INVALID_TXN_STATE });
   });
 
+  test('stays verified if a marker of an earlier epoch is repeated meanwhile', () => {
+    const { kit, log } = producing();
+    const guard = log.producerChecks.startVerification({ ...next, raisesEpochs: true });
+    const marker = kit.marker(next.producerId, next.producerEpoch - 1, 'COMMIT');
+    expect(log.append(marker, { leaderEpoch: 0, origin: 'coordinator' }).kind).toBe('appended');
+    const batch = kit.batch(['a'], { ...next, isTransactional: true });
+    expect(log.append(batch, { leaderEpoch: 0, origin: 'client', verification: { guard } }).kind).toBe('appended');
+  });
+
   test('is rejected without verification if its epoch is outdated', () => {
     const { kit, log } = producing();
     append(log, kit.batch(['a'], { ...next, isTransactional: true }));

@@ -141,12 +141,12 @@ export class ProducerStates {
   }
 
   /**
-   * Whether the batch is the marker of the transaction before the one being verified: with transactions v2, a marker already has
-   * the epoch of the next transaction (UnifiedLog.updateProducers).
+   * Whether the batch is the marker of a transaction before the one being verified: with transactions v2, a marker already has
+   * the epoch of the next transaction (UnifiedLog.updateProducers). A repeated marker can have a lower one.
    */
   #isVerifyingNext({ isControl, producerId, producerEpoch }: RecordBatch): boolean {
     const guard = this.#guards.get(producerId);
-    return isControl && guard?.raisesEpochs === true && guard.producerEpoch === producerEpoch;
+    return isControl && guard?.raisesEpochs === true && guard.producerEpoch >= producerEpoch;
   }
 
   #entryFor(producerId: number): ProducerEntry {
