@@ -204,7 +204,10 @@ class Simulation {
   }
 }
 
-test.each(Array.from({ length: SEEDS }, (_, i) => i + 1))(
+/** The last leader finds an acknowledgement that its predecessor has not counted. */
+const UNCOUNTED_SEED = 155;
+
+test.each([...new Set([...Array.from({ length: SEEDS }, (_, i) => i + 1), UNCOUNTED_SEED])])(
   'every record is accepted or a dead letter, and none is delivered after its confirmation (seed %i)',
   async (seed) => {
     const simulation = new Simulation(seed);
