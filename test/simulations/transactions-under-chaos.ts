@@ -521,14 +521,17 @@ export class TransactionsUnderChaos {
         });
       };
       if (left.size === 0) written('');
-      for (const name of [...left]) this.#send(() => this.#mark(marker, epoch, name, () => written(name)));
+      // A broker refuses a marker of protocol 1 that its repetition has overtaken (LateMarkers). The cluster simulation tests that.
+      const isRefused = (): boolean => marker.clientTransactionVersion < 2 && left.size === 0;
+      for (const name of [...left]) this.#send(() => this.#mark(marker, epoch, name, isRefused, () => written(name)));
     }
   }
 
-  #mark(marker: Marker, epoch: number, name: string, written: () => void): void {
-    if (this.#silenced.has(epoch)) return;
+  #mark(marker: Marker, epoch: number, name: string, isRefused: () => boolean, written: () => void): void {
+    if (this.#silenced.has(epoch) || isRefused()) return;
     // Delays the marker, as when a starting leader rejects it: the next transaction may have started by then.
-    if (this.#isChaotic && this.random.below(4) > 0) return this.#send(() => this.#mark(marker, epoch, name, written));
+    if (this.#isChaotic && this.random.below(4) > 0)
+      return this.#send(() => this.#mark(marker, epoch, name, isRefused, written));
     const index = Number(name.slice(name.lastIndexOf('-') + 1));
     const partition = name.startsWith(GROUPS_TOPIC) ? this.offsets : this.partitions[index];
     const errorCode = partition?.mark(marker, epoch) ?? NONE;
