@@ -7,12 +7,12 @@ import { failure, isFailed, type Failure } from '../failure.ts';
 import type { GroupSettings } from '../settings.ts';
 import type { ShareKey } from '../share-key.ts';
 import type { Persister } from '../state/persister.ts';
-import { MAX_COUNT } from '../state/state-batches.ts';
 import { UNSET, type StateResult } from '../state/state-requests.ts';
 import type { AcquiredRange, Demand } from './acquiring.ts';
 import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
 import {
   clientFailure,
+  MAX_COUNT,
   SharePartition,
   type DeadRange,
   type RecordCounts,

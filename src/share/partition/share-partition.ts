@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { failure, isFailed, SUCCESS, type Failure } from '../failure.ts';
 import type { GroupSettings } from '../settings.ts';
-import { combineBatches, DeliveryState, MAX_COUNT, type StateBatch } from '../state/state-batches.ts';
+import { combineBatches, DeliveryState, type StateBatch } from '../state/state-batches.ts';
 import type { StateArguments } from '../state/state-requests.ts';
 import {
   acknowledgementRefusal,
@@ -47,6 +47,8 @@ export interface ReadBatches {
   readonly aborted: readonly OffsetRange[];
 }
 
+/** The stored count is an int32; compaction can remove more offsets. */
+export const MAX_COUNT = 2 ** 31 - 1;
 const TYPE_NAMES = Object.keys(AcknowledgeType) as (keyof typeof AcknowledgeType)[];
 
 /**

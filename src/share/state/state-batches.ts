@@ -9,9 +9,6 @@ export const DeliveryState = {
   archived: 4,
 } as const;
 
-/** The stored count of completed offsets is an int32; compaction can remove more offsets. */
-export const MAX_COUNT = 2 ** 31 - 1;
-
 /** Consecutive offsets with the same state and delivery count. */
 export interface StateBatch {
   readonly firstOffset: number;

@@ -9,7 +9,7 @@ import {
 } from '../../wire/messages/logs/index.ts';
 import { failure, type Failure } from '../failure.ts';
 import { keyText, type ShareKey } from '../share-key.ts';
-import { combineBatches, DeliveryState, MAX_COUNT } from './state-batches.ts';
+import { combineBatches } from './state-batches.ts';
 import {
   EMPTY_RESULT,
   failedResult,
@@ -221,10 +221,7 @@ function partitionStep(
       // The epoch of a new leader is stored, so that the earlier leader can write no more.
       const { leaderEpoch } = request.arguments;
       const isKnown = leaderEpoch === stored.leaderEpoch;
-      return {
-        result: { ...EMPTY_RESULT, ...value },
-        records: isKnown ? [] : [change({ leaderEpoch, deliveryCompleteCount: recounted(value) })],
-      };
+      return { result: { ...EMPTY_RESULT, ...value }, records: isKnown ? [] : [change({ leaderEpoch })] };
     }
     case 'write': {
       const { dataEpoch, startOffset, deliveryCompleteCount } = request.arguments;
@@ -237,17 +234,6 @@ function partitionStep(
       return value.startOffset === UNSET ? { result: { ...EMPTY_RESULT, isFirstWrite: true }, records } : done(records);
     }
   }
-}
-
-/** A leader does not count an acknowledgement whose write it has taken for failed. Its successor may have nothing left to write. */
-function recounted({ stateBatches, deliveryCompleteCount }: DeepReadonly<ShareSnapshotValue>): number {
-  if (deliveryCompleteCount === UNSET) return UNSET;
-  const stored = stateBatches
-    .filter(
-      ({ deliveryState }) => deliveryState === DeliveryState.acknowledged || deliveryState === DeliveryState.archived,
-    )
-    .reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0);
-  return Math.max(deliveryCompleteCount, Math.min(stored, MAX_COUNT));
 }
 
 function initialize(
