@@ -91,7 +91,7 @@ export class LogServer {
     if (isValid && !this.#isClosed && !this.#admits(request, wanted)) return OTHER_CLUSTER;
     const storing = this.#readers.untilStored();
     if (storing !== undefined) await storing;
-    // A candidate commits a batch before its own disk has it. The broker would repeat its request without a pause.
+    // A candidate commits a batch before its own disk has it. After an empty response, the broker would fetch in a busy loop.
     const writing = this.#options.store.log.untilReadable(wanted.fetchOffset);
     if (writing !== undefined) await within(this.#options.clock, maxWaitMs, writing, undefined);
     const answer = (): PartitionAnswer =>

@@ -40,7 +40,7 @@ export interface ShareOptions {
   readonly image: () => MetadataImage;
   readonly replicas: Pick<Replicas, 'leader' | 'remoteTier'>;
   readonly stateTopic: StateTopic;
-  /** Resolves when this broker knows the topic, or its creation has failed: to the error code by its name. */
+  /** Resolves when this broker knows the topic, or its creation has failed. The result has the error codes by topic. */
   readonly createTopic: (
     name: string,
     configs?: Readonly<Record<string, string>>,

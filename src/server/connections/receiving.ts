@@ -53,7 +53,7 @@ export function receiveInto(receiver: Receiver, accepted: Socket): Socket {
   return socket.pause();
 }
 
-/** Such a socket reads the client's end also while it is paused. Closing it then would drop the requests that wait for their turn. */
+/** A TLS socket emits 'end' even while it is paused. Closing it then would drop the requests that wait for their turn. */
 function closeAfterPause(socket: Socket): void {
   const closeIfEnded = (): void => {
     if (socket.readableEnded && !socket.isPaused()) socket.end();

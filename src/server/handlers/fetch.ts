@@ -171,7 +171,7 @@ function isComplete(outcomes: readonly Outcome[], { minBytes, session, isolation
     if (outcome.kind !== 'records') return true;
     const { plan, replica } = outcome;
     bytes += plan.sizeInBytes;
-    // A plan ends below its limit if the next batch does not fit. Only a throttled one is empty without earlier records.
+    // A plan ends below its limit if the next batch does not fit. A throttled follower has no bytes, and must wait.
     if (bytes > 0 && plan.endOffset < replica.endFor(isolation)) return true;
   }
   return !isWaiting || bytes >= minBytes;

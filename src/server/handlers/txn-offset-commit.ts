@@ -57,9 +57,9 @@ async function commit(
 
   const kind = membershipOf(context.version);
   const batch = { producerId, producerEpoch, baseSequence: -1, raisesEpochs: kind === 'add' };
-  const isVerified = membership.isNeeded(kind);
+  const needsVerification = membership.isNeeded(kind);
   const verification = (): VerificationGuard | undefined =>
-    isVerified ? leader.log.producerChecks.startVerification(batch) : undefined;
+    needsVerification ? leader.log.producerChecks.startVerification(batch) : undefined;
   const guard = verification();
   if (guard !== undefined) {
     const partitions = new Map([[groups.topic, new Set([partition])]]);

@@ -7,6 +7,7 @@ import { failure, isFailed, type Failure } from '../failure.ts';
 import type { GroupSettings } from '../settings.ts';
 import type { ShareKey } from '../share-key.ts';
 import type { Persister } from '../state/persister.ts';
+import { endOfBatches } from '../state/state-batches.ts';
 import { UNSET, type StateResult } from '../state/state-requests.ts';
 import type { AcquiredRange, Demand } from './acquiring.ts';
 import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
@@ -54,7 +55,7 @@ export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords
 
 /** The offset from which a stored state describes records that the log has lost, if any. Consumers find it in the same way (KIP-320). */
 function firstLostOffset(stored: StateResult, { log, epochStartOffset }: PartitionLeader): number | undefined {
-  const statesEnd = stored.stateBatches.reduce((end, { lastOffset }) => Math.max(end, lastOffset + 1), 0);
+  const statesEnd = endOfBatches(stored.stateBatches, 0);
   const { endOffset } = log.endOffsetForEpoch(stored.dataEpoch);
   // Without an epoch, a start offset beyond the log proves no loss, because an operator can set one.
   if (endOffset === UNSET) return statesEnd > log.logEndOffset ? epochStartOffset : undefined;

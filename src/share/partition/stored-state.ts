@@ -3,6 +3,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import { failure, isFailed, SUCCESS, type Failure } from '../failure.ts';
 import type { ShareKey } from '../share-key.ts';
 import { COORDINATOR_ERRORS, type Persister } from '../state/persister.ts';
+import { endOfBatches } from '../state/state-batches.ts';
 import type { StateArguments, StateResult } from '../state/state-requests.ts';
 import { clientFailure } from './share-partition.ts';
 
@@ -20,8 +21,7 @@ type Epochs = Pick<StateArguments['write'], 'stateEpoch' | 'leaderEpoch'>;
 type Progress = Pick<StateResult, 'startOffset' | 'stateBatches'>;
 
 /** The offset after the last record that has a state. No write lowers it. */
-const endOf = ({ startOffset, stateBatches }: Progress): number =>
-  stateBatches.reduce((end, { lastOffset }) => Math.max(end, lastOffset + 1), startOffset);
+const endOf = ({ startOffset, stateBatches }: Progress): number => endOfBatches(stateBatches, startOffset);
 
 /** The state at the share coordinator that a leader has loaded and writes. */
 export class StoredState {

@@ -39,6 +39,10 @@ export function combineBatches(batches: readonly StateBatch[], startOffset: numb
   return runs[0] ?? [];
 }
 
+/** The offset after the last batch, but at least `startOffset`. */
+export const endOfBatches = (batches: readonly StateBatch[], startOffset: number): number =>
+  batches.reduce((end, { lastOffset }) => Math.max(end, lastOffset + 1), startOffset);
+
 /** Merges two sorted lists, each without overlaps. */
 function overlay(ones: readonly StateBatch[], others: readonly StateBatch[]): StateBatch[] {
   const result: StateBatch[] = [];
