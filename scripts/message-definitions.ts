@@ -82,6 +82,13 @@ const withDataEpoch = new Set([
 ]);
 /** Apache Kafka numbers its tags from 0, and ignores unknown ones. */
 const DATA_EPOCH: JsonField = { name: 'DataEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000, default: -1 };
+/** Ottla also adds `StateId` to these, with this default. */
+const withStateId = new Map([
+  ['WriteShareGroupStateRequest', -1],
+  ['ReadShareGroupStateResponse', -1],
+  ['ShareSnapshotValue', 0],
+]);
+const STATE_ID: JsonField = { name: 'StateId', type: 'int64', taggedVersions: '0+', tag: 15_001 };
 /** Ottla adds this to a PartitionRecord. */
 const COMPLETE_SINCE: JsonField = { name: 'CompleteSinceEpoch', type: 'int32', taggedVersions: '0+', tag: 15_000 };
 /** Ottla adds these to each topic of a TransactionLogValue. */
@@ -102,7 +109,9 @@ const POSITIONS: readonly JsonField[] = [
 
 function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
   const has = (field: string): boolean => fields.some(({ name }) => name === field);
-  if (withDataEpoch.has(message) && has('StartOffset')) return [DATA_EPOCH];
+  const noStateId = withStateId.get(message);
+  if (withDataEpoch.has(message) && has('StartOffset'))
+    return noStateId === undefined ? [DATA_EPOCH] : [DATA_EPOCH, { ...STATE_ID, default: noStateId }];
   if (message === 'PartitionRecord') return [COMPLETE_SINCE];
   return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
 }

@@ -137,6 +137,14 @@ export const differences: readonly Difference[] = [
     reason: 'a group should get new records at the offsets of lost ones',
   },
   {
+    where: /Share/,
+    path: /\.stateId$/,
+    what: 'ReadShareGroupState: tagged fields',
+    apache: 'none',
+    ottla: 'the id of the state, which Apache Kafka ignores',
+    reason: 'a group that is created again should not get the position of the deleted one',
+  },
+  {
     where: /^DescribeConfigs v\d other resources: this broker/,
     path: /configs\.(advertised\.listeners|listeners|listener\.security\.protocol\.map|controller\.[a-z.]+|log\.dirs?|node\.id|broker\.id|process\.roles)\.(value|configSource|synonyms)/,
     what: 'DescribeConfigs: listeners, log directories and controllers of a broker',

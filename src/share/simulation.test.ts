@@ -117,7 +117,11 @@ class Simulation {
 
   #elect(): SharePartition {
     const leaderEpoch = ++this.#leaderEpoch;
-    const { startOffset, stateBatches } = this.coordinator.request({ api: 'read', key, arguments: { leaderEpoch } });
+    const { startOffset, stateBatches, stateId } = this.coordinator.request({
+      api: 'read',
+      key,
+      arguments: { leaderEpoch },
+    });
     return new SharePartition({
       ...{ startOffset, stateBatches, clock: this.#clock, onAvailable: () => undefined },
       counts: { acquired: 0, accept: 0, release: 0, reject: 0, renew: 0, gap: 0, expired: 0 },
@@ -127,7 +131,7 @@ class Simulation {
           this.coordinator.request({
             api: 'write',
             key,
-            arguments: { ...state, stateEpoch: 1, dataEpoch: 0, leaderEpoch },
+            arguments: { ...state, stateEpoch: 1, stateId, dataEpoch: 0, leaderEpoch },
           });
         if (this.#isCalm || this.#below(8) > 0) return this.#later(40, write);
         // The request is lost, or arrives when the leader has given up.
@@ -204,7 +208,10 @@ class Simulation {
   }
 }
 
-test.each(Array.from({ length: SEEDS }, (_, i) => i + 1))(
+/** The last leader finds an acknowledgement that its predecessor has not counted. */
+const UNCOUNTED_SEED = 155;
+
+test.each([...new Set([...Array.from({ length: SEEDS }, (_, i) => i + 1), UNCOUNTED_SEED])])(
   'every record is accepted or a dead letter, and none is delivered after its confirmation (seed %i)',
   async (seed) => {
     const simulation = new Simulation(seed);

@@ -7,19 +7,18 @@ import { failure, isFailed, type Failure } from '../failure.ts';
 import type { GroupSettings } from '../settings.ts';
 import type { ShareKey } from '../share-key.ts';
 import type { Persister } from '../state/persister.ts';
-import { endOfBatches } from '../state/state-batches.ts';
-import { UNSET, type StateResult } from '../state/state-requests.ts';
+import { UNSET } from '../state/state-requests.ts';
 import type { AcquiredRange, Demand } from './acquiring.ts';
+import { withoutLostRecords } from './lost-records.ts';
 import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
 import {
   clientFailure,
-  MAX_COUNT,
   SharePartition,
   type DeadRange,
   type RecordCounts,
   type SharePartitionOptions,
 } from './share-partition.ts';
-import { sizeOf, Spans } from './spans.ts';
+import { sizeOf } from './spans.ts';
 import { StoredState } from './stored-state.ts';
 
 /** Provides the buffers that hold records until they are sent. */
@@ -52,15 +51,6 @@ export interface SizeLimit extends Pick<ReadRange, 'maxBytes' | 'minOneBatch'> {
 }
 
 export const NO_DELIVERY: Delivery = { records: Buffer.alloc(0), acquiredRecords: [], count: 0 };
-
-/** The offset from which a stored state describes records that the log has lost, if any. Consumers find it in the same way (KIP-320). */
-function firstLostOffset(stored: StateResult, { log, epochStartOffset }: PartitionLeader): number | undefined {
-  const statesEnd = endOfBatches(stored.stateBatches, 0);
-  const { endOffset } = log.endOffsetForEpoch(stored.dataEpoch);
-  // Without an epoch, a start offset beyond the log proves no loss, because an operator can set one.
-  if (endOffset === UNSET) return statesEnd > log.logEndOffset ? epochStartOffset : undefined;
-  return Math.max(stored.startOffset, statesEnd) > endOffset ? endOffset : undefined;
-}
 
 /** The result of a read from disk or remote storage, for the next request. */
 interface ReadAhead extends Pick<ReadRange, 'from' | 'isolation'> {
@@ -233,7 +223,8 @@ export class LedPartition {
     const { leaderEpoch } = this.leader;
     await earlierWrites;
     const read = await persister.request('read', this.key, { leaderEpoch });
-    const stored = await this.#withoutLost(read, leaderEpoch);
+    if (this.#ended !== undefined) return;
+    const stored = await withoutLostRecords(persister, this.key, { ...read, leaderEpoch }, this.leader);
     if (isFailed(stored)) return this.end(clientFailure(stored));
     const { stateBatches } = stored;
     const target = (this.#stored = new StoredState(persister, this.key, { ...stored, leaderEpoch }, (reason) =>
@@ -256,42 +247,12 @@ export class LedPartition {
       stateBatches,
       settings: () => this.#settings(),
       store,
-      writeDeadLetters: async (ranges) => {
-        const isDone = await writeDeadLetters(this, ranges);
-        // An operator can delete a group without members meanwhile.
-        if (this.#isAbandoned) void this.#checkStored();
-        return isDone;
-      },
+      writeDeadLetters: (ranges) => writeDeadLetters(this, ranges),
       onAvailable: () => (this.#isAbandoned ? this.abandon() : this.#wakeLater()),
       counts,
       clock,
     });
     this.#wakeLater();
-  }
-
-  /** Forgets the states of records that the log has lost, because they would apply to the new records at their offsets. */
-  async #withoutLost(stored: StateResult, leaderEpoch: number): Promise<StateResult> {
-    const end = this.#ended === undefined ? firstLostOffset(stored, this.leader) : undefined;
-    if (end === undefined) return stored;
-    const { persister } = this.#services;
-    const { stateEpoch, dataEpoch } = stored;
-    const startOffset = Math.min(stored.startOffset, end);
-    const stateBatches = stored.stateBatches
-      .filter(({ firstOffset }) => firstOffset < end)
-      .map((batch) => ({ ...batch, lastOffset: Math.min(batch.lastOffset, end - 1) }));
-    // A write can neither lower the start offset nor remove a state.
-    const emptied = await persister.request('initialize', this.key, { stateEpoch, dataEpoch, startOffset });
-    if (isFailed(emptied)) return emptied;
-    const spans = new Spans(startOffset, stateBatches);
-    const kept = {
-      stateEpoch,
-      leaderEpoch,
-      dataEpoch,
-      stateBatches,
-      startOffset: spans.startOffset,
-      deliveryCompleteCount: Math.min(spans.completeCount, MAX_COUNT),
-    };
-    return { ...(await persister.request('write', this.key, kept)), ...kept };
   }
 
   async #resetOffset(reset: GroupSettings['offsetReset']): Promise<number | Failure> {

@@ -28,7 +28,7 @@ export interface SharePartitionOptions {
   readonly settings: () => GroupSettings;
   /** Stores changes at the share coordinator. */
   readonly store: (
-    state: Omit<StateArguments['write'], 'stateEpoch' | 'leaderEpoch' | 'dataEpoch'>,
+    state: Pick<StateArguments['write'], 'startOffset' | 'deliveryCompleteCount' | 'stateBatches'>,
   ) => Promise<Failure>;
   /** Resolves to whether the records are dealt with: written to the dead-letter topic, or given up. */
   readonly writeDeadLetters: (ranges: readonly DeadRange[]) => Promise<boolean>;
@@ -47,8 +47,6 @@ export interface ReadBatches {
   readonly aborted: readonly OffsetRange[];
 }
 
-/** The stored count is an int32; compaction can remove more offsets. */
-export const MAX_COUNT = 2 ** 31 - 1;
 const TYPE_NAMES = Object.keys(AcknowledgeType) as (keyof typeof AcknowledgeType)[];
 
 /**
@@ -72,7 +70,7 @@ export class SharePartition {
     this.#writer = new StateWriter((batches) =>
       store({
         startOffset: spans.startOffset,
-        deliveryCompleteCount: Math.min(spans.completeCount, MAX_COUNT),
+        deliveryCompleteCount: spans.completeCount,
         stateBatches: combineBatches(batches, spans.startOffset),
       }),
     );

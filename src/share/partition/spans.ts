@@ -1,4 +1,4 @@
-import { DeliveryState, type StateBatch } from '../state/state-batches.ts';
+import { DeliveryState, isFinal, MAX_COUNT, type StateBatch } from '../state/state-batches.ts';
 
 /** Offsets from `firstOffset` to `lastOffset`, both inclusive. */
 export interface OffsetRange {
@@ -28,8 +28,6 @@ export const isAvailable = ({ deliveryState }: Span): boolean => deliveryState =
 /** Whether the records are locked, and no acknowledgement of them is being written. */
 export const isLocked = ({ deliveryState, nextState }: Span): boolean =>
   deliveryState === DeliveryState.acquired && nextState === undefined;
-
-const isFinal = (state: number): boolean => state === DeliveryState.acknowledged || state === DeliveryState.archived;
 
 /** The states of all offsets from the start offset to the end offset of a share partition, in order and without gaps. */
 export class Spans {
@@ -71,7 +69,7 @@ export class Spans {
   get completeCount(): number {
     let count = 0;
     for (const span of this.#spans) if (isFinal(span.nextState ?? span.deliveryState)) count += sizeOf(span);
-    return count;
+    return Math.min(count, MAX_COUNT);
   }
 
   /** The lowest offset that can be acquired; the end offset if all before it are taken. */

@@ -9,6 +9,12 @@ export const DeliveryState = {
   archived: 4,
 } as const;
 
+export const isFinal = (state: number): boolean =>
+  state === DeliveryState.acknowledged || state === DeliveryState.archived;
+
+/** The stored count of complete offsets is an int32; compaction can remove more offsets. */
+export const MAX_COUNT = 2 ** 31 - 1;
+
 /** Consecutive offsets with the same state and delivery count. */
 export interface StateBatch {
   readonly firstOffset: number;

@@ -9,10 +9,11 @@ import {
 } from '../../wire/messages/logs/index.ts';
 import { failure, type Failure } from '../failure.ts';
 import { keyText, type ShareKey } from '../share-key.ts';
-import { combineBatches } from './state-batches.ts';
+import { combineBatches, isFinal, MAX_COUNT } from './state-batches.ts';
 import {
   EMPTY_RESULT,
   failedResult,
+  isReplaced,
   UNSET,
   type StateApi,
   type StateArguments,
@@ -136,7 +137,9 @@ function step(
   if ('key' in request) {
     const stored = states.partitions.get(keyText(request.key));
     const error = refusal(request, stored, options);
-    return error === undefined ? partitionStep(request, stored, options, now) : { result: failedResult(error) };
+    if (error !== undefined) return { result: failedResult(error) };
+    if (request.api !== 'initialize') return partitionStep(request, stored, options, now);
+    return initialize(request.key, { ...request.arguments, stateId: states.endOffset + 1 }, stored?.value, now);
   }
   const all = [...states.partitions.values()];
   switch (request.api) {
@@ -183,18 +186,18 @@ function refusal(
     return failure(ErrorCode.INVALID_REQUEST, `${operation} operation on uninitialized share partition not allowed.`);
   }
   if (leaderEpoch < (stored?.leaderEpoch ?? 0)) return failure(ErrorCode.FENCED_LEADER_EPOCH);
-  if (stateEpoch < (stored?.stateEpoch ?? 0)) return failure(ErrorCode.FENCED_STATE_EPOCH);
+  const isOfFormerState = request.api === 'write' && isReplaced(request.arguments.stateId, stored?.value.stateId ?? 0);
+  if (stateEpoch < (stored?.stateEpoch ?? 0) || isOfFormerState) return failure(ErrorCode.FENCED_STATE_EPOCH);
   return partition < partitionCount(topicId) ? undefined : failure(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
 }
 
 function partitionStep(
-  request: PartitionRequest,
+  request: Exclude<PartitionRequest, { api: 'initialize' }>,
   stored: DeepReadonly<Stored> | undefined,
   { updatesPerSnapshot }: StateMachineOptions,
   now: number,
 ): Step {
   const { key } = request;
-  if (request.api === 'initialize') return initialize(key, request.arguments, stored?.value, now);
   if (stored === undefined) return { result: { ...EMPTY_RESULT, startOffset: UNSET } };
   const { value } = stored;
   const change = (changes: Partial<ShareUpdateValue>): ShareGroupStateRecord => {
@@ -216,7 +219,7 @@ function partitionStep(
     case 'delete':
       return done([snapshot(key, null)]);
     case 'summary':
-      return { result: { ...EMPTY_RESULT, ...value } };
+      return { result: { ...EMPTY_RESULT, ...value, deliveryCompleteCount: completeCountOf(value) } };
     case 'read': {
       // The epoch of a new leader is stored, so that the earlier leader can write no more.
       const { leaderEpoch } = request.arguments;
@@ -236,9 +239,20 @@ function partitionStep(
   }
 }
 
+/**
+ * A leader does not count an acknowledgement whose write it has taken for failed, and its successor may have nothing left to write.
+ * The count of a writer other than Ottla is returned unchanged, as in Apache Kafka.
+ */
+function completeCountOf({ stateBatches, deliveryCompleteCount, dataEpoch }: DeepReadonly<ShareSnapshotValue>): number {
+  if (dataEpoch === UNSET || deliveryCompleteCount === UNSET) return deliveryCompleteCount;
+  const complete = stateBatches.filter(({ deliveryState }) => isFinal(deliveryState));
+  const stored = complete.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0);
+  return Math.max(deliveryCompleteCount, Math.min(stored, MAX_COUNT));
+}
+
 function initialize(
   key: ShareKey,
-  { stateEpoch, dataEpoch, startOffset }: StateArguments['initialize'],
+  { stateEpoch, stateId, dataEpoch, startOffset }: StateArguments['initialize'] & Pick<StateResult, 'stateId'>,
   before: DeepReadonly<ShareSnapshotValue> | undefined,
   now: number,
 ): Step {
@@ -246,6 +260,7 @@ function initialize(
     snapshot(key, {
       snapshotEpoch: before === undefined ? 0 : before.snapshotEpoch + 1,
       stateEpoch,
+      stateId,
       leaderEpoch: 0,
       dataEpoch,
       startOffset,

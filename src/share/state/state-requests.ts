@@ -18,6 +18,7 @@ export interface StateArguments {
   readonly read: { readonly leaderEpoch: number };
   readonly write: {
     readonly stateEpoch: number;
+    readonly stateId: number;
     readonly leaderEpoch: number;
     readonly dataEpoch: number;
     readonly startOffset: number;
@@ -42,6 +43,11 @@ export const STATE_MESSAGES = {
 /** The result of any of the APIs for one partition. Each response has some of these fields. */
 export interface StateResult extends Failure {
   readonly stateEpoch: number;
+  /**
+   * The offset after the record that has initialized the state, because a group that is created again repeats its state epochs.
+   * 0 in a state that Apache Kafka or Ottla 0.1.0 has stored, and UNSET in their messages.
+   */
+  readonly stateId: number;
   readonly leaderEpoch: number;
   /**
    * The leader epoch in which the offsets of the state were taken from the partition's log. Only Ottla stores it. `leaderEpoch`
@@ -59,11 +65,16 @@ export const EMPTY_RESULT: StateResult = {
   errorCode: ErrorCode.NONE,
   errorMessage: null,
   stateEpoch: 0,
+  stateId: UNSET,
   leaderEpoch: 0,
   dataEpoch: UNSET,
   startOffset: 0,
   deliveryCompleteCount: UNSET,
   stateBatches: [],
 };
+
+/** Whether the state was initialized again since a leader has loaded it. False if that is unknown. */
+export const isReplaced = (loadedId: number, storedId: number): boolean =>
+  loadedId !== UNSET && storedId > 0 && storedId !== loadedId;
 
 export const failedResult = (error: Failure): StateResult => ({ ...EMPTY_RESULT, ...error });

@@ -26,6 +26,7 @@ export const WriteShareGroupStateRequest = message(
           deliveryCount: int16(),
         }),
         dataEpoch: int32().tagged(15000).default(-1),
+        stateId: int64().tagged(15001).default(-1),
       }),
     }),
   }),

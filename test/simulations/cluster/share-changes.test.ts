@@ -93,6 +93,17 @@ describe('a leader with the open session of another member', () => {
       expect(await member.fetch()).toBe('0-3');
     }));
 
+  test('refuses its acknowledgements after the group was created again', () =>
+    onShareStage(async (stage) => {
+      const former = await stage.member('former');
+      await former.fetch();
+      await former.acknowledge(ACCEPT, 0, 1);
+      await stage.heartbeat('former', -1);
+      expect([await deleteGroup(stage), await stage.reset(0)]).toEqual([NONE, NONE]);
+      expect(await former.acknowledge(ACCEPT, 2)).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      expect(await (await stage.member('new')).fetch()).toBe('0-2');
+    }));
+
   test('keeps its locks during an outage of the share coordinator', () =>
     onShareStage(async (stage) => {
       const { network, brokers, time } = stage.cluster;

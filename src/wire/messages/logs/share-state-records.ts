@@ -33,6 +33,7 @@ export const ShareSnapshotValue = message(
       deliveryCount: int16(),
     }),
     dataEpoch: int32().tagged(15000).default(-1),
+    stateId: int64().tagged(15001).default(0),
   }),
 );
 export type ShareSnapshotValue = Infer<typeof ShareSnapshotValue>;
