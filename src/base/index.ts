@@ -73,6 +73,7 @@ export { Queue } from './queue.ts';
 export { SimulatedClock } from './simulated-clock.ts';
 export { randomUuid, SeededRandom, systemRandom, ZERO_UUID, type Random } from './random.ts';
 export { Rate, type QuotaWindows } from './rate.ts';
+export { Sequence } from './sequence.ts';
 export { sleep, within } from './sleep.ts';
 export { Slots } from './slots.ts';
 export { SpareFiles } from './spare-files.ts';

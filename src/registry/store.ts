@@ -2,7 +2,7 @@
  * The state of the registry, and the only partition of `_schemas`. Other registries may write to the partition too, so the state
  * is brought up to date with it before each read and change.
  */
-import { messageOf, nextTurn, type Clock, type Logger } from '../base/index.ts';
+import { messageOf, nextTurn, Sequence, type Clock, type Logger } from '../base/index.ts';
 import { isKafkaError, type ConsumedRecord } from '../client/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { registryRecordSerializer } from './records.ts';
@@ -42,8 +42,8 @@ export class RegistryStore {
   /** Counts the changes of the state. */
   #revision = 0;
   /** Reads do not wait for changes, whose decisions can take seconds. */
-  readonly #readInTurn = oneAtATime();
-  readonly #changeInTurn = oneAtATime();
+  readonly #reads = new Sequence();
+  readonly #changes = new Sequence();
   /** The read that has not begun yet. All requests that arrive until then share it. */
   #nextRead: Promise<RegistryState> | undefined;
 
@@ -54,7 +54,7 @@ export class RegistryStore {
   /** The state after all committed records. */
   read(): Promise<RegistryState> {
     if (this.#isCurrent()) return Promise.resolve(this.#state);
-    return (this.#nextRead ??= this.#readInTurn(() => {
+    return (this.#nextRead ??= this.#reads.run(() => {
       this.#nextRead = undefined;
       return this.#catchUp();
     }));
@@ -80,7 +80,7 @@ export class RegistryStore {
 
   /** Makes several changes, each on the state after the previous one. No other change can come between them. */
   steps<T>(run: (step: Step) => Promise<T>): Promise<T> {
-    return this.#changeInTurn(() => run((decide) => this.#step(decide)));
+    return this.#changes.run(() => run((decide) => this.#step(decide)));
   }
 
   /**
@@ -195,16 +195,6 @@ export class RegistryStore {
       this.#options.logger.warn(`the record of ${SCHEMAS_TOPIC} at offset ${offset} cannot be read`, { error });
     }
   }
-}
-
-/** Returns a function that starts each work when the one before has ended. */
-function oneAtATime(): <T>(work: () => Promise<T>) => Promise<T> {
-  let last: Promise<unknown> = Promise.resolve();
-  return (work) => {
-    const done = last.then(work);
-    last = done.catch(() => undefined);
-    return done;
-  };
 }
 
 const NO_PRODUCER = { producerId: -1, producerEpoch: -1, isControl: false };

@@ -1,4 +1,4 @@
-import type { Random } from '../../base/index.ts';
+import { Sequence, type Random } from '../../base/index.ts';
 import { bearerLogin } from '../outgoing/bearer-login.ts';
 import type { Login } from '../outgoing/login.ts';
 import { passwordLogin, type Account } from '../outgoing/password-login.ts';
@@ -17,10 +17,10 @@ export class HttpSignIn {
   readonly #mechanisms: SaslMechanisms;
   readonly #random: Random;
   /**
-   * The last password check. Checks run one after the other, because each SCRAM check occupies a thread of Node's pool for
+   * Password checks run one after the other, because each SCRAM check occupies a thread of Node's pool for
    * milliseconds, and file operations need these threads too.
    */
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #checks = new Sequence();
 
   constructor(mechanisms: SaslMechanisms, random: Random) {
     this.#mechanisms = mechanisms;
@@ -36,9 +36,7 @@ export class HttpSignIn {
     const text = Buffer.from(credentials, 'base64').toString('utf8');
     const [, username = '', password = ''] = /^([^:]*):(.*)$/s.exec(text) ?? [];
     if (username === '') return refused('the Authorization header has neither a password nor a token');
-    const result = this.#last.then(() => this.#check({ username, password }));
-    this.#last = result.catch(() => undefined);
-    return result;
+    return this.#checks.run(() => this.#check({ username, password }));
   }
 
   async #check(account: Account): Promise<SignedIn | SignInRefused> {

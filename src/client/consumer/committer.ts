@@ -1,3 +1,4 @@
+import { Sequence } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { commitOffsets, type CommittedOffset, type Membership } from '../admin/group-offsets.ts';
 import type { Client } from '../client.ts';
@@ -29,7 +30,7 @@ export class Committer {
   readonly #source: CommitSource;
   /** The offsets that the coordinator is known to have, by `partitionName`. */
   readonly #stored = new Map<string, number>();
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #commits = new Sequence();
 
   constructor(client: Client, groupId: string, source: CommitSource) {
     this.#client = client;
@@ -49,7 +50,7 @@ export class Committer {
   /** Resolves to the error with which the coordinator refuses an outdated member. Rejects with every other error. */
   commit(timeoutMs = this.#client.timeoutMs): Promise<KafkaError | undefined> {
     const deadline = this.#client.deadline(timeoutMs);
-    const committing = this.#last.then(async () => {
+    return this.#commits.run(async () => {
       for (;;) {
         const offsets = await this.#source.offsets(deadline.leftMs);
         const member = this.#source.membership();
@@ -59,8 +60,6 @@ export class Committer {
         if (refusal?.code !== ErrorCode.STALE_MEMBER_EPOCH || !isNewer) return refusal;
       }
     });
-    this.#last = committing.catch(() => undefined);
-    return committing;
   }
 
   async #send(

@@ -1,4 +1,4 @@
-import { isError, sleep, type Clock } from '../../base/index.ts';
+import { isError, Sequence, sleep, type Clock } from '../../base/index.ts';
 import { NodeClient, NodeUnavailableError, type Connect } from '../../network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
 import type { ActiveController } from './quorum-leader.ts';
@@ -25,7 +25,7 @@ export interface ControllerChannelOptions {
 export class ControllerChannel {
   readonly #options: ControllerChannelOptions;
   #client: NodeClient | undefined;
-  #last: Promise<unknown> = Promise.resolve();
+  readonly #requests = new Sequence();
   #isClosed = false;
   #problem: string | undefined;
 
@@ -42,9 +42,7 @@ export class ControllerChannel {
   send<Q extends Message, P extends Message>(api: MessagePair<Q, P>, body: Input<Q>): Promise<Infer<P>> {
     const { clock, giveUpAfterMs } = this.#options;
     const endsAt = clock.elapsed() + giveUpAfterMs;
-    const sent = this.#last.then(() => this.#sendUntil(endsAt, api, body));
-    this.#last = sent.catch(() => {});
-    return sent;
+    return this.#requests.run(() => this.#sendUntil(endsAt, api, body));
   }
 
   /** Stops waiting for a controller that is no longer the active one, and sends its request to the new one. */

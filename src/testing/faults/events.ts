@@ -1,5 +1,5 @@
 /** The effect `event` of a fault: a change of the cluster or of a group, just before a request is handled. */
-import { messageOf, systemClock, within } from '../../base/index.ts';
+import { messageOf, Sequence, systemClock, within } from '../../base/index.ts';
 import { electLeaders, reassign } from '../../client/index.ts';
 import { partitionFor } from '../../coordinator/index.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../server/index.ts';
@@ -8,7 +8,6 @@ import { spreadMetadata } from '../access/settling.ts';
 import type { FaultEffect } from '../api/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { missingReplicas } from '../nodes/replication.ts';
-import { Sequence } from '../nodes/sequence.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import type { TopicPartition } from './partitions.ts';
 

@@ -1,9 +1,8 @@
 /** Notes which client has written which offsets, and later passes those records to the checks of keys and encodings. */
-import { inSlices, messageOf, systemClock } from '../../base/index.ts';
+import { inSlices, messageOf, Sequence, systemClock } from '../../base/index.ts';
 import type { Topic } from '../../metadata/index.ts';
 import type { Input } from '../../wire/index.ts';
 import { CreatePartitions, Metadata, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
-import { Sequence } from '../nodes/sequence.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import type { Check, CheckContext, Outcome } from './check.ts';
 import type { SeenRequest } from './clients.ts';

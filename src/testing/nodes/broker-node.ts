@@ -1,4 +1,13 @@
-import { assert, isError, sleep, systemClock, systemRandom, type Clock, type FaultHook } from '../../base/index.ts';
+import {
+  assert,
+  isError,
+  Sequence,
+  sleep,
+  systemClock,
+  systemRandom,
+  type Clock,
+  type FaultHook,
+} from '../../base/index.ts';
 import { startBroker, type Broker, type BrokerControls, type NodeSettings } from '../../broker/index.ts';
 import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../object-store/index.ts';
@@ -8,7 +17,6 @@ import type { ClusterBroker } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
 import type { NodeNetwork } from './node-network.ts';
 import { NodeProcess } from './node-process.ts';
-import { Sequence } from './sequence.ts';
 import type { KitSettings } from './settings.ts';
 
 /** The hooks through which a test observes and disturbs its brokers. */

@@ -1,10 +1,9 @@
-import { systemRandom, type Clock } from '../../base/index.ts';
+import { Sequence, systemRandom, type Clock } from '../../base/index.ts';
 import type { CandidateNode, Controller, Environment, NodeSettings } from '../../broker/index.ts';
 import type { ClusterController } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
 import type { NodeNetwork } from './node-network.ts';
 import { NodeProcess } from './node-process.ts';
-import { Sequence } from './sequence.ts';
 import type { KitSettings } from './settings.ts';
 
 export interface ControllerNodeOptions {

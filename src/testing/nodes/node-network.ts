@@ -1,9 +1,8 @@
-import { systemClock } from '../../base/index.ts';
+import { Sequence, systemClock } from '../../base/index.ts';
 import { THIS_BROKER } from '../../metadata/index.ts';
 import { Frames, type Address, type Connect, type Link, type LinkEvents } from '../../network/index.ts';
 import { ConnectionContext } from '../../server/index.ts';
 import type { NodeProcess } from './node-process.ts';
-import { Sequence } from './sequence.ts';
 
 export interface NodeListener {
   readonly process: NodeProcess;

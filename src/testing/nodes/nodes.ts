@@ -1,4 +1,4 @@
-import { assert, holdProcess, systemClock } from '../../base/index.ts';
+import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { inProcessTransport, type Client } from '../../client/index.ts';
 import { formatUrl } from '../../http/index.ts';
@@ -16,7 +16,6 @@ import { Controllers, STORE_ID } from './controllers.ts';
 import { clearLogs, type LogEnd } from './logs.ts';
 import type { SavedDisk } from './node-disk.ts';
 import { NodeNetwork, type NodeListener } from './node-network.ts';
-import { Sequence } from './sequence.ts';
 import { hasMemoryStore, type KitSettings } from './settings.ts';
 
 /** The files and the time of all nodes. */
