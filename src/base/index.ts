@@ -54,6 +54,7 @@ export { holdProcess } from './hold-process.ts';
 export { onHeavyReading } from './heavy-reading.ts';
 export { Histogram } from './histogram.ts';
 export { nodeCrypto, nodeHttp, nodeHttps, nodeZlib } from './lazy-modules.ts';
+export { KeptPorts } from './kept-ports.ts';
 export { listen, probePort, type Listening } from './listen.ts';
 export { withoutAudit, type AuditDetails, type AuditEvent, type AuditLog } from './audit-log.ts';
 export { LOG_LEVELS, LogLevels, ROOT_LOGGER, type LoggerLevel } from './log-levels.ts';

@@ -1,4 +1,11 @@
-import type { Clock, FileSystem, Logger, LoggerLevel, Random } from '../base/index.ts';
+import {
+  type Clock,
+  type FileSystem,
+  type KeptPorts,
+  type Logger,
+  type LoggerLevel,
+  type Random,
+} from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import type { RemoteStorageSettings } from '../config/index.ts';
 import type { GroupEvent } from '../groups/index.ts';
@@ -6,7 +13,7 @@ import type { MetadataImage } from '../metadata/index.ts';
 import type { Connect } from '../network/index.ts';
 import type { ObjectStore } from '../object-store/index.ts';
 import type { Replicas } from '../replication/index.ts';
-import type { ConnectionContext, Interceptor, KeptPorts, OwnRequests } from '../server/index.ts';
+import type { ConnectionContext, Interceptor, OwnRequests } from '../server/index.ts';
 import type { TieredStorage } from '../tiered/index.ts';
 import type { ConsoleAccess } from './console-access.ts';
 import type { CandidateNode } from './controller.ts';
@@ -79,7 +86,8 @@ export interface Broker {
   readonly failed: Promise<Error>;
   /**
    * Stops answering requests, flushes the logs and unlocks the log directories. A second call waits for the first.
-   * @param options.handsOver false if no controller is left that could elect other leaders for the partitions of this broker
+   * @param options.handsOver false if no controller is left that could elect other leaders for the partitions of this broker.
+   * In a second call, it ends the wait for them.
    */
   close(options?: { readonly handsOver?: boolean }): Promise<void>;
 }

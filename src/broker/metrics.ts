@@ -1,4 +1,10 @@
-import { EventLoopDelay, FileSystemFigures, measuredFileSystem, type FileSystem } from '../base/index.ts';
+import {
+  EventLoopDelay,
+  FileSystemFigures,
+  measuredFileSystem,
+  type FileSystem,
+  type KeptPorts,
+} from '../base/index.ts';
 import type { Cluster } from '../metadata/index.ts';
 import {
   health,
@@ -56,7 +62,7 @@ export class BrokerMetrics {
   }
 
   /** Opens the page. Resolves to its port, or undefined if metrics are off or the port is taken. */
-  async show(serving: ServingBroker, later: LaterParts): Promise<number | undefined> {
+  async show(serving: ServingBroker, later: LaterParts, keptPorts: KeptPorts | undefined): Promise<number | undefined> {
     const { listener } = this.#settings;
     if (listener === undefined || this.requests === undefined) return undefined;
     const { nodeId, clock, levels } = this.#context;
@@ -70,6 +76,7 @@ export class BrokerMetrics {
     this.#listener = new MetricsListener({
       listener,
       security: serving.security.http(listener),
+      keptPorts,
       page: () => {
         // Starts the measurement at the first request for the page, because its timer would wake up an idle broker.
         this.#eventLoopDelay.start();

@@ -1,5 +1,6 @@
+import { type KeptPorts } from '../base/index.ts';
 import type { Endpoint } from '../metadata/index.ts';
-import { BufferPool, Listeners, type KeptPorts, type ListenerSecurity } from '../server/index.ts';
+import { BufferPool, Listeners, type ListenerSecurity } from '../server/index.ts';
 import type { BrokerContext } from './context.ts';
 import { connectionLimits } from './effective-configs.ts';
 import { LOGGERS } from './loggers.ts';

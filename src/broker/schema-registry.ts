@@ -1,4 +1,4 @@
-import type { Logger } from '../base/index.ts';
+import { type KeptPorts, type Logger } from '../base/index.ts';
 import type { BrokerAccess, Transport } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../http/index.ts';
 import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
@@ -27,6 +27,7 @@ export interface RegistryListener extends HttpEndpoint {
 
 export interface BrokerRegistryOptions {
   readonly security: HttpSecurity | undefined;
+  readonly keptPorts?: KeptPorts | undefined;
   readonly httpRequest: SendHttpRequest;
   /** Undefined without an authorizer. */
   readonly topicRights: TopicRights | undefined;

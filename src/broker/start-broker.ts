@@ -7,6 +7,7 @@ import type { Broker, BrokerExtras, Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';
 import { consoleAccess } from './console-access.ts';
 import { CurrentConfig, type BrokerContext } from './context.ts';
+import { Handover } from './handover.ts';
 import { joinCluster } from './join-cluster.ts';
 import { loadPartitions } from './load-partitions.ts';
 import { scheduleLogWork, startCleaner } from './log-maintenance.ts';
@@ -53,6 +54,7 @@ async function start(
 ): Promise<Broker> {
   const { nodeId, staticConfig, clock, networkClock, cleanups } = context;
   const { schemaRegistry, candidate } = extras;
+  const keptPorts = extras.controls?.keptPorts;
   if (candidate !== undefined) {
     cleanups.add(() => candidate.close());
     await candidate.ready();
@@ -79,23 +81,20 @@ async function start(
       cluster,
       access,
       security: security.http(schemaRegistry),
+      keptPorts,
       httpRequest: security.httpRequest,
       topicRights: serving.topicRights,
       replicas,
       clusterId: directories.clusterId,
     }));
 
-  let handsOver = true;
-  cleanups.add(() => (handsOver && staticConfig.get('controlled.shutdown.enable') ? serving.leave() : undefined));
+  const handover = new Handover(staticConfig.get('controlled.shutdown.enable') ? serving.leave : undefined);
+  cleanups.add(() => handover.run());
   const snapshots = tiers && (await startSnapshots(context, tiers, { cluster, access }));
 
   let closing: Promise<void> | undefined;
-  const metricsPort = await metrics.show(serving, {
-    candidate,
-    cleaner,
-    snapshots,
-    isShuttingDown: () => closing !== undefined,
-  });
+  const isShuttingDown = (): boolean => closing !== undefined;
+  const metricsPort = await metrics.show(serving, { candidate, cleaner, snapshots, isShuttingDown }, keptPorts);
   // The last log directory can fail while its logs are opened, for example at the limit of open files.
   const failure = storage.failure();
   if (failure !== undefined) throw failure;
@@ -140,7 +139,7 @@ async function start(
     schemaRegistryPort: registry?.port,
     schemaRegistry: registry?.answer,
     close(options = {}) {
-      handsOver = options.handsOver ?? true;
+      if (options.handsOver === false) handover.cancel();
       return (closing ??= cleanups.run());
     },
   };

@@ -1,7 +1,17 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server, type Socket } from 'node:net';
 import { hostname } from 'node:os';
-import { assert, listen, nextTurn, nodeHttp, systemClock, type Clock, type Logger } from '../base/index.ts';
+import {
+  assert,
+  listen,
+  nextTurn,
+  nodeHttp,
+  systemClock,
+  type Clock,
+  type KeptPorts,
+  type Listening,
+  type Logger,
+} from '../base/index.ts';
 import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
@@ -22,6 +32,8 @@ export interface HttpListenerOptions {
   readonly listener: HttpAddress & Pick<HttpEndpoint, 'allowedOrigins'>;
   /** By default, the listener has neither TLS nor users. */
   readonly security?: HttpSecurity | undefined;
+  /** Keeps the port after `close`. Connections are then closed until the next listener of this name opens. */
+  readonly keptPorts?: KeptPorts | undefined;
   /** Maximum number of open connections. A further one replaces the one that has waited longest for its client. */
   readonly maxConnections: number;
   /** Whether a connection stays open for further requests. */
@@ -62,6 +74,7 @@ export class HttpListener {
   readonly #bySocket = new WeakMap<Socket, HttpConnection>();
   #servers: readonly Server[] = [];
   #http: Promise<(socket: Socket) => void> | undefined;
+  #isClosed = false;
 
   constructor(options: HttpListenerOptions) {
     this.#options = options;
@@ -69,21 +82,18 @@ export class HttpListener {
 
   /** Resolves to the port. Rejects with the system's error, such as EADDRINUSE. */
   async open(): Promise<number> {
-    const { name, listener, logger } = this.#options;
-    const create = (): Server =>
-      createServer({ noDelay: true, pauseOnConnect: true }, (socket) => this.#accept(socket));
-    const { port, servers } = await listen(create, listener);
+    const { name, listener, logger, keptPorts } = this.#options;
+    const accept = (socket: Socket): void => this.#accept(socket);
+    if (keptPorts !== undefined)
+      return keptPorts.open(name, accept, (arrived) => bind(name, listener, logger, arrived));
+    const { port, servers } = await bind(name, listener, logger, accept);
     this.#servers = servers;
-    for (const server of servers) {
-      server.on('error', (error) => logger.error(`the listener of ${name} failed`, { error }));
-      // Do not keep the process alive.
-      server.unref();
-    }
     return port;
   }
 
   /** Stops listening and closes all connections. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     const closed = this.#servers.map(
       (server) => new Promise<void>((done) => (server.listening ? server.close(() => done()) : done())),
     );
@@ -92,6 +102,7 @@ export class HttpListener {
   }
 
   #accept(socket: Socket): void {
+    if (this.#isClosed) return void socket.destroy();
     const { name, maxConnections, timeoutMs, clock, logger } = this.#options;
     const connection = new HttpConnection(socket, clock, timeoutMs);
     this.#connections.add(connection);
@@ -220,6 +231,21 @@ export class HttpListener {
       socket.resume();
     };
   }
+}
+
+async function bind(
+  name: string,
+  address: HttpAddress,
+  logger: Logger,
+  accept: (socket: Socket) => void,
+): Promise<Listening> {
+  const listening = await listen(() => createServer({ noDelay: true, pauseOnConnect: true }, accept), address);
+  for (const server of listening.servers) {
+    server.on('error', (error) => logger.error(`the listener of ${name} failed`, { error }));
+    // Do not keep the process alive.
+    server.unref();
+  }
+  return listening;
 }
 
 /** Lets Kafka requests pass after each library, because loading one blocks the event loop for about 20 ms. */

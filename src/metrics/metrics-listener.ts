@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import { HttpListener, type HttpListenerOptions, type HttpSecurity, type PlainResponse } from '../http/index.ts';
+import { HttpListener, type HttpListenerOptions, type PlainResponse } from '../http/index.ts';
 import type { Health } from './health.ts';
 import type { MetricsPage } from './page.ts';
 
@@ -20,9 +20,7 @@ const CONTENTS = `<!doctype html>
 </ul>
 `;
 
-export interface MetricsListenerOptions {
-  readonly listener: HttpListenerOptions['listener'];
-  readonly security?: HttpSecurity | undefined;
+export interface MetricsListenerOptions extends Pick<HttpListenerOptions, 'listener' | 'security' | 'keptPorts'> {
   /** Called on the first scrape. */
   readonly page: () => Promise<MetricsPage>;
   readonly health: () => Health | Promise<Health>;
@@ -40,11 +38,12 @@ export class MetricsListener {
 
   constructor(options: MetricsListenerOptions) {
     this.#options = options;
-    const { listener, security, clock, logger } = options;
+    const { listener, security, keptPorts, clock, logger } = options;
     this.#http = new HttpListener({
       name: 'metrics',
       listener,
       security,
+      keptPorts,
       maxConnections: MAX_CONNECTIONS,
       keepsAlive: false,
       timeoutMs: DEADLINE_MS,

@@ -2,12 +2,13 @@ import {
   HttpListener,
   type HttpClient,
   type HttpEndpoint,
+  type HttpListenerOptions,
   type HttpSecurity,
   type RequestHandler,
 } from '../http/index.ts';
 import type { Registry, RequestHandlerOptions } from './request-handler.ts';
 
-export interface RegistryServerOptions extends RequestHandlerOptions {
+export interface RegistryServerOptions extends RequestHandlerOptions, Pick<HttpListenerOptions, 'keptPorts'> {
   readonly listener: HttpEndpoint;
   readonly security: HttpSecurity | undefined;
   /** The name of this machine for other registries, if the listener is on all interfaces. */
@@ -33,6 +34,7 @@ export class RegistryServer {
       name: 'the schema registry',
       listener: options.listener,
       security: options.security,
+      keptPorts: options.keptPorts,
       maxConnections: MAX_CONNECTIONS,
       timeoutMs: TIMEOUT_MS,
       keepsAlive: true,

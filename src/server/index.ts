@@ -19,7 +19,6 @@ export {
   type ImitationSettings,
 } from './imitation/index.ts';
 export type { ChangeReply, Interceptor, RunRequest } from './interceptor.ts';
-export { KeptPorts } from './connections/kept-ports.ts';
 export type { ListenerSecurity, Requests } from './connections/listener-security.ts';
 export type { AcceptLimits } from './connections/admission.ts';
 export { ListenError, Listeners, type ListenerAddress } from './connections/listener.ts';

@@ -190,8 +190,9 @@ export function* brokerEnded(
   { brokerId, brokerEpoch }: ControllerApis['brokerEnded']['request'],
 ): Work<Decision<Answer<'brokerEnded'>>> {
   const broker = context.image.brokers.get(brokerId);
-  if (broker?.epoch !== brokerEpoch || broker.fenced) return { records: [], response: {} };
+  if (broker?.epoch !== brokerEpoch) return { records: [], response: {} };
   context.sessions.ended(brokerId, { isStopped: true });
+  if (broker.fenced) return { records: [], response: {} };
   context.report(`broker ${brokerId} is fenced: its process has ended`);
   return { records: yield* fence(context, broker), response: {} };
 }

@@ -1,11 +1,10 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { isError, listen, type Clock, type Listening, type Logger } from '../../base/index.ts';
+import { isError, listen, type Clock, type KeptPorts, type Listening, type Logger } from '../../base/index.ts';
 import { Admission, type AcceptLimits, type AcceptRates, type Admitted } from './admission.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { Connection, type ConnectionLimits } from './connection.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import { ConnectionMetrics } from './connection-metrics.ts';
-import type { KeptPorts } from './kept-ports.ts';
 import type { ListenerSecurity } from './listener-security.ts';
 import type { Pipeline } from '../pipeline.ts';
 import { LoopTurn } from './loop-turn.ts';
@@ -60,7 +59,7 @@ export class Listeners {
   readonly #memory: RequestMemory;
   readonly #loopTurn: LoopTurn;
   readonly #keptPorts: KeptPorts | undefined;
-  /** By listener name, without the kept ports. */
+  /** By listener name. The list is empty for a kept port. */
   readonly #servers = new Map<string, readonly Server[]>();
   readonly #connections = new Set<Connection>();
   readonly #handshakes = new Set<Admitted>();
@@ -155,7 +154,10 @@ export class Listeners {
         server.on('error', (error) => this.#logger.error(`listener ${name} failed`, { error }));
       return listening;
     };
-    if (keptPorts !== undefined) return keptPorts.open(name, arrived, bind);
+    if (keptPorts !== undefined) {
+      this.#servers.set(name, []);
+      return keptPorts.open(name, arrived, bind);
+    }
     const listening = await bind(arrived);
     this.#servers.set(name, listening.servers);
     if (this.#closed) this.remove(name);
@@ -182,7 +184,7 @@ export class Listeners {
   /** Stops listening and closes all connections. */
   async close(): Promise<void> {
     this.#closed = true;
-    this.#keptPorts?.hold();
+    for (const name of this.#servers.keys()) this.#keptPorts?.hold(name);
     this.#admission.close();
     const closing = [...this.#servers.values()]
       .flat()

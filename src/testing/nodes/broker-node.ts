@@ -1,6 +1,7 @@
 import {
   assert,
   isError,
+  KeptPorts,
   Sequence,
   sleep,
   systemClock,
@@ -12,7 +13,7 @@ import { startBroker, type Broker, type BrokerControls, type NodeSettings } from
 import { withPortsOf } from '../../launch/index.ts';
 import type { ObjectStore, StoreFault, StoreOperation } from '../../object-store/index.ts';
 import type { HighestIds } from '../../registry/index.ts';
-import { KeptPorts, type Interceptor, type ListenError } from '../../server/index.ts';
+import type { Interceptor, ListenError } from '../../server/index.ts';
 import type { ClusterBroker } from '../api/index.ts';
 import { NodeDisk } from './node-disk.ts';
 import type { NodeNetwork } from './node-network.ts';
@@ -37,7 +38,8 @@ export interface BrokerNodeOptions {
   /** Undefined for a single node. */
   readonly schemaIds: HighestIds | undefined;
   readonly onStarted: (broker: Broker) => void;
-  readonly onKilled: (nodeId: number) => Promise<void>;
+  /** Tells the controller that no process of the broker runs, so that it does not wait for the end of its session. */
+  readonly reportEnded: (nodeId: number) => Promise<void>;
   /** Called when the state of the broker has changed. */
   readonly onChanged: () => void;
 }
@@ -57,6 +59,8 @@ export class BrokerNode {
   #settings: NodeSettings;
   #process: NodeProcess | undefined;
   #broker: Broker | undefined;
+  /** The broker whose stop is in progress. */
+  #stopping: Broker | undefined;
   #identity: BrokerIdentity | undefined;
 
   constructor(settings: NodeSettings, options: BrokerNodeOptions) {
@@ -91,6 +95,11 @@ export class BrokerNode {
     return this.#process?.isPaused === true ? 'paused' : 'running';
   }
 
+  /** Whether a start or a stop is in progress or queued. */
+  get isChanging(): boolean {
+    return !this.#steps.isIdle;
+  }
+
   pause(): void {
     if (this.#broker !== undefined) this.#process?.pause();
     for (const halted of this.#onHalted) halted();
@@ -111,10 +120,17 @@ export class BrokerNode {
     await Promise.race([work(broker, process), halting]).finally(() => this.#onHalted.delete(halted));
   }
 
+  /** Resolves when the starts and stops so far have ended. */
+  idle(): Promise<void> {
+    return this.#steps.idle();
+  }
+
   /** Does nothing if the broker runs. */
   start(): Promise<void> {
     return this.#steps.run(async () => {
       for (let tries = 1; this.#broker === undefined; tries++) {
+        // A failed start, a stop without a handover and a kill without a controller each leave a session.
+        await this.#options.reportEnded(this.nodeId);
         try {
           await this.#start();
         } catch (error) {
@@ -135,7 +151,8 @@ export class BrokerNode {
     return this.#steps.run(async () => {
       const [broker, process] = [this.#broker, this.#process];
       this.#broker = undefined;
-      await broker?.close({ handsOver });
+      this.#stopping = broker;
+      await broker?.close({ handsOver }).finally(() => (this.#stopping = undefined));
       this.#end();
       process?.cancelTimers();
       if (!keepsPorts) await this.#ports.close();
@@ -143,16 +160,18 @@ export class BrokerNode {
   }
 
   async kill(): Promise<void> {
-    // A start or stop in progress ends first.
-    if (this.#broker === undefined) await this.#steps.idle();
+    // A start or stop in progress ends first. Without a controller, a handover would take minutes.
+    if (this.#broker === undefined)
+      await Promise.allSettled([this.#stopping?.close({ handsOver: false }), this.idle()]);
     const [broker, process] = [this.#broker, this.#process];
-    if (broker === undefined || process === undefined) return;
+    if (process === undefined) return this.#options.reportEnded(this.nodeId);
+    if (broker === undefined) return;
     this.#end();
     this.disk.detach();
     process.resume();
     const closed = Promise.allSettled([this.#ports.close(), broker.close({ handsOver: false })]);
     await this.#steps.run(async () => {
-      await this.#options.onKilled(this.nodeId);
+      await this.#options.reportEnded(this.nodeId);
       await closed;
       process.cancelTimers();
     });

@@ -1,5 +1,5 @@
 import type { Server, Socket } from 'node:net';
-import type { Listening } from '../../base/index.ts';
+import type { Listening } from './listen.ts';
 
 type Arrived = (socket: Socket) => void;
 
@@ -9,10 +9,7 @@ interface KeptPort extends Listening {
   readonly waiting: Socket[];
 }
 
-/**
- * Listening sockets that stay open while one broker replaces another. Clients that connect meanwhile wait for the next broker
- * instead of being refused, and no other program can take the port.
- */
+/** Listening sockets that stay open while one broker replaces another, so that no other program can take their ports. */
 export class KeptPorts {
   readonly #ports = new Map<string, KeptPort>();
 
@@ -36,9 +33,10 @@ export class KeptPorts {
     return port.port;
   }
 
-  /** Makes new connections wait for the next broker, because this one stops. */
-  hold(): void {
-    for (const port of this.#ports.values()) port.arrived = undefined;
+  /** Makes new connections of a listener wait for the next broker, because this one stops. */
+  hold(listener: string): void {
+    const port = this.#ports.get(listener);
+    if (port !== undefined) port.arrived = undefined;
   }
 
   /** Closes the port of a listener that the broker no longer has. */
