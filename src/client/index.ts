@@ -189,7 +189,12 @@ export {
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
 export { Cursor } from './consumer/cursor.ts';
 export { Fetcher } from './consumer/fetcher.ts';
-export type { ConsumedRecord, FetchedPartition, OffsetRange } from './consumer/fetched-records.ts';
+export {
+  AbortedTransactions,
+  type ConsumedRecord,
+  type FetchedPartition,
+  type OffsetRange,
+} from './consumer/fetched-records.ts';
 export { ReadSamples } from './consumer/read-samples.ts';
 export { offsetsAt, type Position } from './consumer/positions.ts';
 export { readRanges, type ReaderOptions } from './consumer/reader.ts';

@@ -217,7 +217,6 @@ class CloneWriter {
       clock,
     );
     const context: CopyContext = {
-      client: this.#client,
       clock,
       askedAt: this.#plan.askedAt,
       beforeAppend: (batches) => this.#reserveProducerIds(batches),

@@ -1,17 +1,16 @@
 import { atOnce, type Clock } from '../base/index.ts';
-import { partitionName, type Client, type FetchedPartition, type OffsetRange } from '../client/index.ts';
+import { AbortedTransactions, partitionName, type FetchedPartition, type OffsetRange } from '../client/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { buildBatch, controlRecordKey, endTransactionMarker, type RecordBatch } from '../wire/records/index.ts';
 import { CloneError } from './clone-error.ts';
 import type { PartitionProgress } from './folder/progress-file.ts';
 import type { PlannedPartition } from './plan.ts';
-import { identityOf, lastBatches } from './source/last-batches.ts';
+import { identityOf } from './source/last-batches.ts';
 import type { BatchSink } from './source/read-batches.ts';
 import { SegmentEnds } from './source/segment-ends.ts';
 
 /** What the copies of all partitions share. */
 export interface CopyContext {
-  readonly client: Client;
   readonly clock: Clock;
   /** When the offsets of the plan were listed, ms since the epoch. */
   readonly askedAt: number;
@@ -40,6 +39,21 @@ export const INT32_MAX = 2 ** 31 - 1;
 /** Apache Kafka's default. A broker forgets older producers at its start, and a long history has too many for the memory. */
 const PRODUCER_EXPIRATION_MS = 24 * 3600_000;
 const EXPIRATION_INTERVAL_BYTES = 16 * 1024 * 1024;
+
+/** The producers with aborted batches whose marker has not been read. After a compaction, the source no longer lists them. */
+function abortedAfter(
+  batches: readonly RecordBatch[],
+  response: FetchedPartition,
+  before: readonly number[],
+): number[] {
+  const transactions = new AbortedTransactions(response);
+  const producerIds = new Set(before);
+  for (const batch of batches) {
+    if (!transactions.isVisible(batch)) producerIds.add(batch.producerId);
+    if (batch.isControl) producerIds.delete(batch.producerId);
+  }
+  return [...producerIds];
+}
 
 /** Appends the batches of one partition to the logs of its replicas, and keeps `progress` up to date. */
 export class PartitionCopy implements BatchSink {
@@ -91,7 +105,7 @@ export class PartitionCopy implements BatchSink {
     this.segmentEnds = new SegmentEnds(copied && { ...copied.last, lastOffset: copied.end - 1 });
   }
 
-  add(batches: readonly RecordBatch[], _: FetchedPartition, beginsSegment: boolean): void {
+  add(batches: readonly RecordBatch[], response: FetchedPartition, beginsSegment: boolean): void {
     const [first] = batches;
     const last = batches.at(-1);
     if (first === undefined || last === undefined) return;
@@ -106,7 +120,8 @@ export class PartitionCopy implements BatchSink {
     const offsets = last.nextOffset - Math.min(copied?.end ?? start, first.baseOffset);
     this.#hasGaps ||= batches.reduce((sum, { recordCount }) => sum + recordCount, 0) !== offsets;
     const behindSince = copied?.behindSince ?? this.#context.askedAt;
-    this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince };
+    const abortedProducerIds = abortedAfter(batches, response, copied?.abortedProducerIds ?? []);
+    this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince, abortedProducerIds };
     this.#context.advanced(last.nextOffset - (copied?.end ?? start));
     this.#bytesSinceExpiration += bytes.length;
     if (this.#bytesSinceExpiration < EXPIRATION_INTERVAL_BYTES) return;
@@ -136,7 +151,7 @@ export class PartitionCopy implements BatchSink {
     if (this.#mayBeCompacted && isLate && this.range.offset < end) this.#context.unconfirmed(this.#name);
     if (this.#mayBeCompacted && (this.#hasGaps || (copied?.end ?? start) < end)) this.#context.compacted(this.range);
     if (copied === undefined) this.#startAt(start);
-    const markers = await this.#openTransactions();
+    const markers = this.#openTransactions();
     const partitionLeaderEpoch = Math.max(0, this.#first.latestEpoch);
     // Compaction can leave the last offsets without a batch. An empty one keeps the log end offset.
     for (let baseOffset = this.#first.logEndOffset; baseOffset < end; baseOffset = this.#first.logEndOffset)
@@ -166,20 +181,9 @@ export class PartitionCopy implements BatchSink {
    * A transaction that begins below the last stable offset has ended at the source, but its marker can be above that offset. Without
    * a marker, it would block `read_committed` consumers forever. Returns one with the outcome that it has at the source.
    */
-  async #openTransactions() {
+  #openTransactions() {
     const open = this.#first.producers.filter((each) => each.currentTransactionFirstOffset >= 0);
-    if (open.length === 0) return [];
-    const { topic, topicId, partition } = this.range;
-    const found = await lastBatches(this.#context.client, [
-      { topic, topicId, partition, end: this.#first.logEndOffset },
-    ]);
-    const aborted = found.get(this.#name)?.aborted;
-    if (aborted === undefined) {
-      this.#progress.copied = undefined;
-      throw new CloneError(
-        `${this.#name}: the source has deleted the end of a transaction; the next run copies this partition again`,
-      );
-    }
+    const aborted = new Set(this.#progress.copied?.abortedProducerIds);
     return open.map(({ producerId, producerEpoch, coordinatorEpoch, lastTimestampMs: timestampMs }) => {
       const key = controlRecordKey(aborted.has(producerId) ? 'ABORT' : 'COMMIT');
       const records = [{ timestampMs, key, value: endTransactionMarker(Math.max(0, coordinatorEpoch)) }];

@@ -35,15 +35,14 @@ interface Resumed extends SourcePartition {
  * @param tombstonesSince the source still has the tombstones and markers that were written since this time
  */
 export function whyRecopied(
-  { start, lastStable, topicId, copied, last, mayBeCompacted }: Resumed,
+  { start, lastStable, topicId, copied, last: batch, mayBeCompacted }: Resumed,
   tombstonesSince: number,
 ): string | undefined {
   if (copied.end > lastStable) return TRUNCATED;
-  if (last === undefined) return undefined;
+  if (batch === undefined) return undefined;
   if (start < copied.start) return 'older records are selected';
   if (mayBeCompacted && copied.end < lastStable && copied.behindSince < tombstonesSince)
     return 'the last run was more than delete.retention.ms ago, so tombstones may be gone';
-  const { batch } = last;
   if (batch === 'absent' && mayBeCompacted)
     return topicId === undefined
       ? 'compaction has removed the batch by which a topic without an id is recognized'

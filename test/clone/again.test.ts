@@ -2,10 +2,12 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
+import type { Producer, Transaction } from 'kafkajs';
 import { startCluster, type FaultRequest, type TestBroker } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { endAll, ottla, ready } from '../kit/command.ts';
+import { Clients } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 import { cloneOf, contentOf, difference, EQUAL, failure, newFolder, numbered, type Clone } from './stage.ts';
 
@@ -181,6 +183,31 @@ describe('compaction', () => {
     expect(new Set(marks)).toEqual(new Set([true]));
     if (compactions === 3) await clone.execute();
     await expectEqual(clone, source);
+  });
+
+  test('an aborted record stays aborted if the source compacts it before its marker is copied', async () => {
+    const { source, compact, clone } = await compacted(10 ** 12);
+    const clients = new Clients(source);
+    const producerOf = (transactionalId: string) => clients.producer({ transactionalId, idempotent: true });
+    const begin = async (producer: Producer, key: string): Promise<Transaction> => {
+      const transaction = await producer.transaction();
+      await transaction.send({ topic: 'orders', messages: [{ key, value: key }] });
+      return transaction;
+    };
+    const producer = await producerOf('first');
+    const aborted = await begin(producer, 'aborted');
+    const open = await begin(await producerOf('second'), 'late');
+    await aborted.abort();
+    await source.waitForTransaction('first');
+    await clone.execute();
+    const beforeOutput = async (text: string): Promise<void> => {
+      if (!text.includes('From cluster')) return;
+      await open.commit();
+      await (await begin(producer, 'later')).commit();
+      await compact();
+    };
+    expect(await clone.run('--execute', { beforeOutput })).toMatchObject({ code: 0 });
+    expect(await contentOf(await broker({ from: clone.folder }), 'orders')).toEqual([]);
   });
 
   test('a partition is copied again if a tombstone may have come and gone', async () => {

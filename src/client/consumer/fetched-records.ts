@@ -134,7 +134,8 @@ export async function* decodeFetched(
   yield { records, next, leaderEpoch };
 }
 
-class AbortedTransactions {
+/** Finds the batches of aborted transactions in one response. */
+export class AbortedTransactions {
   /** By descending first offset. */
   readonly #ahead: { readonly producerId: number; readonly firstOffset: number }[];
   readonly #producers = new Set<number>();

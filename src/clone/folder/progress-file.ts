@@ -27,6 +27,8 @@ const COPIED = v.object({
   }),
   /** Since this time, ms since the epoch, the source may have compacted records that are not copied yet. */
   behindSince: v.number(),
+  /** The producers whose transaction at `end` was aborted. */
+  abortedProducerIds: v.array(v.number()),
 });
 
 const PARTITION = v.object({
@@ -82,7 +84,7 @@ export function readProgress(fs: FileSystem, folder: string): CloneProgress | un
   if (fs.info(path) === undefined) return undefined;
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), PROGRESS), fs.readFile(path).toString());
   if (parsed.success) return parsed.output;
-  throw new CloneError(`${path} is damaged, or of a later release: clone into an empty folder`);
+  throw new CloneError(`${path} is damaged, or of another release: clone into an empty folder`);
 }
 
 export const writeProgress = (fs: FileSystem, folder: string, progress: CloneProgress): void =>

@@ -1,4 +1,4 @@
-import { partitionName, type Client, type FetchedPartition, type OffsetRange } from '../../client/index.ts';
+import { partitionName, type Client, type OffsetRange } from '../../client/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { readBatches } from './read-batches.ts';
 
@@ -23,34 +23,23 @@ export const identityOf = (batch: RecordBatch): BatchIdentity => ({
   maxTimestamp: batch.maxTimestamp,
 });
 
-/** What the source has at the last offset that was copied. */
-export interface LastBatch {
-  /** `elsewhere` if the offset is inside a batch that ends later. */
-  readonly batch: BatchIdentity | 'absent' | 'elsewhere' | 'truncated';
-  /** The producers whose transaction at this offset was aborted. Undefined if the source has sent no records. */
-  readonly aborted: ReadonlySet<number> | undefined;
-}
+/** What the source has at the last offset that was copied: `elsewhere` if that is inside a batch that ends later. */
+export type LastBatch = BatchIdentity | 'absent' | 'elsewhere' | 'truncated';
 
 type End = Omit<OffsetRange, 'offset'>;
 
 /** Asks for the batch before `end` of each partition. Resolves to the results by the name of the partition. */
 export async function lastBatches(client: Client, ends: readonly End[]): Promise<Map<string, LastBatch>> {
-  const found = new Map(
-    ends.map((each): [string, LastBatch] => [partitionName(each), { batch: 'absent', aborted: undefined }]),
-  );
+  const found = new Map(ends.map((each): [string, LastBatch] => [partitionName(each), 'absent']));
   const open = ({ topic, topicId, partition, end }: End) => {
     const name = partitionName({ topic, partition });
     return {
       range: { topic, topicId, partition, offset: end - 1, end },
-      add([batch]: readonly RecordBatch[], { abortedTransactions }: FetchedPartition) {
-        const aborted = (abortedTransactions ?? []).filter(({ firstOffset }) => firstOffset < end);
-        found.set(name, {
-          batch: batch === undefined ? 'absent' : batch.nextOffset === end ? identityOf(batch) : 'elsewhere',
-          aborted: new Set(aborted.map(({ producerId }) => producerId)),
-        });
+      add([batch]: readonly RecordBatch[]) {
+        if (batch !== undefined) found.set(name, batch.nextOffset === end ? identityOf(batch) : 'elsewhere');
       },
       deletedBefore() {},
-      truncated: () => void found.set(name, { batch: 'truncated', aborted: undefined }),
+      truncated: () => void found.set(name, 'truncated'),
     };
   };
   await readBatches(client, ends, open, { width: 100, partitionMaxBytes: 32 * 1024 });
