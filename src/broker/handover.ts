@@ -8,8 +8,10 @@ export class Handover {
     this.#leave = leave;
   }
 
-  async run(): Promise<void> {
+  /** Resolves to false if the handover is skipped or cancelled. */
+  async run(): Promise<boolean> {
     await Promise.race([this.#leave?.(), new Promise<void>((end) => (this.#end = end))]);
+    return this.#leave !== undefined;
   }
 
   /** Skips the handover, or ends the wait for it. */

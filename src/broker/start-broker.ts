@@ -89,8 +89,11 @@ async function start(
     }));
 
   const handover = new Handover(staticConfig.get('controlled.shutdown.enable') ? serving.leave : undefined);
-  cleanups.add(() => handover.run());
   const snapshots = tiers && (await startSnapshots(context, tiers, { cluster, access }));
+  cleanups.add(async () => {
+    await snapshots?.close();
+    if (await handover.run()) await snapshots?.afterHandover();
+  });
 
   let closing: Promise<void> | undefined;
   const isShuttingDown = (): boolean => closing !== undefined;

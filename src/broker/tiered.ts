@@ -98,13 +98,13 @@ export async function openTieredStorage(
 
 /** Saves snapshots for `ottla restore` until the broker stops. Call it when the broker answers requests. Undefined for a store in memory. */
 export async function startSnapshots(
-  { nodeId, staticConfig, networkClock: clock, levels, cleanups }: BrokerContext,
+  { nodeId, staticConfig, networkClock: clock, levels }: BrokerContext,
   { tiered, remote, claimed }: OpenedTiers,
   { cluster, access }: { readonly cluster: Cluster } & Pick<SnapshotWriterOptions, 'access'>,
 ): Promise<SnapshotWriter | undefined> {
   if (claimed === undefined) return undefined;
   const { SnapshotWriter } = await import('../restore/saving/index.ts');
-  const writer = new SnapshotWriter({
+  return new SnapshotWriter({
     store: claimed,
     remote,
     metadata: tiered.metadata,
@@ -117,6 +117,4 @@ export async function startSnapshots(
     clock,
     logger: levels.logger(LOGGERS.storage),
   });
-  cleanups.add(() => writer.close());
-  return writer;
 }

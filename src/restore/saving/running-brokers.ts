@@ -37,6 +37,12 @@ export class RunningBrokers {
     return process !== undefined && this.#seen.has(process);
   }
 
+  /** Whether the process has begun a controlled shutdown. */
+  hasShutDown(process: string | undefined): boolean {
+    const { brokers } = this.#options.cluster.image();
+    return [...brokers.values()].some((each) => each.incarnationId === process && each.inControlledShutdown);
+  }
+
   /** The ids of the unfenced brokers and of this one, by process. */
   look(): Map<string, number> {
     const { cluster, sessionMs } = this.#options;

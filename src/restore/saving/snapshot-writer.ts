@@ -1,7 +1,7 @@
-import { within, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { sleep, within, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { asValue, brokerTransport, Client, type BrokerAccess } from '../../client/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import type { Cluster } from '../../metadata/index.ts';
+import { NO_LEADER, type Broker, type Cluster } from '../../metadata/index.ts';
 import { DONE, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
@@ -14,8 +14,12 @@ import { readClusterState } from './state-reader.ts';
 
 /** Limit of one call to the cluster, ms. */
 const CALL_MS = 3_000;
-/** A shutdown waits this long for its snapshot, ms. */
+/** A shutdown waits for its snapshot this long, plus twice the duration of the last one, ms. */
 const CLOSE_MS = 3_000;
+/** Keeps that wait below the 30 s after which Kubernetes kills a process. */
+const MAX_DURATION_MS = 10_000;
+/** The limit of a wait for the shutdown of a broker to appear in the metadata, and the interval of the checks, ms. */
+const SHUTDOWN_MS = { max: 1_000, poll: 10 } as const;
 /** Until this broker knows whether it may write, it checks at this interval, ms. */
 const FIRST_MS = 200;
 /** A usual start has read its metadata after this time, ms. */
@@ -25,6 +29,11 @@ const LOAD_MS = 1_000;
 const PAUSE_FACTOR = 9;
 /** A snapshot waits this long for the survey of a large store, ms. Later snapshots have its result. */
 const SURVEY_MS = 1_000;
+
+const NOT_SAVED = 'the snapshot for `ottla restore` is not saved';
+
+const isLeaving = (broker: Broker | undefined): boolean =>
+  broker === undefined || broker.fenced || broker.inControlledShutdown;
 
 export interface SnapshotWriterOptions extends SurveyOptions {
   readonly nodeId: number;
@@ -63,6 +72,7 @@ export class SnapshotWriter {
   #currentAt = 0;
   readonly #unsubscribe: () => void;
   #savedAt: number | undefined;
+  #durationMs = 0;
   /** Whether the last attempt could not read the state of the cluster. */
   #isUnreadable = false;
 
@@ -91,7 +101,7 @@ export class SnapshotWriter {
 
   /** Writes a last snapshot, so that a restore after a shutdown has the last offsets. */
   async close(): Promise<void> {
-    const { clock, image, nodeId, store } = this.#options;
+    const { clock, image, nodeId, store, logger } = this.#options;
     this.#timer.cancel();
     this.#waitingTimer.cancel();
     this.#unsubscribe();
@@ -99,10 +109,29 @@ export class SnapshotWriter {
     const isLast = [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
     const nextInMs = isLast ? 0 : this.#intervalMs;
     const writes = [this.#showingWaiting.then(() => store.ownership.showWaiting(nextInMs))];
-    if (this.#leaderEpoch !== undefined) writes.push(this.#running.then(() => this.#run(nextInMs)));
-    await within(clock, CLOSE_MS, Promise.all(writes), undefined);
+    const writerId = this.#writerId;
+    // If the whole cluster stops, the writer needs this broker for its last snapshot.
+    writes.push(writerId === nodeId ? this.#running.then(() => this.#run(nextInMs)) : this.#untilLeaving(writerId));
+    const ended = await within(clock, CLOSE_MS + 2 * this.#durationMs, Promise.all(writes), undefined);
+    if (ended === undefined && writerId === nodeId)
+      logger.warn(`${NOT_SAVED}: it was not ready before this broker stopped`);
     this.#phase = 'closed';
     this.#client.close();
+  }
+
+  /** Must follow the controlled shutdown. Of brokers that stop together, only then does one know that it is the last. */
+  async afterHandover(): Promise<void> {
+    const { clock, image, nodeId, store } = this.#options;
+    const isLast = (): boolean => [...image().brokers.values()].every((each) => each.id === nodeId || isLeaving(each));
+    // Metadata that show this shutdown also show all earlier ones.
+    if (!isLast()) await this.#untilLeaving(nodeId);
+    if (isLast()) await within(clock, CLOSE_MS, store.ownership.showStopped(), undefined);
+  }
+
+  async #untilLeaving(brokerId: number): Promise<void> {
+    const { clock, image } = this.#options;
+    const endMs = clock.elapsed() + SHUTDOWN_MS.max;
+    while (!isLeaving(image().brokers.get(brokerId)) && clock.elapsed() < endMs) await sleep(clock, SHUTDOWN_MS.poll);
   }
 
   /** Undefined if another broker writes the snapshots. */
@@ -132,8 +161,12 @@ export class SnapshotWriter {
     });
   }
 
+  get #writerId(): number {
+    return this.#options.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? NO_LEADER;
+  }
+
   get #hasLeader(): boolean {
-    return (this.#options.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader ?? -1) >= 0;
+    return this.#writerId !== NO_LEADER;
   }
 
   /** Joins the snapshot in progress, if there is one. */
@@ -158,13 +191,14 @@ export class SnapshotWriter {
     } else outcome = ownership.isConfirmed ? await this.#beat(nextInMs) : ownership.checkWaiting();
     if (this.#phase === 'closed') return;
     if (typeof outcome !== 'string') onSnapshot(outcome.ok ? undefined : outcome);
-    else if (!this.#isUnreadable) logger.warn(`the snapshot for \`ottla restore\` is not saved: ${outcome}`);
+    else if (!this.#isUnreadable) logger.warn(`${NOT_SAVED}: ${outcome}`);
     this.#isUnreadable = typeof outcome === 'string';
   }
 
   /** A string is the reason why the state of the cluster cannot be read. */
   async #saveAndBeat(leaderEpoch: number, nextInMs: number): Promise<Outcome | string> {
-    const takenAt = this.#options.clock.now();
+    const { clock } = this.#options;
+    const [takenAt, startedAt] = [clock.now(), clock.elapsed()];
     const saved = await this.#save(leaderEpoch, takenAt).catch((error: Error) => error.message);
     if (this.#leaderEpoch !== leaderEpoch) return DONE;
     const isSaved = typeof saved !== 'string' && saved.ok;
@@ -173,6 +207,7 @@ export class SnapshotWriter {
     if (!isSaved) return saved;
     if (!beat.ok) return beat;
     this.#savedAt = takenAt;
+    this.#durationMs = Math.min(clock.elapsed() - startedAt, MAX_DURATION_MS);
     return DONE;
   }
 

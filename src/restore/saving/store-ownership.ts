@@ -177,13 +177,14 @@ export class StoreOwnership implements Ownership {
   }
 
   /**
-   * Shows a restore that this cluster runs while it waits for its metadata. The usual heartbeat would make an older copy of the store
+   * Shows a restore that this cluster runs while it waits for its metadata or for the claim. The usual heartbeat would make an older copy of the store
    * look current, and could hide that of a running original.
    * @param nextInMs 0 if the cluster stops
    */
   async showWaiting(nextInMs: number): Promise<void> {
     const { store, cluster, clock, origin } = this.#options;
-    if (nextInMs === 0 || !this.#isWaiting) {
+    const isClaiming = this.#checking !== undefined && !this.isConfirmed;
+    if (nextInMs === 0 || !(this.#isWaiting || isClaiming)) {
       if (this.#hasShownWaiting) this.#hasShownWaiting = !(await store.delete(WAITING_KEY)).ok;
       return;
     }
@@ -195,6 +196,19 @@ export class StoreOwnership implements Ownership {
     if (claim.value.metadataTopicId !== topics.byName(REMOTE_METADATA_TOPIC)?.id) return;
     this.#hasShownWaiting = true;
     await store.put(WAITING_KEY, jsonBytes({ at: 0, nextInMs, sentAt: clock.now(), writer: this.incarnationId }));
+  }
+
+  /** Marks the heartbeats of this cluster as final, so that the next start and a restore need not wait. */
+  async showStopped(): Promise<void> {
+    const { store, origin } = this.#options;
+    if (this.#isReadOnly || origin.isRehearsal || origin.isCopy) return;
+    for (const key of [HEARTBEAT_KEY, WAITING_KEY]) {
+      const read = await readHeartbeat(store, key);
+      const heartbeat = read.ok ? read.value : undefined;
+      if (heartbeat === undefined || heartbeat.nextInMs === 0) continue;
+      if (this.#brokers.wasSeen(heartbeat.writer) || this.#brokers.hasShutDown(heartbeat.writer))
+        await store.put(key, jsonBytes({ ...heartbeat, nextInMs: 0 }));
+    }
   }
 
   close(): void {

@@ -1,0 +1,67 @@
+/** What the store shows after a whole cluster has stopped or crashed. Heartbeats have their default interval. */
+import assert from 'node:assert/strict';
+import { describe, expect, test } from '@jest/globals';
+import { RemoteSegments } from '../../../src/remote-segments/index.ts';
+import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
+import { SimulatedClient, TOPIC } from './client.ts';
+import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
+import { TIERED_BROKER } from './remote-store.ts';
+
+const configs = { ...TIERED_BROKER, 'remote.log.manager.task.interval.ms': '30000' };
+const RUNNING = 'a cluster still writes';
+
+const withClaim = (seed: number, scenario: (cluster: SimulatedCluster) => Promise<void>): Promise<void> =>
+  simulate({ seed, configs }, async (cluster) => {
+    await cluster.time.until('a broker writes heartbeats', () => cluster.store.objects.has('_cluster/heartbeat.json'));
+    await scenario(cluster);
+  });
+
+const stopTogether = (cluster: SimulatedCluster, brokers: readonly Machine[] = cluster.brokers): Promise<unknown> =>
+  Promise.all(brokers.map((broker) => cluster.down(broker)));
+
+describe.each([1, 2, 3])('brokers that stop together (seed %i)', (seed) => {
+  test('save the last offsets of all, and leave no heartbeat to wait for', () =>
+    withClaim(seed, async (cluster) => {
+      const { store, time } = cluster;
+      const client = new SimulatedClient(cluster);
+      await client.createTopic([[1], [2], [3]], { 'min.insync.replicas': '1' });
+      for (const partition of [0, 1, 2]) await client.produce(partition, 'tea');
+      store.fault = () => ({ delayMs: 30 });
+      await stopTogether(cluster);
+      const { snapshot } = await readStoreContents(new RemoteSegments(store, time.clock));
+      assert(typeof snapshot === 'object');
+      expect(snapshot.topics.find(({ name }) => name === TOPIC)?.partitions.map(({ end }) => end)).toEqual([1, 1, 1]);
+      const waits: number[] = [];
+      await prepareTakeover(store, time.clock, (ms) => waits.push(ms));
+      expect(waits).toEqual([]);
+    }));
+
+  test('do not let a restore take the store from a broker that stays', () =>
+    withClaim(seed, async (cluster) => {
+      await stopTogether(
+        cluster,
+        cluster.brokers.filter(({ nodeId }) => nodeId !== seed),
+      );
+      await expect(prepareTakeover(cluster.store, cluster.time.clock, () => undefined)).rejects.toThrow(RUNNING);
+    }));
+});
+
+test('a stop warns if the store is too slow for the last snapshot', () =>
+  withClaim(1, async (cluster) => {
+    await cluster.time.sleep(1_000);
+    cluster.store.fault = () => ({ delayMs: 20_000 });
+    await stopTogether(cluster);
+    expect(cluster.log.join()).toContain('the snapshot for `ottla restore` is not saved');
+  }));
+
+test('a restore refuses the store of a crashed cluster that starts during its wait', () =>
+  withClaim(1, async (cluster) => {
+    const { store, time, brokers } = cluster;
+    for (const broker of brokers) cluster.kill(broker);
+    const restart = time.sleep(15_000).then(() => Promise.all(brokers.map((broker) => cluster.up(broker))));
+    const claim = { clusterId: 'restored', metadataTopicId: 'restored', since: 0 };
+    await expect(prepareTakeover(store, time.clock, () => undefined).then((take) => take(claim))).rejects.toThrow(
+      RUNNING,
+    );
+    await restart;
+  }));
