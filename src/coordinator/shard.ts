@@ -251,9 +251,10 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     if (errorCode !== 0 && input.kind === 'request')
       return this.#reject(input.requestId, new PreconditionError(errorCode));
     const [machine, hard, soft] = [this.#machine, this.#reading(), this.#soft as Soft];
+    const { now, elapsed } = moment;
     const outcome =
       'handling' in machine
-        ? yield* machine.handling(hard, soft, input, moment)
+        ? yield* machine.handling(hard, soft, input, { now, elapsed, queuedMs: this.#clock.elapsed() - elapsed })
         : machine.handle(hard, soft, input, moment);
     const { records = [] } = outcome;
     if (records.length > 0) {

@@ -55,7 +55,7 @@ export function groupsMachine(config: GroupsConfig, environment: GroupsEnvironme
       const isExpiryDue = yield* handleDue(step, { isTick: input.kind === 'tick' });
       // Offsets expire only in ticks: a request in the same step would still see the offsets that the step removes.
       if (input.kind === 'request') {
-        if (isExpiryDue) soft.deadlines.set(soft.expiry, moment.elapsed);
+        if (isExpiryDue) soft.deadlines.set(soft.expiry, step.arrivedAt);
         yield* handleRequest(step, input.requestId, input.request) ?? [];
       } else if (isExpiryDue) {
         yield* expireOffsets(step);
@@ -78,7 +78,7 @@ function* handleDue(step: Step, { isTick }: { readonly isTick: boolean }): Work<
   const touched = new Set<string>();
   const postponed: Deadline<Due>[] = [];
   for (;;) {
-    const taken = step.soft.deadlines.take(step.elapsed);
+    const taken = step.soft.deadlines.take(step.arrivedAt);
     if (taken === undefined) break;
     const due = taken.what;
     switch (due.kind) {
@@ -104,9 +104,9 @@ function* handleDue(step: Step, { isTick }: { readonly isTick: boolean }): Work<
         never(due);
     }
   }
-  for (const each of postponed) step.soft.deadlines.set(each, step.elapsed);
+  for (const each of postponed) step.soft.deadlines.set(each, step.arrivedAt);
   if (isExpiryDue && touched.size > 0) {
-    step.soft.deadlines.set(step.soft.expiry, step.elapsed);
+    step.soft.deadlines.set(step.soft.expiry, step.arrivedAt);
     return false;
   }
   return isExpiryDue;

@@ -116,6 +116,8 @@ export class SimulatedGroups {
   readonly log: GroupRecord[] = [];
   /** Monotonic clock. */
   elapsed = 0;
+  /** How long each input waits after its arrival. */
+  queuedMs = 0;
   #wallOffsetMs = 1_700_000_000_000;
   wakeAt: number | undefined;
   hard: Groups;

@@ -46,8 +46,10 @@ export class Step {
   readonly soft: GroupsSoftState;
   /** Wall clock, for timestamps. */
   readonly now: number;
-  /** Monotonic clock, for deadlines. */
+  /** Monotonic clock, for new deadlines. A member cannot send its next heartbeat while this one is queued. */
   readonly elapsed: number;
+  /** The arrival of the input on that clock. Later deadlines are not due, because a queued heartbeat may renew them. */
+  readonly arrivedAt: number;
   readonly records: GroupRecord[] = [];
   readonly replies: (readonly [RequestId, GroupReply])[] = [];
   /** Reasons for state changes of modern groups in this step, by group id. */
@@ -66,7 +68,8 @@ export class Step {
     this.hard = from.hard;
     this.soft = from.soft;
     this.now = from.moment.now;
-    this.elapsed = from.moment.elapsed;
+    this.arrivedAt = from.moment.elapsed;
+    this.elapsed = this.arrivedAt + (from.moment.queuedMs ?? 0);
   }
 
   answer<A extends GroupApi>(requestId: RequestId, api: A, response: GroupApis[A]['response']): void {

@@ -14,6 +14,18 @@ describe('a session', () => {
     expect(groups.state()).toBe('Empty');
   });
 
+  test('starts again when its heartbeat is handled, however long that was queued', () => {
+    const groups = new SimulatedGroups();
+    const [member] = groups.stable(1, { sessionTimeoutMs: 10_000 });
+    groups.queuedMs = 15_000;
+    expect(groups.heartbeat(member!)).toBe(0);
+    groups.queuedMs = 0;
+    groups.advance(24_999);
+    expect(groups.state()).toBe('Stable');
+    groups.advance(1);
+    expect(groups.state()).toBe('Empty');
+  });
+
   test('that expires triggers a rebalance', () => {
     const groups = new SimulatedGroups();
     const [one, two] = groups.stable(2, { sessionTimeoutMs: 10_000 });
