@@ -225,11 +225,12 @@ export class FetchSession implements FetchContext {
     return this.id;
   }
 
-  /** Removes all listeners. */
+  /** Stops observing the partitions. A waiting request completes, because it would miss their records. */
   end(): void {
     for (const entry of this.#entries.values()) entry.stopObserving?.();
     this.#entries.clear();
     this.#active.clear();
+    for (const listener of this.#listeners) listener();
   }
 
   #activateAll(): void {

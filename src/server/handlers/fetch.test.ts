@@ -357,6 +357,17 @@ describe('fetch sessions', () => {
     ]);
   });
 
+  test('the end of a session completes its waiting fetch', async () => {
+    const started = await broker();
+    const [wire, other] = [await client(started), await client(started)];
+    await createTopic(wire, 'a');
+    const { sessionId } = await wire.request(Fetch, 12, fetchRequest(0, 0, { a: 0 }));
+    const waiting = wire.request(Fetch, 12, { ...fetchRequest(sessionId, 1, {}), maxWaitMs: 600_000 });
+    await createTopic(other, 'b');
+    await other.request(Fetch, 12, fetchRequest(sessionId, -1, {}));
+    expect(await waiting).toMatchObject({ errorCode: 0, responses: [] });
+  });
+
   test('an unknown session and a wrong epoch return an error for the request', async () => {
     const wire = await client(await broker());
     await createTopic(wire, 'a');
