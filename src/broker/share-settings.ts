@@ -37,7 +37,6 @@ export function shareSettings(config: () => BrokerConfig, image: () => MetadataI
     maxSessions: broker.get('group.share.max.share.sessions'),
     requestTimeoutMs: broker.get('request.timeout.ms'),
     maxBytes: () => config().get('fetch.max.bytes'),
-    isEnabled: () => (image().features.get(SHARE_VERSION) ?? 0) > 0,
     ofGroup(groupId) {
       const settings = groupSettings(groupConfig(config(), image().configs.of(ConfigResourceType.group, groupId)));
       const reason = settings.deadLetters && missingFeature(image().features, SHARE_VERSION, FIRST_WITH_DEAD_LETTERS);

@@ -1,6 +1,12 @@
 import type { Clock, Logger } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { missingFeature, SHARE_VERSION, type Cluster, type MetadataDelta } from '../metadata/index.ts';
+import {
+  missingFeature,
+  SHARE_VERSION,
+  type Cluster,
+  type MetadataDelta,
+  type MetadataImage,
+} from '../metadata/index.ts';
 import type { PartitionLeader, Replicas } from '../replication/index.ts';
 import {
   autoTopics,
@@ -87,8 +93,8 @@ export class LazyShare implements ShareAccess {
     return reason;
   }
 
-  follow(delta: MetadataDelta): void {
-    this.#share?.follow(delta);
+  follow(delta: MetadataDelta, image: MetadataImage): void {
+    this.#share?.follow(delta, image);
   }
 
   close(): void {

@@ -1,5 +1,5 @@
 import type { Clock, Logger } from '../base/index.ts';
-import type { MetadataDelta, MetadataImage } from '../metadata/index.ts';
+import { SHARE_VERSION, type MetadataDelta, type MetadataImage } from '../metadata/index.ts';
 import type { Peers } from '../network/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import type { ShareAcknowledgeRequest, ShareFetchRequest } from '../wire/messages/index.ts';
@@ -27,8 +27,6 @@ export interface ShareSettings {
   readonly requestTimeoutMs: number;
   /** `fetch.max.bytes` */
   readonly maxBytes: () => number;
-  /** Whether `share.version` is at least 1. */
-  readonly isEnabled: () => boolean;
   /** Computes the settings of a group. They change only with the configs and features in the metadata. */
   readonly ofGroup: (groupId: string) => GroupSettings;
   readonly deadLetterRulesOf: (topic: string) => DeadLetterRules;
@@ -158,9 +156,9 @@ export class Share {
     return [...this.#delivery.partitions.all()].some(({ state }) => state?.hasDeadLetters);
   }
 
-  follow({ topics: { deleted } }: MetadataDelta): void {
+  follow({ topics: { deleted } }: MetadataDelta, { features }: MetadataImage): void {
     if (deleted.length > 0) this.coordinator.forgetTopics(new Set(deleted.map(({ id }) => id)));
-    if (!this.#settings.isEnabled()) this.#forgetAll();
+    if ((features.get(SHARE_VERSION) ?? 0) === 0) this.#forgetAll();
   }
 
   close(): void {
