@@ -247,7 +247,12 @@ export class LedPartition {
       stateBatches,
       settings: () => this.#settings(),
       store,
-      writeDeadLetters: (ranges) => writeDeadLetters(this, ranges),
+      writeDeadLetters: async (ranges) => {
+        const isDone = await writeDeadLetters(this, ranges);
+        // An operator can delete a group without members meanwhile.
+        if (this.#isAbandoned) void this.#checkStored();
+        return isDone;
+      },
       onAvailable: () => (this.#isAbandoned ? this.abandon() : this.#wakeLater()),
       counts,
       clock,

@@ -1,9 +1,10 @@
 import { extended } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { failure, isFailed, type Failure } from '../failure.ts';
+import { failure, isFailed, SUCCESS, type Failure } from '../failure.ts';
 import type { ShareKey } from '../share-key.ts';
 import { COORDINATOR_ERRORS, type Persister } from '../state/persister.ts';
-import { isReplaced, type StateArguments } from '../state/state-requests.ts';
+import { endOfBatches } from '../state/state-batches.ts';
+import { isReplaced, type StateArguments, type StateResult } from '../state/state-requests.ts';
 import { clientFailure } from './share-partition.ts';
 
 /** After these errors of the share coordinator, the state in memory is not the stored one. */
@@ -14,44 +15,61 @@ const FENCING: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_SERVER_ERROR,
 ]);
 
-type Loaded = Pick<StateArguments['write'], 'stateEpoch' | 'stateId' | 'leaderEpoch'>;
+const REPLACED = failure(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+
+type Epochs = Pick<StateArguments['write'], 'stateEpoch' | 'stateId' | 'leaderEpoch'>;
+type Progress = Pick<StateResult, 'startOffset' | 'stateBatches'>;
+
+/** The offset after the last record that has a state. No write lowers it. */
+const endOf = ({ startOffset, stateBatches }: Progress): number => endOfBatches(stateBatches, startOffset);
 
 /** The state at the share coordinator that a leader has loaded and writes. */
 export class StoredState {
   readonly #persister: Persister;
   readonly #key: ShareKey;
-  readonly #loaded: Loaded;
+  readonly #epochs: Epochs;
   readonly #onFenced: (reason: Failure) => void;
-  #checking: Promise<void> | undefined;
+  /** The highest end that the coordinator has confirmed. */
+  #endOffset: number;
+  #checking: Promise<Failure> | undefined;
+  /** The result of the last check. */
+  #checked = SUCCESS;
 
-  constructor(
-    persister: Persister,
-    key: ShareKey,
-    { stateEpoch, stateId, leaderEpoch }: Loaded,
-    onFenced: (reason: Failure) => void,
-  ) {
+  constructor(persister: Persister, key: ShareKey, loaded: Progress & Epochs, onFenced: (reason: Failure) => void) {
     this.#persister = persister;
     this.#key = key;
-    this.#loaded = { stateEpoch, stateId, leaderEpoch };
+    this.#epochs = { stateEpoch: loaded.stateEpoch, stateId: loaded.stateId, leaderEpoch: loaded.leaderEpoch };
+    this.#endOffset = endOf(loaded);
     this.#onFenced = onFenced;
   }
 
-  async write(state: Omit<StateArguments['write'], keyof Loaded>): Promise<Failure> {
-    const result = clientFailure(await this.#persister.request('write', this.#key, extended(state, this.#loaded)));
+  async write(state: Omit<StateArguments['write'], keyof Epochs>): Promise<Failure> {
+    const checked = this.#checking !== undefined || isFailed(this.#checked) ? await this.check() : SUCCESS;
+    if (isFailed(checked)) return checked;
+    const result = clientFailure(await this.#persister.request('write', this.#key, extended(state, this.#epochs)));
     if (FENCING.has(result.errorCode)) this.#onFenced(result);
+    else if (!isFailed(result)) this.#endOffset = Math.max(this.#endOffset, endOf(state));
     return result;
   }
 
-  /** Finds out whether an operator has replaced the state. Without new records, no write would show that. */
-  check(): Promise<void> {
-    return (this.#checking ??= this.#compare().finally(() => (this.#checking = undefined)));
+  /**
+   * Finds out whether an operator has replaced the state. Writes wait for the result, and repeat a check that had no answer:
+   * without `stateId`, Apache Kafka and Ottla 0.1.0 would store the former position in a group that was created again.
+   */
+  async check(): Promise<Failure> {
+    if (this.#checked === REPLACED) return REPLACED;
+    this.#checked = await (this.#checking ??= this.#compare());
+    this.#checking = undefined;
+    if (this.#checked === REPLACED) this.#onFenced(REPLACED);
+    return this.#checked;
   }
 
-  async #compare(): Promise<void> {
-    const { stateEpoch, stateId, leaderEpoch } = this.#loaded;
+  async #compare(): Promise<Failure> {
+    const endOffset = this.#endOffset;
+    const { stateEpoch, stateId, leaderEpoch } = this.#epochs;
     const stored = await this.#persister.request('read', this.#key, { leaderEpoch });
-    if (COORDINATOR_ERRORS.has(stored.errorCode)) return;
-    if (isFailed(stored) || stored.stateEpoch !== stateEpoch || isReplaced(stateId, stored.stateId))
-      this.#onFenced(failure(ErrorCode.NOT_LEADER_OR_FOLLOWER));
+    if (COORDINATOR_ERRORS.has(stored.errorCode)) return clientFailure(stored);
+    if (isFailed(stored) || isReplaced(stateId, stored.stateId)) return REPLACED;
+    return stored.stateEpoch === stateEpoch && endOf(stored) >= endOffset ? SUCCESS : REPLACED;
   }
 }
