@@ -45,6 +45,22 @@ test('clear brings back a broker that was killed without a controller', async ()
   expect(broker.state).toBe('running');
 });
 
+describe('a restart without a controller', () => {
+  test.each<[string, (cluster: TestCluster, broker: ClusterBroker) => unknown, string]>([
+    ['its return', ({ controllers }) => controllers[0]?.restart(), 'running'],
+    ['a reset', (cluster) => cluster.reset(), 'running'],
+    ['a kill', (_, broker) => broker.kill(), 'stopped'],
+  ])('ends with %s', async (_, end, state) => {
+    const [cluster, broker] = await start();
+    await killController(cluster);
+    await broker.kill();
+    const restarting = broker.restart();
+    await nextTurn(systemClock);
+    await Promise.all([restarting, end(cluster, broker)]);
+    expect(broker.state).toBe(state);
+  });
+});
+
 test('a broker without a controlled shutdown restarts', async () => {
   const [, broker] = await start({ 'controlled.shutdown.enable': 'false' });
   await broker.restart();

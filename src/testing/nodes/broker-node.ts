@@ -38,14 +38,15 @@ export interface BrokerNodeOptions {
   /** Undefined for a single node. */
   readonly schemaIds: HighestIds | undefined;
   readonly onStarted: (broker: Broker) => void;
-  /** Tells the controller that no process of the broker runs, so that it does not wait for the end of its session. */
-  readonly reportEnded: (nodeId: number) => Promise<void>;
+  /** Tells the controller that no process of the broker runs, which ends its session. Resolves to false without a controller. */
+  readonly reportEnded: (nodeId: number) => Promise<boolean>;
   /** Called when the state of the broker has changed. */
   readonly onChanged: () => void;
 }
 
 /** While the broker is stopped, another process can use its port for a moment. */
 const PORT = { tries: 50, pauseMs: 100 } as const;
+const CONTROLLER_CHECK_MS = 10;
 
 /** A broker of a test. It keeps its ports and its disk from one start to the next. */
 export class BrokerNode {
@@ -61,6 +62,8 @@ export class BrokerNode {
   #broker: Broker | undefined;
   /** The broker whose stop is in progress. */
   #stopping: Broker | undefined;
+  /** A kill ends the starts that were queued before it and wait for a controller. */
+  #kills = 0;
   #identity: BrokerIdentity | undefined;
 
   constructor(settings: NodeSettings, options: BrokerNodeOptions) {
@@ -120,17 +123,17 @@ export class BrokerNode {
     await Promise.race([work(broker, process), halting]).finally(() => this.#onHalted.delete(halted));
   }
 
-  /** Resolves when the starts and stops so far have ended. */
-  idle(): Promise<void> {
-    return this.#steps.idle();
+  /** Resolves when the starts and stops so far have ended. Cancels a handover, which can wait minutes for other nodes. */
+  async finishChanges(): Promise<void> {
+    await Promise.allSettled([this.#stopping?.close({ handsOver: false }), this.#steps.idle()]);
   }
 
   /** Does nothing if the broker runs. */
   start(): Promise<void> {
+    const kills = this.#kills;
     return this.#steps.run(async () => {
       for (let tries = 1; this.#broker === undefined; tries++) {
-        // A failed start, a stop without a handover and a kill without a controller each leave a session.
-        await this.#options.reportEnded(this.nodeId);
+        if (!(await this.#endSession(() => this.#kills > kills))) return;
         try {
           await this.#start();
         } catch (error) {
@@ -160,11 +163,10 @@ export class BrokerNode {
   }
 
   async kill(): Promise<void> {
-    // A start or stop in progress ends first. Without a controller, a handover would take minutes.
-    if (this.#broker === undefined)
-      await Promise.allSettled([this.#stopping?.close({ handsOver: false }), this.idle()]);
+    this.#kills++;
+    if (this.#broker === undefined) await this.finishChanges();
     const [broker, process] = [this.#broker, this.#process];
-    if (process === undefined) return this.#options.reportEnded(this.nodeId);
+    if (process === undefined) return void (await this.#options.reportEnded(this.nodeId));
     if (broker === undefined) return;
     this.#end();
     this.disk.detach();
@@ -175,6 +177,24 @@ export class BrokerNode {
       await closed;
       process.cancelTimers();
     });
+  }
+
+  /**
+   * A failed start, a stop without a handover and a kill without a controller each leave a session, which blocks a registration.
+   * Resolves to false if the wait for a controller is cancelled.
+   */
+  async #endSession(isCancelled: () => boolean): Promise<boolean> {
+    const timeoutMs = this.#settings.config.get('initial.broker.registration.timeout.ms');
+    const endMs = systemClock.elapsed() + timeoutMs;
+    while (!(await this.#options.reportEnded(this.nodeId))) {
+      if (isCancelled()) return false;
+      if (systemClock.elapsed() >= endMs)
+        throw new Error(
+          `broker ${this.nodeId} could not join the cluster within ${timeoutMs} ms: no controller is active`,
+        );
+      await sleep(systemClock, CONTROLLER_CHECK_MS);
+    }
+    return true;
   }
 
   #end(): void {

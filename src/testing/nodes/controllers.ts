@@ -1,4 +1,4 @@
-import { assert, isError, systemClock } from '../../base/index.ts';
+import { assert, isError, systemClock, within } from '../../base/index.ts';
 import {
   startCandidate,
   startController,
@@ -16,6 +16,7 @@ import type { KitSettings } from './settings.ts';
 
 /** Stands for the store in a cut. */
 export const STORE_ID = -1;
+const ACTIVE_CHECK_MS = 50;
 
 /** The controllers of a test cluster: the only one, or several on a store in memory. */
 export class Controllers {
@@ -80,11 +81,23 @@ export class Controllers {
     if (controller !== undefined) await this.#kit.prepare?.(controller, this.#previousSize);
   }
 
-  /** Without an active controller, the next one fences the broker when its session has expired. */
-  async brokerEnded(brokerId: number): Promise<void> {
-    await this.active?.controller?.brokerEnded(brokerId).catch((error: unknown) => {
-      if (!isError(error, 'NotCoordinatorError')) throw error;
-    });
+  /** Resolves to false if no controller has confirmed it. The next one then fences the broker when its session has expired. */
+  async brokerEnded(brokerId: number): Promise<boolean> {
+    const { active } = this;
+    if (active?.controller === undefined) return false;
+    const reporting = active.controller.brokerEnded(brokerId).then(
+      () => true,
+      (error: unknown) => {
+        if (!isError(error, 'NotCoordinatorError')) throw error;
+        return false;
+      },
+    );
+    // A controller that is paused meanwhile does not answer.
+    while (this.active === active) {
+      const isConfirmed = await within(systemClock, ACTIVE_CHECK_MS, reporting, undefined);
+      if (isConfirmed !== undefined) return isConfirmed;
+    }
+    return false;
   }
 
   cutFromStore(nodeId: number): void {

@@ -78,7 +78,7 @@ export class Nodes implements TestTarget {
           objectStore: this.#store,
           schemaIds: this.#controllers && this.#schemaIds,
           onStarted: (broker) => void clearLogs(broker, this.#cleared),
-          reportEnded: async (nodeId) => this.#controllers?.brokerEnded(nodeId),
+          reportEnded: async (nodeId) => this.#controllers?.brokerEnded(nodeId) ?? true,
           onChanged: () => this.#changed(),
         }),
     );
@@ -290,9 +290,9 @@ export class Nodes implements TestTarget {
   async #stopNodes(options: { readonly keepsPorts: boolean }): Promise<void> {
     this.heal();
     for (const node of this.#all()) node.resume();
-    // A start needs the controller, and a handover also the other brokers.
+    // A start needs the controller, and a queued handover also the other brokers.
     if (this.brokerNodes.some(({ isChanging }) => isChanging))
-      await Promise.allSettled([this.bringControllersBack(), ...this.brokerNodes.map((node) => node.idle())]);
+      await Promise.allSettled([this.bringControllersBack(), ...this.brokerNodes.map((node) => node.finishChanges())]);
     await Promise.all(this.brokerNodes.map((node) => node.stop(options)));
     await this.#controllers?.stop();
   }
