@@ -1,7 +1,8 @@
 import { atOnce, type Clock } from '../base/index.ts';
-import { AbortedTransactions, partitionName, type FetchedPartition, type OffsetRange } from '../client/index.ts';
+import { partitionName, type FetchedPartition, type OffsetRange } from '../client/index.ts';
 import type { PartitionLog } from '../storage/index.ts';
 import { buildBatch, controlRecordKey, endTransactionMarker, type RecordBatch } from '../wire/records/index.ts';
+import { abortedProducersAfter } from './aborted-producers.ts';
 import { CloneError } from './clone-error.ts';
 import type { PartitionProgress } from './folder/progress-file.ts';
 import type { PlannedPartition } from './plan.ts';
@@ -39,21 +40,6 @@ export const INT32_MAX = 2 ** 31 - 1;
 /** Apache Kafka's default. A broker forgets older producers at its start, and a long history has too many for the memory. */
 const PRODUCER_EXPIRATION_MS = 24 * 3600_000;
 const EXPIRATION_INTERVAL_BYTES = 16 * 1024 * 1024;
-
-/** The producers with aborted batches whose marker has not been read. After a compaction, the source no longer lists them. */
-function abortedAfter(
-  batches: readonly RecordBatch[],
-  response: FetchedPartition,
-  before: readonly number[],
-): number[] {
-  const transactions = new AbortedTransactions(response);
-  const producerIds = new Set(before);
-  for (const batch of batches) {
-    if (!transactions.isVisible(batch)) producerIds.add(batch.producerId);
-    if (batch.isControl) producerIds.delete(batch.producerId);
-  }
-  return [...producerIds];
-}
 
 /** Appends the batches of one partition to the logs of its replicas, and keeps `progress` up to date. */
 export class PartitionCopy implements BatchSink {
@@ -110,6 +96,9 @@ export class PartitionCopy implements BatchSink {
     const last = batches.at(-1);
     if (first === undefined || last === undefined) return;
     const { start, copied } = this.#progress;
+    const abortedProducerIds =
+      abortedProducersAfter(batches, response, copied?.abortedProducerIds ?? []) ??
+      this.#discard('has removed the marker of an aborted transaction');
     // The log can start inside its first batch.
     if (copied === undefined) this.#startAt(Math.min(start, first.baseOffset));
     if (beginsSegment) for (const log of this.#logs) log.roll();
@@ -120,7 +109,6 @@ export class PartitionCopy implements BatchSink {
     const offsets = last.nextOffset - Math.min(copied?.end ?? start, first.baseOffset);
     this.#hasGaps ||= batches.reduce((sum, { recordCount }) => sum + recordCount, 0) !== offsets;
     const behindSince = copied?.behindSince ?? this.#context.askedAt;
-    const abortedProducerIds = abortedAfter(batches, response, copied?.abortedProducerIds ?? []);
     this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince, abortedProducerIds };
     this.#context.advanced(last.nextOffset - (copied?.end ?? start));
     this.#bytesSinceExpiration += bytes.length;
@@ -134,10 +122,7 @@ export class PartitionCopy implements BatchSink {
   }
 
   truncated(): void {
-    this.#progress.copied = undefined;
-    throw new CloneError(
-      `${this.#name}: the source was truncated during the copy; the next run copies this partition again`,
-    );
+    this.#discard('was truncated during the copy');
   }
 
   async finish(endsEmpty: boolean): Promise<void> {
@@ -149,7 +134,8 @@ export class PartitionCopy implements BatchSink {
       );
     const isLate = this.#context.clock.now() - this.#exposedSince > this.#deleteRetentionMs;
     if (this.#mayBeCompacted && isLate && this.range.offset < end) this.#context.unconfirmed(this.#name);
-    if (this.#mayBeCompacted && (this.#hasGaps || (copied?.end ?? start) < end)) this.#context.compacted(this.range);
+    const isCompacted = this.#mayBeCompacted && (this.#hasGaps || (copied?.end ?? start) < end);
+    if (isCompacted) this.#context.compacted(this.range);
     if (copied === undefined) this.#startAt(start);
     const markers = this.#openTransactions();
     const partitionLeaderEpoch = Math.max(0, this.#first.latestEpoch);
@@ -173,7 +159,13 @@ export class PartitionCopy implements BatchSink {
     await Promise.all(this.#logs.map((log) => log.prepareClose()));
     for (const log of this.#logs) log.close();
     this.#context.checkDisks();
-    if (copied !== undefined) this.#progress.copied = { ...copied, start, behindSince: this.#context.askedAt };
+    if (copied !== undefined)
+      this.#progress.copied = {
+        ...copied,
+        start,
+        behindSince: this.#context.askedAt,
+        mayLackTombstones: isLate && isCompacted,
+      };
     this.#context.finished(this.#first);
   }
 
@@ -198,6 +190,11 @@ export class PartitionCopy implements BatchSink {
     throw new CloneError(
       `${this.#name}: a segment is full at offset ${this.#first.logEndOffset}, and the source does not show where its own segments end. Records that have passed their retention could therefore be deleted earlier than at the source. Add --split-segments to accept that, or --keep-records`,
     );
+  }
+
+  #discard(reason: string): never {
+    this.#progress.copied = undefined;
+    throw new CloneError(`${this.#name}: the source ${reason}; the next run copies this partition again`);
   }
 
   #restart(start: number): void {

@@ -101,6 +101,7 @@ export async function planClone(
     place,
     startOf,
     lasts,
+    purpose,
     random,
     omissions,
   };
@@ -123,10 +124,11 @@ interface TopicContext extends Pick<ClonePlan, 'selection' | 'askedAt' | 'omissi
   readonly place: (replicationFactor: number) => number[];
   readonly startOf: (partition: SourcePartition) => number;
   readonly lasts: ReadonlyMap<string, LastBatch>;
+  readonly purpose: 'copy' | 'verify';
 }
 
 function planTopic(topic: SourceTopic, before: TopicProgress | undefined, context: TopicContext): PlannedTopic {
-  const { selection, askedAt, brokers, place, startOf, lasts, random, omissions } = context;
+  const { selection, askedAt, brokers, place, startOf, lasts, purpose, random, omissions } = context;
   const { name, id: sourceId, replicationFactor } = topic;
   const replicas = Math.min(brokers, before?.partitions[0]?.replicas.length ?? replicationFactor);
   if (replicas < replicationFactor) omissions.miss(`replicas beyond the first ${replicas} (--brokers)`, name);
@@ -138,7 +140,7 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
     const { copied, replicas: placed } = before?.partitions[each.partition] ?? {};
     const start = startOf(each);
     const last = lasts.get(partitionName(each));
-    const resumed = copied && { ...each, start, copied, last, mayBeCompacted };
+    const resumed = copied && { ...each, start, copied, last, mayBeCompacted, purpose };
     const recopied = resumed && (isRecreated(topic, before) ? RECREATED : whyRecopied(resumed, tombstonesSince));
     const kept = recopied === undefined && last !== undefined ? copied : undefined;
     if (each.highWatermark > each.lastStable)

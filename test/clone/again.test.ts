@@ -185,7 +185,8 @@ describe('compaction', () => {
     await expectEqual(clone, source);
   });
 
-  test('an aborted record stays aborted if the source compacts it before its marker is copied', async () => {
+  /** A clone that ends between an aborted record and its marker. */
+  async function beforeMarker() {
     const { source, compact, clone } = await compacted(10 ** 12);
     const clients = new Clients(source);
     const producerOf = (transactionalId: string) => clients.producer({ transactionalId, idempotent: true });
@@ -200,11 +201,38 @@ describe('compaction', () => {
     await aborted.abort();
     await source.waitForTransaction('first');
     await clone.execute();
-    const beforeOutput = async (text: string): Promise<void> => {
-      if (!text.includes('From cluster')) return;
+    const commitAndCompact = async (): Promise<void> => {
       await open.commit();
       await (await begin(producer, 'later')).commit();
       await compact();
+    };
+    return { source, clone, commitAndCompact };
+  }
+
+  test('a partition is copied again if the marker of an aborted record is gone', async () => {
+    const { source, clone, commitAndCompact } = await beforeMarker();
+    const keepMarkers = (ms: number) =>
+      commandsFor(source.bootstrapServers).json(`configs set -t orders delete.retention.ms=${ms}`);
+    await keepMarkers(1);
+    await commitAndCompact();
+    await keepMarkers(10 ** 12);
+    expect(await clone.run('--execute')).toMatchObject(failure(/has removed the marker of an aborted transaction/));
+    await clone.execute();
+    await expectEqual(clone, source);
+  });
+
+  test('a partition with gaps is copied again if it was read for longer than delete.retention.ms', async () => {
+    const { produce, compact, clone } = await compacted(1);
+    await produce('a1', 'a'.padEnd(600));
+    await compact();
+    expect(await clone.run('--execute --throttle 1024')).toMatchObject(failure(/tombstones may be missing/));
+    expect((await clone.run()).out).toContain('the last run took longer than delete.retention.ms');
+  });
+
+  test('an aborted record stays aborted if the source compacts it before its marker is copied', async () => {
+    const { clone, commitAndCompact } = await beforeMarker();
+    const beforeOutput = async (text: string): Promise<void> => {
+      if (text.includes('From cluster')) await commitAndCompact();
     };
     expect(await clone.run('--execute', { beforeOutput })).toMatchObject({ code: 0 });
     expect(await contentOf(await broker({ from: clone.folder }), 'orders')).toEqual([]);

@@ -179,7 +179,7 @@ async function reportCopy(
   );
   if (unconfirmed.length > 0)
     output.fail(
-      `tombstones may be missing in ${shortened(unconfirmed).join(', ')}, which took longer to read than delete.retention.ms: --verify finds that`,
+      `tombstones may be missing in ${shortened(unconfirmed).join(', ')}, which took longer to read than delete.retention.ms: --verify finds that, and a longer delete.retention.ms prevents it`,
     );
   if (overtaken.length > 0)
     output.fail(
