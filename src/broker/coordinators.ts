@@ -244,7 +244,7 @@ export class Coordinators {
   }
 
   #newGroupShards() {
-    const { cluster, config, clock, random, loggers, onGroupEvent } = this.#options;
+    const { cluster, config, clock, networkClock, random, loggers, onGroupEvent } = this.#options;
     const image = (): MetadataImage => cluster.image();
     return new ShardSet({
       topic: GROUPS_TOPIC,
@@ -261,6 +261,7 @@ export class Coordinators {
       compressionType: offsetsCompression(config()),
       commitTimeoutMs: config().get('offsets.commit.timeout.ms'),
       clock,
+      queueClock: networkClock,
       logger: loggers.groups,
       onEvent: (event) => {
         logGroupEvent(loggers.groups, event);

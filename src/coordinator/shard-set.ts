@@ -17,6 +17,8 @@ export interface ShardSetOptions<Hard, Soft, Request, Reply, Rec, Event = never>
   readonly serializer: RecordSerializer<Rec>;
   readonly compressionType: CompressionType;
   readonly clock: Clock;
+  /** See `ShardOptions`. */
+  readonly queueClock?: Clock;
   readonly logger: Logger;
   /** Maximum time for which a reply waits until other replicas commit the records before it, ms; Infinity by default. */
   readonly commitTimeoutMs?: number;
@@ -107,11 +109,12 @@ export class ShardSet<Hard, Soft, Request, Reply, Rec, Event = never> {
   }
 
   #make(partition: number, leader: CoordinatedPartition): Shard<Hard, Soft, Request, Reply, Rec, Event> {
-    const { machine, clock, logger, onEvent, commitTimeoutMs = Infinity } = this.#options;
+    const { machine, clock, queueClock, logger, onEvent, commitTimeoutMs = Infinity } = this.#options;
     return new Shard({
       machine: machine(),
       log: new PartitionedLog(leader, this.#options),
       clock,
+      queueClock,
       logger,
       name: `${this.topic}-${partition}`,
       onEvent,

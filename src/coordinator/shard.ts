@@ -30,6 +30,8 @@ export interface ShardOptions<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly machine: AnyMachine<Hard, Soft, Request, Reply, Rec, Event>;
   readonly log: Log<Rec>;
   readonly clock: Clock;
+  /** Measures how long an input is queued, if a test can advance `clock`. */
+  readonly queueClock?: Clock | undefined;
   readonly logger: Logger;
   /** The topic and partition, for log messages. */
   readonly name: string;
@@ -65,6 +67,8 @@ interface QueuedInput<Request> {
   readonly input: Input<Request>;
   /** The time of arrival, which a `SlicedMachine` uses so that a session does not expire while its heartbeat waits. */
   readonly moment?: Moment | undefined;
+  /** That time on `queueClock`. */
+  readonly queuedAt?: number | undefined;
   readonly precondition?: Precondition | undefined;
 }
 
@@ -79,6 +83,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly #machine: AnyMachine<Hard, Soft, Request, Reply, Rec, Event>;
   readonly #log: Log<Rec>;
   readonly #clock: Clock;
+  readonly #queueClock: Clock;
   readonly #logger: Logger;
   readonly #name: string;
   readonly #onFailed: (cause: Error) => void;
@@ -111,6 +116,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#machine = options.machine;
     this.#log = options.log;
     this.#clock = options.clock;
+    this.#queueClock = options.queueClock ?? options.clock;
     this.#logger = options.logger;
     this.#name = options.name;
     this.#onFailed = options.onFailed;
@@ -217,7 +223,12 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #step(input: Input<Request>, precondition?: Precondition): void {
     const sliced = 'handling' in this.#machine ? this.#machine : undefined;
     const queue = sliced?.isUrgent?.(input) === true ? this.#urgentInputs : this.#inputs;
-    queue.push({ input, moment: sliced && this.#moment(), precondition });
+    queue.push({
+      input,
+      moment: sliced && this.#moment(),
+      queuedAt: sliced && this.#queueClock.elapsed(),
+      precondition,
+    });
     this.#work();
   }
 
@@ -246,15 +257,16 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#isWorking = false;
   }
 
-  *#taking({ input, moment = this.#moment(), precondition }: QueuedInput<Request>): Work {
+  *#taking({ input, moment = this.#moment(), queuedAt, precondition }: QueuedInput<Request>): Work {
     const errorCode = precondition?.() ?? 0;
     if (errorCode !== 0 && input.kind === 'request')
       return this.#reject(input.requestId, new PreconditionError(errorCode));
     const [machine, hard, soft] = [this.#machine, this.#reading(), this.#soft as Soft];
     const { now, elapsed } = moment;
+    const queuedMs = queuedAt === undefined ? 0 : this.#queueClock.elapsed() - queuedAt;
     const outcome =
       'handling' in machine
-        ? yield* machine.handling(hard, soft, input, { now, elapsed, queuedMs: this.#clock.elapsed() - elapsed })
+        ? yield* machine.handling(hard, soft, input, { now, elapsed, queuedMs })
         : machine.handle(hard, soft, input, moment);
     const { records = [] } = outcome;
     if (records.length > 0) {

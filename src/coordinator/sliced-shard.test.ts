@@ -8,6 +8,7 @@ import { Shard } from './shard.ts';
 interface Reply {
   readonly recordsBefore: number;
   readonly arrivalMs: number;
+  readonly queuedMs: number | undefined;
 }
 
 /** A request is a number of records. Computing, replaying and encoding one takes 1 ms each. */
@@ -20,14 +21,14 @@ async function start({ failsAt = -1, hasUrgentInputs = false } = {}) {
   const machine: SlicedMachine<number[], null, number, Reply, number> = {
     hard: () => [],
     soft: () => null,
-    *handling(hard, _, input, { elapsed }) {
+    *handling(hard, _, input, { elapsed, queuedMs }) {
       if (input.kind === 'tick') return {};
       const records: number[] = [];
       while (records.length < input.request) {
         if (records.push(hard.length + records.length) === failsAt) throw new Error('the machine failed');
         yield clock.advance(1);
       }
-      return { records, replies: [[input.requestId, { recordsBefore: hard.length, arrivalMs: elapsed }]] };
+      return { records, replies: [[input.requestId, { recordsBefore: hard.length, arrivalMs: elapsed, queuedMs }]] };
     },
     ...(hasUrgentInputs && { isUrgent: ({ kind }) => kind === 'tick' }),
     replay(hard, record) {
@@ -84,7 +85,7 @@ test('an input that has waited sees all earlier records, and the time of its arr
   const { shard, clock } = await start();
   void shard.request(100);
   const arrivalMs = clock.elapsed();
-  expect(await shard.request(1)).toEqual({ recordsBefore: 100, arrivalMs });
+  expect(await shard.request(1)).toEqual({ recordsBefore: 100, arrivalMs, queuedMs: 300 - arrivalMs });
 });
 
 test.each([
