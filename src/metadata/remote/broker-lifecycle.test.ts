@@ -233,7 +233,7 @@ describe('a running broker', () => {
     await pass(50);
     expect([controller.requests.length, hasLeft]).toEqual([2, false]);
     controller.heartbeat = { ...HEARTBEAT, shouldShutDown: true };
-    await pass(2_000);
+    await pass(100);
     expect(hasLeft).toBe(true);
     await pass(10_000);
     expect(controller.requests).toHaveLength(3);

@@ -10,7 +10,7 @@ import type { ControllerChannel } from './controller-channel.ts';
 
 /** Heartbeat interval while the broker reads the metadata up to its registration, ms. */
 const CATCH_UP_INTERVAL_MS = 10;
-/** Interval between the first two heartbeats of a controlled shutdown, ms. */
+/** Interval between the first two heartbeats of a controlled shutdown, ms. It doubles up to the usual one. */
 const FIRST_SHUTDOWN_INTERVAL_MS = 50;
 
 export interface BrokerLifecycleOptions extends RegisteringBroker {
@@ -62,8 +62,8 @@ export class BrokerLifecycle {
   #isRegistered = false;
   #isReadyToServe = false;
   #isRequestPending = false;
-  /** Whether the controller has responded to a request to shut down. */
-  #isShutdownKnown = false;
+  /** The number of responses to requests to shut down. */
+  #shutdownResponses = 0;
   /** Whether the next request must follow at once. */
   #isUrgent = false;
   #timer: Timer | undefined;
@@ -257,9 +257,7 @@ export class BrokerLifecycle {
       case 'leaving':
         if (shouldShutDown) this.close();
         else logger.debug('other brokers take over the partitions of this one');
-        if (this.#isShutdownKnown) return heartbeatIntervalMs;
-        this.#isShutdownKnown = true;
-        return FIRST_SHUTDOWN_INTERVAL_MS;
+        return Math.min(FIRST_SHUTDOWN_INTERVAL_MS * 2 ** this.#shutdownResponses++, heartbeatIntervalMs);
       case 'running':
       case 'left':
         return heartbeatIntervalMs;

@@ -38,7 +38,7 @@ export interface RemoteClusterOptions {
   readonly previousBrokerEpoch: number | undefined;
   /** The advertised endpoints. */
   readonly endpoints: readonly Endpoint[];
-  /** The broker of a voter stops without a controller too, because the last voters of a cluster that stops have none. */
+  /** The broker of a voter does not wait for an absent controller, because the last voters of a cluster that stops have none. */
   readonly isOfVoter?: boolean;
   /**
    * Called if the metadata log cannot be continued, or a failed log directory cannot be reported. The node must then
@@ -51,6 +51,8 @@ export interface RemoteClusterOptions {
 const REQUEST_TIMEOUT_MS = 60_000;
 
 const LEAVE_CHECK_MS = 500;
+/** A stop waits this long for an absent controller: enough for its restart, and less than the 30 s after which Kubernetes kills. */
+const ABSENT_CONTROLLER_MS = 20_000;
 
 const NO_METADATA_VERSION =
   `the metadata log of the cluster has no ${METADATA_VERSION}, so this broker would serve without features and SCRAM users. This happens ` +
@@ -208,14 +210,15 @@ export class RemoteCluster implements Cluster {
    */
   async leave(): Promise<void> {
     const { isOfVoter, clock, logger } = this.#options;
+    const waitsUntil = clock.elapsed() + (isOfVoter === true ? 0 : ABSENT_CONTROLLER_MS);
     const check = (): void => {
-      if (this.#observer.lastingProblem === undefined) return;
+      if (this.#observer.lastingProblem === undefined || clock.elapsed() < waitsUntil) return;
       logger.warn('no controller is active; stopping although this broker may still lead partitions');
       this.#lifecycle.close();
     };
-    const stop = isOfVoter === true ? every(clock, LEAVE_CHECK_MS, check) : undefined;
+    const stop = every(clock, LEAVE_CHECK_MS, check);
     await this.#lifecycle.leave();
-    stop?.();
+    stop();
   }
 
   /** Why this broker has no active controller, also during an election; undefined if it has one. */
