@@ -84,6 +84,8 @@ export interface Broker {
   readonly schemaRegistry: ((request: Request) => Promise<Response>) | undefined;
   /** Resolves when the broker must be closed, because its disk or its metadata log has failed. */
   readonly failed: Promise<Error>;
+  /** Saves the last snapshot in remote storage, before all brokers close without a handover. */
+  prepareClusterStop(): Promise<void>;
   /**
    * Stops answering requests, flushes the logs and unlocks the log directories. A second call waits for the first.
    * @param options.handsOver false if no controller is left that could elect other leaders for the partitions of this broker.

@@ -8,10 +8,13 @@ export class Handover {
     this.#leave = leave;
   }
 
-  /** Resolves to false if the handover is skipped or cancelled. */
-  async run(): Promise<boolean> {
-    await Promise.race([this.#leave?.(), new Promise<void>((end) => (this.#end = end))]);
+  /** False if the handover is disabled or cancelled. */
+  get isWanted(): boolean {
     return this.#leave !== undefined;
+  }
+
+  async run(): Promise<void> {
+    await Promise.race([this.#leave?.(), new Promise<void>((end) => (this.#end = end))]);
   }
 
   /** Skips the handover, or ends the wait for it. */

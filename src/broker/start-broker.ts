@@ -92,7 +92,10 @@ async function start(
   const snapshots = tiers && (await startSnapshots(context, tiers, { cluster, access }));
   cleanups.add(async () => {
     await snapshots?.close();
-    if (await handover.run()) await snapshots?.afterHandover();
+    // A controller in the process of a broker would end during that wait, and no handover could follow.
+    if (handover.isWanted && !image().brokers.has(serving.controllerId() ?? nodeId)) await snapshots?.beforeHandover();
+    await handover.run();
+    if (handover.isWanted) await snapshots?.afterHandover();
   });
 
   let closing: Promise<void> | undefined;
@@ -141,6 +144,7 @@ async function start(
     metricsPort,
     schemaRegistryPort: registry?.port,
     schemaRegistry: registry?.answer,
+    prepareClusterStop: async () => snapshots?.close({ endsCluster: true }),
     close(options = {}) {
       if (options.handsOver === false) handover.cancel();
       return (closing ??= cleanups.run());

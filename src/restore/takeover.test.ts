@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { systemClock } from '../base/index.ts';
 import { MemoryStore } from '../object-store/index.ts';
-import { CLAIM_KEY, HEARTBEAT_KEY, jsonBytes } from './cluster-objects.ts';
+import { CLAIM_KEY, HEARTBEAT_KEY, jsonBytes, WAITING_KEY } from './cluster-objects.ts';
 import { prepareTakeover, type Takeover } from './takeover.ts';
 
 const HOUR_MS = 3600_000;
@@ -22,6 +22,14 @@ test('a running cluster is noticed although its clock is hours behind', async ()
 
 test('a heartbeat that is days old causes no wait', async () => {
   await expect((await check(48 * HOUR_MS))(CLAIM)).resolves.toBeUndefined();
+});
+
+test('a takeover removes the heartbeat of a cluster that has crashed while it waited', async () => {
+  const store = new MemoryStore(systemClock);
+  await store.put(WAITING_KEY, jsonBytes({ at: 0, sentAt: 1, nextInMs: 30_000 }));
+  const takeOver = await prepareTakeover(store, systemClock, () => undefined);
+  await takeOver(CLAIM);
+  expect(store.objects.has(WAITING_KEY)).toBe(false);
 });
 
 test.each([

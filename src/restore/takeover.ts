@@ -41,19 +41,24 @@ export async function prepareTakeover(
     return !read.ok && read.kind === 'absent' ? undefined : valueOf(read).version;
   };
   const version = await versionOfClaim();
-  const lastOf = async (key: string): Promise<Heartbeat | undefined> => {
-    const watch = new HeartbeatWatch(clock);
-    let heartbeat = valueOf(await readHeartbeat(store, key));
-    if (heartbeat !== undefined && watch.look(heartbeat) === 'unknown') onWait(silenceMsOf(heartbeat));
-    while (watch.look(heartbeat) === 'unknown') {
-      await sleep(clock, POLL_MS);
-      heartbeat = valueOf(await readHeartbeat(store, key));
-    }
-    if (watch.look(heartbeat) === 'running') throw running();
-    return heartbeat;
-  };
-  const heartbeat = await lastOf(HEARTBEAT_KEY);
-  const waiting = await lastOf(WAITING_KEY);
+  const readBoth = async (): Promise<(Heartbeat | undefined)[]> => [
+    valueOf(await readHeartbeat(store)),
+    valueOf(await readHeartbeat(store, WAITING_KEY)),
+  ];
+  const first = await readBoth();
+  const watches = first.map(() => new HeartbeatWatch(clock));
+  const recent = first.flatMap((each, index) => (each && watches[index]?.look(each) === 'unknown' ? each : []));
+  if (recent.length > 0) onWait(Math.max(...recent.map(silenceMsOf)));
+  let last = first;
+  for (let isUnknown = recent.length > 0; isUnknown;) {
+    await sleep(clock, POLL_MS);
+    last = await readBoth();
+    const states = watches.map((watch, index) => watch.look(last[index]));
+    const isRenewed = last.some((each, index) => each && each.nextInMs > 0 && each.sentAt !== first[index]?.sentAt);
+    if (isRenewed || states.includes('running')) throw running();
+    isUnknown = states.includes('unknown');
+  }
+  const [heartbeat, waiting] = last;
   return async (claim) => {
     // Conditions have no effect on some S3 servers, and release 0.1.0 does not write the claim at a start.
     if (valueOf(await readHeartbeat(store))?.sentAt !== heartbeat?.sentAt || (await versionOfClaim()) !== version)
@@ -72,5 +77,7 @@ export async function prepareTakeover(
     // Otherwise the new cluster would wait for this heartbeat again.
     const ended = heartbeat && (await store.put(HEARTBEAT_KEY, jsonBytes({ at: heartbeat.at, nextInMs: 0 })));
     if (ended?.ok === false) throw failedAfterClaim(ended.message);
+    // If this fails, a further restore only has to wait.
+    if (waiting !== undefined) await store.delete(WAITING_KEY);
   };
 }

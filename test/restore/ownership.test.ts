@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeF
 import { join } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { startBroker, startCluster, type TestBroker } from '../../src/testing/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { Clients } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
@@ -51,6 +51,13 @@ async function deleteOrders(broker: TestBroker): Promise<void> {
   await (await new Clients(broker).admin()).deleteTopics({ topics: ['orders'] });
   await broker.clock.advance('1 min');
 }
+
+test('a restore after the stop of a test cluster does not wait for a heartbeat', async () => {
+  const store = newFolder();
+  const cluster = await startCluster({ remoteStorage: store, config: FAST });
+  await until(() => savedAt(store) > 0).finally(() => cluster.stop());
+  expect((await restored(store)).output).not.toContain('ran recently');
+});
 
 describe('a copy of a data folder', () => {
   test('changes nothing beside its original, nor after that has stopped', async () => {

@@ -25,7 +25,7 @@ function tieredProblems(topic: TopicConfig, broker: BrokerConfig): ConfigProblem
   const problems: ConfigProblem[] = [];
   if (!broker.get('remote.log.storage.system.enable')) {
     const message =
-      'remote.storage.enable needs a broker with tiered storage: --remote-storage, or remote.log.storage.system.enable=true';
+      'remote.storage.enable needs a broker with tiered storage: --remote-storage, or remote.log.storage.system.enable=true, also on a separate controller';
     problems.push({ name: 'remote.storage.enable', message });
   }
   const policy = topic.get('cleanup.policy');

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import type { Cluster } from '../../metadata/index.ts';
+import type { Cluster, MetadataImage } from '../../metadata/index.ts';
 
 export interface RunningBrokersOptions {
   readonly nodeId: number;
@@ -14,6 +14,7 @@ export class RunningBrokers {
   readonly #options: RunningBrokersOptions;
   readonly #startedAt: number;
   readonly #seen = new Set<string>();
+  readonly #beforeShutdown = new Set<string>();
 
   constructor(options: RunningBrokersOptions) {
     this.#options = options;
@@ -32,20 +33,22 @@ export class RunningBrokers {
     return this.#options.clock.elapsed() - this.#startedAt;
   }
 
-  /** Whether a call of `look` has found the process certainly running in this cluster. */
+  /** Whether `look` or `follow` has found the process certainly running in this cluster. */
   wasSeen(process: string | undefined): boolean {
     return process !== undefined && this.#seen.has(process);
   }
 
-  /** Whether the process has begun a controlled shutdown. */
-  hasShutDown(process: string | undefined): boolean {
-    const { brokers } = this.#options.cluster.image();
-    return [...brokers.values()].some((each) => each.incarnationId === process && each.inControlledShutdown);
+  /** A process that begins a controlled shutdown in these metadata runs in this cluster. */
+  follow({ brokers }: MetadataImage): void {
+    for (const { incarnationId, inControlledShutdown } of brokers.values())
+      if (!inControlledShutdown) this.#beforeShutdown.add(incarnationId);
+      else if (this.#beforeShutdown.delete(incarnationId)) this.#seen.add(incarnationId);
   }
 
   /** The ids of the unfenced brokers and of this one, by process. */
   look(): Map<string, number> {
     const { cluster, sessionMs } = this.#options;
+    this.follow(cluster.image());
     // The copy of a running cluster has the registrations of the original's brokers, until their sessions end.
     const hasOutlastedSessions = this.uptime > sessionMs;
     const running = new Map<string, number>();

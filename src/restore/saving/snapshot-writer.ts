@@ -1,7 +1,7 @@
-import { sleep, within, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { within, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { asValue, brokerTransport, Client, type BrokerAccess } from '../../client/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import { NO_LEADER, type Broker, type Cluster } from '../../metadata/index.ts';
+import { NO_LEADER, type Cluster } from '../../metadata/index.ts';
 import { DONE, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
@@ -9,6 +9,7 @@ import { HEARTBEAT_KEY, jsonBytes, MAX_HEARTBEAT_MS } from '../cluster-objects.t
 import type { ClusterState } from '../cluster-snapshot.ts';
 import { skipDeletedSegments } from './deleted-segments.ts';
 import { surveyForeignSegments, type SurveyOptions } from './foreign-segments.ts';
+import { isLastToLeave, untilLeaving } from './leaving-brokers.ts';
 import { SnapshotObject } from './snapshot-object.ts';
 import { readClusterState } from './state-reader.ts';
 
@@ -18,8 +19,6 @@ const CALL_MS = 3_000;
 const CLOSE_MS = 3_000;
 /** Keeps that wait below the 30 s after which Kubernetes kills a process. */
 const MAX_DURATION_MS = 10_000;
-/** The limit of a wait for the shutdown of a broker to appear in the metadata, and the interval of the checks, ms. */
-const SHUTDOWN_MS = { max: 1_000, poll: 10 } as const;
 /** Until this broker knows whether it may write, it checks at this interval, ms. */
 const FIRST_MS = 200;
 /** A usual start has read its metadata after this time, ms. */
@@ -31,9 +30,6 @@ const PAUSE_FACTOR = 9;
 const SURVEY_MS = 1_000;
 
 const NOT_SAVED = 'the snapshot for `ottla restore` is not saved';
-
-const isLeaving = (broker: Broker | undefined): boolean =>
-  broker === undefined || broker.fenced || broker.inControlledShutdown;
 
 export interface SnapshotWriterOptions extends SurveyOptions {
   readonly nodeId: number;
@@ -87,8 +83,9 @@ export class SnapshotWriter {
     options.store.beforeUpload = () => (clock.elapsed() < this.#pausedUntil ? this.#running : this.#refresh());
     this.#timer = this.#schedule(FIRST_MS);
     this.#waitingTimer = this.#scheduleWaiting(LOAD_MS);
-    // A restore must not apply a retention that was raised since.
-    this.#unsubscribe = options.subscribe(({ configs }) => {
+    this.#unsubscribe = options.subscribe(({ configs }, image) => {
+      options.store.ownership.follow(image);
+      // A restore must not apply a retention that was raised since.
       if (configs.changed.length > 0 && this.#savedAt !== undefined)
         clock.endOfTurn(() => void this.#running.then(() => this.#refresh()));
     });
@@ -99,39 +96,38 @@ export class SnapshotWriter {
     return this.#leaderEpoch === undefined ? undefined : this.#savedAt;
   }
 
-  /** Writes a last snapshot, so that a restore after a shutdown has the last offsets. */
-  async close(): Promise<void> {
+  /**
+   * Writes a last snapshot, so that a restore after a shutdown has the last offsets. A second call does nothing.
+   * @param options.endsCluster whether all other brokers are known to stop too
+   */
+  async close({ endsCluster = false } = {}): Promise<void> {
     const { clock, image, nodeId, store, logger } = this.#options;
+    if (this.#phase !== 'open') return;
     this.#timer.cancel();
     this.#waitingTimer.cancel();
     this.#unsubscribe();
     this.#phase = 'closing';
-    const isLast = [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
+    const isLast = endsCluster || [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
     const nextInMs = isLast ? 0 : this.#intervalMs;
     const writes = [this.#showingWaiting.then(() => store.ownership.showWaiting(nextInMs))];
-    const writerId = this.#writerId;
-    // If the whole cluster stops, the writer needs this broker for its last snapshot.
-    writes.push(writerId === nodeId ? this.#running.then(() => this.#run(nextInMs)) : this.#untilLeaving(writerId));
+    const isWriter = this.#writerId === nodeId;
+    if (isWriter && store.ownership.isWatching) logger.warn(`${NOT_SAVED}: this broker still waits for the claim`);
+    else if (isWriter) writes.push(this.#running.then(() => this.#run(nextInMs)));
     const ended = await within(clock, CLOSE_MS + 2 * this.#durationMs, Promise.all(writes), undefined);
-    if (ended === undefined && writerId === nodeId)
-      logger.warn(`${NOT_SAVED}: it was not ready before this broker stopped`);
+    if (ended === undefined && isWriter) logger.warn(`${NOT_SAVED}: it was not ready before this broker stopped`);
     this.#phase = 'closed';
     this.#client.close();
   }
 
-  /** Must follow the controlled shutdown. Of brokers that stop together, only then does one know that it is the last. */
-  async afterHandover(): Promise<void> {
-    const { clock, image, nodeId, store } = this.#options;
-    const isLast = (): boolean => [...image().brokers.values()].every((each) => each.id === nodeId || isLeaving(each));
-    // Metadata that show this shutdown also show all earlier ones.
-    if (!isLast()) await this.#untilLeaving(nodeId);
-    if (isLast()) await within(clock, CLOSE_MS, store.ownership.showStopped(), undefined);
+  /** If the whole cluster stops, another broker may need this one for its last snapshot. */
+  async beforeHandover(): Promise<void> {
+    if (this.#writerId !== this.#options.nodeId) await untilLeaving(this.#options, this.#writerId);
   }
 
-  async #untilLeaving(brokerId: number): Promise<void> {
-    const { clock, image } = this.#options;
-    const endMs = clock.elapsed() + SHUTDOWN_MS.max;
-    while (!isLeaving(image().brokers.get(brokerId)) && clock.elapsed() < endMs) await sleep(clock, SHUTDOWN_MS.poll);
+  /** Of brokers that stop together, one knows only now that it is the last. */
+  async afterHandover(): Promise<void> {
+    const { clock, store } = this.#options;
+    if (await isLastToLeave(this.#options)) await within(clock, CLOSE_MS, store.ownership.showStopped(), undefined);
   }
 
   /** Undefined if another broker writes the snapshots. */
@@ -226,7 +222,7 @@ export class SnapshotWriter {
   }
 
   async #save(leaderEpoch: number, takenAt: number): Promise<Outcome> {
-    const { clock, metadata } = this.#options;
+    const { clock, metadata, logger } = this.#options;
     const found = await this.#object.refresh(leaderEpoch);
     if (!found.ok) return found;
     if (found.value !== 'unchanged') this.#survey = undefined;
@@ -239,10 +235,12 @@ export class SnapshotWriter {
       for (const { entries } of metadata.catalog.partitions())
         for (const id of this.#foreign) if (entries.has(id)) this.#foreign.delete(id);
     const image = this.#options.image();
-    const state = {
-      ...(await readClusterState(this.#client, image, this.#object.state)),
-      foreignSegments: [...this.#foreign],
-    };
+    const { hasAllOffsets, ...read } = await readClusterState(this.#client, image, this.#object.state);
+    if (!hasAllOffsets && this.#phase === 'closing')
+      logger.warn(
+        'the last snapshot for `ottla restore` may lack committed offsets: a group coordinator is unavailable',
+      );
+    const state = { ...read, foreignSegments: [...this.#foreign] };
     return this.#object.save(image.clusterId, takenAt, state, () => this.#leaderEpoch === leaderEpoch);
   }
 

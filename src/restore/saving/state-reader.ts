@@ -19,6 +19,11 @@ import { DescribeConfigs } from '../../wire/messages/index.ts';
 import type { ClusterState, Retention, SavedRecord, SavedTopic } from '../cluster-snapshot.ts';
 import { GROUPS_TOPIC, REWRITTEN_TOPICS, UNSAVED_TOPICS } from '../topic-names.ts';
 
+interface ReadState extends ClusterState {
+  /** False if groups can be missing, or have the offsets of `before`. */
+  readonly hasAllOffsets: boolean;
+}
+
 /**
  * Reads the state of a running cluster. A part that is unavailable keeps its value of `before`, so that a snapshot during an
  * outage loses nothing.
@@ -27,7 +32,7 @@ export async function readClusterState(
   client: Client,
   image: MetadataImage,
   before: ClusterState | undefined,
-): Promise<ClusterState> {
+): Promise<ReadState> {
   // In this order, no committed offset is beyond the end of its log, and no record is newer than the schemas.
   const groups = await readGroups(client, image, before);
   const topics = await readTopics(client, image, before);
@@ -119,8 +124,8 @@ async function readGroups(
   client: Client,
   image: MetadataImage,
   before: ClusterState | undefined,
-): Promise<Pick<ClusterState, 'groups' | 'shareGroups'>> {
-  if (image.topics.byName(GROUPS_TOPIC) === undefined) return { groups: [], shareGroups: [] };
+): Promise<Pick<ReadState, 'groups' | 'shareGroups' | 'hasAllOffsets'>> {
+  if (image.topics.byName(GROUPS_TOPIC) === undefined) return { groups: [], shareGroups: [], hasAllOffsets: true };
   const answer = await listAvailableGroups(client).catch(asValue);
   const listed = isKafkaError(answer) ? { groups: [], error: answer } : answer;
   // A restore would apply the offsets of a deleted topic to a new one of the same name.
@@ -138,10 +143,12 @@ async function readGroups(
   const ids = new Set(known.keys());
   const shareGroups = new Set(listed.error === undefined ? [] : before?.shareGroups);
   for (const { groupId, type } of listed.groups) (type === 'share' ? shareGroups : ids).add(groupId);
-  const groups = (await committedOffsets(client, [...ids].sort()))
+  const committed = await committedOffsets(client, [...ids].sort());
+  const hasAllOffsets = [listed, ...committed].every(({ error }) => error === undefined);
+  const groups = committed
     .map(({ groupId: id, offsets, error }) => ({ id, offsets: error === undefined ? offsets : (known.get(id) ?? []) }))
     .filter(({ offsets }) => offsets.length > 0);
-  return { groups, shareGroups: [...shareGroups].sort() };
+  return { groups, shareGroups: [...shareGroups].sort(), hasAllOffsets };
 }
 
 /** Rejects if there are new schemas that cannot be read: a snapshot must not claim to have them. */

@@ -8,7 +8,7 @@
  * - The snapshot of a disk shows no such sign. So after a start on another machine or disk, a hold delays deletions.
  */
 import { Backoff, sleep, type Logger } from '../../base/index.ts';
-import { ConfigResourceType } from '../../metadata/index.ts';
+import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
 import { DONE, failure, success, type ObjectStore, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import type { RemoteSegments } from '../../remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type Replicas } from '../../replication/index.ts';
@@ -70,6 +70,7 @@ export class StoreOwnership implements Ownership {
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
   #hasShownWaiting = false;
+  #isWatching = false;
   #isClosed = false;
 
   constructor(options: StoreOwnershipOptions) {
@@ -94,6 +95,15 @@ export class StoreOwnership implements Ownership {
 
   get claimedAt(): number | undefined {
     return this.#confirmed?.claim.since;
+  }
+
+  /** Whether a check waits until the heartbeat of an unknown process changes or is overdue. */
+  get isWatching(): boolean {
+    return this.#isWatching;
+  }
+
+  follow(image: MetadataImage): void {
+    this.#brokers.follow(image);
   }
 
   check(): Promise<Outcome> {
@@ -202,12 +212,12 @@ export class StoreOwnership implements Ownership {
   async showStopped(): Promise<void> {
     const { store, origin } = this.#options;
     if (this.#isReadOnly || origin.isRehearsal || origin.isCopy) return;
+    this.#brokers.look();
     for (const key of [HEARTBEAT_KEY, WAITING_KEY]) {
       const read = await readHeartbeat(store, key);
       const heartbeat = read.ok ? read.value : undefined;
       if (heartbeat === undefined || heartbeat.nextInMs === 0) continue;
-      if (this.#brokers.wasSeen(heartbeat.writer) || this.#brokers.hasShutDown(heartbeat.writer))
-        await store.put(key, jsonBytes({ ...heartbeat, nextInMs: 0 }));
+      if (this.#brokers.wasSeen(heartbeat.writer)) await store.put(key, jsonBytes({ ...heartbeat, nextInMs: 0 }));
     }
   }
 
@@ -226,6 +236,7 @@ export class StoreOwnership implements Ownership {
     const backoff = new Backoff(POLL_MS.first, POLL_MS.max);
     while (!this.#isClosed) {
       const step = await this.#step();
+      this.#isWatching &&= step === 'watching';
       if (step !== 'watching' && 'ok' in step) {
         this.#pendingSince = undefined;
         return step;
@@ -376,7 +387,7 @@ export class StoreOwnership implements Ownership {
 
   /** Succeeds if no copy of this cluster writes to the store. */
   async #checkOthers(claim: Claim | undefined): Promise<Step> {
-    const { store, cluster, nodeId, origin } = this.#options;
+    const { store, cluster, nodeId, origin, logger } = this.#options;
     const ofOriginal = failure(
       'conflict',
       `${store.name} belongs to another cluster with the same id, of which this data folder is a copy, so this one does not change it. If the original is gone for good, delete ${CLAIM_KEY}`,
@@ -387,6 +398,11 @@ export class StoreOwnership implements Ownership {
     const writer = read.value?.writer;
     const state =
       this.#brokers.look().has(writer ?? '') || this.#brokers.wasSeen(writer) ? 'ended' : this.#watch.look(read.value);
+    if (state === 'unknown' && !this.#isWatching)
+      logger.info(
+        `uploads and snapshots wait until the last heartbeat in ${store.name} is overdue, because its writer may still run`,
+      );
+    this.#isWatching = state === 'unknown';
     if (state !== 'running') return state === 'ended' ? DONE : 'watching';
     if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId) {
       this.#watch.excuse();

@@ -293,6 +293,7 @@ export class Nodes implements TestTarget {
     // A start needs the controller, and a queued handover also the other brokers.
     if (this.brokerNodes.some(({ isChanging }) => isChanging))
       await Promise.allSettled([this.bringControllersBack(), ...this.brokerNodes.map((node) => node.finishChanges())]);
+    await Promise.all(this.brokers().map((broker) => broker.prepareClusterStop()));
     await Promise.all(this.brokerNodes.map((node) => node.stop(options)));
     await this.#controllers?.stop();
   }

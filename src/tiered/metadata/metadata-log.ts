@@ -16,6 +16,8 @@ import { metadataPartitionOf } from './metadata-topic.ts';
 import { decodeEvent, encodeEvent, type SegmentEvent } from './records.ts';
 import { keyOf, SegmentCatalog, type CatalogPartition, type PartitionId } from './segment-catalog.ts';
 
+/** Brokers that start together, and elections, cause failures that last less long. */
+const LOG_AFTER_MS = 5_000;
 export interface MetadataLogOptions extends MetadataLeadersOptions {
   readonly replicas: Pick<Replicas, 'leader' | 'onLeadership'>;
   /** The clock for timestamps. */
@@ -55,7 +57,8 @@ export class MetadataLog {
   /** The leaders on this broker that are being read. */
   readonly #reading = new Set<PartitionLeader>();
   /** The partitions whose last use has failed. */
-  readonly #unavailable = new Set<number>();
+  /** By partition: the time of its first failure on the monotonic clock, or Infinity once that is logged. */
+  readonly #failingSince = new Map<number, number>();
   #isClosed = false;
 
   constructor(options: MetadataLogOptions) {
@@ -161,15 +164,17 @@ export class MetadataLog {
     for (const { waiters } of this.#positions) for (const waiter of waiters) waiter();
   }
 
-  /** Logs one line when a partition becomes unavailable. Returns `hasWorked`. */
+  /** Logs one line when a partition stays unavailable. Returns `hasWorked`. */
   #report(position: Position, hasWorked: boolean): boolean {
     const { index: partition } = position;
-    if (hasWorked) this.#unavailable.delete(partition);
-    else if (this.#isCurrent(position) && !this.#unavailable.has(partition)) {
-      this.#unavailable.add(partition);
-      this.#options.logger.warn(`copies and deletions in remote storage wait for a partition of ${TOPIC}`, {
-        partition,
-      });
+    const { networkClock, logger } = this.#options;
+    if (hasWorked) this.#failingSince.delete(partition);
+    else if (this.#isCurrent(position)) {
+      const since = this.#failingSince.get(partition) ?? networkClock.elapsed();
+      const isLasting = networkClock.elapsed() - since >= LOG_AFTER_MS;
+      this.#failingSince.set(partition, isLasting ? Infinity : since);
+      if (isLasting)
+        logger.warn(`copies and deletions in remote storage wait for a partition of ${TOPIC}`, { partition });
     }
     return hasWorked;
   }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, expect, test } from '@jest/globals';
 import { RemoteSegments } from '../../../src/remote-segments/index.ts';
+import { REMOTE_METADATA_TOPIC } from '../../../src/replication/index.ts';
 import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
@@ -59,9 +60,21 @@ test('a restore refuses the store of a crashed cluster that starts during its wa
     const { store, time, brokers } = cluster;
     for (const broker of brokers) cluster.kill(broker);
     const restart = time.sleep(15_000).then(() => Promise.all(brokers.map((broker) => cluster.up(broker))));
-    const claim = { clusterId: 'restored', metadataTopicId: 'restored', since: 0 };
-    await expect(prepareTakeover(store, time.clock, () => undefined).then((take) => take(claim))).rejects.toThrow(
-      RUNNING,
-    );
+    await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow(RUNNING);
     await restart;
+  }));
+
+test('after a quick rolling restart, the next heartbeat follows within its interval', () =>
+  withClaim(1, async (cluster) => {
+    const writerId = cluster.image.topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader;
+    const isWriter = ({ nodeId }: Machine): number => Number(nodeId === writerId);
+    for (const broker of cluster.brokers.toSorted((one, other) => isWriter(one) - isWriter(other))) {
+      await cluster.down(broker);
+      await cluster.up(broker);
+      await cluster.untilInSync();
+    }
+    const heartbeat = (): string => String(cluster.store.objects.get('_cluster/heartbeat.json')?.bytes);
+    const before = heartbeat();
+    await cluster.time.sleep(35_000);
+    expect(heartbeat()).not.toBe(before);
   }));
