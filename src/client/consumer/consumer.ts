@@ -268,8 +268,10 @@ export class Consumer {
       throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, partitionName(uncommitted[0]), detail);
     }
     const isNew = ({ topic }: TopicPartition): boolean => areNew || this.#recreated.has(topic);
+    // With `read_committed`, a search by time ends at an open transaction, whose earlier records would then be read.
+    const isTime = typeof start === 'object' && 'timestampMs' in start;
     const startsAt = async (some: readonly TopicPartition[], position: Position) =>
-      (await offsetsAt(client, some, position, isolation)).map((offset, at) => ({
+      (await offsetsAt(client, some, position, isTime ? 'read_uncommitted' : isolation)).map((offset, at) => ({
         ...(some[at] as TopicPartition),
         offset,
       }));

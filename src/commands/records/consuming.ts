@@ -117,6 +117,8 @@ export class Consuming {
     const start = last === undefined ? this.#reading.start : await this.#printLast(partitions, last, stop);
     if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
+    // --idle has ended the command. A topic can have been deleted meanwhile.
+    else if (this.#left > 0 && !stop.aborted) await this.#noteOpenTransactions(partitions).catch(asValue);
     // A signal is the usual end of --follow, which then has the exit code 0.
     if (this.#follows || !stop.aborted) await this.#confirmSamples();
     // A topic that never came into being is not an empty one.
@@ -150,8 +152,8 @@ export class Consuming {
 
   /** Committed records can lie behind the first record of an open transaction, where no consumer sees them yet. */
   async #noteOpenTransactions(partitions: readonly TopicPartition[]): Promise<void> {
-    if (this.#reading.isolation !== 'read_committed' || this.#options.until !== undefined) return;
-    const ends = await offsetsAt(this.#client, partitions, 'latest', 'read_uncommitted');
+    if (this.#reading.isolation !== 'read_committed') return;
+    const ends = await offsetsAt(this.#client, partitions, this.#reading.end ?? 'latest', 'read_uncommitted');
     const stableEnds = await offsetsAt(this.#client, partitions, 'latest', 'read_committed');
     const hidden = partitions.flatMap((each, at) => {
       const [start = 0, end = 0] = [stableEnds[at], ends[at]];

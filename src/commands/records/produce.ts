@@ -12,6 +12,7 @@ import type { Session } from '../session/session.ts';
 import { Input } from './input.ts';
 import { unescaped } from './record-formats.ts';
 import { framingOf, recordParser, type ParseRecord, type ParserOptions } from './record-parser.ts';
+import { RetentionWarning } from './retention-warning.ts';
 import { SchemaWarning } from './schema-warning.ts';
 
 interface ProduceOptions extends ParserOptions {
@@ -75,7 +76,8 @@ async function produce(
       `${topic} has no partition ${options.partition}: it has ${counted(partitions, 'partition')}, from 0`,
     );
   const warning = new SchemaWarning(session, topic);
-  const run = { session, producer, parse, warning, partitions, options, stop: session.stopSignal() };
+  const retention = new RetentionWarning(session, topic);
+  const run = { session, producer, parse, warning, retention, partitions, options, stop: session.stopSignal() };
   try {
     for (const path of files.length === 0 ? ['-'] : files) if (!run.stop.aborted) await sendFile(run, path);
   } finally {
@@ -83,6 +85,7 @@ async function produce(
   }
   session.progress.clear();
   session.reportInterruption();
+  if (!run.stop.aborted) await retention.finish();
   await session.output.result(
     { topic, records: producer.delivered },
     `Sent ${counted(producer.delivered, 'record')} to ${topic}.`,
@@ -117,6 +120,7 @@ interface Run {
   readonly producer: Producer;
   readonly parse: ParseRecord;
   readonly warning: SchemaWarning;
+  readonly retention: RetentionWarning;
   readonly partitions: number;
   readonly options: ProduceOptions;
   readonly stop: AbortSignal;
@@ -138,7 +142,7 @@ async function sendFile(run: Run, path: string): Promise<void> {
 
 /** Resolves to the first error with its line. */
 async function writeRecords(
-  { session, producer, parse, warning, partitions, options, stop }: Run,
+  { session, producer, parse, warning, retention, partitions, options, stop }: Run,
   path: string,
 ): Promise<Producer['failure']> {
   const isTyped = path === '-' && session.terminal.stdin.isTTY === true;
@@ -152,6 +156,7 @@ async function writeRecords(
         const parsed = parse(item.bytes, partitions);
         const record = 'then' in parsed ? await parsed : parsed;
         warning.check(record);
+        retention.check(record);
         if (!producer.write(record, line)) await producer.drained();
       }
       line = undefined;

@@ -1,0 +1,56 @@
+/** The timestamps of records in `produce` and `consume`. */
+import { describe, expect, test } from '@jest/globals';
+import { broker, client } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { TransactionalClient } from '../kit/transactional-client.ts';
+
+describe('behind an open transaction', () => {
+  async function start() {
+    const started = await broker({ topics: [{ name: 'orders', config: { 'retention.ms': -1 } }] });
+    const produce = (value: string) => started.produce('orders', { value, timestamp: Date.parse(value) });
+    const open = new TransactionalClient(await client(started), 'open');
+    await open.init();
+    await produce('2020');
+    await open.send('orders', ['open']);
+    for (const year of ['2022', '2024']) await produce(year);
+    return { started, open, ...commandsFor(started.bootstrapServers) };
+  }
+
+  test.each(['--until 2023-01-01T00:00:00Z', '--idle 1s'])('%s names the hidden records', async (flag) => {
+    const { run } = await start();
+    expect(await run(`consume orders ${flag}`)).toEqual({
+      code: 0,
+      out: '2020\n',
+      err: expect.stringContaining('An open transaction hides'),
+    });
+  });
+
+  test('--until before it has no note', async () => {
+    const { run } = await start();
+    expect(await run('consume orders --until 2019-01-01T00:00:00Z')).toEqual({ code: 0, out: '', err: '' });
+  });
+
+  test('--from prints no earlier records, before or after the commit', async () => {
+    const { started, open, run } = await start();
+    const line = 'consume orders --from 2023-01-01T00:00:00Z';
+    expect(await run(line)).toMatchObject({ code: 0, out: '' });
+    const fetches = started.addFault({ api: 'Fetch', delay: 1 });
+    const following = run(`${line} --follow --max 1`);
+    await fetches.wait();
+    await open.end(true);
+    expect(await following).toMatchObject({ code: 0, out: '2024\n' });
+  });
+});
+
+test.each([
+  [{}, true],
+  [{ 'retention.ms': -1 }, false],
+  [{ 'cleanup.policy': 'compact' }, false],
+  [{ 'message.timestamp.type': 'LogAppendTime' }, false],
+])('an old record for a topic with the configs %j gets a warning: %s', async (config, warns) => {
+  const { run } = commandsFor((await broker({ topics: [{ name: 'orders', config }] })).bootstrapServers);
+  const { code, err } = await run('produce orders --json', {
+    input: '{"key": "a", "value": "tea", "timestamp": 1600000000000}',
+  });
+  expect([code, err.includes('beyond retention.ms')]).toEqual([0, warns]);
+});
