@@ -57,6 +57,8 @@ export function longestRetention(brokers: readonly Retention[]): Record<string, 
   };
 }
 
+export type SnapshotPart = 'end offsets' | 'schemas' | 'committed offsets';
+
 /** What a restore needs besides the remote segments. It contains no secret. */
 export interface ClusterState {
   readonly topics: readonly SavedTopic[];
@@ -72,6 +74,8 @@ export interface ClusterState {
   /** Only names, so that a restore can say what is missing. */
   readonly users: readonly string[];
   readonly shareGroups: readonly string[];
+  /** The parts that could not be read whole, and have earlier values. Absent in what release 0.1.0 wrote. */
+  readonly unavailable?: readonly SnapshotPart[];
 }
 
 export interface ClusterSnapshot extends ClusterState {

@@ -95,7 +95,7 @@ function schemaVersions(records: readonly SavedRecord[]): number {
 function missingParts(plan: RestorePlan, brokers: number): string[] {
   const { contents, snapshot, topics, groups, leftOut } = plan;
   const when = (isTrue: boolean, line: string): string[] => (isTrue ? [line] : []);
-  const { users = [], shareGroups = [] } = snapshot ?? {};
+  const { users = [], shareGroups = [], unavailable = [] } = snapshot ?? {};
   const fewer = topics.filter((each) => !each.isGuessed && each.replicationFactor > brokers);
   return [
     ...when(
@@ -105,6 +105,9 @@ function missingParts(plan: RestorePlan, brokers: number): string[] {
     ...when(
       contents.earlier !== undefined && contents.earlier.because !== 'chosen',
       `changes after the snapshot ${contents.earlier?.name}: the current one is ${contents.earlier?.because}`,
+    ),
+    ...unavailable.map(
+      (part) => `the latest ${part} are not all known, because a partition was unavailable during the snapshot`,
     ),
     ...topics.flatMap(missingOfTopic),
     ...shortened(otherHistories(plan)),

@@ -29,7 +29,9 @@ test('while a coordinator is damaged, snapshots get the other groups, and lose i
   await nextSnapshot(store);
   await second.stop();
 
-  const third = await start(store, { dataDir: (await restored(store)).dataDir });
+  const { output, ...folder } = await restored(store);
+  expect(output).toContain('the latest committed offsets are not all known');
+  const third = await start(store, folder);
   const { json } = commandsFor(third.bootstrapServers);
   expect(await json('groups describe a')).toMatchObject({ partitions: [{ topic: 'clicks' }] });
   expect(await json('groups describe b')).toMatchObject({ partitions: [{ topic: 'orders' }] });

@@ -222,7 +222,7 @@ export class SnapshotWriter {
   }
 
   async #save(leaderEpoch: number, takenAt: number): Promise<Outcome> {
-    const { clock, metadata, logger } = this.#options;
+    const { clock, metadata } = this.#options;
     const found = await this.#object.refresh(leaderEpoch);
     if (!found.ok) return found;
     if (found.value !== 'unchanged') this.#survey = undefined;
@@ -235,12 +235,10 @@ export class SnapshotWriter {
       for (const { entries } of metadata.catalog.partitions())
         for (const id of this.#foreign) if (entries.has(id)) this.#foreign.delete(id);
     const image = this.#options.image();
-    const { hasAllOffsets, ...read } = await readClusterState(this.#client, image, this.#object.state);
-    if (!hasAllOffsets && this.#phase === 'closing')
-      logger.warn(
-        'the last snapshot for `ottla restore` may lack committed offsets: a group coordinator is unavailable',
-      );
-    const state = { ...read, foreignSegments: [...this.#foreign] };
+    const state = {
+      ...(await readClusterState(this.#client, image, this.#object.state)),
+      foreignSegments: [...this.#foreign],
+    };
     return this.#object.save(image.clusterId, takenAt, state, () => this.#leaderEpoch === leaderEpoch);
   }
 

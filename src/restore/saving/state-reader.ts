@@ -16,27 +16,23 @@ import { ConfigResourceType, NO_LEADER, type MetadataImage, type MetadataRecord 
 import { recordsOfImage } from '../../metadata/rebuild/index.ts';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
 import { DescribeConfigs } from '../../wire/messages/index.ts';
-import type { ClusterState, Retention, SavedRecord, SavedTopic } from '../cluster-snapshot.ts';
+import type { ClusterState, Retention, SavedRecord, SavedTopic, SnapshotPart } from '../cluster-snapshot.ts';
 import { GROUPS_TOPIC, REWRITTEN_TOPICS, UNSAVED_TOPICS } from '../topic-names.ts';
-
-interface ReadState extends ClusterState {
-  /** False if groups can be missing, or have the offsets of `before`. */
-  readonly hasAllOffsets: boolean;
-}
 
 /**
  * Reads the state of a running cluster. A part that is unavailable keeps its value of `before`, so that a snapshot during an
- * outage loses nothing.
+ * outage loses nothing. The result names such parts.
  */
 export async function readClusterState(
   client: Client,
   image: MetadataImage,
   before: ClusterState | undefined,
-): Promise<ReadState> {
+): Promise<ClusterState> {
+  const unavailable = new Set<SnapshotPart>();
   // In this order, no committed offset is beyond the end of its log, and no record is newer than the schemas.
-  const groups = await readGroups(client, image, before);
-  const topics = await readTopics(client, image, before);
-  const schemas = await readSchemas(client, topics, before);
+  const groups = await readGroups(client, image, before, unavailable);
+  const topics = await readTopics(client, image, before, unavailable);
+  const schemas = unavailable.has('schemas') ? (before?.schemas ?? []) : await readSchemas(client, topics, before);
   return {
     topics,
     brokerRetention: await readRetention(client, image, before),
@@ -45,6 +41,7 @@ export async function readClusterState(
     schemas,
     ...groups,
     users: [...image.scramCredentials.users()].sort(),
+    unavailable: [...unavailable],
   };
 }
 
@@ -92,20 +89,23 @@ async function readTopics(
   client: Client,
   image: MetadataImage,
   before: ClusterState | undefined,
+  unavailable: Set<SnapshotPart>,
 ): Promise<SavedTopic[]> {
   const topics = [...image.topics]
     .filter(({ name }) => !UNSAVED_TOPICS.has(name))
     .sort((one, other) => compareNames(one.name, other.name));
-  const led = topics
-    .filter(({ name }) => name === SCHEMAS_TOPIC || !REWRITTEN_TOPICS.has(name))
-    .flatMap(({ name: topic, partitions }) =>
-      partitions.filter(({ leader }) => leader !== NO_LEADER).map(({ index }) => ({ topic, partition: index })),
-    );
+  const withOffsets = topics.filter(({ name }) => name === SCHEMAS_TOPIC || !REWRITTEN_TOPICS.has(name));
+  const led = withOffsets.flatMap(({ name: topic, partitions }) =>
+    partitions.filter(({ leader }) => leader !== NO_LEADER).map(({ index }) => ({ topic, partition: index })),
+  );
   const list = async (at: 'earliest' | 'latest'): Promise<(partition: TopicPartition) => number | undefined> => {
     const found = byPartition((await listOffsets(client, led, at)).filter(({ error }) => error === undefined));
     return (partition) => found(partition)?.offset;
   };
   const [startOf, endOf] = [await list('earliest'), await list('latest')];
+  for (const { name: topic, partitions } of withOffsets)
+    if (partitions.some(({ index: partition }) => endOf({ topic, partition }) === undefined))
+      unavailable.add(topic === SCHEMAS_TOPIC ? 'schemas' : 'end offsets');
   const known = new Map(before?.topics.map(({ id, partitions }) => [id, partitions]));
   return mapInSlices(client.clock, topics, ({ name, id, partitions }) => ({
     name,
@@ -124,8 +124,10 @@ async function readGroups(
   client: Client,
   image: MetadataImage,
   before: ClusterState | undefined,
-): Promise<Pick<ReadState, 'groups' | 'shareGroups' | 'hasAllOffsets'>> {
-  if (image.topics.byName(GROUPS_TOPIC) === undefined) return { groups: [], shareGroups: [], hasAllOffsets: true };
+  unavailable: Set<SnapshotPart>,
+): Promise<Pick<ClusterState, 'groups' | 'shareGroups'>> {
+  const coordinators = image.topics.byName(GROUPS_TOPIC)?.partitions;
+  if (coordinators === undefined) return { groups: [], shareGroups: [] };
   const answer = await listAvailableGroups(client).catch(asValue);
   const listed = isKafkaError(answer) ? { groups: [], error: answer } : answer;
   // A restore would apply the offsets of a deleted topic to a new one of the same name.
@@ -144,11 +146,13 @@ async function readGroups(
   const shareGroups = new Set(listed.error === undefined ? [] : before?.shareGroups);
   for (const { groupId, type } of listed.groups) (type === 'share' ? shareGroups : ids).add(groupId);
   const committed = await committedOffsets(client, [...ids].sort());
-  const hasAllOffsets = [listed, ...committed].every(({ error }) => error === undefined);
+  const isLeaderless = coordinators.some(({ leader }) => leader === NO_LEADER);
+  if (isLeaderless || [listed, ...committed].some(({ error }) => error !== undefined))
+    unavailable.add('committed offsets');
   const groups = committed
     .map(({ groupId: id, offsets, error }) => ({ id, offsets: error === undefined ? offsets : (known.get(id) ?? []) }))
     .filter(({ offsets }) => offsets.length > 0);
-  return { groups, shareGroups: [...shareGroups].sort(), hasAllOffsets };
+  return { groups, shareGroups: [...shareGroups].sort() };
 }
 
 /** Rejects if there are new schemas that cannot be read: a snapshot must not claim to have them. */
@@ -159,7 +163,8 @@ async function readSchemas(
 ): Promise<readonly SavedRecord[]> {
   const [topic, known] = [topics, before?.topics].map((all) => all?.find(({ name }) => name === SCHEMAS_TOPIC));
   const { start, end } = topic?.partitions[0] ?? { start: 0, end: 0 };
-  if (before !== undefined && known?.id === topic?.id && known?.partitions[0]?.end === end) return before.schemas;
+  const isUnchanged = known?.id === topic?.id && known?.partitions[0]?.end === end;
+  if (isUnchanged && before !== undefined && before.unavailable?.includes('schemas') !== true) return before.schemas;
   const saved: SavedRecord[] = [];
   const ranges = start < end ? [{ topic: SCHEMAS_TOPIC, partition: 0, offset: start, end }] : [];
   for await (const records of readAllKeys(client, ranges))

@@ -4,6 +4,7 @@ import { describe, expect, test } from '@jest/globals';
 import { RemoteSegments } from '../../../src/remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../../src/replication/index.ts';
 import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
+import { CreateTopics } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';
 import { TIERED_BROKER } from './remote-store.ts';
@@ -32,6 +33,7 @@ describe.each([1, 2, 3])('brokers that stop together (seed %i)', (seed) => {
       const { snapshot } = await readStoreContents(new RemoteSegments(store, time.clock));
       assert(typeof snapshot === 'object');
       expect(snapshot.topics.find(({ name }) => name === TOPIC)?.partitions.map(({ end }) => end)).toEqual([1, 1, 1]);
+      expect(snapshot.unavailable).toEqual([]);
       const waits: number[] = [];
       await prepareTakeover(store, time.clock, (ms) => waits.push(ms));
       expect(waits).toEqual([]);
@@ -78,3 +80,20 @@ test('after a quick rolling restart, the next heartbeat follows within its inter
     await cluster.time.sleep(35_000);
     expect(heartbeat()).not.toBe(before);
   }));
+
+test.each([
+  [TOPIC, 'end offsets'],
+  ['_schemas', 'schemas'],
+])('while %s has no leader, the snapshot says that %s are unavailable', (name, part) =>
+  withClaim(1, async (cluster) => {
+    const { store, time, brokers } = cluster;
+    const assignments = [{ partitionIndex: 0, brokerIds: [brokers[0].nodeId] }];
+    const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments, configs: [] }];
+    await new SimulatedClient(cluster).send(1, CreateTopics, { topics, timeoutMs: 1_000, validateOnly: false });
+    await cluster.down(brokers[0]);
+    await time.sleep(35_000);
+    expect((await readStoreContents(new RemoteSegments(store, time.clock))).snapshot).toMatchObject({
+      unavailable: [part],
+    });
+  }),
+);
