@@ -98,7 +98,10 @@ export class PartitionCopy implements BatchSink {
     const { start, copied } = this.#progress;
     const abortedProducerIds =
       abortedProducersAfter(batches, response, copied?.abortedProducerIds ?? []) ??
-      this.#discard('has removed the marker of an aborted transaction');
+      this.#discard(
+        'has removed the marker of an aborted transaction',
+        `. If that fails too, use --last or --since to start after offset ${last.lastOffset}`,
+      );
     // The log can start inside its first batch.
     if (copied === undefined) this.#startAt(Math.min(start, first.baseOffset));
     if (beginsSegment) for (const log of this.#logs) log.roll();
@@ -109,7 +112,15 @@ export class PartitionCopy implements BatchSink {
     const offsets = last.nextOffset - Math.min(copied?.end ?? start, first.baseOffset);
     this.#hasGaps ||= batches.reduce((sum, { recordCount }) => sum + recordCount, 0) !== offsets;
     const behindSince = copied?.behindSince ?? this.#context.askedAt;
-    this.#progress.copied = { start, end: last.nextOffset, last: identityOf(last), behindSince, abortedProducerIds };
+    const mayLackTombstones = this.#isLate && this.#hasGaps;
+    this.#progress.copied = {
+      start,
+      end: last.nextOffset,
+      last: identityOf(last),
+      behindSince,
+      abortedProducerIds,
+      mayLackTombstones,
+    };
     this.#context.advanced(last.nextOffset - (copied?.end ?? start));
     this.#bytesSinceExpiration += bytes.length;
     if (this.#bytesSinceExpiration < EXPIRATION_INTERVAL_BYTES) return;
@@ -132,8 +143,8 @@ export class PartitionCopy implements BatchSink {
       throw new CloneError(
         `${this.#name}: the source sends no records from offset ${copied?.end ?? start} to its end at ${end}, although the topic is not compacted. If they do not exist, produce a record there`,
       );
-    const isLate = this.#context.clock.now() - this.#exposedSince > this.#deleteRetentionMs;
-    if (this.#mayBeCompacted && isLate && this.range.offset < end) this.#context.unconfirmed(this.#name);
+    const isLate = this.#isLate;
+    if (isLate && this.range.offset < end) this.#context.unconfirmed(this.#name);
     const isCompacted = this.#mayBeCompacted && (this.#hasGaps || (copied?.end ?? start) < end);
     if (isCompacted) this.#context.compacted(this.range);
     if (copied === undefined) this.#startAt(start);
@@ -192,9 +203,14 @@ export class PartitionCopy implements BatchSink {
     );
   }
 
-  #discard(reason: string): never {
+  /** Whether a tombstone can have come and gone since the copy got the value of its key. */
+  get #isLate(): boolean {
+    return this.#mayBeCompacted && this.#context.clock.now() - this.#exposedSince > this.#deleteRetentionMs;
+  }
+
+  #discard(reason: string, advice = ''): never {
     this.#progress.copied = undefined;
-    throw new CloneError(`${this.#name}: the source ${reason}; the next run copies this partition again`);
+    throw new CloneError(`${this.#name}: the source ${reason}; the next run copies this partition again${advice}`);
   }
 
   #restart(start: number): void {

@@ -86,6 +86,8 @@ export async function planClone(
     omissions.miss(
       `schemas, if the source has a registry: the user can read no topic ${SCHEMAS_TOPIC}, so name it with --schema-registry`,
     );
+  if (schemas !== undefined)
+    omissions.miss('associations, aliases and other settings of subjects without versions, if the registry has any');
   const deleted = await deletedTopics(client, folder, selection, sources, schemas !== undefined);
   const earlier = new Map(folder.earlier?.topics.map((topic) => [topic.name, topic]));
   const startOf = await startsOf(client, sources, selection, purpose === 'verify' ? earlier : undefined);
@@ -158,9 +160,9 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
 
 /** A forgotten flag must not remove what an earlier run has copied. */
 function refuseOtherClone(
-  { earlier, path }: CloneFolder,
+  { earlier, path, isFinished }: CloneFolder,
   clusterId: string,
-  { records }: Selection,
+  { records, groups }: Selection,
   hasRegistry: boolean,
 ): void {
   if (earlier === undefined) return;
@@ -173,6 +175,12 @@ function refuseOtherClone(
   if (before.kind !== 'none' && records.kind !== 'all' && recordsFlag(before) !== recordsFlag(records))
     throw new CloneError(
       `${path} was cloned with ${recordsFlag(before) || 'all records'}, and ${recordsFlag(records)} could remove some of them: choose another --data-dir`,
+    );
+  const { groups: patterns } = earlier.selection;
+  const keepsGroups = groups.length === 0 || (patterns.length > 0 && patterns.every((each) => groups.includes(each)));
+  if (isFinished && !keepsGroups)
+    throw new CloneError(
+      `${path} was cloned with ${patterns.map((each) => `--group ${each}`).join(' ') || 'all groups'}, and other patterns could remove some of them: keep that selection, or choose another --data-dir`,
     );
   if (earlier.usesRegistry && !hasRegistry)
     throw new CloneError(`${path} has the schemas of a registry: name it again with --schema-registry`);

@@ -43,7 +43,7 @@ export function whyRecopied(
   if (batch === undefined) return undefined;
   if (start < copied.start) return 'older records are selected';
   // A verification compares the records instead.
-  if (copied.mayLackTombstones === true && purpose === 'copy')
+  if (copied.mayLackTombstones && purpose === 'copy')
     return 'the last run took longer than delete.retention.ms, so tombstones may be missing';
   if (mayBeCompacted && copied.end < lastStable && copied.behindSince < tombstonesSince)
     return 'the last run was more than delete.retention.ms ago, so tombstones may be gone';

@@ -2,5 +2,5 @@ export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
 export type { HighestIds } from './store.ts';
-export { parseSubject } from './subject.ts';
+export { GLOBAL_CONTEXT, parseSubject } from './subject.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

@@ -225,6 +225,7 @@ test('a registry is a source, with its ids, deleted versions, contexts and confi
     await register(registry, subject, name);
   for (const path of ['gone', 'erased', 'erased?permanent=true']) await call(registry, `/subjects/${path}`, 'DELETE');
   await call(registry, '/config/a%2Fb', 'PUT', { compatibility: 'FULL' });
+  await call(registry, '/config/:.__GLOBAL:', 'PUT', { compatibility: 'FORWARD' });
   const clone = cloneOf(await broker());
   expect(await clone.execute(`--schema-registry ${registry}`)).toContain('3 schema versions');
   expect(await clone.run(`--verify --schema-registry ${registry}`)).toMatchObject(EQUAL);
@@ -235,6 +236,7 @@ test('a registry is a source, with its ids, deleted versions, contexts and confi
     '/subjects?deleted=true',
     '/contexts',
     '/config/a%2Fb',
+    '/config/:.__GLOBAL:',
     '/schemas/ids/1',
     '/schemas/ids/2',
     '/schemas/ids/1?subject=:.test:',
@@ -261,6 +263,8 @@ describe('a part', () => {
     expect(summary).toMatchObject({ topics: [{ name: 'shop-a' }, { name: '_schemas' }], groups: ['kitchen'] });
     expect(await clone.run('--verify')).toMatchObject({ code: 0, out: expect.stringContaining('for --topic shop-.*') });
     expect(await clone.run('--verify --topic other')).toMatchObject(failure(/compares what was cloned/, 2));
+    expect(await clone.run('--group billing')).toMatchObject(failure(/was cloned with --group kit/));
+    expect(await clone.run('--group billing --group kit.*')).toMatchObject({ code: 0 });
     expect(await clone.run('--topic shop')).toMatchObject(failure(/--topic shop matches no topic/));
   });
 

@@ -1,7 +1,13 @@
 /** Reads a schema registry over HTTP, for a source that has no `_schemas` topic in Confluent's format. */
 import * as v from 'valibot';
 import { isError, Slots } from '../../base/index.ts';
-import { parseSubject, recordsOfRegistry, type RegistryContents, type SchemasRecord } from '../../registry/index.ts';
+import {
+  GLOBAL_CONTEXT,
+  parseSubject,
+  recordsOfRegistry,
+  type RegistryContents,
+  type SchemasRecord,
+} from '../../registry/index.ts';
 import type { RegistryClient, RegistryRequestError } from '../../serde/index.ts';
 import { CloneError } from '../clone-error.ts';
 
@@ -61,7 +67,9 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
   // Only a registry that has contexts understands the prefix.
   const lists = ['', '&subjectPrefix=:*:'].map((prefix) => get(`/subjects?deleted=true${prefix}`, v.array(v.string())));
   const subjects = [...new Set((await Promise.all(lists)).flat())].sort();
-  const contexts = ((await optional('/contexts', v.array(v.string()))) ?? []).filter((name) => name !== '.');
+  const listed = await optional('/contexts', v.array(v.string()));
+  // The global context has only settings, so no registry lists it.
+  const contexts = [...new Set(listed && [...listed, GLOBAL_CONTEXT])].filter((name) => name !== '.');
   const versions = (await Promise.all(subjects.map(versionsOf))).flat();
   // Records can also have the id of a permanently deleted schema, so the clone must not give it out again.
   const byId = versions.toSorted((one, other) => one.id - other.id);
