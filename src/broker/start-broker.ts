@@ -147,6 +147,7 @@ async function start(
     prepareClusterStop: async () => snapshots?.close({ endsCluster: true }),
     close(options = {}) {
       if (options.handsOver === false) handover.cancel();
+      if (options.isKilled === true) snapshots?.abandon();
       return (closing ??= cleanups.run());
     },
   };

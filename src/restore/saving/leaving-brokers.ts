@@ -19,6 +19,12 @@ export async function untilLeaving({ clock, image }: LeavingOptions, brokerId: n
   while (!isLeaving(image().brokers.get(brokerId)) && clock.elapsed() < endMs) await sleep(clock, POLL_MS);
 }
 
+/** Whether another broker is fenced without a controlled shutdown. It may only be cut off, and still serve clients. */
+export const hasAbsentBroker = ({ image, nodeId }: LeavingOptions): boolean =>
+  [...image().brokers.values()].some(
+    ({ id, fenced, inControlledShutdown }) => id !== nodeId && fenced && !inControlledShutdown,
+  );
+
 /** Must follow the controlled shutdown of this broker. Of brokers that stop together, at least one gets true. */
 export async function isLastToLeave(options: LeavingOptions): Promise<boolean> {
   const { image, nodeId } = options;

@@ -9,7 +9,7 @@ import { HEARTBEAT_KEY, jsonBytes, MAX_HEARTBEAT_MS } from '../cluster-objects.t
 import type { ClusterState } from '../cluster-snapshot.ts';
 import { skipDeletedSegments } from './deleted-segments.ts';
 import { surveyForeignSegments, type SurveyOptions } from './foreign-segments.ts';
-import { isLastToLeave, untilLeaving } from './leaving-brokers.ts';
+import { hasAbsentBroker, isLastToLeave, untilLeaving } from './leaving-brokers.ts';
 import { SnapshotObject } from './snapshot-object.ts';
 import { readClusterState } from './state-reader.ts';
 
@@ -24,6 +24,8 @@ const FIRST_MS = 200;
 /** A usual start has read its metadata after this time, ms. */
 const LOAD_MS = 1_000;
 
+/** A heartbeat waits this long for its snapshot, ms. A later one could make the cluster look ended. */
+const SLOW_MS = 2_000;
 /** After a snapshot, uploads start no other for this multiple of its duration. */
 const PAUSE_FACTOR = 9;
 /** A snapshot waits this long for the survey of a large store, ms. Later snapshots have its result. */
@@ -69,6 +71,8 @@ export class SnapshotWriter {
   readonly #unsubscribe: () => void;
   #savedAt: number | undefined;
   #durationMs = 0;
+  /** As of the start of the stop. A broker that is fenced later has stopped too, without partitions to hand over. */
+  #hasAbsentBroker = false;
   /** Whether the last attempt could not read the state of the cluster. */
   #isUnreadable = false;
 
@@ -103,19 +107,26 @@ export class SnapshotWriter {
   async close({ endsCluster = false } = {}): Promise<void> {
     const { clock, image, nodeId, store, logger } = this.#options;
     if (this.#phase !== 'open') return;
-    this.#timer.cancel();
-    this.#waitingTimer.cancel();
-    this.#unsubscribe();
     this.#phase = 'closing';
-    const isLast = endsCluster || [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
-    const nextInMs = isLast ? 0 : this.#intervalMs;
+    this.#waitingTimer.cancel();
+    this.#hasAbsentBroker = hasAbsentBroker(this.#options);
+    const isAlone = [...image().brokers.values()].every(({ id, fenced }) => id === nodeId || fenced);
+    const nextInMs = endsCluster || (isAlone && !this.#hasAbsentBroker) ? 0 : this.#intervalMs;
     const writes = [this.#showingWaiting.then(() => store.ownership.showWaiting(nextInMs))];
     const isWriter = this.#writerId === nodeId;
     if (isWriter && store.ownership.isWatching) logger.warn(`${NOT_SAVED}: this broker still waits for the claim`);
     else if (isWriter) writes.push(this.#running.then(() => this.#run(nextInMs)));
     const ended = await within(clock, CLOSE_MS + 2 * this.#durationMs, Promise.all(writes), undefined);
     if (ended === undefined && isWriter) logger.warn(`${NOT_SAVED}: it was not ready before this broker stopped`);
+    this.abandon();
+  }
+
+  /** Ends without a last snapshot. */
+  abandon(): void {
     this.#phase = 'closed';
+    this.#timer.cancel();
+    this.#waitingTimer.cancel();
+    this.#unsubscribe();
     this.#client.close();
   }
 
@@ -127,7 +138,8 @@ export class SnapshotWriter {
   /** Of brokers that stop together, one knows only now that it is the last. */
   async afterHandover(): Promise<void> {
     const { clock, store } = this.#options;
-    if (await isLastToLeave(this.#options)) await within(clock, CLOSE_MS, store.ownership.showStopped(), undefined);
+    if (!this.#hasAbsentBroker && (await isLastToLeave(this.#options)))
+      await within(clock, CLOSE_MS, store.ownership.showStopped(), undefined);
   }
 
   /** Undefined if another broker writes the snapshots. */
@@ -195,7 +207,12 @@ export class SnapshotWriter {
   async #saveAndBeat(leaderEpoch: number, nextInMs: number): Promise<Outcome | string> {
     const { clock } = this.#options;
     const [takenAt, startedAt] = [clock.now(), clock.elapsed()];
-    const saved = await this.#save(leaderEpoch, takenAt).catch((error: Error) => error.message);
+    const saving = this.#save(leaderEpoch, takenAt).catch((error: Error) => error.message);
+    let saved = await within(clock, SLOW_MS, saving, undefined);
+    while (saved === undefined) {
+      if (this.#leaderEpoch === leaderEpoch) await this.#beat(this.#intervalMs);
+      saved = await within(clock, this.#intervalMs, saving, undefined);
+    }
     if (this.#leaderEpoch !== leaderEpoch) return DONE;
     const isSaved = typeof saved !== 'string' && saved.ok;
     if (isSaved) this.#currentAt = takenAt;

@@ -171,7 +171,7 @@ export class BrokerNode {
     this.#end();
     this.disk.detach();
     process.resume();
-    const closed = Promise.allSettled([this.#ports.close(), broker.close({ handsOver: false })]);
+    const closed = Promise.allSettled([this.#ports.close(), broker.close({ handsOver: false, isKilled: true })]);
     await this.#steps.run(async () => {
       await this.#options.reportEnded(this.nodeId);
       await closed;

@@ -49,6 +49,34 @@ describe.each([1, 2, 3])('brokers that stop together (seed %i)', (seed) => {
     }));
 });
 
+test.each([true, false])(
+  'a restore refuses the store of a cut-off broker after the others have stopped (together: %s)',
+  (areTogether) =>
+    withClaim(1, async (cluster) => {
+      const { store, time, network, brokers, controller } = cluster;
+      const writer = brokers.find(
+        ({ nodeId }) => nodeId === cluster.image.topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader,
+      );
+      assert(writer !== undefined);
+      const others = brokers.filter((each) => each !== writer);
+      await time.sleep(35_000);
+      network.separate(
+        writer.host,
+        [...others, controller].map(({ host }) => host),
+      );
+      await time.sleep(12_000);
+      if (areTogether) await stopTogether(cluster, others);
+      else for (const broker of others) await cluster.down(broker);
+      await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow(RUNNING);
+    }),
+);
+
+test('a restore refuses the store of a cluster whose snapshot takes longer than a heartbeat may', () =>
+  withClaim(1, async ({ store, time }) => {
+    store.fault = ({ key }) => (key.includes('snapshot') ? { delayMs: 60_000 } : undefined);
+    await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow(RUNNING);
+  }));
+
 test('a stop warns if the store is too slow for the last snapshot', () =>
   withClaim(1, async (cluster) => {
     await cluster.time.sleep(1_000);
