@@ -89,7 +89,7 @@ export interface Broker {
   /**
    * Stops answering requests, flushes the logs and unlocks the log directories. A second call waits for the first.
    * @param options.handsOver false if no controller is left that could elect other leaders for the partitions of this broker.
-   * In a second call, it ends the wait for them.
+   * In a second call, false cancels a handover in progress.
    * @param options.isKilled whether a test has killed the broker, which then saves no snapshot in remote storage
    */
   close(options?: { readonly handsOver?: boolean; readonly isKilled?: boolean }): Promise<void>;

@@ -92,7 +92,7 @@ async function start(
   const snapshots = tiers && (await startSnapshots(context, tiers, { cluster, access }));
   cleanups.add(async () => {
     await snapshots?.close();
-    // A controller in the process of a broker would end during that wait, and no handover could follow.
+    // Only a separate controller allows a delay: one in the process of a broker may stop before the handover.
     if (handover.isWanted && !image().brokers.has(serving.controllerId() ?? nodeId)) await snapshots?.beforeHandover();
     await handover.run();
     if (handover.isWanted) await snapshots?.afterHandover();

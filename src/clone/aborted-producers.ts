@@ -1,9 +1,6 @@
 import { AbortedTransactions, type FetchedPartition } from '../client/index.ts';
-import { controlRecordTypeOf, type RecordBatch } from '../wire/records/index.ts';
-import { decoded } from './decoded.ts';
-
-const isAbortMarker = (batch: RecordBatch): boolean =>
-  [...decoded(batch)].some(({ key }) => controlRecordTypeOf(key) === 'ABORT');
+import { markerOf } from '../storage/index.ts';
+import type { RecordBatch } from '../wire/records/index.ts';
 
 /**
  * The producers with aborted batches whose marker has not been read. After a compaction, the source no longer lists them.
@@ -19,7 +16,7 @@ export function abortedProducersAfter(
   for (const batch of batches) {
     const isVisible = transactions.isVisible(batch);
     if (batch.isControl) {
-      if (aborted.delete(batch.producerId) && !isAbortMarker(batch)) return undefined;
+      if (aborted.delete(batch.producerId) && markerOf(batch)?.isAbort !== true) return undefined;
     } else if (!isVisible) aborted.add(batch.producerId);
     else if (batch.isTransactional && aborted.has(batch.producerId)) return undefined;
   }

@@ -100,7 +100,7 @@ export class PartitionCopy implements BatchSink {
       abortedProducersAfter(batches, response, copied?.abortedProducerIds ?? []) ??
       this.#discard(
         'has removed the marker of an aborted transaction',
-        `. If that fails too, use --last or --since to start after offset ${last.lastOffset}`,
+        `. If that fails too, clone into a new folder with --last or --since, starting after offset ${last.lastOffset}`,
       );
     // The log can start inside its first batch.
     if (copied === undefined) this.#startAt(Math.min(start, first.baseOffset));

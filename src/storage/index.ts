@@ -54,3 +54,4 @@ export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer
 export { refuseUnfinished, UNFINISHED_CLONE, UNFINISHED_RESTORE } from './directories/unfinished-commands.ts';
 export { readOffsetCheckpoint } from './checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
+export { markerOf } from './producers/transaction-marker.ts';

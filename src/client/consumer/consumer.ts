@@ -268,7 +268,7 @@ export class Consumer {
       throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, partitionName(uncommitted[0]), detail);
     }
     const isNew = ({ topic }: TopicPartition): boolean => areNew || this.#recreated.has(topic);
-    // With `read_committed`, a search by time ends at an open transaction, whose earlier records would then be read.
+    // With `read_committed`, a search by time stops at an open transaction, so reading would begin before that time.
     const isTime = typeof start === 'object' && 'timestampMs' in start;
     const startsAt = async (some: readonly TopicPartition[], position: Position) =>
       (await offsetsAt(client, some, position, isTime ? 'read_uncommitted' : isolation)).map((offset, at) => ({

@@ -27,7 +27,7 @@ const COPIED = v.object({
   }),
   /** Since this time, ms since the epoch, the source may have compacted records that are not copied yet. */
   behindSince: v.number(),
-  /** Whether offsets were absent, and were read later than `delete.retention.ms`. */
+  /** Whether the run found gaps from compaction, and took longer than `delete.retention.ms`. */
   mayLackTombstones: v.boolean(),
   /** The producers whose transaction at `end` was aborted. */
   abortedProducerIds: v.array(v.number()),

@@ -16,7 +16,7 @@ import { metadataPartitionOf } from './metadata-topic.ts';
 import { decodeEvent, encodeEvent, type SegmentEvent } from './records.ts';
 import { keyOf, SegmentCatalog, type CatalogPartition, type PartitionId } from './segment-catalog.ts';
 
-/** Brokers that start together, and elections, cause failures that last less long. */
+/** Shorter failures are normal during elections and while the brokers start. */
 const LOG_AFTER_MS = 5_000;
 export interface MetadataLogOptions extends MetadataLeadersOptions {
   readonly replicas: Pick<Replicas, 'leader' | 'onLeadership'>;
