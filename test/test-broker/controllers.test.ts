@@ -1,6 +1,7 @@
 /** `startCluster({ controllers: 3 })`: a test takes controllers away, and the cluster goes on. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { startCluster, type ClusterController, type TestCluster } from '../../src/testing/index.ts';
+import { commandsFor } from '../kit/client-command.ts';
 import { PATIENT } from '../kit/kafkajs-clients.ts';
 
 describe('a cluster with three controllers', () => {
@@ -40,6 +41,21 @@ describe('a cluster with three controllers', () => {
       '3001 running',
       '3002 running',
     ]);
+  });
+
+  test('cluster health names a voter that the new leader has not seen, unless it catches up during the check', async () => {
+    const { run } = commandsFor(cluster.bootstrapServers);
+    const first = await cluster.activeController(PATIENT);
+    const [next, late] = cluster.controllers.filter((each) => each !== first) as [ClusterController, ClusterController];
+    await late.stop();
+    for (const each of [next, first]) await each.restart();
+    await cluster.activeController(PATIENT);
+    expect((await run('cluster health')).out).toContain(`controller ${late.nodeId} does not follow`);
+    const asked = cluster.addFault({ api: 'DescribeQuorum', delay: 0 });
+    const checking = run('cluster health');
+    await asked.wait(2, PATIENT);
+    await late.restart();
+    expect(await checking).toMatchObject({ code: 0 });
   });
 
   test('a fork has a store of its own', async () => {

@@ -17,6 +17,8 @@ import type { PartitionDescription } from './topics.ts';
 const ANSWER_MS = 5_000;
 /** A voter whose metadata is older than this could not take over, ms. */
 const MAX_VOTER_LAG_MS = 10_000;
+/** A new leader needs a moment to learn how far the voters are, and a restarted voter to catch up, ms. */
+const VOTER_WAIT_MS = 3_000;
 /** The version of ListGroups with KIP-518. */
 const FIRST_WITH_STATES = 4;
 export const NO_CONTROLLER = 'no controller answers';
@@ -64,7 +66,8 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
   const { clusterId, brokers, partitions: all } = await readLayout(client);
   const [partitions, { controller, ...ofController }, ofBrokers] = await Promise.all([
     troubled(client, all),
-    examineController(client, lane),
+    // A broker that is down already decides the result, and can be a voter.
+    examineController(client, lane, brokers.every(({ isUp }) => isUp) ? VOTER_WAIT_MS : 0),
     Promise.all(brokers.map((broker) => examineBroker(client, broker, all))),
   ]);
   const ofNodes: Findings[] = [ofController, ...ofBrokers];
@@ -107,8 +110,16 @@ const refused = (check: string, { message }: Error): Findings => ({
   unchecked: [`${check}: ${message}`],
 });
 
-async function examineController(client: Client, lane: Lane): Promise<Findings & Pick<Health, 'controller'>> {
-  const quorum = await describeQuorum(client, { timeoutMs: ANSWER_MS, lane }).catch(asValue);
+async function examineController(
+  client: Client,
+  lane: Lane,
+  voterWaitMs: number,
+): Promise<Findings & Pick<Health, 'controller'>> {
+  const describe = () => describeQuorum(client, { timeoutMs: ANSWER_MS, lane }).catch(asValue);
+  let quorum = await describe();
+  const deadline = client.deadline(voterWaitMs);
+  while (!isKafkaError(quorum) && laggingVoters(quorum).length > 0 && (await deadline.backOff()))
+    quorum = await describe();
   if (!isKafkaError(quorum)) return { ...found(...laggingVoters(quorum)), controller: quorum.leaderId };
   // A cluster with ZooKeeper has no quorum.
   if (quorum.code === ErrorCode.UNSUPPORTED_VERSION) return { ...found(), controller: null };
