@@ -196,7 +196,7 @@ export {
   type OffsetRange,
 } from './consumer/fetched-records.ts';
 export { ReadSamples } from './consumer/read-samples.ts';
-export { offsetsAt, type Position } from './consumer/positions.ts';
+export { offsetsAt, startOffsetsAt, type Position } from './consumer/positions.ts';
 export { readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { readAllKeys, Replacements } from './consumer/replacements.ts';
 export { ClassicMember } from './group/classic-member.ts';

@@ -30,16 +30,19 @@ describe('behind an open transaction', () => {
     expect(await run('consume orders --until 2019-01-01T00:00:00Z')).toEqual({ code: 0, out: '', err: '' });
   });
 
-  test('--from prints no earlier records, before or after the commit', async () => {
-    const { started, open, run } = await start();
-    const line = 'consume orders --from 2023-01-01T00:00:00Z';
-    expect(await run(line)).toMatchObject({ code: 0, out: '' });
-    const fetches = started.addFault({ api: 'Fetch', delay: 1 });
-    const following = run(`${line} --follow --max 1`);
-    await fetches.wait();
-    await open.end(true);
-    expect(await following).toMatchObject({ code: 0, out: '2024\n' });
-  });
+  test.each(['--from', '--last 5 --from'])(
+    '%s prints no earlier records, before or after the commit',
+    async (flags) => {
+      const { started, open, run } = await start();
+      const line = `consume orders ${flags} 2023-01-01T00:00:00Z`;
+      expect(await run(line)).toMatchObject({ code: 0, out: '' });
+      const fetches = started.addFault({ api: 'Fetch', delay: 1 });
+      const following = run(`${line} --follow --max 1`);
+      await fetches.wait();
+      await open.end(true);
+      expect(await following).toMatchObject({ code: 0, out: '2024\n' });
+    },
+  );
 });
 
 test.each([
@@ -53,4 +56,13 @@ test.each([
     input: '{"key": "a", "value": "tea", "timestamp": 1600000000000}',
   });
   expect([code, err.includes('beyond retention.ms')]).toEqual([0, warns]);
+});
+
+test('produce says so if it cannot read the retention', async () => {
+  const started = await broker({ topics: ['orders'] });
+  started.addFault({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED' });
+  const ran = await commandsFor(started.bootstrapServers).run('produce orders --json', {
+    input: '{"value": "tea", "timestamp": 1600000000000}',
+  });
+  expect(ran).toMatchObject({ code: 0, err: expect.stringContaining('retention.ms of orders is unknown') });
 });

@@ -13,7 +13,7 @@ import { Wakeup } from '../wakeup.ts';
 import { Committer, type Progress } from './committer.ts';
 import { NO_EPOCH } from './cursor.ts';
 import type { ConsumedRecord, OffsetRange } from './fetched-records.ts';
-import { offsetsAt, type Position } from './positions.ts';
+import { offsetsAt, startOffsetsAt, type Position } from './positions.ts';
 import { Reader, type ReaderOptions } from './reader.ts';
 import { Subscription, type SubscriptionOptions } from './subscription.ts';
 
@@ -268,10 +268,8 @@ export class Consumer {
       throw new KafkaError(ErrorCode.OFFSET_OUT_OF_RANGE, partitionName(uncommitted[0]), detail);
     }
     const isNew = ({ topic }: TopicPartition): boolean => areNew || this.#recreated.has(topic);
-    // With `read_committed`, a search by time stops at an open transaction, so reading would begin before that time.
-    const isTime = typeof start === 'object' && 'timestampMs' in start;
     const startsAt = async (some: readonly TopicPartition[], position: Position) =>
-      (await offsetsAt(client, some, position, isTime ? 'read_uncommitted' : isolation)).map((offset, at) => ({
+      (await startOffsetsAt(client, some, position, isolation)).map((offset, at) => ({
         ...(some[at] as TopicPartition),
         offset,
       }));

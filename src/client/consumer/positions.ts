@@ -34,3 +34,12 @@ export async function offsetsAt(
     offset < 0 ? (ends[at] ?? 0) : offset,
   );
 }
+
+/** Like `offsetsAt`, but finds a time behind an open transaction too. A read from that transaction would return earlier records. */
+export const startOffsetsAt: typeof offsetsAt = (client, partitions, position, isolation) =>
+  offsetsAt(
+    client,
+    partitions,
+    position,
+    typeof position === 'object' && 'timestampMs' in position ? 'read_uncommitted' : isolation,
+  );

@@ -11,6 +11,7 @@ import {
   readRanges,
   ReadSamples,
   Replacements,
+  startOffsetsAt,
   type Client,
   type ConsumedRecord,
   type OffsetRange,
@@ -118,7 +119,10 @@ export class Consuming {
     if (last === undefined || this.#follows) await this.#printFrom(partitions, topics, start, stop);
     if (!this.#follows) this.#session.reportInterruption();
     // --idle has ended the command. A topic can have been deleted meanwhile.
-    else if (this.#left > 0 && !stop.aborted) await this.#noteOpenTransactions(partitions).catch(asValue);
+    else if (this.#left > 0 && !stop.aborted)
+      await this.#noteOpenTransactions(partitions).catch((error: unknown) =>
+        this.#session.output.note(`It is unknown whether an open transaction hides records: ${asValue(error).message}`),
+      );
     // A signal is the usual end of --follow, which then has the exit code 0.
     if (this.#follows || !stop.aborted) await this.#confirmSamples();
     // A topic that never came into being is not an empty one.
@@ -182,7 +186,7 @@ export class Consuming {
   async #printLast(partitions: readonly Partition[], count: number, stop: AbortSignal): Promise<Position> {
     const { start, end = 'latest', isolation } = this.#reading;
     const logStarts = await offsetsAt(this.#client, partitions, 'earliest', isolation);
-    const starts = start === 'earliest' ? logStarts : await offsetsAt(this.#client, partitions, start, isolation);
+    const starts = start === 'earliest' ? logStarts : await startOffsetsAt(this.#client, partitions, start, isolation);
     const ends = await offsetsAt(this.#client, partitions, end, isolation);
     const ranges = partitions.map((each, at) => ({
       ...each,
@@ -211,7 +215,10 @@ export class Consuming {
     });
     if (deleted.length > 0 && this.#printed < count && this.#left > 0 && !stop.aborted)
       this.#session.output.fail(`the records of ${some(deleted)} were deleted before they were read`);
-    return { offsets: ranges.map((range) => ({ ...range, offset: range.end })) };
+    // The time of --from can lie behind an open transaction, and so after the end.
+    const nextOf = (range: OffsetRange): number =>
+      this.#options.from === undefined ? range.end : Math.max(range.offset, range.end);
+    return { offsets: ranges.map((range) => ({ ...range, offset: nextOf(range) })) };
   }
 
   /** Returns the ranges that remain to be read. By default the end stays, because the new records can be the command's own output. */

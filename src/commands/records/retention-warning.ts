@@ -1,5 +1,5 @@
 import { isoTime } from '../../base/index.ts';
-import { describeConfigs, type ProducerRecord } from '../../client/index.ts';
+import { allSucceeded, asValue, describeConfigs, isKafkaError, type ProducerRecord } from '../../client/index.ts';
 import type { Session } from '../session/session.ts';
 
 /** Warns if `produce` has sent records whose own timestamps are beyond the retention of the topic. */
@@ -21,9 +21,16 @@ export class RetentionWarning {
   async finish(): Promise<void> {
     if (this.#oldestMs === Infinity) return;
     const client = await this.#session.client();
+    const oldest = `the oldest record has the time ${isoTime(this.#oldestMs)}`;
+    const described = await describeConfigs(client, [{ type: 'topic', name: this.#topic }])
+      .then(allSucceeded)
+      .catch(asValue);
     // The records are stored, so a failed look-up must not fail the command.
-    const [topic] = await describeConfigs(client, [{ type: 'topic', name: this.#topic }]).catch(() => []);
-    const configs = new Map(topic?.configs.map(({ name, value }) => [name, value]));
+    if (isKafkaError(described))
+      return this.#session.output.note(
+        `Warning: ${oldest}, and retention.ms of ${this.#topic} is unknown: ${described.message}`,
+      );
+    const configs = new Map(described[0]?.configs.map(({ name, value }) => [name, value]));
     const retentionMs = Number(configs.get('retention.ms') ?? -1);
     const expires =
       retentionMs >= 0 &&
@@ -31,7 +38,7 @@ export class RetentionWarning {
       configs.get('message.timestamp.type') !== 'LogAppendTime';
     if (!expires || this.#oldestMs >= client.clock.now() - retentionMs) return;
     this.#session.output.note(
-      `Warning: the oldest record has the time ${isoTime(this.#oldestMs)}, which is beyond retention.ms of ${this.#topic}. The broker can delete such records at once: raise that config, and check them.`,
+      `Warning: ${oldest}, which is beyond retention.ms of ${this.#topic}. The broker can delete such records at once: raise that config, and check them.`,
     );
   }
 }
