@@ -47,6 +47,7 @@ export async function loadPartitions(
     remoteStorage,
     objectStore,
     cluster,
+    hasController: () => joined.controllerProblem() === undefined,
     replicas,
     connect,
     pool,

@@ -32,6 +32,7 @@ export function checkTieredTopics({ staticConfig }: BrokerContext, { topics, con
 
 export interface TieredOptions extends Pick<BrokerExtras, 'remoteStorage' | 'objectStore'> {
   readonly cluster: Cluster;
+  readonly hasController: () => boolean;
   readonly replicas: Replicas;
   readonly connect: Connect;
   readonly pool: BufferPool;
@@ -49,7 +50,7 @@ export interface OpenedTiers {
 /** Undefined without remote storage. Rejects with UnusableConfigError. */
 export async function openTieredStorage(
   { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
-  { remoteStorage, objectStore, cluster, replicas, connect, pool, fs }: TieredOptions,
+  { remoteStorage, objectStore, cluster, hasController, replicas, connect, pool, fs }: TieredOptions,
 ): Promise<OpenedTiers | undefined> {
   if (remoteStorage === undefined) return undefined;
   const { metadataTopicOf, openRemoteStorage, openStore, SOLE_OWNER, TieredStorage } =
@@ -75,6 +76,7 @@ export async function openTieredStorage(
       remote: () => remote,
       metadata: () => tiered.metadata,
       cluster,
+      hasController,
       replicas,
       origin: new saving.FolderOrigin(fs, staticConfig.get('metadata.log.dir'), [hostname(), ...advertised], bootId()),
       sessionMs: staticConfig.get('broker.session.timeout.ms'),

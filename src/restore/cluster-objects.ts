@@ -3,7 +3,7 @@ import { failure, success, type ObjectStore, type Outcome } from '../object-stor
 
 export const CLAIM_KEY = '_cluster/claim.json';
 export const HEARTBEAT_KEY = '_cluster/heartbeat.json';
-/** The heartbeat of a cluster that waits for `__remote_log_metadata`. Only a restore reads it. */
+/** The heartbeat of a broker that waits for `__remote_log_metadata`, the claim or a controller. Only a restore reads it. */
 export const WAITING_KEY = '_cluster/waiting.json';
 /** With this object, an operator confirms a location that lacks the cluster's segments. */
 export const CONFIRMATION_KEY = '_cluster/use-this-location';

@@ -31,6 +31,7 @@ import { readSnapshot } from '../stored-snapshots.ts';
 import type { FolderOrigin } from './folder-origin.ts';
 import { RunningBrokers, type RunningBrokersOptions } from './running-brokers.ts';
 import { checkContent, checkCurrent, checkSegments, ofOtherCluster, type ClusterView } from './store-content.ts';
+import { WaitingHeartbeat } from './waiting-heartbeat.ts';
 
 /** For this long after a check, writes and deletions need no other, ms. */
 const VALID_MS = 1_000;
@@ -49,6 +50,7 @@ export interface StoreOwnershipOptions extends RunningBrokersOptions {
   readonly metadata: () => MetadataLog;
   readonly replicas: Pick<Replicas, 'logs'>;
   readonly origin: FolderOrigin;
+  readonly hasController: () => boolean;
   readonly logger: Logger;
 }
 
@@ -60,6 +62,7 @@ export class StoreOwnership implements Ownership {
   readonly #options: StoreOwnershipOptions;
   readonly #brokers: RunningBrokers;
   readonly #holds: Holds;
+  readonly #waiting: WaitingHeartbeat;
   #watch: HeartbeatWatch;
   #checking: Promise<Outcome> | undefined;
   #confirmed: { readonly claim: Claim; readonly at: number } | undefined;
@@ -69,7 +72,6 @@ export class StoreOwnership implements Ownership {
   #pendingSince: number | undefined;
   /** The version of the claim for whose replacement this process is recorded as the holder. */
   #recordedFor: string | undefined;
-  #hasShownWaiting = false;
   #isWatching = false;
   #isClosed = false;
 
@@ -77,6 +79,7 @@ export class StoreOwnership implements Ownership {
     this.#options = options;
     this.#brokers = new RunningBrokers(options);
     this.#holds = new Holds(options.store, options.clock, options.logger);
+    this.#waiting = new WaitingHeartbeat(options);
     this.#watch = new HeartbeatWatch(options.clock);
   }
 
@@ -187,25 +190,17 @@ export class StoreOwnership implements Ownership {
   }
 
   /**
-   * Shows a restore that this cluster runs while it waits for its metadata or for the claim. The usual heartbeat would make an older copy of the store
-   * look current, and could hide that of a running original.
+   * Writes a heartbeat while this broker waits for its metadata, the claim or a controller. Without a controller, no broker replaces a
+   * writer of heartbeats that has ended.
    * @param nextInMs 0 if the cluster stops
    */
   async showWaiting(nextInMs: number): Promise<void> {
-    const { store, cluster, clock, origin } = this.#options;
+    const { origin, hasController } = this.#options;
     const isClaiming = this.#checking !== undefined && !this.isConfirmed;
-    if (nextInMs === 0 || !(this.#isWaiting || isClaiming)) {
-      if (this.#hasShownWaiting) this.#hasShownWaiting = !(await store.delete(WAITING_KEY)).ok;
-      return;
-    }
+    if (nextInMs === 0 || !(this.#isWaiting || isClaiming || !hasController())) return this.#waiting.remove();
     // A copy may run beside its original, so it writes only after waiting longer than a normal start does.
     if (this.#isReadOnly || origin.isRehearsal || (origin.isCopy && this.checkWaiting().ok)) return;
-    const claim = await readClaim(store);
-    const { clusterId, topics } = cluster.image();
-    if (!claim.ok || claim.value?.clusterId !== clusterId) return;
-    if (claim.value.metadataTopicId !== topics.byName(REMOTE_METADATA_TOPIC)?.id) return;
-    this.#hasShownWaiting = true;
-    await store.put(WAITING_KEY, jsonBytes({ at: 0, nextInMs, sentAt: clock.now(), writer: this.incarnationId }));
+    await this.#waiting.write(nextInMs, this.incarnationId);
   }
 
   /** Marks the heartbeats of this cluster as final, so that the next start and a restore need not wait. */

@@ -49,19 +49,23 @@ describe.each([1, 2, 3])('brokers that stop together (seed %i)', (seed) => {
     }));
 });
 
-test.each([true, false])(
-  'a restore refuses the store of a cut-off broker after the others have stopped (together: %s)',
-  (areTogether) =>
+test.each([
+  [true, true],
+  [false, true],
+  [true, false],
+  [false, false],
+])(
+  'a restore refuses the store of a cut-off broker after the others have stopped (together: %s, it wrote the snapshots: %s)',
+  (areTogether, isWriter) =>
     withClaim(1, async (cluster) => {
       const { store, time, network, brokers, controller } = cluster;
-      const writer = brokers.find(
-        ({ nodeId }) => nodeId === cluster.image.topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader,
-      );
-      assert(writer !== undefined);
-      const others = brokers.filter((each) => each !== writer);
+      const writerId = cluster.image.topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader;
+      const cutOff = brokers.find(({ nodeId }) => (nodeId === writerId) === isWriter);
+      assert(cutOff !== undefined);
+      const others = brokers.filter((each) => each !== cutOff);
       await time.sleep(35_000);
       network.separate(
-        writer.host,
+        cutOff.host,
         [...others, controller].map(({ host }) => host),
       );
       await time.sleep(12_000);
@@ -70,6 +74,15 @@ test.each([true, false])(
       await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow(RUNNING);
     }),
 );
+
+test('a restore refuses the store of brokers that have lost their controller and the writer of snapshots', () =>
+  withClaim(1, async (cluster) => {
+    const { store, time, brokers, controller } = cluster;
+    const writerId = cluster.image.topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader;
+    await time.sleep(35_000);
+    for (const node of [controller, ...brokers.filter(({ nodeId }) => nodeId === writerId)]) cluster.kill(node);
+    await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow(RUNNING);
+  }));
 
 test('a restore refuses the store of a cluster whose snapshot takes longer than a heartbeat may', () =>
   withClaim(1, async ({ store, time }) => {
