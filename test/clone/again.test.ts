@@ -530,3 +530,10 @@ describe('refusals', () => {
     '--verify --execute',
   ])('the flags %s', async (flags) => expect(await cloneOf(await broker()).run(flags)).toMatchObject({ code: 2 }));
 });
+
+test('--verify --json names what it could not compare', async () => {
+  const clone = cloneOf(await broker({ records: { orders: ['tea'] } }));
+  await clone.execute();
+  const { missing } = JSON.parse((await clone.run('--verify --json')).out) as { missing: object };
+  expect(Object.keys(missing)).toContainEqual(expect.stringContaining('schemas, if the source has a registry'));
+});

@@ -203,10 +203,11 @@ async function verify(run: Run): Promise<void> {
     transferOptions(run, 'Compared'),
   );
   session.progress.clear();
+  const { missing, denied } = summarize(plan);
   const isEqual = differences.length === 0;
   const compared = `${counted(plan.topics.length, 'topic')} with ${commands.bytesText(bytes)}, and ${counted(plan.groups.length, 'group')}`;
   await output.result(
-    { isEqual, differences, comparedBytes: bytes },
+    { isEqual, differences, comparedBytes: bytes, missing, denied },
     ...omissionSections(plan),
     isEqual
       ? `The folder equals the source${stored === '' ? '' : ` for ${stored}`}: ${compared}.`
