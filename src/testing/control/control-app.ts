@@ -22,13 +22,15 @@ export interface ControlAppOptions {
   readonly brokers?: Brokers;
   /** The warnings about the test that no response has carried yet. */
   readonly pendingWarnings?: Set<string>;
+  /** The ids of snapshots are above this number. */
+  readonly snapshotIdBase?: number;
 }
 
 export function controlApp(broker: Subject, options: ControlAppOptions = {}): Hono {
   const { token, logger = silentLogger, pendingWarnings = new Set<string>(), brokers = new Brokers(broker) } = options;
   const known: KnownObjects = {
     brokers,
-    snapshots: new Ids('snapshot'),
+    snapshots: new Ids('snapshot', options.snapshotIdBase),
     faults: new Ids('fault'),
     waits: new Ids('wait'),
   };

@@ -1,5 +1,5 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
-import { systemClock } from '../../base/index.ts';
+import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../http/index.ts';
 import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { ListenError } from '../../server/index.ts';
@@ -32,7 +32,9 @@ export async function startControlled(
   const { nodes } = kit;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
   const brokers = new Brokers(controlled);
-  const options = { token, logger: settings.logger, pendingWarnings, brokers };
+  // A program that starts brokers on free ports can mix up their snapshots. A script with a fixed port may rely on the id 1.
+  const snapshotIdBase = listener.port === 0 ? systemRandom.below(2 ** 30) : 0;
+  const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase };
   const http = new HttpListener({
     name: 'the control API',
     listener,

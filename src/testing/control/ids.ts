@@ -10,15 +10,18 @@ let lastId = 0;
 /** Objects to which requests refer by an id. */
 export class Ids<T> extends Map<string, T> {
   readonly #kind: string;
+  readonly #base: number;
 
-  constructor(kind: string) {
+  /** @param base is added to each id */
+  constructor(kind: string, base = 0) {
     super();
     this.#kind = kind;
+    this.#base = base;
   }
 
   /** Returns the new id. */
   add(value: T): string {
-    const id = String(++lastId);
+    const id = String(this.#base + ++lastId);
     this.set(id, value);
     return id;
   }
