@@ -121,6 +121,10 @@ func forCleanup(ctx context.Context, operation string) context.Context {
 }
 
 func (b *Broker) send(ctx context.Context, method, operation string, body io.Reader, result any) error {
+	// Another broker can have the port by now.
+	if b.process.hasEnded() {
+		return errors.New("ottla: the broker has stopped")
+	}
 	address := b.process.controlURL + "/" + operation
 	if b.fork != "" {
 		address += "?" + url.Values{"broker": {b.fork}}.Encode()

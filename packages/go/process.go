@@ -74,6 +74,9 @@ func startProcess(ctx context.Context, flags []string) (*process, error) {
 			return p, err
 		}
 	}
+	if err := ctx.Err(); err != nil {
+		return nil, fmt.Errorf("ottla did not start: %w", err)
+	}
 	input, output, err := startWithPipes(command)
 	if err != nil {
 		return nil, fmt.Errorf("ottla: %w", err)

@@ -43,7 +43,7 @@ func requestBroker(ctx context.Context, own *exec.Cmd) *channel {
 	executable, fileErr := os.Stat(own.Path)
 	folder, folderErr := os.Getwd()
 	request, jsonErr := json.Marshal(object{"flags": own.Args[2:], "variables": own.Env, "folder": folder})
-	if errors.Join(fileErr, folderErr, jsonErr) != nil {
+	if errors.Join(fileErr, folderErr, jsonErr, ctx.Err()) != nil {
 		return nil
 	}
 	select {
@@ -57,12 +57,13 @@ func requestBroker(ctx context.Context, own *exec.Cmd) *channel {
 		kept.executable, kept.isTooOld = executable, false
 	}
 	if kept.process != nil {
-		if opened := kept.process.open(ctx, request); opened != nil || ctx.Err() != nil {
+		if opened := kept.process.open(ctx, request); opened != nil {
 			return opened
 		}
+		// Also if the context has ended, because the next start would wait for the same process.
 		releaseKept()
 	}
-	if !kept.isTooOld {
+	if !kept.isTooOld && ctx.Err() == nil {
 		kept.process, kept.isTooOld = startShared(ctx, own)
 	}
 	if kept.process == nil {

@@ -3,6 +3,8 @@
 package ottla
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -73,6 +75,24 @@ func TestAProcessThatEndsOrHangsIsReplaced(t *testing.T) {
 		expect(t, pidOf(Start(t)) != pidOf(old), "the next broker has another process")
 		expect(t, old.Reset(t.Context()) != nil, "the old broker reports its end")
 	}
+}
+
+func TestAProcessThatOutlastsTheContextOfAStartIsReplaced(t *testing.T) {
+	owner := Start(t).process.channel.owner
+	_ = owner.Signal(syscall.SIGSTOP)
+	ctx, cancel := context.WithTimeout(t.Context(), 200*time.Millisecond)
+	defer cancel()
+	_, err := Run(ctx)
+	_ = owner.Signal(syscall.SIGCONT)
+	expect(t, errors.Is(err, context.DeadlineExceeded), "the start fails")
+	expect(t, pidOf(Start(t)) != owner.Pid, "the next broker has another process")
+}
+
+func TestAClosedBrokerDoesNotControlTheNextOneOnItsPort(t *testing.T) {
+	old := Start(t)
+	_ = old.Close()
+	Start(t, WithFlags("--control="+strings.TrimPrefix(old.process.controlURL, "http://")))
+	expect(t, old.Reset(t.Context()) != nil, "the reset fails")
 }
 
 func TestAStopThatTheProcessHasGivenUpFails(t *testing.T) {

@@ -145,3 +145,32 @@ def test_a_client_signs_in_with_the_config_of_the_broker(ottla: Broker) -> None:
     assert producer.flush(60) == 0
     assert ottla.client_config["security.protocol"] == "SASL_SSL"
     assert [record.value for record in ottla.records("orders")] == ["coffee"]
+
+
+def test_relative_contents_follow_the_working_directory(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile("""
+        import json, pytest
+
+        @pytest.fixture(params=["tea", "coffee"])
+        def drink(request, tmp_path, monkeypatch):
+            (tmp_path / "kafka.json").write_text(json.dumps({"records": {"orders": [request.param]}}))
+            monkeypatch.chdir(tmp_path)
+            return request.param
+
+        @pytest.mark.ottla(contents="kafka.json")
+        def test_it(drink, ottla):
+            assert [record.value for record in ottla.records("orders")] == [drink]
+    """)
+    pytester.runpytest().assert_outcomes(passed=2)
+
+
+def test_a_folder_that_was_not_reset_gets_a_warning(pytester: pytest.Pytester) -> None:
+    pytester.makepyfile("""
+        import pytest
+
+        @pytest.mark.ottla(data_dir="data")
+        @pytest.mark.parametrize("_", [1, 2])
+        def test_it(ottla, _):
+            ottla.stop()
+    """)
+    pytester.runpytest("-W", "default").stdout.fnmatch_lines(["*has the data of an earlier test*"])

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ottla import OttlaError, _shared, start
+from ottla import OttlaError, _control, _shared, start
 
 on_posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals and fork")
 
@@ -56,6 +56,7 @@ def test_a_process_that_ends_or_hangs_is_replaced(tmp_path: Path, monkeypatch: p
     os.kill(shared_pid(), signal.SIGSTOP)
     with monkeypatch.context() as patch:
         patch.setattr(_shared, "STOP_SECONDS", 0.1)
+        patch.setattr(_control, "_ANSWER_SECONDS", 0.1)
         paused.stop()
     for broker in killed, paused:
         with pytest.raises(OttlaError, match="may have stopped"):
@@ -70,12 +71,13 @@ def test_a_forked_copy_has_its_own_brokers_and_the_end_gives_no_warning() -> Non
     program = """
 import os, ottla, sys, warnings
 warnings.filterwarnings("ignore", ".*multi-threaded")
-with ottla.start() as broker:
+with ottla.start(security=True) as broker:
     if (child := os.fork()) == 0:
         with ottla.start() as own:
             own.reset()
         sys.exit()
     assert os.waitpid(child, 0)[1] == 0
+    assert os.path.exists(broker.client_config["ssl.ca.location"])
     broker.reset()
 """
     result = subprocess.run([sys.executable, "-Xdev", "-c", program], capture_output=True, text=True, timeout=120)

@@ -6,7 +6,7 @@ import sys
 import threading
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from datetime import datetime, timedelta, timezone
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple, TypeAlias
 
@@ -99,7 +99,7 @@ class Broker(ModuleNames):
         self.schema_registry_url: str | None = overview.get("schemaRegistryUrl")
         self.missing: list[str] = overview["missing"]
         """The APIs and versions of `release` that Ottla does not have."""
-        settings = {} if process.keys is None else client_settings(process.keys.name)
+        settings = {} if process.keys is None else client_settings(process.keys)
         self.client_config = {**settings, "bootstrap.servers": self.bootstrap_servers}
         """What a client of confluent-kafka needs to connect, also with `security`."""
         self.security = (
@@ -121,9 +121,7 @@ class Broker(ModuleNames):
                     error.add_note(f"The last requests to {self.bootstrap_servers}:\n{text}")
         finally:
             # The failure of the test is the better report.
-            if error is not None:
-                unchecked.discard(self)
-            self.stop()
+            self._stop(checks=error is None)
 
     def __repr__(self) -> str:
         return f"<ottla.Broker {self.bootstrap_servers}>"
@@ -139,22 +137,27 @@ class Broker(ModuleNames):
 
     def stop(self) -> None:
         """Stops the broker and its forks after `check_reads`, and waits until they have ended. Can be repeated."""
-        with self._stopping:
-            self._stop()
+        self._stop(checks=True)
 
-    def _stop(self) -> None:
-        self._has_begun_stop = True
-        try:
-            if self in unchecked:
-                self._check_at_end()
-        finally:
-            unchecked.discard(self)
-            if self._control.fork is None:
-                self._process.stop()
-                self._process.check_stopped()
-            elif self.is_running:
-                self._control.call("stop")
-            self._is_stopped = True
+    def _stop(self, *, checks: bool) -> None:
+        with self._stopping:
+            self._has_begun_stop = True
+            has_read = self in unchecked
+            try:
+                if checks:
+                    self._check_at_end()
+            except OttlaError as error:
+                # Without a read, the stop of a broker that does not answer is no failure.
+                if has_read or error.code is not None:
+                    raise
+            finally:
+                unchecked.discard(self)
+                if self._control.fork is None:
+                    self._process.stop()
+                    self._process.check_stopped()
+                elif self.is_running:
+                    self._control.call("stop")
+                self._is_stopped = True
 
     def clear(self) -> None:
         """Removes records, faults and recorded requests. Clients stay connected."""
@@ -176,7 +179,7 @@ class Broker(ModuleNames):
         fork = self._control.call("fork", {"snapshot": snapshot and snapshot.id})
         # The fork can end with this broker.
         unchecked.add(self)
-        return Broker(self._process, Control(self._control.port, fork["broker"]))
+        return Broker(self._process, replace(self._control, fork=fork["broker"]))
 
     def create_topics(self, *topics: str | Topic) -> None:
         listed = [

@@ -3,6 +3,7 @@
 import asyncio
 import json
 import re
+import threading
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import timedelta
@@ -77,6 +78,8 @@ def without_none(properties: Mapping[str, object]) -> dict[str, object]:
 @dataclass(frozen=True)
 class Control:
     port: int
+    ended: threading.Event
+    """After the end of the broker, another one can have its port."""
     fork: str | None = None
 
     def overview(self) -> Any:
@@ -93,6 +96,8 @@ class Control:
 
     def _send(self, method: str, operation: str, body: bytes | None, limit: float) -> Any:
         __tracebackhide__ = True
+        if self.ended.is_set():
+            raise OttlaError("the broker does not answer; it may have stopped (its output has ended)")
         query = "" if self.fork is None else "?" + urlencode({"broker": self.fork})
         # Not urllib, which would follow http_proxy.
         connection = HTTPConnection("127.0.0.1", self.port, timeout=limit)

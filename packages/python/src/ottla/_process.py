@@ -2,15 +2,17 @@
 
 import os
 import re
+import shutil
 import subprocess
 import sys
 import threading
+import weakref
 from collections import deque
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from importlib.util import find_spec
 from pathlib import Path
-from tempfile import TemporaryDirectory
+from tempfile import mkdtemp
 
 from ._control import OttlaError
 from ._shared import STOP_SECONDS, Connection, keeper
@@ -33,6 +35,12 @@ def command() -> list[str]:
     node = Path(spec.origin).parent / ("node.exe" if sys.platform == "win32" else "bin/node")
     runtime = Path(__file__).parent / "runtime"
     return [str(node), str(runtime / (runtime / "current").read_text() / "dist/cli/main.js")]
+
+
+def _delete(folder: str | None, owner_pid: int) -> None:
+    """A forked copy of this process must leave the folder to the original."""
+    if folder is not None and os.getpid() == owner_pid:
+        shutil.rmtree(folder, ignore_errors=True)
 
 
 class _OwnProcess:
@@ -70,10 +78,11 @@ class Process:
 
     def __init__(self, flags: Sequence[str], *, is_secure: bool = False) -> None:
         fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"]
-        self.keys = TemporaryDirectory(prefix="ottla-") if is_secure else None
+        self.keys = mkdtemp(prefix="ottla-") if is_secure else None
         """The folder of --secure."""
+        self._delete_keys = weakref.finalize(self, _delete, self.keys, os.getpid())
         if self.keys is not None:
-            fixed.append(f"--secure={self.keys.name}")
+            fixed.append(f"--secure={self.keys}")
         flags = [*fixed, *flags]
         variables = {name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)}
         self.control_port = 0
@@ -86,8 +95,8 @@ class Process:
             if shared is None or (self._follow(shared) and not self._is_ready):
                 self._follow(_OwnProcess(flags, variables))
         finally:
-            if not self._is_ready and self.keys is not None:
-                self.keys.cleanup()
+            if not self._is_ready:
+                self._delete_keys()
         if not self._is_ready:
             raise OttlaError(f"ottla did not start:\n{self.output}")
 
@@ -111,8 +120,7 @@ class Process:
     def stop(self) -> None:
         self._owner_pid = None
         self._channel.stop(self._reader)
-        if self.keys is not None:
-            self.keys.cleanup()
+        self._delete_keys()
 
     def check_stopped(self) -> None:
         """A shared process gives up a stop that takes too long, and goes on with its other brokers."""
@@ -124,6 +132,7 @@ class Process:
         self._channel = channel
         self._lines: deque[str] = deque(maxlen=_KEPT_LINES)
         self._settled = threading.Event()
+        self.ended = threading.Event()
         self._reader = threading.Thread(target=self._read, name="ottla output", daemon=True)
         self._reader.start()
         try:
@@ -143,4 +152,5 @@ class Process:
                 elif line.startswith("Ottla is ready"):
                     self._is_ready = True
                     self._settled.set()
+        self.ended.set()
         self._settled.set()

@@ -125,9 +125,15 @@ class _Keeper:
         request = json.dumps({"flags": list(map(os.fsdecode, flags)), "variables": pairs, "folder": folder})
         with self._lock:
             self._released = [child for child in self._released if child.poll() is None]
-            if self._shared is not None and (connection := self._shared.open(request)):
+            connection = None
+            try:
+                connection = None if self._shared is None else self._shared.open(request)
+            finally:
+                # Also after the timeout of a test, because the next one would wait for the same process.
+                if connection is None:
+                    self._release()
+            if connection is not None:
                 return connection
-            self._release()
             self._shared = _Shared(command, variables)
             self._shared.wait_until_ready()
             return self._shared.open(request)

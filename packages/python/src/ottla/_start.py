@@ -69,7 +69,7 @@ def start(
         words.append(f"--turbulence={turbulence}")
     process = Process([*words, *flags], is_secure=security)
     try:
-        broker = Broker(process, Control(process.control_port))
+        broker = Broker(process, Control(process.control_port, process.ended))
         if broker._has_warnings_of_start:
             broker.report_warnings()
     except BaseException:

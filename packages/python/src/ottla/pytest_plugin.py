@@ -3,7 +3,7 @@
 import inspect
 import re
 import warnings
-from collections.abc import Generator, Iterable, Iterator, Mapping
+from collections.abc import Generator, Iterable, Iterator
 from contextlib import suppress
 from difflib import SequenceMatcher
 from typing import Any
@@ -15,62 +15,15 @@ from ._broker import Broker
 from ._calls import check_awaited, open_calls
 from ._control import OttlaError
 from ._options import OPTIONS, check_options
+from ._reuse import Brokers, Options
 from ._start import files_of, start
 from ._unchecked import check_all, unchecked
 from ._warnings import OttlaWarning
 
-_Options = Mapping[str, Any]
 _IS_MARKER_USED = pytest.StashKey[bool]()
 
 
-class _Brokers:
-    """Tests with equal options share a broker."""
-
-    def __init__(self) -> None:
-        self._started: list[tuple[_Options, Broker]] = []
-
-    def get(self, options: _Options) -> Broker:
-        for known, broker in self._started:
-            if known == options and broker.is_running and _reset_or_stop(broker, options):
-                broker.clear_requests()
-                return broker
-        self.make_room(options)
-        broker = start(**options)
-        self._started.append((options, broker))
-        return broker
-
-    def make_room(self, options: _Options) -> None:
-        """Stops the brokers that may hold a port or folder of these options."""
-        for known, broker in self._started:
-            if _is_fixed(options) and _is_fixed(known) and broker.is_running:
-                # The next broker on the same folder must not find the records of a test.
-                broker.reset()
-                broker.stop()
-
-    def stop(self) -> None:
-        for _, broker in self._started:
-            broker.stop()
-
-
-def _reset_or_stop(broker: Broker, options: _Options) -> bool:
-    """Returns False if the broker does not answer. Every later test would wait for it too."""
-    try:
-        broker.reset()
-    except OttlaError as error:
-        # A new broker on the same folder would find the records of the last test.
-        if error.code is not None or _is_fixed(options):
-            raise
-        broker.stop()
-    return broker.is_running
-
-
-def _is_fixed(options: _Options) -> bool:
-    has_listener = any(name.endswith(("listeners", "listener")) for name in options.get("config") or ())
-    has_store = options.get("remote_storage", False) not in (True, False)
-    return has_listener or has_store or any(options.get(name) for name in ("port", "data_dir", "flags"))
-
-
-def _merged(options: _Options, added: _Options) -> _Options:
+def _merged(options: Options, added: Options) -> Options:
     """Configs, contents and flags add up; other options are replaced."""
     check_options(added)
     result = {**options, **added}
@@ -84,7 +37,7 @@ def _merged(options: _Options, added: _Options) -> _Options:
     return result
 
 
-def _with_markers(options: _Options, markers: Iterable[pytest.Mark]) -> _Options:
+def _with_markers(options: Options, markers: Iterable[pytest.Mark]) -> Options:
     """The first marker takes precedence."""
     options = _merged({}, options)
     for marker in reversed(list(markers)):
@@ -170,7 +123,7 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 
 @pytest.fixture(scope="session")
-def ottla_options(request: pytest.FixtureRequest) -> _Options:
+def ottla_options(request: pytest.FixtureRequest) -> Options:
     """Options of `ottla.start` for all tests. Override this fixture in conftest.py."""
     if name := _misspelt_options(request.session):
         raise TypeError(f"no test uses the fixture {name}; the options of the broker come from ottla_options")
@@ -186,14 +139,14 @@ def _ottla_reads() -> Iterator[None]:
 
 
 @pytest.fixture(scope="session")
-def _ottla_brokers() -> Iterator[_Brokers]:
-    brokers = _Brokers()
+def _ottla_brokers() -> Iterator[Brokers]:
+    brokers = Brokers()
     yield brokers
     brokers.stop()
 
 
 @pytest.fixture(scope="session")
-def ottla_session(ottla_options: _Options, _ottla_brokers: _Brokers) -> Iterator[Broker]:
+def ottla_session(ottla_options: Options, _ottla_brokers: Brokers) -> Iterator[Broker]:
     """A broker for an application that stays connected over all tests. It is never reset."""
     check_options(ottla_options)
     _ottla_brokers.make_room(ottla_options)
@@ -202,7 +155,7 @@ def ottla_session(ottla_options: _Options, _ottla_brokers: _Brokers) -> Iterator
 
 
 @pytest.fixture
-def ottla(request: pytest.FixtureRequest, ottla_options: _Options, _ottla_brokers: _Brokers) -> Iterator[Broker]:
+def ottla(request: pytest.FixtureRequest, ottla_options: Options, _ottla_brokers: Brokers) -> Iterator[Broker]:
     """A Kafka broker in the state of its start. `@pytest.mark.ottla(brokers=3)` gives it options."""
     request.node.stash[_IS_MARKER_USED] = True
     if hasattr(request, "param"):

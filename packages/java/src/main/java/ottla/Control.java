@@ -16,16 +16,24 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Requests to the control API, for the broker of the process or, with an id, for a fork.
  *
+ * @param isRunning after the end of the broker, another one can have its port
  * @param answerMs how long the process may take for an answer, in addition to the timeout of a wait
  * @param warnings all that the responses of the process have carried
  */
-record Control(String url, String fork, int answerMs, List<String> warnings, AtomicReference<Gate> gate) {
+record Control(
+        String url,
+        BooleanSupplier isRunning,
+        String fork,
+        int answerMs,
+        List<String> warnings,
+        AtomicReference<Gate> gate) {
     private static final int ANSWER_MS = 120_000;
 
     /** Runs each call of one broker, so that its extension can act before and after it. */
@@ -33,12 +41,12 @@ record Control(String url, String fork, int answerMs, List<String> warnings, Ato
         JsonObject pass(String operation, Supplier<JsonObject> call);
     }
 
-    Control(String url, String fork, int answerMs, List<String> warnings) {
-        this(url, fork, answerMs, warnings, new AtomicReference<>((operation, call) -> call.get()));
+    Control(String url, BooleanSupplier isRunning, String fork, int answerMs, List<String> warnings) {
+        this(url, isRunning, fork, answerMs, warnings, new AtomicReference<>((operation, call) -> call.get()));
     }
 
-    Control(String url) {
-        this(url, null, ANSWER_MS, new CopyOnWriteArrayList<>());
+    Control(BrokerProcess process) {
+        this(process.controlUrl(), process::isRunning, null, ANSWER_MS, new CopyOnWriteArrayList<>());
     }
 
     JsonObject overview() {
@@ -65,7 +73,7 @@ record Control(String url, String fork, int answerMs, List<String> warnings, Ato
     }
 
     Control of(JsonObject forked) {
-        return new Control(url, forked.getString("broker"), answerMs, warnings);
+        return new Control(url, isRunning, forked.getString("broker"), answerMs, warnings);
     }
 
     /** A socket ignores interruptions, so a wait that {@code @Timeout} has ended would continue in the next test. */
@@ -92,6 +100,9 @@ record Control(String url, String fork, int answerMs, List<String> warnings, Ato
     /** Not with java.net.http, which takes longer to load than the broker to start. */
     private JsonObject send(String operation, byte[] body, int limitMs) {
         try {
+            if (!isRunning.getAsBoolean()) {
+                throw new IOException("the broker has ended");
+            }
             URI address = URI.create(url + "/" + operation + (fork == null ? "" : "?broker=" + fork));
             HttpURLConnection connection = (HttpURLConnection) address.toURL().openConnection(Proxy.NO_PROXY);
             connection.setConnectTimeout(answerMs);

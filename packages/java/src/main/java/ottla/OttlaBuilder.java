@@ -120,7 +120,7 @@ public final class OttlaBuilder {
         words.addAll(flags);
         BrokerProcess process = BrokerProcess.start(words, isSecure);
         try {
-            Ottla ottla = new Ottla(process, new Control(process.controlUrl()));
+            Ottla ottla = new Ottla(process, new Control(process));
             ottla.logWarningsOfStart();
             return ottla;
         } catch (RuntimeException error) {

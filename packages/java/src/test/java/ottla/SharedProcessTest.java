@@ -73,9 +73,21 @@ class SharedProcessTest {
     @Test
     void aStopThatTheProcessHasGivenUpFails() {
         BrokerProcess process = BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false);
-        Ottla ottla = new Ottla(process, new Control(process.controlUrl()));
+        Ottla ottla = new Ottla(process, new Control(process));
         process.keep("ottla: the broker has not stopped in 20000 ms; its ports may still be open");
         assertTrue(assertThrows(OttlaException.class, ottla::close).getMessage().contains("ports may still be open"));
+    }
+
+    @Test
+    void aClosedBrokerDoesNotControlTheNextOneOnItsPort() {
+        BrokerProcess process = BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false);
+        Ottla old = new Ottla(process, new Control(process));
+        old.close();
+        try (Ottla next = Ottla.builder().flags(process.controlUrl().replace("http://", "--control=")).start()) {
+            next.produce("orders", "tea");
+            assertThrows(OttlaException.class, old::reset);
+            assertEquals(1, next.records("orders").size());
+        }
     }
 
     @Test
