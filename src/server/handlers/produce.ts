@@ -7,6 +7,7 @@
  * - Each partition gets exactly one batch of magic 2; zstd needs v7. If a partition appears twice, only its last batch counts.
  * - The retry of a stored batch gets the original offset. Unlike in Apache Kafka, this also holds beyond the last five batches of
  *   its producer; if the original is no longer in the local log, the result is DUPLICATE_SEQUENCE_NUMBER.
+ * - Unlike in Apache Kafka, a batch gets NOT_LEADER_OR_FOLLOWER if its predecessor has just arrived too early for this leader.
  * - As in Apache Kafka, only errors about specific records have a message, and errors found before the log is accessed have no
  *   log start offset.
  * - The first batch of a transaction for a partition, and all later requests on the connection, wait until the transaction
@@ -21,6 +22,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import { frameAt } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
+import { EarlyBatches } from '../early-batches.ts';
 import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
 import {
   prepare,
@@ -56,11 +58,16 @@ interface Prepared extends PreparedWrites {
 export interface ProduceServices extends PreparationServices {
   readonly image: () => MetadataImage;
   readonly clock: Clock;
-  /** Whether only the last five batches of a producer are recognized as retries, as in Apache Kafka. */
+  /** Whether retries and gaps in sequences are treated as in Apache Kafka. */
   readonly isStrict: boolean;
 }
 
-export function produce(services: ProduceServices): Route {
+interface AppendServices extends ProduceServices {
+  readonly early: EarlyBatches;
+}
+
+export function produce(given: ProduceServices): Route {
+  const services = { ...given, early: new EarlyBatches(given.clock) };
   return route(
     Produce,
     {
@@ -86,7 +93,7 @@ export function produce(services: ProduceServices): Route {
 }
 
 function appendAll(
-  services: ProduceServices,
+  services: AppendServices,
   request: ProduceRequest,
   context: RequestContext,
   { topics, permit }: Prepared,
@@ -97,18 +104,14 @@ function appendAll(
     topicId,
     partitions: writes.map((write) =>
       refusal === undefined
-        ? append(topic, write, permit, request.acks, context, services)
+        ? append(topic, name || topicId, write, permit, request.acks, context, services)
         : { ...failedPartition(write.index, refusal.errorCode), errorMessage: refusal.errorMessage },
     ),
   }));
 }
 
 /** Runs as the preparation of the request, because later requests of the connection wait for that. */
-function* appending(
-  services: ProduceServices,
-  request: ProduceRequest,
-  context: RequestContext,
-): WaitingWork<Prepared> {
+function* appending(services: AppendServices, request: ProduceRequest, context: RequestContext): WaitingWork<Prepared> {
   const { replicas } = services;
   const { topics, permit } = yield* preparing(services, request, context.version);
   if (requestError(request) !== undefined) return { topics, permit };
@@ -119,21 +122,24 @@ function* appending(
       const current = typeof write.leader === 'number' ? write.leader : replicas.leader(topic ?? '', write.index);
       const leader =
         current === write.leader || typeof current === 'number' ? current : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-      return append(topic, { ...write, leader }, permit, request.acks, context, services);
+      return append(topic, name || topicId, { ...write, leader }, permit, request.acks, context, services);
     });
     appended.push({ name, topicId, partitions });
   }
   return { topics, permit, appended };
 }
 
+/** @param requested the name or the id of the topic in the request */
 function append(
   topic: string | undefined,
+  requested: string,
   { index, records, leader }: Write,
   permit: WritePermit | undefined,
   acks: number,
   { version, clientId }: RequestContext,
-  { isStrict, replicas }: ProduceServices,
+  { isStrict, replicas, early }: AppendServices,
 ): PartitionResult | Promise<PartitionResult> {
+  if (typeof leader === 'number' && !isStrict && acks !== 0) early.add({ topic: requested, index }, records);
   if (topic === undefined) return failedPartition(index, ErrorCode.UNKNOWN_TOPIC_ID);
   if (leader === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return failedPartition(index, leader);
   if (acks < -1 || acks > 1) return failedPartition(index, ErrorCode.INVALID_REQUIRED_ACKS);
@@ -148,6 +154,8 @@ function append(
   }
   const refusal = permit?.refusal(topic, index) ?? ErrorCode.NONE;
   if (refusal !== ErrorCode.NONE) return unverifiedPartition(index, refusal, version);
+  if (!early.isEmpty && early.wouldOvertake({ topic: requested, index }, records, leader.log))
+    return failedPartition(index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const transaction = permit && { verification: permit.verification(topic, index) };
   const outcome =
     acks === -1 ? leader.appendForAll(records, 'client', transaction) : leader.append(records, 'client', transaction);

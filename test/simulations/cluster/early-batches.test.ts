@@ -1,0 +1,58 @@
+/** A producer can learn of a leader before that broker does, and sends several batches without waiting. */
+import { expect, test } from '@jest/globals';
+import { ErrorCode } from '../../../src/wire/index.ts';
+import { SimulatedClient } from './client.ts';
+import { simulate } from './cluster.ts';
+
+const { NONE, NOT_LEADER_OR_FOLLOWER, OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
+
+interface Stage {
+  readonly send: (brokerId: number, baseSequence: number) => Promise<number | undefined>;
+  /** Creates the topic with broker 1 as its leader. */
+  readonly create: () => Promise<void>;
+  /** Makes broker 2 the leader. */
+  readonly move: () => Promise<void>;
+  readonly sleep: (ms: number) => Promise<void>;
+}
+
+const run = (scenario: (stage: Stage) => Promise<void>, configs: Record<string, string> = {}): Promise<void> =>
+  simulate({ seed: 1, configs }, (cluster) => {
+    const client = new SimulatedClient(cluster);
+    const sleep = (ms: number): Promise<void> => cluster.time.sleep(ms);
+    return scenario({
+      send: async (brokerId, baseSequence) =>
+        (await client.produceAttempt(0, 'tea', { producerId: 7, producerEpoch: 0, baseSequence })(brokerId))?.errorCode,
+      create: () => client.createTopic([[1, 2]]).then(() => sleep(300)),
+      move: () => client.moveLeadersTo(2).then(() => sleep(300)),
+      sleep,
+    });
+  });
+
+test('the second batch for a new topic is not stored before the refused first one', () =>
+  run(async ({ send, create }) => {
+    expect(await send(1, 0)).toBe(UNKNOWN_TOPIC_OR_PARTITION);
+    await create();
+    expect([await send(1, 1), await send(1, 0), await send(1, 1)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE, NONE]);
+  }));
+
+test.each([
+  ['is refused in the same way', 0, {}, NOT_LEADER_OR_FOLLOWER],
+  ['is out of order some seconds later', 3_000, {}, OUT_OF_ORDER_SEQUENCE_NUMBER],
+  ['is out of order with --strict', 0, { 'ottla.strict': 'true' }, OUT_OF_ORDER_SEQUENCE_NUMBER],
+])('the batch after one that came too early for the new leader %s', (_, pauseMs, configs, expected) =>
+  run(async ({ send, create, move, sleep }) => {
+    await create();
+    expect([await send(1, 0), await send(2, 1)]).toEqual([NONE, NOT_LEADER_OR_FOLLOWER]);
+    await move();
+    await sleep(pauseMs);
+    expect([await send(2, 2), await send(2, 1), await send(2, 2)]).toEqual([expected, NONE, NONE]);
+  }, configs),
+);
+
+test('the next batch is accepted if the former leader has stored the refused one', () =>
+  run(async ({ send, create, move }) => {
+    await create();
+    expect([await send(2, 0), await send(1, 0)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE]);
+    await move();
+    expect(await send(2, 1)).toBe(NONE);
+  }));
