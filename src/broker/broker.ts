@@ -112,7 +112,8 @@ export interface BrokerExtras {
   /** Listeners of this node's controller for other nodes. By default, there are none. */
   readonly controllerListeners?: readonly ListenerPlan[] | undefined;
   /** The controller of a voter with a store. The broker waits for it, and closes it last. */
-  readonly candidate?: Pick<CandidateNode, 'ready' | 'activeEpoch' | 'problem' | 'failed' | 'close'> | undefined;
+  readonly candidate?:
+    Pick<CandidateNode, 'ready' | 'activeEpoch' | 'problem' | 'isStranded' | 'failed' | 'close'> | undefined;
   readonly controls?: BrokerControls | undefined;
   /** Cluster id of new log directories; random by default. */
   readonly newClusterId?: string | undefined;

@@ -47,6 +47,8 @@ export interface CandidateNode extends Controller {
   readonly activeEpoch: number | undefined;
   /** Why it could not take over now; undefined if it leads or follows the store. */
   problem(): string | undefined;
+  /** Whether the other voters have ended, and this one cannot lead. */
+  isStranded(): boolean;
   /**
    * Resolves when the node has the cluster's id and knows an active controller. Its broker may then start in the same folder.
    * Waits without a limit, as Apache Kafka's voters do, and rejects with the error of `failed`.

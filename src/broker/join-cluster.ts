@@ -61,7 +61,7 @@ export async function joinCluster(
     cordonedDirectoryIds: directories.cordonedIds,
     previousBrokerEpoch: directories.previousBrokerEpoch,
     endpoints,
-    isOfVoter: candidate !== undefined,
+    voter: candidate,
     onFailed: storage.metadataFailed,
   });
   const { cluster, controller } = opened;

@@ -129,6 +129,7 @@ async function start(
     },
     port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
     problem: () => candidate.problem,
+    isStranded: () => candidate.isStranded,
     async ready() {
       while (!isReady() && failure === undefined && closing === undefined)
         await holdProcess(sleep(clock, READY_CHECK_MS));

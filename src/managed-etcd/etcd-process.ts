@@ -6,8 +6,8 @@ import { ManagedEtcdError } from './managed-etcd-error.ts';
 import type { FirstStart } from './member-folder.ts';
 import { CLIENT_SOCKET, peerSocket, peerUrl } from './sockets.ts';
 
-/** An etcd leader hands over before it stops. */
-const STOP_TIMEOUT_MS = 3_000;
+/** Also limits a stop: a leader hands over first, and raft gives that up after this time, but etcd would wait longer. */
+const ELECTION_TIMEOUT_MS = 1_200;
 
 /**
  * Runs its arguments, and sends them each signal that it reads. Its input ends when the node ends, even by `kill -9`: it then kills
@@ -24,7 +24,7 @@ exit $status`;
 const FLAGS = {
   // A survivor leads after 1.2 to 2.4 s. With pre-vote, a single slow member deposes no leader.
   'heartbeat-interval': 200,
-  'election-timeout': 1_200,
+  'election-timeout': ELECTION_TIMEOUT_MS,
   'pre-vote': true,
   // The check refuses to replace a wiped member while any other is down. The replacement does not change the quorum.
   'strict-reconfig-check': false,
@@ -106,7 +106,7 @@ export class EtcdProcess {
 
   async stop(): Promise<void> {
     this.#child.stdin?.write('TERM\n');
-    await within(this.#clock, STOP_TIMEOUT_MS, this.ended, undefined);
+    await within(this.#clock, ELECTION_TIMEOUT_MS, this.ended, undefined);
     this.#child.stdin?.end();
     await this.ended;
   }

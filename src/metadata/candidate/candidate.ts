@@ -1,4 +1,4 @@
-import { asError, assert, randomUuid, within, ZERO_UUID } from '../../base/index.ts';
+import { asError, assert, Backoff, randomUuid, within, ZERO_UUID } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import { NotCoordinatorError } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -21,6 +21,8 @@ import { StoreReader, unusable, type StoredHead, type StoreProblem } from './sto
 
 /** The pause between two looks of a standby at the store. */
 const PAUSE_MS = 500;
+/** The first pause after a failed look. The store often changes its leader together with the controllers. */
+const RETRY_MS = 50;
 /** Nodes that start together, and elections, cause problems that last less long. */
 const LOG_AFTER_MS = 3_000;
 /** Nodes whose lists of voters exclude each other must not take over from each other all the time. */
@@ -88,6 +90,11 @@ export class Candidate implements ServedController {
     const { clock, store } = this.#options;
     const silentMs = clock.elapsed() - this.#leadership.wroteAtMs;
     return silentMs < STALLED_MS ? undefined : `${store.name} has taken no write for ${Math.floor(silentMs / 1_000)} s`;
+  }
+
+  /** Whether the other voters have ended, and this one cannot lead. */
+  get isStranded(): boolean {
+    return this.#others.length > 0 && this.#others.every(({ state }) => state === 'gone') && this.problem !== undefined;
   }
 
   /** Whether the node's broker may open the folder: it has the cluster's id, and its log will not be needed to fill the store. */
@@ -201,11 +208,13 @@ export class Candidate implements ServedController {
   }
 
   async #run(): Promise<void> {
+    const retries = new Backoff(RETRY_MS, PAUSE_MS);
     while (!this.#isClosed) {
       const woken = new Promise<void>((wake) => (this.#wake = wake));
       const problem = await this.#look();
       this.#report(problem?.reason);
-      await within(this.#options.clock, PAUSE_MS, woken, undefined);
+      if (problem === undefined) retries.reset();
+      await within(this.#options.clock, problem === undefined ? PAUSE_MS : retries.nextMs(), woken, undefined);
     }
   }
 

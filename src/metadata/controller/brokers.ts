@@ -69,7 +69,15 @@ export function* registerBroker(
 /** Returns the reason why a broker cannot register, or undefined. Checks in the order of Apache Kafka. */
 function registrationProblem(
   { image, sessions, elapsedMs }: ControllerContext,
-  { brokerId, clusterId, incarnationId, isMigratingZkBroker, logDirs, features }: BrokerRegistrationRequest,
+  {
+    brokerId,
+    clusterId,
+    incarnationId,
+    isMigratingZkBroker,
+    logDirs,
+    features,
+    previousBrokerEpoch,
+  }: BrokerRegistrationRequest,
 ): Refusal | undefined {
   if (clusterId !== image.clusterId)
     return refused(ErrorCode.INCONSISTENT_CLUSTER_ID, `its cluster id is ${clusterId}, not ${image.clusterId}`);
@@ -77,6 +85,8 @@ function registrationProblem(
   if (
     before !== undefined &&
     before.incarnationId !== incarnationId &&
+    // Unlike Apache Kafka: the marker of a clean shutdown proves that the registered process has ended.
+    previousBrokerEpoch !== before.epoch &&
     sessions.isAlive(brokerId, before.epoch, elapsedMs)
   )
     return refused(

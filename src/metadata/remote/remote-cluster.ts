@@ -38,8 +38,8 @@ export interface RemoteClusterOptions {
   readonly previousBrokerEpoch: number | undefined;
   /** The advertised endpoints. */
   readonly endpoints: readonly Endpoint[];
-  /** The broker of a voter does not wait for an absent controller, because the last voters of a cluster that stops have none. */
-  readonly isOfVoter?: boolean;
+  /** The voter in this process. Its broker does not wait for an absent controller, because the last voters of a cluster that stops have none. */
+  readonly voter?: { isStranded(): boolean } | undefined;
   /**
    * Called if the metadata log cannot be continued, or a failed log directory cannot be reported. The node must then
    * stop.
@@ -209,10 +209,11 @@ export class RemoteCluster implements Cluster {
    * serve its clients and followers.
    */
   async leave(): Promise<void> {
-    const { isOfVoter, clock, logger } = this.#options;
-    const waitsUntil = clock.elapsed() + (isOfVoter === true ? 0 : ABSENT_CONTROLLER_MS);
+    const { voter, clock, logger } = this.#options;
+    const waitsUntil = clock.elapsed() + (voter === undefined ? ABSENT_CONTROLLER_MS : 0);
     const check = (): void => {
-      if (this.#observer.lastingProblem === undefined || clock.elapsed() < waitsUntil) return;
+      const isAbsent = this.#observer.lastingProblem !== undefined && clock.elapsed() >= waitsUntil;
+      if (!isAbsent && voter?.isStranded() !== true) return;
       logger.warn('no controller is active; stopping although this broker may still lead partitions');
       this.#lifecycle.close();
     };

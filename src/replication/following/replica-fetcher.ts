@@ -53,6 +53,9 @@ const FIRST_WITH_REPLICA_STATE = 15;
 /** The longest wait of a Fetch request while log start offsets are stored, ms. The next request reports them. */
 const STORING_WAIT_MS = 20;
 
+/** A broker becomes a leader shortly before it opens its ports, so a new fetcher retries early and without a warning, ms. */
+const FIRST_PAUSES_MS = [50, 100, 200, 400];
+
 const NO_RECORDS = Buffer.alloc(0);
 
 type PartitionAnswer = FetchResponse['responses'][number]['partitions'][number];
@@ -110,6 +113,8 @@ export class ReplicaFetcher {
   #version: number | undefined;
   /** Whether the last request got no response. */
   #isLeaderUnreachable = false;
+  /** Empty after the first response. */
+  readonly #firstPausesMs = [...FIRST_PAUSES_MS];
 
   constructor(options: ReplicaFetcherOptions) {
     this.#options = options;
@@ -184,6 +189,7 @@ export class ReplicaFetcher {
     const { logger, leaderId: leader } = this.#options;
     if (this.#isLeaderUnreachable) logger.info('a leader can be reached again', { leader });
     this.#isLeaderUnreachable = false;
+    this.#firstPausesMs.length = 0;
     if (response.errorCode === ErrorCode.NONE) {
       this.#session.answered(response.sessionId);
       return this.#handle(response);
@@ -197,16 +203,18 @@ export class ReplicaFetcher {
     const { logger, leaderId: leader } = this.#options;
     this.#session.restart();
     this.#version = undefined;
+    if (error.reason === 'no connection' && this.#firstPausesMs.length > 0)
+      return this.#pause(this.#firstPausesMs.shift());
     if (!this.#isLeaderUnreachable) logger.warn('a leader cannot be reached; trying again', { leader, error });
     this.#isLeaderUnreachable = true;
     await this.#pause();
   }
 
   /** Waits for `replica.fetch.backoff.ms`, or until a partition is added. */
-  #pause(): Promise<void> {
+  #pause(maxMs = Infinity): Promise<void> {
     const { clock, config } = this.#options;
     return new Promise((resolve) => {
-      const timer = clock.after(config.backoffMs, resolve);
+      const timer = clock.after(Math.min(config.backoffMs, maxMs), resolve);
       this.#wake = () => {
         timer.cancel();
         resolve();

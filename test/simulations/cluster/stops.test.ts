@@ -17,3 +17,11 @@ test.each([
     expect(cluster.log.join().includes('may still lead partitions')).toBe(!returns);
   }),
 );
+
+test('a broker that has stopped without a controller need not wait for its old session', () =>
+  simulate({ seed: 1 }, async (cluster) => {
+    const { controller, brokers } = cluster;
+    for (const node of [controller, brokers[0]]) await cluster.down(node);
+    for (const node of [controller, brokers[0]]) await cluster.up(node);
+    expect(cluster.log.filter((line) => line.includes('another broker with node.id'))).toEqual([]);
+  }));

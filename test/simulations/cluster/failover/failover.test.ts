@@ -391,3 +391,13 @@ describe('a rebuild from outdated copies', () => {
       expect(() => rebuild(cluster, target)).toThrow('contradict each other');
     }));
 });
+
+test('the last voter stops before it would resign, if the store has ended with the others', () =>
+  run({ isCombined: true }, async (cluster) => {
+    const leader = await leaderOf(cluster);
+    for (const standby of standbysOf(cluster)) await cluster.down(standby);
+    cluster.quorum.isAbsent = true;
+    await cluster.down(leader);
+    expect(cluster.log.join()).toContain('may still lead partitions');
+    expect(cluster.log.join()).not.toContain('is no longer the active controller');
+  }));
