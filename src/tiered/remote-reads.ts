@@ -30,6 +30,8 @@ export class RemoteReads implements RemoteTier {
   readonly #reader: SegmentReader;
   readonly #quota: Quota;
   readonly #slots: Slots;
+  /** Searches get half of the slots, because each retry of a client starts another one. */
+  readonly #searches: Slots;
   /** Reads in progress. A request that is repeated after its timeout waits for the same read. */
   readonly #pending = new Map<string, { readonly result: Promise<RemoteRecords | number>; waiters: number }>();
 
@@ -39,6 +41,7 @@ export class RemoteReads implements RemoteTier {
     this.#reader = new SegmentReader(context);
     this.#quota = quotaOf('fetch', context);
     this.#slots = new Slots(() => context.config().get('remote.log.reader.threads'));
+    this.#searches = new Slots(() => Math.ceil(context.config().get('remote.log.reader.threads') / 2));
   }
 
   get acceptsReads(): boolean {
@@ -88,8 +91,11 @@ export class RemoteReads implements RemoteTier {
       if (log.logStartOffset === log.localStartOffset) return found;
     }
     if (!metadata.isLoaded(log)) return ErrorCode.REPLICA_NOT_AVAILABLE;
-    const search = this.#whenSettled(log, 0, () => this.#search(log, timestampMs));
-    return within(networkClock, timeoutMs, search, ErrorCode.REQUEST_TIMED_OUT);
+    let isAwaited = true;
+    const search = this.#searches.run(async () =>
+      isAwaited ? this.#whenSettled(log, 0, () => this.#search(log, timestampMs)) : undefined,
+    );
+    return within(networkClock, timeoutMs, search, ErrorCode.REQUEST_TIMED_OUT).finally(() => (isAwaited = false));
   }
 
   lastCopiedOffset(log: PartitionLog): number | undefined {

@@ -95,9 +95,11 @@ function response(
 ): FetchAnswer {
   const responses: { topic: string; topicId: string; partitions: PartitionAnswer[] }[] = [];
   let leaders: CurrentLeaders | undefined;
+  let remoteBytes: number | undefined;
   for (let i = 0; i < partitions.length; i++) {
     const { target, kind } = outcomes[i] as Outcome;
     let partition = partitions[i] as PartitionAnswer;
+    if (kind === 'remote') remoteBytes = (remoteBytes ?? 0) + (partition.records?.length ?? 0);
     if (context.version >= FIRST_WITH_LEADER && isOfStaleLeader(partition.errorCode)) {
       leaders ??= new CurrentLeaders(services.image(), context.connection.listener);
       partition = { ...partition, currentLeader: leaders.of(target.topic, target.topicId, target.partition) };
@@ -115,6 +117,7 @@ function response(
       last.partitions.push(partition);
     else responses.push({ topic: target.topic, topicId: target.topicId, partitions: [partition] });
   }
+  if (remoteBytes === 0) services.localTurns.grant(context.connection);
   return {
     errorCode: ErrorCode.NONE,
     sessionId: session.finish(),

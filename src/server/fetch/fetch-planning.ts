@@ -17,6 +17,7 @@ import { closestReplica } from './closest-replica.ts';
 import type { FetchContext, FetchTarget } from './fetch-session.ts';
 import type { FetchSessions } from './fetch-sessions.ts';
 import { updatePosition, isFollowerThrottled, markIdleForFollower, type FetchingFollower } from './follower-fetch.ts';
+import type { LocalTurns } from './local-turns.ts';
 import type { RequestContext } from '../route.ts';
 import type { SharedReads } from './shared-reads.ts';
 
@@ -83,6 +84,8 @@ export interface Query {
   readonly needsLeader: boolean;
   /** The consumer's rack; empty if it has none, or if replicas are not selected by rack. */
   readonly rack: string;
+  /** Whether partitions whose records are remote get none. */
+  readonly isLocalOnly: boolean;
 }
 
 export interface FetchServices {
@@ -101,7 +104,7 @@ export interface FetchServices {
   readonly throttle: ReplicationThrottle;
 }
 
-export type AnswerServices = FetchServices & { readonly reads: SharedReads };
+export type AnswerServices = FetchServices & { readonly reads: SharedReads; readonly localTurns: LocalTurns };
 
 /**
  * Whether the request excludes the partition from the start, because it is unknown or the client may not read it. Such a
@@ -245,7 +248,7 @@ const REMOTE_SHARES = 50;
 
 /** Consumers get the records from remote storage; followers start after them (KIP-405). */
 function planRemote(
-  { follower, services, isolation, maxBytes: responseBytes }: Query,
+  { follower, services, isolation, isLocalOnly, maxBytes: responseBytes }: Query,
   target: FetchTarget,
   replica: Replica,
   range: Pick<RemoteRead, 'from' | 'maxBytes' | 'minOneBatch'>,
@@ -254,7 +257,7 @@ function planRemote(
   if (tier === undefined || (follower !== undefined && !tier.servesFollower(replica.log, range.from)))
     return { kind: 'moved', target, replica };
   const upTo = replica.endFor(isolation);
-  if (range.maxBytes <= 0 || range.from >= upTo || !tier.acceptsReads) {
+  if (isLocalOnly || range.maxBytes <= 0 || range.from >= upTo || !tier.acceptsReads) {
     const plan = { kind: 'plan', sizeInBytes: 0, endOffset: range.from, truncations: 0, parts: [] } as const;
     return { kind: 'records', target, replica, plan };
   }

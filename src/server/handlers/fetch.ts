@@ -28,6 +28,7 @@ import type { FetchContext, FetchTarget, TargetPartition } from '../fetch/fetch-
 import { replicaIdOf } from '../fetch/fetch-sessions.ts';
 import { isolationOf } from '../isolation.ts';
 import { route, type Route } from '../route.ts';
+import { LocalTurns } from '../fetch/local-turns.ts';
 import { SharedReads } from '../fetch/shared-reads.ts';
 
 const CONSUMER = -1;
@@ -35,7 +36,11 @@ const FIRST_WITH_RACK = 11;
 const SESSION_ID_LIMIT = 2 ** 31 - 8;
 
 export function fetch(services: FetchServices): Route {
-  const answerServices: AnswerServices = { ...services, reads: new SharedReads(services) };
+  const answerServices: AnswerServices = {
+    ...services,
+    localTurns: new LocalTurns(services.clock),
+    reads: new SharedReads(services),
+  };
   return route(Fetch, {}, (request, context) => {
     if (!canBeSession(request)) return failed(request, context.version);
     const session = beginSession(services, request, context.version);
@@ -60,6 +65,7 @@ export function fetch(services: FetchServices): Route {
           : { brokerId: replicaId, brokerEpoch: request.replicaState.replicaEpoch, atMs: services.clock.elapsed() },
       needsLeader: replicaId >= 0 || (replicaId === CONSUMER && context.version < FIRST_WITH_RACK),
       rack: services.selectsByRack && replicaId < 0 ? request.rackId : '',
+      isLocalOnly: false,
     };
     const preparation = prepare(query);
     return preparation === undefined ? run(query) : preparation.then(() => run(query));
@@ -68,6 +74,11 @@ export function fetch(services: FetchServices): Route {
 
 /** Returns a promise only when it has to wait: promises dominate the cost of small requests. */
 function run(query: Query): FetchAnswer | Promise<FetchAnswer> {
+  if (query.follower === undefined && query.services.localTurns.take(query.context.connection)) {
+    const local = { ...query, isLocalOnly: true };
+    const planned = planAll(local);
+    if (planned.some((each) => each.kind === 'records' && each.plan.sizeInBytes > 0)) return answer(local, planned);
+  }
   const outcomes = planAll(query, true);
   if (query.maxWaitMs <= 0 || isComplete(outcomes, query)) return answer(query, outcomes, true);
   // The connection can close during the preparation.
