@@ -1,6 +1,6 @@
 /** Servers that differ from S3. `compat-tests/tiered` runs the store against a real one. */
 import { once } from 'node:events';
-import { createServer, type IncomingMessage, type Server } from 'node:http';
+import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { kindOf, valueOf } from '../../test/kit/store-checks.ts';
@@ -14,20 +14,25 @@ afterEach(() => {
   opened?.server.close();
 });
 
-async function storeOn(
-  respond: (request: IncomingMessage) => readonly [status: number, body: string],
-): Promise<ObjectStore> {
-  const server = createServer((request, response) =>
+function storeOn(respond: (request: IncomingMessage) => readonly [status: number, body: string]): Promise<ObjectStore> {
+  return storeBehind((request, response) =>
     request.resume().on('end', () => {
       const [status, body] = respond(request);
       response.writeHead(status).end(body);
     }),
   );
+}
+
+async function storeBehind(
+  listener: RequestListener,
+  limits: { attemptTimeoutMs?: number } = {},
+): Promise<ObjectStore> {
+  const server = createServer(listener);
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const credentials = { accessKeyId: 'made-up', secretAccessKey: 'made-up' };
   const location = { kind: 's3', bucket: 'b', prefix: '', region: 'us-east-1', endpoint, credentials } as const;
-  opened = { server, store: await openS3Store(location, systemClock) };
+  opened = { server, store: await openS3Store({ ...location, ...limits }, systemClock) };
   return opened.store;
 }
 
@@ -84,3 +89,20 @@ test.each([`${error('InternalError')}\n`, '<html><body>Welcome</body></html>'])(
     expect(kindOf(await store.put('a', Buffer.from('x')))).toBe('unreachable');
   },
 );
+
+test.each(['trickles', 'ends early'])('a download that %s continues with another request', async (fault) => {
+  const object = Buffer.alloc(100_000, 'x');
+  const store = await storeBehind(
+    ({ headers }, response) => {
+      const from = Number(/\d+/.exec(headers.range ?? '')?.[0]);
+      response.writeHead(206, { 'content-range': `bytes ${from}-${object.length - 1}/${object.length}` });
+      if (from > 0 || fault === 'ends early') return void response.end(from > 0 ? object.subarray(from) : 'x');
+      const timer = setInterval(() => response.write('x'), 20);
+      response.on('close', () => clearInterval(timer));
+    },
+    { attemptTimeoutMs: 2_000 },
+  );
+  const target = Buffer.alloc(object.length);
+  valueOf(await store.read('a', 0, [target]));
+  expect(target.equals(object)).toBe(true);
+});

@@ -45,6 +45,8 @@ const HASH_BYTES = 64 * 1024;
 const MAX_HASH_MS = 2;
 /** The SDK repeats a request only until the headers of the response have arrived. */
 const DOWNLOAD_TRIES = 3;
+/** A slower download has stalled. It would block its segment for hours, while another connection may work. */
+const MIN_BYTES_PER_MS = 1;
 
 export async function openS3Store(location: S3Location, clock: Clock): Promise<ObjectStore> {
   return new S3Store(await s3Client(location), location, clock);
@@ -152,6 +154,8 @@ class S3Store implements ObjectStore {
             throw new Error('the response has another range than the request');
           }
           await this.#receive(body, fill);
+          if (at < end && Number(ContentRange.split('/')[1]) >= end)
+            throw new Error('the response is shorter than its range');
         },
         ({ name, $metadata }) => {
           if ($metadata?.httpStatusCode === 416) return tooShort(this.name, key, end);
@@ -329,16 +333,17 @@ class S3Store implements ObjectStore {
   /** Rejects if the body breaks off, or stalls. */
   async #receive(body: Readable, take: (piece: Buffer) => void): Promise<void> {
     const silenceMs = Math.min(SILENCE_MS, this.#location.attemptTimeoutMs ?? Infinity);
-    let hasProgress = false;
+    let bytes = 0;
     const check = (): void => {
-      if (!hasProgress) body.destroy(Object.assign(new Error('the download has stalled'), { code: 'ETIMEDOUT' }));
+      if (bytes < MIN_BYTES_PER_MS * silenceMs)
+        body.destroy(Object.assign(new Error('the download has stalled'), { code: 'ETIMEDOUT' }));
       else timer = this.#clock.after(silenceMs, check);
-      hasProgress = false;
+      bytes = 0;
     };
     let timer = this.#clock.after(silenceMs, check);
     try {
       body.on('data', (piece: Buffer) => {
-        hasProgress = true;
+        bytes += piece.length;
         take(piece);
       });
       await finished(body);
