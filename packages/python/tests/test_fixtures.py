@@ -173,4 +173,4 @@ def test_a_folder_that_was_not_reset_gets_a_warning(pytester: pytest.Pytester) -
         def test_it(ottla, _):
             ottla.stop()
     """)
-    pytester.runpytest("-W", "default").stdout.fnmatch_lines(["*has the data of an earlier test*"])
+    pytester.runpytest("-W", "default").stdout.fnmatch_lines(["*may have the data of an earlier test*"])

@@ -56,7 +56,7 @@ def test_a_process_that_ends_or_hangs_is_replaced(tmp_path: Path, monkeypatch: p
     os.kill(shared_pid(), signal.SIGSTOP)
     with monkeypatch.context() as patch:
         patch.setattr(_shared, "STOP_SECONDS", 0.1)
-        patch.setattr(_control, "_ANSWER_SECONDS", 0.1)
+        patch.setattr(_control, "_OPTIONAL_SECONDS", 0.1)
         paused.stop()
     for broker in killed, paused:
         with pytest.raises(OttlaError, match="may have stopped"):

@@ -142,14 +142,12 @@ class Broker(ModuleNames):
     def _stop(self, *, checks: bool) -> None:
         with self._stopping:
             self._has_begun_stop = True
-            has_read = self in unchecked
             try:
-                if checks:
+                if checks and self in unchecked:
                     self._check_at_end()
-            except OttlaError as error:
-                # Without a read, the stop of a broker that does not answer is no failure.
-                if has_read or error.code is not None:
-                    raise
+                elif checks and self.is_running:
+                    # Finds misspelt faults. Without a read, the stop of a broker that does not answer is no failure.
+                    self._control.call_if_answered("checkReads")
             finally:
                 unchecked.discard(self)
                 if self._control.fork is None:

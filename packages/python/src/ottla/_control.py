@@ -16,6 +16,7 @@ from ._warnings import OttlaWarning, warn
 
 # How long a process may take for an answer, in addition to the timeout of a wait.
 _ANSWER_SECONDS = 120.0
+_OPTIONAL_SECONDS = 10.0
 # A socket takes at most 2**31 milliseconds.
 _MAX_SOCKET_SECONDS = 2_000_000
 # By the first letters of a unit.
@@ -93,6 +94,15 @@ class Control:
         body = json_text(json_value(given, operation)).encode()
         limit = _ANSWER_SECONDS + wait_seconds + seconds_of(given)
         return self._send("POST", operation, body, min(limit, _MAX_SOCKET_SECONDS))
+
+    def call_if_answered(self, operation: str) -> None:
+        """Waits only briefly, and raises only for a refusal."""
+        __tracebackhide__ = True
+        try:
+            self._send("POST", operation, b"{}", _OPTIONAL_SECONDS)
+        except OttlaError as error:
+            if error.code is not None:
+                raise
 
     def _send(self, method: str, operation: str, body: bytes | None, limit: float) -> Any:
         __tracebackhide__ = True

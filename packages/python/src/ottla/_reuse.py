@@ -53,7 +53,8 @@ class Brokers:
             if not each.broker.is_running:
                 each.is_reusable = False
                 if folder := options.get("data_dir"):
-                    warn(OttlaWarning(f"the last broker was not reset, so {folder} has the data of an earlier test"))
+                    advice = "give a test that stops its broker a folder of its own"
+                    warn(OttlaWarning(f"{folder} may have the data of an earlier test; {advice}"))
             elif each.reset():
                 each.broker.clear_requests()
                 return each.broker
