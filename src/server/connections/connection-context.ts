@@ -1,5 +1,6 @@
 import { ANONYMOUS, type Principal } from '../../metadata/index.ts';
 import type { Message } from '../../wire/index.ts';
+import { RefusedBatches } from './refused-batches.ts';
 
 export interface AnsweredApi {
   readonly name: string;
@@ -36,6 +37,7 @@ export class ConnectionContext {
   onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
   /** Time spent in preparations and `inRequestSlices`, ms. The next response counts it towards the client's quota, and resets it. */
   slicedMs = 0;
+  readonly refusedBatches = new RefusedBatches();
   isClosed = false;
   #onClosed = new Set<() => void>();
 

@@ -7,7 +7,7 @@
  * - Each partition gets exactly one batch of magic 2; zstd needs v7. If a partition appears twice, only its last batch counts.
  * - The retry of a stored batch gets the original offset. Unlike in Apache Kafka, this also holds beyond the last five batches of
  *   its producer; if the original is no longer in the local log, the result is DUPLICATE_SEQUENCE_NUMBER.
- * - Unlike in Apache Kafka, a batch gets NOT_LEADER_OR_FOLLOWER if its predecessor has just arrived too early for this leader.
+ * - Unlike in Apache Kafka, a batch gets NOT_LEADER_OR_FOLLOWER if it would overtake one that got a retriable error.
  * - As in Apache Kafka, only errors about specific records have a message, and errors found before the log is accessed have no
  *   log start offset.
  * - The first batch of a transaction for a partition, and all later requests on the connection, wait until the transaction
@@ -22,7 +22,6 @@ import { ErrorCode } from '../../wire/index.ts';
 import { frameAt } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
-import { EarlyBatches } from '../early-batches.ts';
 import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
 import {
   prepare,
@@ -50,6 +49,13 @@ const FIRST_WITH_ZSTD = 7;
 /** The only client id that may write to internal topics, as in Apache Kafka. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
+/** A leader can stop returning these between two batches. */
+const TEMPORARY: ReadonlySet<number> = new Set([
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+]);
+
 interface Prepared extends PreparedWrites {
   /** Set by `appending`. */
   readonly appended?: readonly SearchingTopic[];
@@ -62,12 +68,7 @@ export interface ProduceServices extends PreparationServices {
   readonly isStrict: boolean;
 }
 
-interface AppendServices extends ProduceServices {
-  readonly early: EarlyBatches;
-}
-
-export function produce(given: ProduceServices): Route {
-  const services = { ...given, early: new EarlyBatches(given.clock) };
+export function produce(services: ProduceServices): Route {
   return route(
     Produce,
     {
@@ -93,7 +94,7 @@ export function produce(given: ProduceServices): Route {
 }
 
 function appendAll(
-  services: AppendServices,
+  services: ProduceServices,
   request: ProduceRequest,
   context: RequestContext,
   { topics, permit }: Prepared,
@@ -111,7 +112,11 @@ function appendAll(
 }
 
 /** Runs as the preparation of the request, because later requests of the connection wait for that. */
-function* appending(services: AppendServices, request: ProduceRequest, context: RequestContext): WaitingWork<Prepared> {
+function* appending(
+  services: ProduceServices,
+  request: ProduceRequest,
+  context: RequestContext,
+): WaitingWork<Prepared> {
   const { replicas } = services;
   const { topics, permit } = yield* preparing(services, request, context.version);
   if (requestError(request) !== undefined) return { topics, permit };
@@ -136,10 +141,11 @@ function append(
   { index, records, leader }: Write,
   permit: WritePermit | undefined,
   acks: number,
-  { version, clientId }: RequestContext,
-  { isStrict, replicas, early }: AppendServices,
+  { version, clientId, connection }: RequestContext,
+  { isStrict, replicas, clock }: ProduceServices,
 ): PartitionResult | Promise<PartitionResult> {
-  if (typeof leader === 'number' && !isStrict && acks !== 0) early.add({ topic: requested, index }, records);
+  const refused = isStrict || acks === 0 ? undefined : connection.refusedBatches;
+  if (typeof leader === 'number') refused?.add(requested, index, records);
   if (topic === undefined) return failedPartition(index, ErrorCode.UNKNOWN_TOPIC_ID);
   if (leader === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return failedPartition(index, leader);
   if (acks < -1 || acks > 1) return failedPartition(index, ErrorCode.INVALID_REQUIRED_ACKS);
@@ -154,11 +160,12 @@ function append(
   }
   const refusal = permit?.refusal(topic, index) ?? ErrorCode.NONE;
   if (refusal !== ErrorCode.NONE) return unverifiedPartition(index, refusal, version);
-  if (!early.isEmpty && early.wouldOvertake({ topic: requested, index }, records, leader.log))
+  if (refused?.admit(requested, index, records, leader.log, clock) === false)
     return failedPartition(index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const transaction = permit && { verification: permit.verification(topic, index) };
   const outcome =
     acks === -1 ? leader.appendForAll(records, 'client', transaction) : leader.append(records, 'client', transaction);
+  if (outcome.kind === 'refused' && TEMPORARY.has(outcome.errorCode)) refused?.add(requested, index, records);
   if (outcome.kind === 'appended' || outcome.outOfOrder === undefined || isStrict || acks === 0)
     return resultOf(index, leader, outcome);
   return leader.recognizeRetry(outcome, replicas.remoteTier).then((recognized) => resultOf(index, leader, recognized));

@@ -7,8 +7,15 @@ import {
   type ChangeReply,
   type RunRequest,
 } from '../../server/index.ts';
-import { encodeRequestFrame, encodeResponseFrame, entryErrors, errorResponse, type Chunk } from '../../wire/index.ts';
-import { Fetch, Metadata, ShareAcknowledge, ShareFetch } from '../../wire/messages/index.ts';
+import {
+  encodeRequestFrame,
+  encodeResponseFrame,
+  entryErrors,
+  errorResponse,
+  isRetriable,
+  type Chunk,
+} from '../../wire/index.ts';
+import { Fetch, Metadata, Produce, ShareAcknowledge, ShareFetch } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { errorCodeOf } from './fault-checks.ts';
@@ -76,6 +83,7 @@ function fail(
   }
   if (api.apiKey === ShareFetch.request.apiKey && failsPartitions(rule) && partitions.some(fails))
     return failShareFetch({ exchange, run, partitions }, names, errorCode, fails);
+  if (isRetriable(errorCode)) noteRefusedBatches(exchange, names, fails);
   const rest = partitions.filter((at) => !fails(at));
   // The epoch of a share session advances with each request that is handled.
   const isOfSession = api.apiKey === ShareAcknowledge.request.apiKey && failsPartitions(rule);
@@ -85,6 +93,15 @@ function fail(
   const failed = entryErrors(api, version, withPartitions(body, names, fails) as Struct, errorCode);
   const frame = encodeRequestFrame(api.request, version, { correlationId, clientId }, handled as Struct);
   return run((reply) => withTopicsOf(reply, failed), Buffer.concat(frame).subarray(4));
+}
+
+/** Keeps pipelined batches from overtaking the failed ones, as after a real error. */
+function noteRefusedBatches(exchange: Exchange, names: TopicNames, fails: (at: TopicPartition) => boolean): void {
+  const body = exchange.bodyOf(Produce.request);
+  if (body === undefined) return;
+  for (const { name, topicId, partitionData } of (withPartitions(body, names, fails) as typeof body).topicData)
+    for (const { index, records } of partitionData)
+      exchange.connection.refusedBatches.add(name || topicId, index, records);
 }
 
 /** Undefined if the request is malformed. */

@@ -35,7 +35,7 @@ const canFail = (exchange: Exchange): boolean =>
 
 /**
  * A partition accepts any sequence number from a producer that it does not know. If the first batch were refused, the second one
- * could overtake it, and no setting of the client prevents that.
+ * could overtake it with `strict`, and no setting of the client prevents that.
  */
 function canBeRefused(exchange: Exchange): boolean {
   const partitions = exchange.bodyOf(Produce.request)?.topicData.flatMap(({ partitionData }) => partitionData) ?? [];

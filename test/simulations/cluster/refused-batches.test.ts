@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { ErrorCode } from '../../../src/wire/index.ts';
 import { SimulatedClient } from './client.ts';
-import { simulate } from './cluster.ts';
+import { simulate, type SimulatedCluster } from './cluster.ts';
 
 const { NONE, NOT_LEADER_OR_FOLLOWER, OUT_OF_ORDER_SEQUENCE_NUMBER, UNKNOWN_TOPIC_OR_PARTITION } = ErrorCode;
 
@@ -12,6 +12,7 @@ interface Stage {
   readonly create: () => Promise<void>;
   /** Makes broker 2 the leader. */
   readonly move: () => Promise<void>;
+  readonly cluster: SimulatedCluster;
   readonly sleep: (ms: number) => Promise<void>;
 }
 
@@ -22,9 +23,10 @@ const run = (scenario: (stage: Stage) => Promise<void>, configs: Record<string, 
     return scenario({
       send: async (brokerId, baseSequence) =>
         (await client.produceAttempt(0, 'tea', { producerId: 7, producerEpoch: 0, baseSequence })(brokerId))?.errorCode,
-      create: () => client.createTopic([[1, 2]]).then(() => sleep(300)),
+      create: () => client.createTopic([[1, 2]], { 'min.insync.replicas': '2' }).then(() => sleep(300)),
       move: () => client.moveLeadersTo(2).then(() => sleep(300)),
       sleep,
+      cluster,
     });
   });
 
@@ -44,6 +46,7 @@ test.each([
     await create();
     expect([await send(1, 0), await send(2, 1)]).toEqual([NONE, NOT_LEADER_OR_FOLLOWER]);
     await move();
+    await send(2, 2);
     await sleep(pauseMs);
     expect([await send(2, 2), await send(2, 1), await send(2, 2)]).toEqual([expected, NONE, NONE]);
   }, configs),
@@ -55,4 +58,14 @@ test('the next batch is accepted if the former leader has stored the refused one
     expect([await send(2, 0), await send(1, 0)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE]);
     await move();
     expect(await send(2, 1)).toBe(NONE);
+  }));
+
+test('the second batch is not stored before a first one that had too few replicas', () =>
+  run(async ({ send, create, cluster, sleep }) => {
+    await create();
+    await cluster.down(cluster.brokers[1]);
+    expect(await send(1, 0)).toBe(ErrorCode.NOT_ENOUGH_REPLICAS);
+    await cluster.up(cluster.brokers[1]);
+    await sleep(3_000);
+    expect([await send(1, 1), await send(1, 0), await send(1, 1)]).toEqual([NOT_LEADER_OR_FOLLOWER, NONE, NONE]);
   }));
