@@ -2,7 +2,7 @@ import type { Clock } from '../../base/index.ts';
 import type { Cluster } from '../../metadata/index.ts';
 import type { ObjectStore } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
-import { jsonBytes, readClaim, WAITING_KEY } from '../cluster-objects.ts';
+import { jsonBytes, readClaim, readHeartbeat, WAITING_KEY } from '../cluster-objects.ts';
 
 export interface WaitingHeartbeatOptions {
   /** Without the guard of `claimedStore`. */
@@ -17,7 +17,8 @@ export interface WaitingHeartbeatOptions {
  */
 export class WaitingHeartbeat {
   readonly #options: WaitingHeartbeatOptions;
-  #isWritten = false;
+  /** The time in the last heartbeat of this broker, until it is removed. */
+  #sentAt: number | undefined;
 
   constructor(options: WaitingHeartbeatOptions) {
     this.#options = options;
@@ -30,11 +31,16 @@ export class WaitingHeartbeat {
     const { clusterId, topics } = cluster.image();
     if (!claim.ok || claim.value?.clusterId !== clusterId) return;
     if (claim.value.metadataTopicId !== topics.byName(REMOTE_METADATA_TOPIC)?.id) return;
-    this.#isWritten = true;
-    await store.put(WAITING_KEY, jsonBytes({ at: 0, nextInMs, sentAt: clock.now(), writer }));
+    this.#sentAt = clock.now();
+    await store.put(WAITING_KEY, jsonBytes({ at: 0, nextInMs, sentAt: this.#sentAt, writer }));
   }
 
+  /** Leaves a heartbeat that another broker has written. */
   async remove(): Promise<void> {
-    if (this.#isWritten) this.#isWritten = !(await this.#options.store.delete(WAITING_KEY)).ok;
+    const { store } = this.#options;
+    if (this.#sentAt === undefined) return;
+    const read = await readHeartbeat(store, WAITING_KEY);
+    if (!read.ok) return;
+    if (read.value?.sentAt !== this.#sentAt || (await store.delete(WAITING_KEY)).ok) this.#sentAt = undefined;
   }
 }
