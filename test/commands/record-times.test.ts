@@ -30,11 +30,11 @@ describe('behind an open transaction', () => {
     expect(await run('consume orders --until 2019-01-01T00:00:00Z')).toEqual({ code: 0, out: '', err: '' });
   });
 
-  test.each(['--from', '--last 5 --from'])(
+  test.each(['--from 2023-01-01T00:00:00Z', '--last 5 --from 2023-01-01T00:00:00Z', '--last 5 --offset 3'])(
     '%s prints no earlier records, before or after the commit',
     async (flags) => {
       const { started, open, run } = await start();
-      const line = `consume orders ${flags} 2023-01-01T00:00:00Z`;
+      const line = `consume orders ${flags}`;
       expect(await run(line)).toMatchObject({ code: 0, out: '' });
       const fetches = started.addFault({ api: 'Fetch', delay: 1 });
       const following = run(`${line} --follow --max 1`);

@@ -215,10 +215,15 @@ export class Consuming {
     });
     if (deleted.length > 0 && this.#printed < count && this.#left > 0 && !stop.aborted)
       this.#session.output.fail(`the records of ${some(deleted)} were deleted before they were read`);
-    // The time of --from can lie behind an open transaction, and so after the end.
-    const nextOf = (range: OffsetRange): number =>
-      this.#options.from === undefined ? range.end : Math.max(range.offset, range.end);
-    return { offsets: ranges.map((range) => ({ ...range, offset: nextOf(range) })) };
+    // The start can lie behind an open transaction, and so after the end. --offset can also be after the end of a log.
+    const isBehind = this.#follows && ranges.some((range) => range.offset > range.end);
+    const limits = isBehind ? await offsetsAt(this.#client, partitions, 'latest', 'read_uncommitted') : ends;
+    return {
+      offsets: ranges.map((range, at) => ({
+        ...range,
+        offset: Math.max(range.end, Math.min(range.offset, limits[at] ?? 0)),
+      })),
+    };
   }
 
   /** Returns the ranges that remain to be read. By default the end stays, because the new records can be the command's own output. */
