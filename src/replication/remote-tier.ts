@@ -39,6 +39,8 @@ export interface RemoteTier {
   segmentBytesAt(log: PartitionLog, offset: number): number;
   /** Returns no records if they do not arrive within `remote.fetch.max.wait.ms`; their download continues. */
   read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number>;
+  /** Whether `offsetForTimestamp` may have to wait for the store. */
+  searchesStore(log: PartitionLog, timestampMs: number): boolean;
   /**
    * The first record of both tiers with a timestamp of at least `timestampMs`.
    * @param timeoutMs by default `remote.list.offsets.request.timeout.ms`

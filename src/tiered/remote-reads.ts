@@ -79,16 +79,25 @@ export class RemoteReads implements RemoteTier {
     return reading.waiters === 0 ? read : { ...read, records: Buffer.from(read.records) };
   }
 
+  searchesStore(log: PartitionLog, timestampMs: number): boolean {
+    const { metadata, coverages } = this.#context;
+    if (log.logStartOffset === log.localStartOffset) return false;
+    if (!metadata.isLoaded(log) || !this.#finder.isSettled(log)) return true;
+    return coverages
+      .of(log)
+      .spans.some(({ from, segment }) => from < log.localStartOffset && segment.maxTimestampMs >= timestampMs);
+  }
+
   async offsetForTimestamp(
     log: PartitionLog,
     timestampMs: number,
     timeoutMs = this.#context.config().get('remote.list.offsets.request.timeout.ms'),
   ): Promise<TimestampOffset | undefined | number> {
     const { metadata, networkClock } = this.#context;
-    if (log.logStartOffset === log.localStartOffset) {
+    if (!this.searchesStore(log, timestampMs)) {
       const found = await log.offsetForTimestamp(timestampMs);
       // Local retention may have deleted segments during the search.
-      if (log.logStartOffset === log.localStartOffset) return found;
+      if (!this.searchesStore(log, timestampMs)) return found;
     }
     if (!metadata.isLoaded(log)) return ErrorCode.REPLICA_NOT_AVAILABLE;
     let isAwaited = true;

@@ -2,11 +2,11 @@
 import { expect, test } from '@jest/globals';
 import type { StoreFault } from '../../src/object-store/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { Fetch } from '../../src/wire/messages/index.ts';
+import { Fetch, ListOffsets, type FetchResponse } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
 import { createTopic, produceTo } from '../kit/requests.ts';
 import { until } from '../kit/until.ts';
-import { TieredStage, TOPIC, valuesOf } from './stage.ts';
+import { TIERED, TieredStage, TOPIC, valuesOf } from './stage.ts';
 
 async function tiered(configs: Record<string, string>): Promise<TieredStage> {
   const stage = await TieredStage.start({}, configs);
@@ -15,19 +15,33 @@ async function tiered(configs: Record<string, string>): Promise<TieredStage> {
   return stage;
 }
 
+async function addOther({ wire, broker }: TieredStage, configs: Record<string, string>): Promise<void> {
+  await createTopic(wire, 'other', 1, configs);
+  const records = [{ timestampMs: Date.now(), key: null, value: Buffer.from('tea') }];
+  for (let i = 0; i < 2; i++) await produceTo(wire, 'other', buildBatch({ baseOffset: 0, records }));
+  await broker.cleanLogs();
+}
+
+/** Has room for one batch. */
+const OF_BOTH = {
+  maxWaitMs: 0,
+  minBytes: 1,
+  maxBytes: 100,
+  topics: [TOPIC, 'other'].map((topic) => ({
+    topic,
+    partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }],
+  })),
+};
+
+const valuesIn = ({ responses }: FetchResponse): string[] =>
+  responses.flatMap(({ partitions }) => partitions.flatMap(valuesOf));
+
 test.each<StoreFault>([{ fail: 'unreachable' }, { delayMs: 500 }])(
   'remote reads with %j that would fill the response do not hold up a local partition, and resume',
   async (fault) => {
     const stage = await tiered({ 'remote.fetch.max.wait.ms': '10' });
-    await createTopic(stage.wire, 'plain', 1);
-    const records = [{ timestampMs: Date.now(), key: null, value: Buffer.from('tea') }];
-    await produceTo(stage.wire, 'plain', buildBatch({ baseOffset: 0, records }));
-    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 100 }];
-    const topics = [TOPIC, 'plain'].map((topic) => ({ topic, partitions }));
-    const fetch = async (): Promise<string[]> => {
-      const { responses } = await stage.wire.request(Fetch, 12, { maxWaitMs: 0, minBytes: 1, maxBytes: 100, topics });
-      return responses.flatMap((topic) => topic.partitions.flatMap(valuesOf));
-    };
+    await addOther(stage, {});
+    const fetch = async (): Promise<string[]> => valuesIn(await stage.wire.request(Fetch, 12, OF_BOTH));
     stage.store.fault = () => fault;
     expect([await fetch(), await fetch()]).toEqual([[], ['tea']]);
     stage.store.fault = undefined;
@@ -35,9 +49,34 @@ test.each<StoreFault>([{ fail: 'unreachable' }, { delayMs: 500 }])(
   },
 );
 
-test('repeated searches by time in a stalled segment leave readers for other segments', async () => {
+test('repeated searches by time in a stalled segment hold up neither other segments nor a local search', async () => {
   const stage = await tiered({ 'remote.log.reader.threads': '2' });
   stage.store.fault = ({ key }) => (key === stage.keys('.log')[0] ? { delayMs: 600_000 } : undefined);
   for (let i = 0; i < 3; i++) expect((await stage.listOffset(0, 1))?.errorCode).toBe(ErrorCode.REQUEST_TIMED_OUT);
   expect(valuesOf(await stage.fetch(1))).toEqual(['b']);
+  const timestampMs = stage.clock.now() + 60_000;
+  await stage.produceBatch(['e'], { timestampMs });
+  expect(await stage.offset(timestampMs)).toBe(4);
+});
+
+test('a partition with a lost object does not hold up another remote partition of its fetch session', async () => {
+  const stage = await tiered({});
+  await addOther(stage, TIERED);
+  for (const key of stage.keys('.log')) stage.store.objects.delete(key);
+  const { sessionId } = await stage.wire.request(Fetch, 12, { ...OF_BOTH, sessionEpoch: 0 });
+  const values: string[] = [];
+  for (const sessionEpoch of [1, 2])
+    values.push(...valuesIn(await stage.wire.request(Fetch, 12, { ...OF_BOTH, topics: [], sessionId, sessionEpoch })));
+  expect(values).toContain('tea');
+});
+
+test('one request searches its remote partitions at the same time', async () => {
+  const stage = await tiered({});
+  await addOther(stage, TIERED);
+  const asked: string[] = [];
+  stage.store.fault = ({ key }) => (asked.push(key.slice(0, 5)), { delayMs: 300 });
+  const topics = [TOPIC, 'other'].map((name) => ({ name, partitions: [{ partitionIndex: 0, timestamp: 0 }] }));
+  const response = await stage.wire.request(ListOffsets, 11, { replicaId: -1, topics, timeoutMs: 0 });
+  expect(response.topics).toMatchObject(topics.map(({ name }) => ({ name, partitions: [{ offset: 0 }] })));
+  expect(asked.indexOf('other')).toBeLessThan(asked.lastIndexOf(TOPIC.slice(0, 5)));
 });

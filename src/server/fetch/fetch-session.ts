@@ -188,7 +188,8 @@ export class FetchSession implements FetchContext {
     // Forget the high watermark on an error, so that the response includes the partition again after recovery.
     entry.sentHighWatermark = errorCode === ErrorCode.NONE ? status.highWatermark : -1;
     entry.sentLogStartOffset = status.logStartOffset;
-    if (hasRecords) entry.turn = this.#turns++;
+    // A remote read that fails with this error has also taken its part of the response.
+    if (hasRecords || errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) entry.turn = this.#turns++;
     return isChanged;
   }
 

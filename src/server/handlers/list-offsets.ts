@@ -92,28 +92,37 @@ function* listing(
   }
   // Each partition is returned only once, even if the request names it several times.
   const answers = new Map<string, Map<number, Answer>>();
+  // Searches in remote storage run at the same time, and so share the timeout of the request (KIP-1075).
+  const remote: Promise<void>[] = [];
   for (const { name, partitions } of topics) {
     const of = answers.get(name) ?? new Map<number, Answer>();
     if (partitions.length > 0) answers.set(name, of);
     for (const { partitionIndex, timestamp, currentLeaderEpoch } of partitions) {
       yield;
-      const answer = twice.has(`${name}-${partitionIndex}`)
-        ? failed(ErrorCode.INVALID_REQUEST)
-        : yield* awaiting(
-            look(replicas, {
-              name,
-              partitionIndex,
-              timestamp,
-              currentLeaderEpoch,
-              isolation,
-              version,
-              needsLeader: replicaId !== DEBUGGING_CONSUMER,
-              timeoutMs: timeoutMs > 0 ? timeoutMs : undefined,
-            }),
-          );
-      of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
+      // This also keeps the place of a partition whose answer comes later.
+      of.set(partitionIndex, failed(ErrorCode.INVALID_REQUEST));
+      if (twice.has(`${name}-${partitionIndex}`)) continue;
+      const wanted: Wanted = {
+        name,
+        partitionIndex,
+        timestamp,
+        currentLeaderEpoch,
+        isolation,
+        version,
+        needsLeader: replicaId !== DEBUGGING_CONSUMER,
+        timeoutMs: timeoutMs > 0 ? timeoutMs : undefined,
+      };
+      const looking = look(replicas, wanted).then((answer) => {
+        of.set(partitionIndex, version < FIRST_WITH_LEADER_EPOCH ? { ...answer, leaderEpoch: NO_EPOCH } : answer);
+      });
+      if (searchesStore(replicas, wanted)) {
+        // A rejection is handled only after the last partition.
+        looking.catch(() => undefined);
+        remote.push(looking);
+      } else yield* awaiting(looking);
     }
   }
+  for (const looking of remote) yield* awaiting(looking);
   return {
     topics: [...answers].map(([name, partitions]) => ({
       name,
@@ -133,6 +142,12 @@ interface Wanted {
   readonly needsLeader: boolean;
   /** For a search in remote storage; undefined for the broker's default. */
   readonly timeoutMs: number | undefined;
+}
+
+function searchesStore(replicas: Replicas, { name, partitionIndex, timestamp }: Wanted): boolean {
+  if (timestamp < 0 || replicas.remoteTier === undefined) return false;
+  const replica = replicas.replica(name, partitionIndex);
+  return typeof replica !== 'number' && replicas.remoteTier.searchesStore(replica.log, timestamp);
 }
 
 async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
