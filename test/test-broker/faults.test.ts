@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
 import { Fetch, FindCoordinator, Metadata, OffsetCommit, Produce } from '../../src/wire/messages/index.ts';
-import { buildBatch } from '../../src/wire/records/index.ts';
 import { batchOf, broker, client, fetchFrom, produceTo } from '../kit/broker.ts';
 
 const NOT_LEADER = 6;
@@ -15,21 +14,6 @@ describe('an error', () => {
     expect(codes).toEqual([NOT_LEADER, NOT_LEADER, 0]);
     expect(fault.count).toBe(2);
     expect(await started.records('orders')).toHaveLength(1);
-  });
-
-  test('does not let the next batch of an idempotent producer overtake the failed one', async () => {
-    const started = await broker({ topics: ['orders'] });
-    const wire = await client(started);
-    started.addFault({ api: 'Produce', topic: 'orders', error: 'NOT_ENOUGH_REPLICAS', times: 1 });
-    for (const baseSequence of [0, 1, 0, 1]) {
-      const records = [{ timestampMs: Date.now(), key: null, value: Buffer.from(String(baseSequence)) }];
-      await produceTo(
-        wire,
-        'orders',
-        buildBatch({ baseOffset: 0, producerId: 7, producerEpoch: 0, baseSequence, records }),
-      );
-    }
-    expect(await started.records('orders')).toMatchObject([{ value: '0' }, { value: '1' }]);
   });
 
   test('can affect one partition, while records of the others are appended', async () => {

@@ -1,16 +1,16 @@
-import type { Clock } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
+import type { ProduceRequest } from '../../wire/messages/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 
-/** A producer may give a batch up, so later ones are refused only for this long, ms. */
-const WINDOW_MS = 2_000;
+/** A producer may give a batch up, so only this many later ones are refused. It has at most five in flight. */
+const MAX_LATER = 4;
 const MAX_BATCHES = 10_000;
 /** The longest name of a topic. A request can have longer ones. */
 const MAX_NAME = 249;
 
 interface Refused extends Pick<RecordBatch, 'producerEpoch' | 'baseSequence'> {
-  /** Set when the first later batch is refused. */
-  untilMs?: number;
+  /** The number of later batches that `admit` has refused. */
+  later: number;
 }
 
 /**
@@ -34,11 +34,16 @@ export class RefusedBatches {
     const before = ofTopic.get(key);
     if (before === undefined) this.#count++;
     const { producerEpoch, baseSequence } = before !== undefined && follows(batch, before) ? before : batch;
-    this.#topics.set(topic, ofTopic.set(key, { producerEpoch, baseSequence }));
+    this.#topics.set(topic, ofTopic.set(key, { producerEpoch, baseSequence, later: 0 }));
+  }
+
+  addAll(topics: ProduceRequest['topicData']): void {
+    for (const { name, topicId, partitionData } of topics)
+      for (const { index, records } of partitionData) this.add(name || topicId, index, records);
   }
 
   /** False if the batch follows a refused one, and the log lacks its predecessor. Otherwise forgets the refused one. */
-  admit(topic: string, partition: number, records: Buffer, log: PartitionLog, clock: Clock): boolean {
+  admit(topic: string, partition: number, records: Buffer, log: PartitionLog): boolean {
     const ofTopic = this.#topics?.get(topic);
     const batch = ofTopic && idempotentBatchIn(records);
     if (ofTopic === undefined || batch === undefined) return true;
@@ -46,7 +51,7 @@ export class RefusedBatches {
     const refused = ofTopic.get(key);
     if (refused === undefined) return true;
     const overtakes = follows(batch, refused) && lacksPredecessor(log, batch);
-    if (overtakes && clock.elapsed() < (refused.untilMs ??= clock.elapsed() + WINDOW_MS)) return false;
+    if (overtakes && refused.later++ < MAX_LATER) return false;
     ofTopic.delete(key);
     if (ofTopic.size === 0) this.#topics?.delete(topic);
     this.#count--;

@@ -18,7 +18,7 @@
  */
 import { mapping, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { frameAt } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
@@ -142,7 +142,7 @@ function append(
   permit: WritePermit | undefined,
   acks: number,
   { version, clientId, connection }: RequestContext,
-  { isStrict, replicas, clock }: ProduceServices,
+  { isStrict, replicas }: ProduceServices,
 ): PartitionResult | Promise<PartitionResult> {
   const refused = isStrict || acks === 0 ? undefined : connection.refusedBatches;
   if (typeof leader === 'number') refused?.add(requested, index, records);
@@ -159,8 +159,9 @@ function append(
     if (compression === undefined) return failedPartition(index, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
   const refusal = permit?.refusal(topic, index) ?? ErrorCode.NONE;
+  if (refusal !== ErrorCode.NONE && isRetriable(refusal)) refused?.add(requested, index, records);
   if (refusal !== ErrorCode.NONE) return unverifiedPartition(index, refusal, version);
-  if (refused?.admit(requested, index, records, leader.log, clock) === false)
+  if (refused?.admit(requested, index, records, leader.log) === false)
     return failedPartition(index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const transaction = permit && { verification: permit.verification(topic, index) };
   const outcome =

@@ -14,16 +14,17 @@ export type GuardResult<Q extends Message, P extends Message> =
 /** The authorization rules of one API. */
 export interface Guard {
   readonly apiKey: number;
-  readonly check: (request: unknown, rights: Rights) => GuardResult<Message, Message>;
+  readonly check: (request: unknown, rights: Rights, context: RequestContext) => GuardResult<Message, Message>;
 }
 
 export function guard<Q extends Message, P extends Message>(
   { request }: MessagePair<Q, P>,
-  check: (request: Infer<Q>, rights: Rights) => GuardResult<Q, P>,
+  check: (request: Infer<Q>, rights: Rights, context: RequestContext) => GuardResult<Q, P>,
 ): Guard {
   return {
     apiKey: request.apiKey,
-    check: (body, rights) => check(body as Infer<Q>, rights) as unknown as GuardResult<Message, Message>,
+    check: (body, rights, context) =>
+      check(body as Infer<Q>, rights, context) as unknown as GuardResult<Message, Message>,
   };
 }
 
@@ -44,7 +45,7 @@ export function guarded(
     preparation(request, given): Checked | Promise<Checked> {
       const rights = rightsOf(given, route.name);
       const context = { ...given, rights };
-      const result = check(request, rights);
+      const result = check(request, rights, given);
       if ('reply' in result) return { context, result };
       const prepared = route.preparation(result.request, context);
       if (!(prepared instanceof Promise)) return { context, result, prepared };

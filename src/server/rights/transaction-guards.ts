@@ -33,7 +33,7 @@ const FIRST_OF_BROKERS = 4;
 
 /** The guards of APIs for producers: records, producer ids and transactions. */
 export const transactionGuards = ({ image }: Services): readonly Guard[] => [
-  guard(Produce, (request, rights) => {
+  guard(Produce, (request, rights, { connection }) => {
     const { transactionalId, topicData, acks } = request;
     const isInTransaction =
       transactionalId !== null &&
@@ -55,6 +55,7 @@ export const transactionGuards = ({ image }: Services): readonly Guard[] => [
       refused,
       ({ topicId }) => rights.version < FIRST_PRODUCING_BY_ID || topics.byId(topicId) !== undefined,
     );
+    connection.refusedBatches.addAll(unknown);
     return {
       request: { ...request, topicData: allowed },
       complete: (reply) => ({

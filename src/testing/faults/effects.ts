@@ -50,6 +50,7 @@ export function applyEffect(rule: FaultRule, request: SelectedRequest, run: RunR
   const throttled = throttle(rule);
   const runs: RunRequest = (change, frame) =>
     run((reply) => throttled(change === undefined ? reply : change(reply)), frame);
+  if (rule.close === 'before' || rule.answer === false) noteRefusedBatches(exchange, request.names, () => true);
   if (rule.close === 'before') return refused();
   if (rule.answer === false) return { ready: undefined, reply: request.ended().then(closed), timing: undefined };
   if (rule.answer !== undefined) return answered(exchange, throttled(rule.answer));
@@ -95,13 +96,11 @@ function fail(
   return run((reply) => withTopicsOf(reply, failed), Buffer.concat(frame).subarray(4));
 }
 
-/** Keeps pipelined batches from overtaking the failed ones, as after a real error. */
+/** Keeps pipelined batches from overtaking those that a fault does not pass on. */
 function noteRefusedBatches(exchange: Exchange, names: TopicNames, fails: (at: TopicPartition) => boolean): void {
   const body = exchange.bodyOf(Produce.request);
   if (body === undefined) return;
-  for (const { name, topicId, partitionData } of (withPartitions(body, names, fails) as typeof body).topicData)
-    for (const { index, records } of partitionData)
-      exchange.connection.refusedBatches.add(name || topicId, index, records);
+  exchange.connection.refusedBatches.addAll((withPartitions(body, names, fails) as typeof body).topicData);
 }
 
 /** Undefined if the request is malformed. */
