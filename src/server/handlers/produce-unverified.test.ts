@@ -6,6 +6,7 @@ import type { Replicas } from '../../replication/index.ts';
 import { errorForAll } from '../../transactions/index.ts';
 import { ErrorCode, type Infer, type Input } from '../../wire/index.ts';
 import type { ProduceRequest, ProduceResponse } from '../../wire/messages/index.ts';
+import { ConnectionContext } from '../connections/connection-context.ts';
 import type { RequestContext } from '../route.ts';
 import { produce } from './produce.ts';
 
@@ -35,7 +36,8 @@ test.each([
     timeoutMs: 1000,
     topicData: [{ name: 'orders', topicId: '', partitionData: [{ index: 0, records }] }],
   } satisfies Infer<typeof ProduceRequest>;
-  const context = { version, clientId: 'app' } as RequestContext;
+  const connection = new ConnectionContext({ id: 1, listener: 'PLAINTEXT', clientAddress: '127.0.0.1' });
+  const context = { version, clientId: 'app', connection } as RequestContext;
   const prepared = await route.preparation(request, context);
   const { responses } = (await route.handle(request, context, prepared)) as Input<typeof ProduceResponse>;
   expect(responses?.[0]?.partitionResponses?.[0]?.errorCode).toBe(expected);
