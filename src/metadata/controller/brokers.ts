@@ -183,17 +183,15 @@ function* recordsFor(context: ControllerContext, broker: Broker, next: BrokerSta
     if (!context.sessions.isOwn(id)) context.report(`broker ${id} is unfenced`);
     return [change(broker, { fenced: UNFENCE }), ...(yield* electMissingLeaders(context, broker))];
   }
-  const announce = inControlledShutdown ? [] : [change(broker, { inControlledShutdown: 1 })];
   if (next === 'shutting down') {
     if (context.sessions.isShuttingDown(id)) return [];
     context.report(`broker ${id} is shutting down; others take over its partitions`);
+    const announce = inControlledShutdown ? [] : [change(broker, { inControlledShutdown: 1 })];
     return [...announce, ...(yield* removeFromIsrs(context, id))];
   }
   if (fenced) return [];
-  if (context.sessions.isOwn(id)) return yield* fence(context, broker);
-  context.report(`broker ${id} is fenced at its own request`);
-  // Unlike in Apache Kafka, a broker without leaders is marked too. Tiered storage would otherwise take it for cut off.
-  return [...(next === 'stopped' ? announce : []), ...(yield* fence(context, broker))];
+  if (!context.sessions.isOwn(id)) context.report(`broker ${id} is fenced at its own request`);
+  return yield* fence(context, broker);
 }
 
 /** Fences a broker whose process has ended, and ends its session, so that its next process can register at once. */

@@ -90,17 +90,6 @@ test('a restore refuses the store of a cluster whose snapshot takes longer than 
     await expect(prepareTakeover(store, time.clock, () => undefined)).rejects.toThrow(RUNNING);
   }));
 
-test('brokers that stop one after another leave no heartbeat to wait for, even if the first leads nothing', () =>
-  withClaim(1, async (cluster) => {
-    await cluster.down(cluster.brokers[0]);
-    await cluster.up(cluster.brokers[0]);
-    await cluster.untilInSync();
-    for (const broker of cluster.brokers) await cluster.down(broker);
-    const waits: number[] = [];
-    await prepareTakeover(cluster.store, cluster.time.clock, (ms) => waits.push(ms));
-    expect(waits).toEqual([]);
-  }));
-
 test('a stop warns if the store is too slow for the last snapshot', () =>
   withClaim(1, async (cluster) => {
     await cluster.time.sleep(1_000);
