@@ -57,7 +57,13 @@ export { MetadataLogError } from './metadata-log-error.ts';
 export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './principal.ts';
 export { PRODUCER_ID_BLOCK_SIZE, type ProducerIds } from './producer-ids.ts';
 export { ScramMechanism, type ScramCredential, type ScramCredentials } from './scram-credentials.ts';
-export { isValidTopicName, METADATA_TOPIC, METADATA_TOPIC_ID, topicNameProblem } from './topic-name.ts';
+export {
+  MAX_TOPIC_NAME_LENGTH,
+  isValidTopicName,
+  METADATA_TOPIC,
+  METADATA_TOPIC_ID,
+  topicNameProblem,
+} from './topic-name.ts';
 export {
   electableIn,
   NO_LEADER,

@@ -1,4 +1,4 @@
-const MAX_LENGTH = 249;
+export const MAX_TOPIC_NAME_LENGTH = 249;
 /** Characters of a name that an error message quotes. */
 const MAX_QUOTED = 1_000;
 const LEGAL = /^[a-zA-Z0-9._-]+$/;
@@ -13,8 +13,10 @@ export function topicNameProblem(name: string): string | undefined {
   const invalid = (reason: string): string => `Topic name is invalid: ${reason}`;
   if (name === '') return invalid('the empty string is not allowed');
   if (name === '.' || name === '..') return invalid(`'${name}' is not allowed`);
-  if (name.length > MAX_LENGTH)
-    return invalid(`the length of '${name.slice(0, MAX_QUOTED)}' is longer than the max allowed length ${MAX_LENGTH}`);
+  if (name.length > MAX_TOPIC_NAME_LENGTH)
+    return invalid(
+      `the length of '${name.slice(0, MAX_QUOTED)}' is longer than the max allowed length ${MAX_TOPIC_NAME_LENGTH}`,
+    );
   if (LEGAL.test(name)) return undefined;
   return invalid(`'${name}' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'`);
 }

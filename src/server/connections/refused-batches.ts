@@ -1,12 +1,12 @@
+import { MAX_TOPIC_NAME_LENGTH } from '../../metadata/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import type { ProduceRequest } from '../../wire/messages/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 
 /** A producer may give a batch up, so only this many later ones are refused. It has at most five in flight. */
 const MAX_LATER = 4;
+/** Limits the memory of a connection. At this number, all entries are dropped. */
 const MAX_BATCHES = 10_000;
-/** The longest name of a topic. A request can have longer ones. */
-const MAX_NAME = 249;
 
 interface Refused extends Pick<RecordBatch, 'producerEpoch' | 'baseSequence'> {
   /** The number of later batches that `admit` has refused. */
@@ -27,7 +27,7 @@ export class RefusedBatches {
 
   add(topic: string, partition: number, records: Buffer | null): void {
     const batch = idempotentBatchIn(records);
-    if (batch === undefined || topic.length > MAX_NAME) return;
+    if (batch === undefined || topic.length > MAX_TOPIC_NAME_LENGTH) return;
     if (this.#topics === undefined || this.#count === MAX_BATCHES) [this.#topics, this.#count] = [new Map(), 0];
     const ofTopic = this.#topics.get(topic) ?? new Map<string, Refused>();
     const key = keyOf(partition, batch);

@@ -117,7 +117,7 @@ function response(
       last.partitions.push(partition);
     else responses.push({ topic: target.topic, topicId: target.topicId, partitions: [partition] });
   }
-  if (remoteBytes === 0) services.localTurns.grant(context.connection);
+  if (remoteBytes === 0) services.localPeriods.grant(context.connection);
   return {
     errorCode: ErrorCode.NONE,
     sessionId: session.finish(),

@@ -17,7 +17,7 @@ import { closestReplica } from './closest-replica.ts';
 import type { FetchContext, FetchTarget } from './fetch-session.ts';
 import type { FetchSessions } from './fetch-sessions.ts';
 import { updatePosition, isFollowerThrottled, markIdleForFollower, type FetchingFollower } from './follower-fetch.ts';
-import type { LocalTurns } from './local-turns.ts';
+import type { LocalPeriods } from './local-periods.ts';
 import type { RequestContext } from '../route.ts';
 import type { SharedReads } from './shared-reads.ts';
 
@@ -84,7 +84,7 @@ export interface Query {
   readonly needsLeader: boolean;
   /** The consumer's rack; empty if it has none, or if replicas are not selected by rack. */
   readonly rack: string;
-  /** Whether partitions whose records are remote get none. */
+  /** Whether the request skips reads from remote storage. */
   readonly isLocalOnly: boolean;
 }
 
@@ -104,7 +104,7 @@ export interface FetchServices {
   readonly throttle: ReplicationThrottle;
 }
 
-export type AnswerServices = FetchServices & { readonly reads: SharedReads; readonly localTurns: LocalTurns };
+export type AnswerServices = FetchServices & { readonly reads: SharedReads; readonly localPeriods: LocalPeriods };
 
 /**
  * Whether the request excludes the partition from the start, because it is unknown or the client may not read it. Such a

@@ -188,7 +188,7 @@ export class FetchSession implements FetchContext {
     // Forget the high watermark on an error, so that the response includes the partition again after recovery.
     entry.sentHighWatermark = errorCode === ErrorCode.NONE ? status.highWatermark : -1;
     entry.sentLogStartOffset = status.logStartOffset;
-    // A remote read that fails with this error has also taken its part of the response.
+    // A failed remote read has this error. It has reserved bytes of the response, so it moves to the end too.
     if (hasRecords || errorCode === ErrorCode.UNKNOWN_SERVER_ERROR) entry.turn = this.#turns++;
     return isChanged;
   }

@@ -28,7 +28,7 @@ import type { FetchContext, FetchTarget, TargetPartition } from '../fetch/fetch-
 import { replicaIdOf } from '../fetch/fetch-sessions.ts';
 import { isolationOf } from '../isolation.ts';
 import { route, type Route } from '../route.ts';
-import { LocalTurns } from '../fetch/local-turns.ts';
+import { LocalPeriods } from '../fetch/local-periods.ts';
 import { SharedReads } from '../fetch/shared-reads.ts';
 
 const CONSUMER = -1;
@@ -38,7 +38,7 @@ const SESSION_ID_LIMIT = 2 ** 31 - 8;
 export function fetch(services: FetchServices): Route {
   const answerServices: AnswerServices = {
     ...services,
-    localTurns: new LocalTurns(services.clock),
+    localPeriods: new LocalPeriods(services.clock),
     reads: new SharedReads(services),
   };
   return route(Fetch, {}, (request, context) => {
@@ -74,7 +74,7 @@ export function fetch(services: FetchServices): Route {
 
 /** Returns a promise only when it has to wait: promises dominate the cost of small requests. */
 function run(query: Query): FetchAnswer | Promise<FetchAnswer> {
-  if (query.follower === undefined && query.services.localTurns.take(query.context.connection)) {
+  if (query.follower === undefined && query.services.localPeriods.take(query.context.connection)) {
     const local = { ...query, isLocalOnly: true };
     const planned = planAll(local);
     if (planned.some((each) => each.kind === 'records' && each.plan.sizeInBytes > 0)) return answer(local, planned);

@@ -49,7 +49,7 @@ const FIRST_WITH_ZSTD = 7;
 /** The only client id that may write to internal topics, as in Apache Kafka. */
 const ADMIN_CLIENT_ID = '__admin_client';
 
-/** A leader can stop returning these between two batches. */
+/** Errors of an append whose cause can end before the next pipelined batch. */
 const TEMPORARY: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -159,8 +159,10 @@ function append(
     if (compression === undefined) return failedPartition(index, ErrorCode.UNKNOWN_SERVER_ERROR);
   }
   const refusal = permit?.refusal(topic, index) ?? ErrorCode.NONE;
-  if (refusal !== ErrorCode.NONE && isRetriable(refusal)) refused?.add(requested, index, records);
-  if (refusal !== ErrorCode.NONE) return unverifiedPartition(index, refusal, version);
+  if (refusal !== ErrorCode.NONE) {
+    if (isRetriable(refusal)) refused?.add(requested, index, records);
+    return unverifiedPartition(index, refusal, version);
+  }
   if (refused?.admit(requested, index, records, leader.log) === false)
     return failedPartition(index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const transaction = permit && { verification: permit.verification(topic, index) };

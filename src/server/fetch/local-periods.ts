@@ -1,15 +1,15 @@
 import type { Clock } from '../../base/index.ts';
 
 /** The default of `remote.fetch.max.wait.ms`, so that local reads get half of the time during an outage. */
-const TURN_MS = 500;
+const PERIOD_MS = 500;
 
 /**
  * Lets a consumer read only local records for a moment after its remote reads have returned nothing. Each of those reads delays the
  * response and reserves a part of it, so an outage of the store would stop the local partitions too.
  */
-export class LocalTurns {
+export class LocalPeriods {
   readonly #clock: Clock;
-  /** By connection. A turn begins with the next request, which a slow consumer sends late. */
+  /** By connection. A period begins with the next request, which a slow consumer sends late. */
   readonly #ends = new WeakMap<object, number | 'not begun'>();
 
   constructor(clock: Clock) {
@@ -20,11 +20,11 @@ export class LocalTurns {
     this.#ends.set(connection, 'not begun');
   }
 
-  /** Whether the connection has a turn now. Begins one that was granted. */
+  /** Whether the connection is in such a period now. Begins one that was granted. */
   take(connection: object): boolean {
     const end = this.#ends.get(connection);
     if (end !== 'not begun') return end !== undefined && this.#clock.elapsed() < end;
-    this.#ends.set(connection, this.#clock.elapsed() + TURN_MS);
+    this.#ends.set(connection, this.#clock.elapsed() + PERIOD_MS);
     return true;
   }
 }
