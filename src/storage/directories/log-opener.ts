@@ -49,12 +49,13 @@ export class LogOpener {
   /** The directory path with a separator, computed once for thousands of logs. */
   readonly #prefix: string;
   readonly #openSegments = new OpenSegments();
-  readonly #pageCache = new PageCache();
+  readonly #pageCache: PageCache;
   readonly #writeScheduler: WriteScheduler;
 
   constructor(options: LogOpenerOptions) {
     this.#options = options;
     this.#prefix = join(options.path, sep);
+    this.#pageCache = new PageCache(options.fs);
     this.#writeScheduler = new WriteScheduler(options.clock, options.fs);
   }
 

@@ -1,4 +1,4 @@
-import { Slots, systemMemoryBytes } from '../../base/index.ts';
+import { Slots, systemMemoryBytes, type FileSystem } from '../../base/index.ts';
 
 /** Number of the most recently read or written bytes that are assumed to be in the operating system's page cache. */
 const WARM_BYTES = Math.max(256 * 1024 * 1024, systemMemoryBytes() / 8);
@@ -20,12 +20,17 @@ export class PageCache {
    * loaded.
    */
   #movedBytes: number;
+  /** Pieces whose last use was not later may have been evicted. */
+  #coldUpTo = 0;
+  #evictedBytes: number | undefined;
+  readonly #fs: Pick<FileSystem, 'eviction'>;
   readonly #warmBytes: number;
   readonly #slowReads = new Slots(MOST_SLOW_READS);
   readonly #backgroundSyncs = new Slots(1);
   readonly #smallWrites = new Slots(2);
 
-  constructor(warmBytes = WARM_BYTES) {
+  constructor(fs: Pick<FileSystem, 'eviction'>, warmBytes = WARM_BYTES) {
+    this.#fs = fs;
     this.#movedBytes = this.#warmBytes = warmBytes;
   }
 
@@ -43,7 +48,19 @@ export class PageCache {
   }
 
   isWarm(movedBytes: number): boolean {
-    return movedBytes > this.#movedBytes - this.#warmBytes;
+    return movedBytes > Math.max(this.#coldUpTo, this.#movedBytes - this.#warmBytes);
+  }
+
+  /** Other programs can fill the page cache or take its memory, and a virtual machine can return memory to its host. */
+  checkEviction(): void {
+    const eviction = this.#fs.eviction?.();
+    if (eviction === undefined) return;
+    const bytes = eviction.evictedBytes - (this.#evictedBytes ?? eviction.evictedBytes);
+    this.#evictedBytes = eviction.evictedBytes;
+    if (bytes <= 0) return;
+    this.#movedBytes += bytes;
+    // Half, because the order of evictions is only roughly that of use.
+    this.#coldUpTo = Math.max(this.#coldUpTo, this.#movedBytes - Math.max(PIECE_BYTES, eviction.inactiveBytes / 2));
   }
 
   /** Runs reads that may wait for the disk, with limited concurrency. */
@@ -79,6 +96,7 @@ export class CachedPieces {
 
   written(position: number, bytes: number): void {
     if (bytes === 0) return;
+    this.#cache.checkEviction();
     this.#cache.moved(bytes);
     const last = pieceAt(position + bytes - 1);
     const times = this.#roomFor(last);
@@ -117,6 +135,7 @@ export class CachedPieces {
 
   /** Whether everything before `end` is probably in the page cache. Also false if that would require checking each piece. */
   hasAllUpTo(end: number): boolean {
+    this.#cache.checkEviction();
     return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince);
   }
 
