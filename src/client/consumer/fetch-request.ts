@@ -14,6 +14,11 @@ export interface FetchOptions {
   readonly partitionMaxBytes?: number | undefined;
 }
 
+export interface FetchResult {
+  readonly parts: (FetchedPartition & TopicPartition)[];
+  readonly isThrottled: boolean;
+}
+
 const LAST_VERSION_WITH_NAMES = 12;
 const FIRST_VERSION_WITH_EPOCHS = 12;
 const MAX_BYTES = 1024 * 1024;
@@ -24,7 +29,7 @@ export async function fetchRanges(
   ranges: readonly OffsetRange[],
   options: FetchOptions & { readonly maxWaitMs: number },
   lane: Lane,
-): Promise<{ readonly parts: (FetchedPartition & TopicPartition)[]; readonly isThrottled: boolean }> {
+): Promise<FetchResult> {
   const { maxWaitMs, minBytes = 1, maxBytes = MAX_BYTES, partitionMaxBytes = MAX_BYTES, isolation } = options;
   const names = new Map(ranges.map(({ topicId = ZERO_UUID, topic }) => [topicId, topic]));
   const maxVersion = names.has(ZERO_UUID) ? LAST_VERSION_WITH_NAMES : Infinity;

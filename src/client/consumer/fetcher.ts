@@ -7,6 +7,7 @@ import { byPartition, partitionName } from '../partitions.ts';
 import type { Cursor } from './cursor.ts';
 import { fetchRanges, type FetchOptions } from './fetch-request.ts';
 import type { FetchedPartition } from './fetched-records.ts';
+import { ResponseSize } from './response-size.ts';
 
 /** The records for a cursor, an error, or undefined if the next request may continue at the cursor. */
 export type Fetched = FetchedPartition | KafkaError | undefined;
@@ -19,11 +20,13 @@ export class Fetcher {
   readonly #client: Client;
   readonly #options: FetchOptions;
   readonly #lane: Lane;
+  readonly #size: ResponseSize;
 
   constructor(client: Client, options: FetchOptions) {
     this.#client = client;
     this.#options = options;
     this.#lane = client.lane();
+    this.#size = new ResponseSize(client.clock);
   }
 
   /**
@@ -31,8 +34,9 @@ export class Fetcher {
    * @param limits for this request alone
    */
   async fetch(send: Send, cursors: readonly Cursor[], maxWaitMs: number, limits?: FetchOptions): Promise<Fetched[]> {
-    const options = { ...this.#options, ...limits, maxWaitMs };
-    const { parts, isThrottled } = await fetchRanges(send, cursors, options, this.#lane);
+    const { maxBytes = this.#size.maxBytes } = this.#options;
+    const options = { ...this.#options, maxBytes, ...limits, maxWaitMs };
+    const { parts, isThrottled } = await this.#size.measure(fetchRanges(send, cursors, options, this.#lane));
     const partOf = byPartition(parts);
     // The records of other partitions can fill a response.
     const isEmpty = !isThrottled && parts.every(({ records }) => !records?.length);
