@@ -198,9 +198,22 @@ describe('faults with a topic', () => {
     expect(await values(first, { topics: [] })).toEqual(['d 1']);
   });
 
-  test('fail an acknowledgement, and the session continues', async () => {
+  test('complete a waiting fetch, and keep the epoch of its session', async () => {
+    const { broker, wire, first } = await withAcquired();
+    broker.clearRequests();
+    const waiting = values(first, { maxWaitMs: 600_000 });
+    await until(() => broker.requests().length === 1);
+    broker.addFault({ api: 'ShareFetch', error: 'NOT_LEADER_OR_FOLLOWER', times: 1 });
+    expect(await waiting).toEqual([]);
+    await produceTo(wire, 'jobs', batchOf(['d']));
+    const { responses } = await first.fetchResponse({ topics: [] });
+    expect(responses).toMatchObject([{ partitions: [{ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER }] }]);
+    expect(await values(first, { topics: [] })).toEqual(['d 1']);
+  });
+
+  test.each([{ topic: 'jobs' }, {}])('fail an acknowledgement by %j, and the session continues', async (filter) => {
     const { broker, first } = await withAcquired();
-    broker.addFault({ api: 'ShareAcknowledge', topic: 'jobs', error: 'KAFKA_STORAGE_ERROR', times: 1 });
+    broker.addFault({ api: 'ShareAcknowledge', ...filter, error: 'KAFKA_STORAGE_ERROR', times: 1 });
     expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     expect(await first.acknowledge(ACCEPT, 0)).toBe(ErrorCode.NONE);
   });

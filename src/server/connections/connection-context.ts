@@ -33,6 +33,8 @@ export class ConnectionContext {
   isRefused = false;
   /** Reads no further requests for this time, ms. Set by the connection. */
   mute: (forMs: number) => void = () => {};
+  /** Set while a fetch waits. Completes it as if its `maxWaitMs` had passed. */
+  endLongPoll: (() => void) | undefined;
   /** Set while a console watches the connection. Gets the responses that do not come from the pipeline. */
   onOtherReply: ((api: AnsweredApi, reply: unknown, connection: ConnectionContext) => void) | undefined;
   /** Time spent in preparations and `inRequestSlices`, ms. The next response counts it towards the client's quota, and resets it. */

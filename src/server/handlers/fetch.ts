@@ -140,6 +140,7 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
     let isCompleted = false;
     const complete = (outcomes: Outcome[]): void => {
       isCompleted = true;
+      context.connection.endLongPoll = undefined;
       for (const stop of stops) stop();
       resolve(outcomes);
     };
@@ -160,7 +161,8 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
         stops.push(isFollowed ? replica.onAppended(again) : replica.onAdvance(again));
       }
     };
-    const timer = services.clock.after(maxWaitMs, () => complete(planLater()));
+    context.connection.endLongPoll = () => complete(planLater());
+    const timer = services.clock.after(maxWaitMs, context.connection.endLongPoll);
     stops.push(() => timer.cancel());
     stops.push(context.connection.onClosed(() => complete([])));
     stops.push(session.onDataAvailable(again));

@@ -43,6 +43,7 @@ function wait(poll: Poll, first: Wait): Promise<Polled> {
       if (result === 'out of time') clock.endOfTurn(again);
       if (typeof result === 'string') return;
       isCompleted = true;
+      poll.connection.endLongPoll = undefined;
       timer.cancel();
       for (const stop of stops) stop();
       resolve(result);
@@ -54,7 +55,8 @@ function wait(poll: Poll, first: Wait): Promise<Polled> {
       if (isCompleted) return undefined;
       return result === 'too few bytes' ? partitions.length : 0;
     });
-    const timer = clock.after(poll.maxWaitMs, () => handle(attempt(poll, true)));
+    poll.connection.endLongPoll = () => handle(attempt(poll, true));
+    const timer = clock.after(poll.maxWaitMs, poll.connection.endLongPoll);
     const stops = partitions.map((partition) => partition.wait(again));
     stops.push(poll.connection.onClosed(() => handle([])));
     handle(first);

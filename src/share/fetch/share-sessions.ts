@@ -23,6 +23,8 @@ export interface Connection {
   slicedMs: number;
   /** A request can be handled after the end of its connection, for example while this module is loaded. */
   readonly isClosed: boolean;
+  /** Set while a fetch waits. */
+  endLongPoll?: (() => void) | undefined;
   /** Returns a function that removes the listener. */
   onClosed(then: () => void): () => void;
 }

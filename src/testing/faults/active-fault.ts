@@ -1,6 +1,9 @@
 import { SeededRandom } from '../../base/index.ts';
 import type { FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
+import type { Exchange } from '../traffic/exchange.ts';
 import { checkDecided, checkRule } from './fault-checks.ts';
+import type { TopicPartition } from './partitions.ts';
+import { matches, selectsAny } from './selecting.ts';
 
 /** A rule or a function of a test, with its counters. */
 export class ActiveFault {
@@ -38,12 +41,18 @@ export class ActiveFault {
     return (this.rule.nodeId ?? nodeId) === nodeId;
   }
 
+  selects(nodeId: number, exchange: Exchange, partitions: readonly TopicPartition[]): boolean {
+    const isOfRequests = (this.rule.disk ?? this.rule.remoteStorage) === undefined;
+    return isOfRequests && this.isOn(nodeId) && matches(this.rule, exchange, partitions);
+  }
+
   /** The rule for a request that the filter selects; undefined leaves it unchanged. Throws the errors of the test's function. */
-  ruleFor(request: FaultRequest): FaultRule | undefined {
+  ruleFor(request: FaultRequest, partitions: readonly TopicPartition[]): FaultRule | undefined {
     if (this.#decide !== undefined) {
       const effect = this.#decide(request) ?? false;
       if (effect === false) return undefined;
       checkDecided(effect, request.api);
+      if (effect.error !== undefined && !selectsAny(effect, partitions)) return undefined;
       this.count++;
       return effect;
     }

@@ -18,8 +18,10 @@ import {
 import { Fetch, Metadata, Produce, ShareAcknowledge, ShareFetch } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
+import { errorScope } from './error-scope.ts';
 import { errorCodeOf } from './fault-checks.ts';
 import {
+  isAt,
   withTopicsOf,
   partitionsIn,
   withErrors,
@@ -27,8 +29,7 @@ import {
   type TopicNames,
   type TopicPartition,
 } from './partitions.ts';
-import { isAt } from './selecting.ts';
-import { failShareFetch, failsPartitions } from './share-fetches.ts';
+import { failShareFetch } from './share-fetches.ts';
 
 type Struct = Readonly<Record<string, unknown>>;
 
@@ -36,6 +37,9 @@ export const CLOSED = 'a fault of the test closes it';
 
 /** Requests that are handled even if they fail, because clients need the rest of the response. */
 const ALWAYS_HANDLED: ReadonlySet<number> = new Set([Metadata.request.apiKey, Fetch.request.apiKey]);
+
+/** Requests that change nothing, and can list topics for each of several groups. */
+const READS_OFFSETS: ReadonlySet<string> = new Set(['OffsetFetch', 'DescribeShareGroupOffsets']);
 
 export interface SelectedRequest {
   readonly exchange: Exchange;
@@ -73,21 +77,25 @@ function fail(
   const { api, version, body, correlationId, clientId } = exchange;
   const errorCode = errorCodeOf(rule.error ?? 0);
   const fails = (at: TopicPartition): boolean => isAt(rule, at);
+  const scope = errorScope(rule, api.name);
+  if (scope === 'request') return answered(exchange, throttled(errorResponse(api, version, body ?? {}, errorCode)));
+  if (scope === 'partitions' && READS_OFFSETS.has(api.name) && partitions.length > 0)
+    return run((reply) => withErrors(reply, names, errorCode, rule));
   if (ALWAYS_HANDLED.has(api.apiKey) && partitions.length > 0) {
     const isFetch = api.apiKey === Fetch.request.apiKey;
     const request = isFetch ? { ...(body as Struct), maxWaitMs: 0 } : (body as Struct);
     const frame = encodeRequestFrame(api.request, version, { correlationId, clientId }, request);
     return run((reply) => {
       const missing = isFetch ? missingPartitions(reply, partitions.filter(fails), names, exchange) : [];
-      return withErrors(withTopicsOf(reply, { responses: missing }), names, errorCode, fails);
+      return withErrors(withTopicsOf(reply, { responses: missing }), names, errorCode, rule);
     }, Buffer.concat(frame).subarray(4));
   }
-  if (api.apiKey === ShareFetch.request.apiKey && failsPartitions(rule) && partitions.some(fails))
+  if (api.apiKey === ShareFetch.request.apiKey && scope === 'partitions' && partitions.some(fails))
     return failShareFetch({ exchange, run, partitions }, names, errorCode, fails);
   if (isRetriable(errorCode)) noteRefusedBatches(exchange, names, fails);
   const rest = partitions.filter((at) => !fails(at));
   // The epoch of a share session advances with each request that is handled.
-  const isOfSession = api.apiKey === ShareAcknowledge.request.apiKey && failsPartitions(rule);
+  const isOfSession = api.apiKey === ShareAcknowledge.request.apiKey && partitions.length > 0;
   if ((rest.length === 0 && !isOfSession) || rest.length === partitions.length)
     return answered(exchange, throttled(failedRequest(exchange, errorCode)));
   const handled = withPartitions(body, names, (at) => !fails(at));

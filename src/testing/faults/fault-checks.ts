@@ -130,7 +130,7 @@ export function checkDecided(effect: FaultRule, api: string): void {
   checkRule({ ...effect, api });
 }
 
-function apiCalled(name: string): Api {
+export function apiCalled(name: string): Api {
   const api = [...apis.values()].find((each) => each.name === name);
   if (api === undefined) throw new Error(`${name} is not an API of Kafka; docs/reference/protocol.md lists the names`);
   return api;

@@ -13,8 +13,9 @@ import { ActiveFault } from './active-fault.ts';
 import { applyEffect, CLOSED } from './effects.ts';
 import type { Events } from './events.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
-import { partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
-import { isAt, isIn, matches } from './selecting.ts';
+import { LongPolls } from './long-polls.ts';
+import { isAt, partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
+import { futileFilters, isIn } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
 import { selectsOperation, storeFaultOf } from './store-faults.ts';
 
@@ -38,6 +39,7 @@ export class Faults {
   readonly #active = new Set<ActiveFault>();
   readonly #fetched: FetchedPartitions;
   readonly #shareFetches: ShareFetches;
+  readonly #longPolls = new LongPolls();
   /** Each function releases a request that is delayed or gets no answer. */
   readonly #held = new Set<() => void>();
   readonly #failedDisks = new Set<number>();
@@ -61,7 +63,9 @@ export class Faults {
     if (fault.rule.remoteStorage !== undefined && !hasMemoryStore)
       throw new Error('only remote storage in memory can fail: start the broker with remoteStorage: true');
     this.#options.checkNames(fault.rule);
+    for (const text of futileFilters(fault.rule)) warn(this.#options.logger, text);
     this.#active.add(fault);
+    this.#longPolls.endFor(fault);
     const changed = (): number => {
       if (fault.failure !== undefined) throw fault.failure;
       return fault.count;
@@ -132,14 +136,14 @@ export class Faults {
     const { exchange, run } = shareFetch ?? { exchange: given, run: runGiven };
     // Fetch requests are read even without faults, because a later one can affect the partitions of an existing fetch session.
     const fetch = exchange.bodyOf(Fetch.request);
-    const fetched = fetch && this.#fetched.of(exchange.connection, fetch);
+    const fetched = fetch ? this.#fetched.of(exchange.connection, fetch) : shareFetch?.partitions;
+    if (fetched !== undefined) this.#longPolls.note(nodeId, exchange, fetched);
     const turbulence = this.turbulence?.isOn === true ? this.turbulence : undefined;
     if (this.#active.size === 0 && turbulence === undefined) return run();
-    const partitions = fetched ?? shareFetch?.partitions ?? partitionsIn(exchange.body, this.#options.names);
+    const partitions = fetched ?? partitionsIn(exchange.body, this.#options.names);
     for (const fault of this.#active) {
-      const isOfRequests = (fault.rule.disk ?? fault.rule.remoteStorage) === undefined;
-      if (!isOfRequests || !fault.isOn(nodeId) || !matches(fault.rule, exchange, partitions)) continue;
-      const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, partitions));
+      if (!fault.selects(nodeId, exchange, partitions)) continue;
+      const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, partitions), partitions);
       if (rule === undefined) continue;
       this.#options.activity.changed();
       this.#shareFetches.changed(exchange, rule);
@@ -150,9 +154,9 @@ export class Faults {
   }
 
   /** An error in the function of a test must reach the test, not look like a fault to the client. */
-  #ruleOf(fault: ActiveFault, request: FaultRequest): FaultRule | undefined {
+  #ruleOf(fault: ActiveFault, request: FaultRequest, partitions: readonly TopicPartition[]): FaultRule | undefined {
     try {
-      return fault.ruleFor(request);
+      return fault.ruleFor(request, partitions);
     } catch (cause) {
       fault.failure = new Error(`the function of a fault failed for ${request.api}: ${String(cause)}`, { cause });
       this.#active.delete(fault);

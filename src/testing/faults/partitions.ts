@@ -1,10 +1,19 @@
 /** Finds and changes topics and partitions in requests and responses, whose field names differ between Kafka's messages. */
+import type { FaultRule } from '../api/index.ts';
 
 interface Entry {
   readonly [name: string]: unknown;
 }
 
-const LISTS = new Set(['topics', 'topicData', 'responses', 'v3AndBelowTopics', 'resultsByTopicV3AndBelow']);
+export const TOPIC_LISTS: ReadonlySet<string> = new Set([
+  'topics',
+  'topicData',
+  'topicNames',
+  'responses',
+  'results',
+  'v3AndBelowTopics',
+  'resultsByTopicV3AndBelow',
+]);
 const PARTITION_LISTS = ['partitions', 'partitionData', 'partitionResponses', 'partitionIndexes', 'resultsByPartition'];
 
 export interface TopicPartition {
@@ -18,8 +27,12 @@ export interface TopicPartition {
 /** Returns the name of a topic id. */
 export type TopicNames = (topicId: string) => string | undefined;
 
-const topicOf = ({ name, topic, topicId }: Entry, names: TopicNames): string | undefined => {
-  const known = name ?? topic;
+export const isAt = ({ topic, partition }: FaultRule, at: TopicPartition): boolean =>
+  (topic === undefined || topic === at.topic) &&
+  (partition === undefined || at.partition === undefined || partition === at.partition);
+
+const topicOf = ({ name, topic, topicName, topicId }: Entry, names: TopicNames): string | undefined => {
+  const known = name ?? topic ?? topicName;
   return typeof known === 'string' && known !== '' ? known : names(String(topicId));
 };
 
@@ -31,7 +44,7 @@ const partitionOf = (item: unknown): number | undefined => {
 };
 
 export function partitionsIn(message: unknown, names: TopicNames): TopicPartition[] {
-  return topicLists(message).flatMap(([, topics]) =>
+  return [message, ...groupsIn(message)].flatMap(topicLists).flatMap(([, topics]) =>
     topics.flatMap((entry): TopicPartition[] => {
       if (typeof entry === 'string') return [{ topic: entry, partition: undefined }];
       const topic = topicOf(entry as Entry, names);
@@ -44,9 +57,14 @@ export function partitionsIn(message: unknown, names: TopicNames): TopicPartitio
   );
 }
 
+function groupsIn(message: unknown): readonly unknown[] {
+  const groups = (message as Entry | undefined)?.['groups'];
+  return Array.isArray(groups) ? groups.filter((group) => typeof group === 'object') : [];
+}
+
 function topicLists(message: unknown): readonly (readonly [string, readonly unknown[]])[] {
   return Object.entries((message ?? {}) as Entry).flatMap(([name, value]) =>
-    LISTS.has(name) && Array.isArray(value) ? [[name, value as readonly unknown[]] as const] : [],
+    TOPIC_LISTS.has(name) && Array.isArray(value) ? [[name, value as readonly unknown[]] as const] : [],
   );
 }
 
@@ -75,29 +93,32 @@ export function withTopicsOf(reply: unknown, other: unknown): unknown {
   return { ...(reply as Entry), ...Object.fromEntries(lists) };
 }
 
-/** Sets the error of the partitions, or of topics without partitions, for which `fails` returns true. */
-export function withErrors(
-  reply: unknown,
-  names: TopicNames,
-  errorCode: number,
-  fails: (at: TopicPartition) => boolean,
-): unknown {
+/** The fields of a failed partition, if its response has them. */
+const WITHOUT_RESULT = Object.entries({ records: Buffer.alloc(0), committedOffset: -1, leaderId: -1 });
+
+/** Sets the error of the partitions that the rule selects. */
+export function withErrors(reply: unknown, names: TopicNames, errorCode: number, rule: FaultRule): unknown {
   const lists = topicLists(reply).map(([name, topics]) => [
     name,
     topics.map((each) => {
       const entry = each as Entry;
       const topic = topicOf(entry, names) ?? '';
-      // In a Metadata response, the topic has the error.
-      if ('errorCode' in entry)
-        return fails({ topic, partition: undefined }) ? { ...entry, errorCode, partitions: [] } : entry;
+      // In a Metadata response, a whole topic can have the error.
+      if ('errorCode' in entry && rule.partition === undefined)
+        return isAt(rule, { topic, partition: undefined }) ? { ...entry, errorCode, partitions: [] } : entry;
       const list = PARTITION_LISTS.find((partitions) => Array.isArray(entry[partitions]));
       if (list === undefined) return entry;
       const partitions = (entry[list] as readonly Entry[]).map((item) => {
-        if (!fails({ topic, partition: partitionOf(item) })) return item;
-        return { ...item, errorCode, ...('records' in item && { records: Buffer.alloc(0) }) };
+        if (!isAt(rule, { topic, partition: partitionOf(item) })) return item;
+        return { ...item, errorCode, ...Object.fromEntries(WITHOUT_RESULT.filter(([field]) => field in item)) };
       });
       return { ...entry, [list]: partitions };
     }),
   ]);
-  return { ...(reply as Entry), ...Object.fromEntries(lists) };
+  const groups = groupsIn(reply).map((group) =>
+    rule.group === undefined || rule.group === (group as Entry)['groupId']
+      ? withErrors(group, names, errorCode, rule)
+      : group,
+  );
+  return { ...(reply as Entry), ...Object.fromEntries(lists), ...(groups.length > 0 && { groups }) };
 }

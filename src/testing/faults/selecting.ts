@@ -1,7 +1,23 @@
 /** Decides whether the filter of a rule selects a request or a file. */
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import type { TopicPartition } from './partitions.ts';
+import { apiCalled } from './fault-checks.ts';
+import { isAt, TOPIC_LISTS, type TopicPartition } from './partitions.ts';
+
+const COORDINATOR_KEYS = ['key', 'coordinatorKeys'];
+/** The fields of requests in which each filter looks. */
+const FIELDS = {
+  topic: [...TOPIC_LISTS],
+  partition: [...TOPIC_LISTS],
+  group: ['groupId', 'groups', 'groupsNames', 'groupIds', ...COORDINATOR_KEYS],
+  transactionalId: [
+    'transactionalId',
+    'transactionalIds',
+    'v3AndBelowTransactionalId',
+    'transactions',
+    ...COORDINATOR_KEYS,
+  ],
+};
 
 /** Whether a file is in a partition folder that the rule selects, such as `orders-0`. */
 export function isIn(path: string, { topic, partition }: FaultRule): boolean {
@@ -16,31 +32,33 @@ export function isIn(path: string, { topic, partition }: FaultRule): boolean {
   });
 }
 
-export const isAt = ({ topic, partition }: FaultRule, at: TopicPartition): boolean =>
-  (topic === undefined || topic === at.topic) &&
-  (partition === undefined || at.partition === undefined || partition === at.partition);
+export const selectsAny = (rule: FaultRule, partitions: readonly TopicPartition[]): boolean =>
+  (rule.topic ?? rule.partition) === undefined || partitions.some((at) => isAt(rule, at));
 
 export function matches(rule: FaultRule, exchange: Exchange, partitions: readonly TopicPartition[]): boolean {
-  const { api, version, clientId, topic, partition, group, transactionalId } = rule;
+  const { api, version, clientId, group, transactionalId } = rule;
   if (api !== undefined && ![api].flat().includes(exchange.api.name)) return false;
   if (version !== undefined && version !== exchange.version) return false;
   if (clientId !== undefined && clientId !== exchange.clientId) return false;
-  if ((topic !== undefined || partition !== undefined) && !partitions.some((at) => isAt(rule, at))) return false;
-  if (
-    group !== undefined &&
-    !names(exchange.body, group, ['groupId', 'groups', 'groupsNames', 'groupIds', 'key', 'coordinatorKeys'])
-  )
-    return false;
-  return (
-    transactionalId === undefined ||
-    names(exchange.body, transactionalId, [
-      'transactionalId',
-      'v3AndBelowTransactionalId',
-      'transactions',
-      'key',
-      'coordinatorKeys',
-    ])
-  );
+  if (!selectsAny(rule, partitions)) return false;
+  if (group !== undefined && !names(exchange.body, group, FIELDS.group)) return false;
+  return transactionalId === undefined || names(exchange.body, transactionalId, FIELDS.transactionalId);
+}
+
+/** A text for each filter of the rule that no request of one of its APIs can match. */
+export function futileFilters(rule: FaultRule): string[] {
+  return [rule.api ?? []].flat().flatMap((api) => {
+    const { shape } = apiCalled(api).request;
+    const present = { ...shape, ...shape['groups']?.spec.element?.spec.shape };
+    return Object.entries(FIELDS)
+      .filter(
+        ([filter, fields]) =>
+          rule[filter as keyof typeof FIELDS] !== undefined && !fields.some((name) => name in present),
+      )
+      .map(
+        ([filter]) => `a fault with ${filter} selects no request of ${api}; remove ${filter}, or select by clientId`,
+      );
+  });
 }
 
 /** Whether one of these fields contains the name, directly or in a list. */

@@ -4,6 +4,7 @@ import { encodeRequestFrame, ErrorCode } from '../../wire/index.ts';
 import { ShareFetch, type ShareFetchRequest } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
 import { Exchange } from '../traffic/exchange.ts';
+import { errorScope } from './error-scope.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { withPartitions, withTopicsOf, type TopicNames, type TopicPartition } from './partitions.ts';
 
@@ -13,10 +14,6 @@ export interface ShareFetchExchange {
   /** All partitions of the session. */
   readonly partitions: readonly TopicPartition[];
 }
-
-/** Whether the rule fails single partitions, and not the request as a whole. */
-export const failsPartitions = ({ error, topic, partition }: FaultRule): boolean =>
-  error !== undefined && (topic !== undefined || partition !== undefined);
 
 /** The share sessions as their clients see them. */
 export class ShareFetches {
@@ -51,7 +48,8 @@ export class ShareFetches {
 
   /** Notes the rule that changes a request. */
   changed({ api, connection }: Exchange, rule: FaultRule): void {
-    if (api.apiKey === ShareFetch.request.apiKey && failsPartitions(rule)) this.#incomplete.add(connection);
+    if (api.apiKey === ShareFetch.request.apiKey && errorScope(rule, api.name) === 'partitions')
+      this.#incomplete.add(connection);
   }
 }
 
