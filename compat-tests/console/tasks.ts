@@ -148,6 +148,21 @@ export const TASKS: readonly Task[] = [
     },
   ],
   [
+    'finds a record in a live search when its transaction is aborted',
+    async ({ visitor, kafka }) => {
+      const producer = kafka.producer({ transactionalId: 'late-abort', transactionTimeout: 900_000 });
+      await producer.connect();
+      const transaction = await producer.transaction();
+      await transaction.send({ topic: 'orders', messages: [{ partition: 0, value: 'withdrawn' }] });
+      await visitor.open('topics');
+      await visitor.open('topics/orders?live=1&q=is:aborted');
+      await visitor.seesRow('Records', 'undone', 'Aborted');
+      await transaction.abort();
+      await visitor.seesRow('Records', 'withdrawn', 'Aborted');
+      await producer.disconnect();
+    },
+  ],
+  [
     'produces a record with markup in every field, and sends it again',
     async ({ visitor }) => {
       await visitor.open('topics/orders');

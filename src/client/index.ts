@@ -76,6 +76,7 @@ export { durationText } from './admin/lag-diagnosis/lag-causes.ts';
 export { isReset, LagWatch, MIN_WATCH_MS } from './admin/lag-diagnosis/lag-watch.ts';
 export {
   deleteRecords,
+  epochEnds,
   listOffsets,
   resultsFor,
   type Isolation,

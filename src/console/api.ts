@@ -109,7 +109,7 @@ export interface Calls {
   deleteGroup: Call<OfGroup>;
   transactions: Call<Nothing, readonly Transaction[]>;
   transactionsGap: Call<Nothing, string | null>;
-  abortTransaction: Call<{ readonly id: string }>;
+  abortTransaction: Call<{ readonly id: string; readonly startMs?: number | undefined }>;
   subjects: Call<Nothing, readonly SubjectRow[]>;
   subject: Call<OfSubject, { readonly versions: readonly number[]; readonly compatibility: string | null }>;
   schema: Call<OfSubject & { readonly version: number }, SchemaVersion>;

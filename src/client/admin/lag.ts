@@ -45,7 +45,7 @@ export interface AllGroupLags extends Outcome {
 }
 
 /** All groups, sorted by id. One that cannot be described has its error, and the type and state of the list. */
-export async function allGroupLags(client: Client): Promise<AllGroupLags> {
+export async function allGroupLags(client: Client, endOffsetsMs?: number): Promise<AllGroupLags> {
   const [{ groups: listed, error }, gap] = await Promise.all([
     listAvailableGroups(client),
     missingCoordinators(client, 'group'),
@@ -53,6 +53,7 @@ export async function allGroupLags(client: Client): Promise<AllGroupLags> {
   const lags = await groupLags(
     client,
     listed.map(({ groupId }) => groupId),
+    endOffsetsMs,
   );
   const groups = lags
     .map((group, index) => (group.error === undefined ? group : { ...group, ...listed[index] }))
@@ -64,7 +65,11 @@ export async function allGroupLags(client: Client): Promise<AllGroupLags> {
 /** A partition without a leader delays the lag of the others by at most this time, ms. */
 const END_OFFSETS_MS = 5_000;
 
-export async function groupLags(client: Client, groupIds: readonly string[]): Promise<GroupLag[]> {
+export async function groupLags(
+  client: Client,
+  groupIds: readonly string[],
+  endOffsetsMs = END_OFFSETS_MS,
+): Promise<GroupLag[]> {
   const [groups, offsets] = await Promise.all([describeGroups(client, groupIds), committedOffsets(client, groupIds)]);
   const shares = await Promise.all(
     groups.map(async ({ groupId, type }) => (type === 'share' ? shareOffsets(client, groupId).catch(asValue) : [])),
@@ -78,7 +83,7 @@ export async function groupLags(client: Client, groupIds: readonly string[]): Pr
     return [...ofGroup.values()].sort(comparePartitions);
   });
   const lagOf = await measureLag(client, [...distinct.values()], {
-    timeoutMs: Math.min(client.timeoutMs, END_OFFSETS_MS),
+    timeoutMs: Math.min(client.timeoutMs, endOffsetsMs),
   });
   return mapInSlices(client.clock, groups.entries(), ([index, group]) => {
     const [share, startOf] = [shares[index], byPartition(starts[index] ?? [])];

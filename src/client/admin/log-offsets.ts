@@ -1,5 +1,10 @@
 import { ErrorCode } from '../../wire/index.ts';
-import { DeleteRecords, ListOffsets, type ListOffsetsResponse } from '../../wire/messages/index.ts';
+import {
+  DeleteRecords,
+  ListOffsets,
+  OffsetForLeaderEpoch,
+  type ListOffsetsResponse,
+} from '../../wire/messages/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { asValue, isKafkaError, KafkaError, partOrError, type Outcome, type WithErrorCode } from '../kafka-error.ts';
 import type { Send, SendOptions } from '../lane.ts';
@@ -91,6 +96,24 @@ export async function listOffsetsFrom(
   };
   const response = await send(ListOffsets, body, { lane });
   return resultsFor(partitions, partitionsIn(response.topics));
+}
+
+/** For each partition, the leader's last epoch that is not above the given one, and its end offset; -1 if unknown (KIP-320). */
+export function epochEnds(
+  client: Client,
+  epochs: readonly (TopicPartition & { readonly leaderEpoch: number })[],
+  options: Pick<SendOptions, 'lane'> = {},
+): Promise<({ readonly leaderEpoch: number; readonly endOffset: number } | KafkaError)[]> {
+  return client.toLeaders(epochs, async (send, share) => {
+    const topics = byTopic(share, ({ partition, leaderEpoch }) => ({ partition, leaderEpoch })).map(
+      ({ name, partitions }) => ({ topic: name, partitions }),
+    );
+    const response = await send(OffsetForLeaderEpoch, { replicaId: -1, topics }, options);
+    return resultsFor(
+      share,
+      response.topics.flatMap(({ topic, partitions }) => partitions.map((part) => ({ ...part, topic }))),
+    );
+  });
 }
 
 /** Deletes the records before each offset; -1 means the high watermark. Returns the new start offsets. */

@@ -37,11 +37,11 @@ export async function listTransactions(
   return [...distinct.values()].sort((one, other) => compareNames(one.transactionalId, other.transactionalId));
 }
 
-/** Describes the transactions of all brokers, sorted. Each error stands for transactions that the list can lack. */
+/** Describes the transactions of all brokers, sorted. Each error stands for transactions that the list can lack; `gap` is that of missing coordinators. */
 export async function allTransactions(
   client: Client,
   which: 'open' | 'any',
-): Promise<{ transactions: TransactionDescription[]; errors: KafkaError[] }> {
+): Promise<{ transactions: TransactionDescription[]; errors: KafkaError[]; gap: KafkaError | undefined }> {
   const [listed, gap] = await Promise.all([
     listTransactions(client, { stateFilters: which === 'open' ? OPEN_STATES : [] }),
     missingCoordinators(client, 'transaction'),
@@ -54,6 +54,7 @@ export async function allTransactions(
     transactions: described.flatMap((each) =>
       isKafkaError(each) || (which === 'open' && !OPEN_STATES.includes(each.state)) ? [] : each,
     ),
+    gap,
     // An id can expire after the list was made.
     errors: [gap, ...described]
       .filter(isKafkaError)
@@ -106,11 +107,16 @@ export async function describeTransaction(client: Client, id: string): Promise<T
   return transaction;
 }
 
+interface AbortOptions extends ChangeOptions {
+  /** The start of the transaction that the user has seen. Its producer may have begun another one. */
+  readonly startTimeMs?: number | undefined;
+}
+
 /** Aborts an open transaction and fences its producer. Returns the transaction as it was. Rejects if none is open. */
 export async function abortTransaction(
   client: Client,
   id: string,
-  { validateOnly = false }: ChangeOptions = {},
+  { validateOnly = false, startTimeMs }: AbortOptions = {},
 ): Promise<TransactionDescription> {
   const transaction = await describeTransaction(client, id);
   const { state } = transaction;
@@ -119,6 +125,12 @@ export async function abortTransaction(
       ErrorCode.INVALID_TXN_STATE,
       undefined,
       `${id} has no open transaction: its state is ${state}`,
+    );
+  if (startTimeMs !== undefined && startTimeMs !== transaction.startTimeMs)
+    throw new KafkaError(
+      ErrorCode.INVALID_TXN_STATE,
+      undefined,
+      `this transaction has ended, and ${id} has begun another one`,
     );
   if (!validateOnly) await fenceProducer(client, transaction);
   return transaction;

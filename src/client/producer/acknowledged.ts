@@ -1,9 +1,8 @@
 /** Remembers where the records of a partition were acknowledged, and finds out whether the log still has them. */
 import { ZERO_UUID, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { OffsetForLeaderEpoch } from '../../wire/messages/index.ts';
 import { batchesOf, type RecordBatch } from '../../wire/records/index.ts';
-import { listOffsets, resultsFor } from '../admin/log-offsets.ts';
+import { epochEnds, listOffsets, resultsFor } from '../admin/log-offsets.ts';
 import type { Client } from '../client.ts';
 import type { LogIdentity } from '../cluster-view.ts';
 import { fetchRanges } from '../consumer/fetch-request.ts';
@@ -148,14 +147,7 @@ export class Acknowledged implements TopicPartition {
 
   /** Needs only the right to write (KIP-320). */
   async #hasEpochUpTo(client: Client, lane: Lane, { leaderEpoch, end }: Span): Promise<boolean> {
-    const topics = [{ topic: this.topic, partitions: [{ partition: this.partition, leaderEpoch }] }];
-    const [result] = await client.toLeaders([this], async (send, own) => {
-      const response = await send(OffsetForLeaderEpoch, { replicaId: -1, topics }, { lane });
-      return resultsFor(
-        own,
-        response.topics.flatMap(({ topic, partitions }) => partitions.map((part) => ({ ...part, topic }))),
-      );
-    });
+    const [result] = await epochEnds(client, [{ topic: this.topic, partition: this.partition, leaderEpoch }], { lane });
     return !isKafkaError(result) && result?.leaderEpoch === leaderEpoch && result.endOffset >= end;
   }
 

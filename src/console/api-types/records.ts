@@ -54,6 +54,8 @@ export interface Range {
   readonly partition: number;
   readonly offset: number;
   readonly end: number;
+  /** The leader epoch in which the log had these offsets. */
+  readonly epoch?: number | undefined;
 }
 
 export interface RecordQuery {

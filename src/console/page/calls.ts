@@ -59,6 +59,8 @@ export const importRecords = (options: ImportOptions, file: Blob): Promise<{ rea
 export interface Loading<T> {
   readonly data?: T | undefined;
   readonly failure?: Failure | undefined;
+  /** Whether the call that renews the data takes long. */
+  readonly isLate?: boolean;
 }
 
 export const LIVE_MS = 2_000;
@@ -66,6 +68,7 @@ export const LIVE_MS = 2_000;
 export const SLOW_MS = 5_000;
 /** On a slow cluster, the pause after a call is this multiple of its duration. */
 const PAUSE_FACTOR = 3;
+const LATE_MS = 4_000;
 const MAX_PAUSE_MS = 10_000;
 /** Brokers learn of a change a moment after the controller has confirmed it, so a view calls again after this time, ms. */
 const SETTLE_MS = 400;
@@ -90,11 +93,13 @@ export function useCall<Name extends keyof AllCalls>(
       stop();
       const { signal } = (current = new AbortController());
       const beganMs = performance.now();
+      timer = setTimeout(() => setState((old) => ({ ...old, isLate: true })), LATE_MS);
       const result: Loading<Output<Name>> = await call(name, input, signal).then(
         (data) => ({ data }),
         (error) => ({ failure: failureOf(error) }),
       );
       if (signal.aborted) return;
+      clearTimeout(timer);
       const isGone = result.failure?.kind === 'gone';
       setState((old) => ({ key, ...(isGone && old.key === key && { data: old.data }), ...result }));
       const slowMs = Math.min(PAUSE_FACTOR * (performance.now() - beganMs), MAX_PAUSE_MS);

@@ -48,8 +48,8 @@ export function groupOf({ groupId: id, type: kind, state, assignor, members, par
 }
 
 /** Leaves out the groups that the user may not describe. */
-export async function readAllGroups(client: Client): Promise<AllGroupLags> {
-  const { groups, error } = await allGroupLags(client);
+export async function readAllGroups(client: Client, endOffsetsMs?: number): Promise<AllGroupLags> {
+  const { groups, error } = await allGroupLags(client, endOffsetsMs);
   return {
     groups: groups.filter((group) => group.error === undefined || failureOf(group.error).kind !== 'denied'),
     error,

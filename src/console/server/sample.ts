@@ -38,9 +38,10 @@ export interface Sample {
 export async function takeSample(client: Client): Promise<Sample> {
   const beganMs = client.clock.elapsed();
   const described = await describeTopics(client);
+  const isAnyOffline = described.some(({ partitions }) => partitions.some(({ leader }) => leader < 0));
   const [directories, groups] = await Promise.all([
     describeLogDirs(client).catch(leftOut),
-    readAllGroups(client).catch((error: Error) => leftOut(error) ?? error),
+    readAllGroups(client, isAnyOffline ? FIGURE_MS : undefined).catch((error: Error) => leftOut(error) ?? error),
   ]);
   const topics = await measureTopics(client, described, directories);
   return { atMs: client.clock.now(), beganMs, topics, directories, groups };
@@ -71,5 +72,9 @@ export async function measureTopics(
     }),
   }));
 }
+
+/** Why the sample can lack groups; null if it has all that the user may see. */
+export const groupsGapIn = ({ groups }: Sample): string | null =>
+  isError(groups) ? `the groups cannot be listed: ${groups.message}` : (groups.error?.detail ?? null);
 
 export const groupsIn = ({ groups }: Sample): readonly GroupLag[] => (isError(groups) ? [] : groups.groups);

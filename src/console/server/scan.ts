@@ -3,16 +3,12 @@ import {
   allSucceeded,
   describeTopics,
   missingPartition,
-  offsetsAt,
-  partitionName,
   readRanges,
   Replacements,
   type Client,
   type ConsumedRecord,
   type Incident,
   type OffsetRange,
-  type PartitionDescription,
-  type Position,
   type ReaderOptions,
 } from '../../client/index.ts';
 import {
@@ -26,10 +22,11 @@ import {
   type RecordSource,
   type ShownRecord,
 } from '../../readable-records/index.ts';
-import type { Range, RecordStep } from '../api.ts';
+import type { RecordStep } from '../api.ts';
 import { INT32_MAX, type Fields } from './fields.ts';
 import { hasDecoder, withInternalDecoded } from './internal-records.ts';
 import { pacing } from './pacing.ts';
+import { rangesOf } from './scan-ranges.ts';
 import type { Session } from './session.ts';
 
 /** A search answers after about this time, ms, so that the page can show progress and cancel. */
@@ -51,17 +48,6 @@ export interface Scan extends Pick<RecordSource, 'read' | 'select'> {
   readonly step: (rest: readonly OffsetRange[]) => RecordStep;
 }
 
-const rangesIn = (input: Fields, name: string): Map<number, Range> =>
-  new Map(
-    input.list(name).map((each) => {
-      const partition = each.whole('partition');
-      return [partition, { partition, offset: each.whole('offset'), end: each.whole('end') }];
-    }),
-  );
-
-const forPage = (ranges: readonly OffsetRange[]): Range[] =>
-  ranges.map(({ partition, offset, end }) => ({ partition, offset, end }));
-
 export const searchIn = (input: Fields): string => (input.has('search') ? input.text('search').trim() : '');
 
 export async function scanOf(session: Session, input: Fields, client = session.client): Promise<Scan> {
@@ -78,7 +64,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
     ({ partition }) => partition === (only ?? partition) && (ofKeys?.includes(partition) ?? true),
   );
   const gaps = new Set<string>();
-  const { ranges, stableEnd } = await rangesOf(client, wanted, input, gaps);
+  const { ranges, stableEnd, forPage } = await rangesOf(client, wanted, input, gaps);
   const hints = [...filter.hints, ...(hash === undefined ? [] : [keyPartitionNote(hash)])];
   const undecoded = new Set<string>();
   const decode = selection({ keyPartition: hash }, session.schemas(undecoded));
@@ -122,37 +108,6 @@ export async function scanOf(session: Session, input: Fields, client = session.c
       gaps: [...gaps],
     }),
   };
-}
-
-async function rangesOf(
-  client: Client,
-  wanted: readonly PartitionDescription[],
-  input: Fields,
-  gaps: Set<string>,
-): Promise<Pick<Scan, 'ranges' | 'stableEnd'>> {
-  const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ topic, partition }) => ({ topic, partition }));
-  const offline = wanted.filter(({ leader }) => leader < 0).map(partitionName);
-  if (offline.length > 0) gaps.add(`Partitions without a leader are left out: ${offline.join(', ')}`);
-  // In a later step, the first record with that time would hide those that are gone meanwhile.
-  const from: Position =
-    input.has('timeMs') && !input.has('rest') ? { timestampMs: input.whole('timeMs') } : 'earliest';
-  const [starts, ends] = await Promise.all([
-    offsetsAt(client, partitions, from, undefined),
-    offsetsAt(client, partitions, 'latest', undefined),
-  ]);
-  // After the ends, so that a record that arrives meanwhile does not count as pending.
-  const stableEnds = await offsetsAt(client, partitions, 'latest', 'read_committed');
-  const stable = new Map(partitions.map(({ partition }, at) => [partition, stableEnds[at] ?? 0]));
-  const [rest, after] = ['rest', 'after'].map((name) => (input.has(name) ? rangesIn(input, name) : undefined));
-  const lowest = input.optionalWhole('offset') ?? 0;
-  const ranges = partitions.map(({ topic, partition }, at): OffsetRange => {
-    const end = Math.min(ends[at] ?? 0, rest === undefined ? Infinity : (rest.get(partition)?.end ?? 0));
-    const given = rest?.get(partition)?.offset ?? after?.get(partition)?.end ?? lowest;
-    if (rest !== undefined && given < Math.min(end, starts[at] ?? 0))
-      gaps.add(`Partition ${partition} has lost its records before offset ${starts[at]} meanwhile`);
-    return { topic, partition, offset: Math.min(end, Math.max(starts[at] ?? 0, given)), end };
-  });
-  return { ranges, stableEnd: (partition) => stable.get(partition) ?? 0 };
 }
 
 /** Brokers name the aborted transactions only to read_committed consumers, which see nothing after the last stable offset. */

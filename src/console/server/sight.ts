@@ -1,6 +1,8 @@
+import { within } from '../../base/index.ts';
 import { asValue, canBeHidden, missingCoordinators, type Client } from '../../client/index.ts';
 import type { TopicState } from '../../readable-records/index.ts';
 import { stateOf } from './internal-topics.ts';
+import { FIGURE_MS } from './sample.ts';
 
 /** The brokers may log each check as a denial, so its result is kept for this time, ms. */
 const KEPT_MS = 30_000;
@@ -40,7 +42,8 @@ export class Sight {
       const state = stateOf(this.#client, name).catch((error: unknown) => ({ doubt: asValue(error).message }));
       this.#topic = { name, state, atMs };
     }
-    return this.#topic.state;
+    // A broker that has just failed would delay the page.
+    return within(this.#client.clock, FIGURE_MS, this.#topic.state, { doubt: 'its records have not arrived yet' });
   }
 
   /** The user has changed the ACLs. */

@@ -55,7 +55,7 @@ export const Skeleton = (): JSX.Element => (
 );
 
 export function Loaded<T>({
-  from: { data, failure },
+  from: { data, failure, isLate },
   children,
 }: {
   readonly from: Loading<T>;
@@ -65,6 +65,7 @@ export function Loaded<T>({
   return (
     <>
       {failure && <Notice>These data may be outdated. {sentence(failure.message)}</Notice>}
+      {isLate && !failure && <Notice>These data may be outdated. The cluster has not answered yet.</Notice>}
       {children(data)}
     </>
   );

@@ -16,6 +16,9 @@ import { openReset } from './reset.tsx';
 
 const TABS = { lag: 'Lag', members: 'Members', rebalances: 'Rebalances', configs: 'Configs' };
 
+const HiddenOffsets = (): JSX.Element | null =>
+  useGap('topicsGap') ? <li>Its offsets in the topics that you do not see, if it has any</li> : null;
+
 const openDelete = ({ id: group, members, partitions }: Group): void =>
   confirm(
     'Delete group',
@@ -35,6 +38,7 @@ const openDelete = ({ id: group, members, partitions }: Group): void =>
             <code>{topic}</code>
           </li>
         ))}
+        <HiddenOffsets />
       </ul>
     </>,
     async () => {

@@ -45,6 +45,8 @@ export class RecordList {
   #loading: AbortController | undefined;
   /** The ranges whose ends the live tail has reached. */
   #seen: readonly Range[] | undefined;
+  /** By partition, when `#seen` was read. */
+  #stableEnds: Output<'records'>['stableEnds'] = {};
   #incarnation: string | undefined;
   #later = new LaterPasses();
   #tail: AbortSignal | undefined;
@@ -77,12 +79,15 @@ export class RecordList {
           limit = PAGE;
           continue;
         }
-        if (this.#seen === undefined) [this.#seen, this.total] = [step.ranges, offsetsIn(step.ranges)];
+        if (this.#seen === undefined)
+          [this.#seen, this.#stableEnds, this.total] = [step.ranges, step.stableEnds, offsetsIn(step.ranges)];
         [this.rest, this.columns, this.failure] = [step.rest, step.columns, undefined];
         this.#note(step);
         this.#later.note(step);
         if (step.rest.length === 0) this.#searchLater(this.#seen);
-        this.rows = this.#inOrder([...this.rows, ...step.rows]);
+        this.rows = this.#inOrder([
+          ...new Map([...this.rows, ...step.rows].map((row) => [placeOf(row), row])).values(),
+        ]);
         limit -= step.rows.length;
         this.#changed();
       }
@@ -133,7 +138,11 @@ export class RecordList {
     this.#changed();
   }
 
-  async #addNew(after: readonly Range[], signal: AbortSignal): Promise<void> {
+  async #addNew(seen: readonly Range[], signal: AbortSignal): Promise<void> {
+    // The end of a transaction changes whether its records match `is:aborted`, so pending ones are searched again.
+    const after = /is:\W?aborted/i.test(this.#query.search ?? '')
+      ? seen.map((each) => ({ ...each, end: Math.min(each.end, this.#stableEnds[each.partition] ?? each.end) }))
+      : seen;
     const query = { ...this.#query, order: 'newest', limit: TAIL_PAGE } as const;
     const first = await call('records', { ...query, after }, signal);
     if (this.#forgetsOtherTopic(first)) {
@@ -144,17 +153,29 @@ export class RecordList {
     let { rest } = first;
     while (rest.length > 0 && added.length < TAIL_PAGE) {
       const step = await call('records', { ...query, rest }, signal);
+      if (step.incarnation !== first.incarnation) return;
+      this.#note(step);
       added.push(...step.rows);
       rest = step.rest;
     }
     // A partition without a leader is missing for a while, and keeps its place.
-    this.#seen = updated(after, first.ranges);
+    this.#seen = updated(seen, first.ranges);
+    this.#stableEnds = { ...this.#stableEnds, ...first.stableEnds };
+    this.#forgetFrom(first.ranges, seen);
     this.total += offsetsIn(first.ranges);
     this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;
     if (added.length > 0) this.rows = [...this.#inOrder(added), ...this.rows].slice(0, MAX_TAIL_ROWS);
     this.failure = undefined;
     this.#note(first);
     await this.#settle(first.stableEnds, signal);
+  }
+
+  /** Removes what the list has from the start of each range on. Those offsets were read again, or truncated. */
+  #forgetFrom(ranges: readonly Range[], seen: readonly Range[]): void {
+    const starts = new Map(ranges.map(({ partition, offset }) => [partition, offset]));
+    for (const { partition, end } of seen) this.total -= Math.max(0, end - (starts.get(partition) ?? end));
+    const kept = this.rows.filter(({ partition, offset }) => offset < (starts.get(partition) ?? Infinity));
+    if (kept.length < this.rows.length) this.rows = kept;
   }
 
   /** The notes of earlier steps stay, because their records do. */

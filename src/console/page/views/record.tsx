@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Content, Format, RecordDetail, RecordPlace, RecordRow } from '../../api.ts';
-import { useCall } from '../calls.ts';
+import { LIVE_MS, useCall } from '../calls.ts';
 import { bytes, indented, time } from '../format.ts';
 import { Choice, Code, Copy, saveFile } from '../parts/code.tsx';
 import { hasDialog } from '../parts/dialog.tsx';
@@ -76,7 +76,9 @@ export function RecordPanel({
   offset,
   mayProduce,
 }: RecordPlace & { readonly mayProduce: boolean }): JSX.Element {
-  const record = useCall('record', { topic, partition, offset });
+  const [isPending, setPending] = useState(false);
+  const record = useCall('record', { topic, partition, offset }, isPending ? LIVE_MS : undefined);
+  useLayoutEffect(() => setPending(record.data?.state === 'pending'), [record.data?.state]);
   const close = (): void => replaceQuery({ record: undefined });
   useLayoutEffect(() => {
     const pressed = ({ key }: KeyboardEvent): void => void (key === 'Escape' && !hasDialog() && close());

@@ -83,8 +83,7 @@ function Loss({ action, topic, run, children }: LossProps): JSX.Element {
 
 export function openEmpty(topic: string, topicId: string | undefined): void {
   const run = async (): Promise<string> => {
-    await call('emptyTopic', { topic, topicId });
-    recordsChanged();
+    await call('emptyTopic', { topic, topicId }).finally(recordsChanged);
     return `Emptied ${topic}.`;
   };
   openDialog(

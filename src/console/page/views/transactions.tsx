@@ -11,7 +11,7 @@ import { link } from '../route.ts';
 
 const MAX_SHOWN = 50;
 
-const openAbort = (id: string, blocks: Transaction['blocks']): void =>
+const openAbort = (id: string, startMs: number | undefined, blocks: Transaction['blocks']): void =>
   confirm(
     'Abort transaction',
     <>
@@ -28,7 +28,7 @@ const openAbort = (id: string, blocks: Transaction['blocks']): void =>
         ))}
       </ul>
     </>,
-    () => call('abortTransaction', { id }).then(() => `Aborted ${id}.`),
+    () => call('abortTransaction', { id, startMs }).then(() => `Aborted ${id}.`),
   );
 
 export function TransactionsPage(): JSX.Element {
@@ -70,7 +70,12 @@ const Open = ({ id, state, producerId, epoch, startMs, timeoutMs, blocks }: Tran
     title={id}
     aside={
       useAllowed('transaction', id)('abortTransaction') && (
-        <Button kind="danger" label="Abort" disabled={state !== 'Ongoing'} onClick={() => openAbort(id, blocks)} />
+        <Button
+          kind="danger"
+          label="Abort"
+          disabled={state !== 'Ongoing'}
+          onClick={() => openAbort(id, startMs ?? undefined, blocks)}
+        />
       )
     }
   >

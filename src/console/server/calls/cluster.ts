@@ -6,7 +6,7 @@ import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
 import { isDeletingConfig, isInternal, unprotected } from '../internal-topics.ts';
-import { groupsIn } from '../sample.ts';
+import { groupsGapIn, groupsIn } from '../sample.ts';
 import { sumOf } from '../sums.ts';
 import { figuresOf } from './topics.ts';
 
@@ -66,7 +66,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       ],
       isControllerSilent: health.problems.includes(NO_CONTROLLER),
       topicsGap,
-      groupsGap: isError(sample.groups) ? `the groups cannot be listed: ${sample.groups.message}` : groupsGap,
+      groupsGap: isError(sample.groups) ? groupsGapIn(sample) : (groupsGap ?? groupsGapIn(sample)),
       brokers,
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),

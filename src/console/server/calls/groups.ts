@@ -1,4 +1,4 @@
-import { isError, mapInSlices } from '../../../base/index.ts';
+import { isError, mapInSlices, within } from '../../../base/index.ts';
 import {
   byPartition,
   deleteGroups,
@@ -16,6 +16,7 @@ import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
 import { groupOf, groupRow, readGroup } from '../group-kinds.ts';
 import { leftOut, Refusal } from '../refusal.ts';
+import { FIGURE_MS, groupsGapIn } from '../sample.ts';
 import { changed } from './topics.ts';
 
 /** The number of samples in the small plot of a list. */
@@ -49,10 +50,12 @@ export const groupCalls: Handlers<
     }));
   },
 
-  groupsGap: ({ sight }) => sight.groupsGap(),
+  groupsGap: async ({ sight, sampler }) => (await sight.groupsGap()) ?? groupsGapIn(await sampler.current()),
 
   async group({ client, sampler }, input) {
-    const [group] = await Promise.all([readGroup(client, input.text('group')), sampler.current().catch(leftOut)]);
+    // Only the plot needs the sample, which other groups can delay.
+    const sampling = within(client.clock, FIGURE_MS, sampler.current().catch(leftOut), undefined);
+    const [group] = await Promise.all([readGroup(client, input.text('group')), sampling]);
     return { ...groupOf(group), history: sampler.lagHistory(group.groupId) };
   },
 

@@ -8,16 +8,16 @@ import {
   describeTopics,
   emptyTopic,
   isUnderReplicated,
+  partitionName,
   totalLag,
   type Outcome,
 } from '../../../client/index.ts';
-import type { TopicState } from '../../../readable-records/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
 import { groupRow } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
-import { leftOut } from '../refusal.ts';
+import { failureOf, leftOut, Refusal } from '../refusal.ts';
 import { FIGURE_MS, groupsIn, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
 import type { Session } from '../session.ts';
@@ -25,6 +25,8 @@ import { sumOf } from '../sums.ts';
 import { withTiers } from '../tiers.ts';
 
 const INT16_MAX = 2 ** 15 - 1;
+/** A leader that does not answer delays the page of its topic by this time. */
+const SIZES_MS = 2 * FIGURE_MS;
 
 export function* figuresOf(sample: Sample, sampler: Sampler): Work<TopicFigures[]> {
   const lags = new Map<string, number | null>();
@@ -87,11 +89,11 @@ export const topicCalls: Handlers<
 
   async topic({ client, sight }, input) {
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
-    const directories = await describeLogDirs(client, described[0]?.partitions).catch(leftOut);
+    const partitions = described.flatMap((each) => each.partitions).filter(({ leader }) => leader >= 0);
+    const sizing = describeLogDirs(client, partitions, [...new Set(partitions.map(({ leader }) => leader))]);
+    const directories = await within(client.clock, SIZES_MS, sizing.catch(leftOut), undefined);
     const [topic] = await measureTopics(client, described, directories);
-    // A broker that has just failed would delay the page.
-    const late: TopicState = { doubt: 'its records have not arrived yet' };
-    const { contents, doubt = null } = await within(client.clock, FIGURE_MS, sight.stateOf(input.text('topic')), late);
+    const { contents, doubt = null } = await sight.stateOf(input.text('topic'));
     return {
       id: topic?.id ?? '',
       isInternal: described.some(isInternal) || contents !== undefined,
@@ -129,11 +131,19 @@ export const topicCalls: Handlers<
     return changed(session, await createPartitions(session.actionClient, [topic]));
   },
 
-  emptyTopic: async (session, input) =>
-    changed(
-      session,
-      await emptyTopic(session.actionClient, await deletable(session, input), { topicId: input.topicId() }),
-    ),
+  async emptyTopic(session, input) {
+    const name = await deletable(session, input);
+    const [topic] = allSucceeded(await describeTopics(session.actionClient, [name]));
+    const offline = topic?.partitions.find(({ leader }) => leader < 0);
+    if (offline !== undefined)
+      throw new Refusal('gone', `nothing was deleted, because ${partitionName(offline)} has no leader`);
+    const outcomes = await emptyTopic(session.actionClient, name, { topicId: input.topicId() });
+    const errors = outcomes.flatMap(({ error }) => error ?? []);
+    if (errors[0] === undefined || errors.length === outcomes.length) return changed(session, outcomes);
+    session.sampler.outdate();
+    const { kind, message } = failureOf(errors[0]);
+    throw new Refusal(kind, `emptied ${outcomes.length - errors.length} of ${outcomes.length} partitions; ${message}`);
+  },
 
   async deleteTopic(session, input) {
     const id = input.topicId();

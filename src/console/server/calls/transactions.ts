@@ -15,9 +15,9 @@ const OFFSETS_MS = 1_000;
 
 export const transactionCalls: Handlers<'transactions' | 'transactionsGap' | 'abortTransaction'> = {
   async transactions({ client, sampler }) {
-    const { transactions: open, errors } = await allTransactions(client, 'open');
-    // Otherwise a coordinator that does not answer would look like one without open transactions.
-    for (const error of errors) if (failureOf(error).kind === 'gone') throw error;
+    const { transactions: open, errors, gap } = await allTransactions(client, 'open');
+    // Otherwise a coordinator that does not answer would look like one without open transactions. `transactionsGap` reports the gap.
+    for (const error of errors) if (error !== gap && failureOf(error).kind === 'gone') throw error;
     if (open.length === 0) return [];
     const partitions = [
       ...new Map(open.flatMap((each) => each.partitions).map((each) => [partitionName(each), each])).values(),
@@ -48,7 +48,7 @@ export const transactionCalls: Handlers<'transactions' | 'transactionsGap' | 'ab
   transactionsGap: ({ sight }) => sight.transactionsGap(),
 
   async abortTransaction({ actionClient: client }, input) {
-    await abortTransaction(client, input.text('id'));
+    await abortTransaction(client, input.text('id'), { startTimeMs: input.optionalWhole('startMs') });
     return null;
   },
 };

@@ -1,0 +1,98 @@
+/** The console while the cluster changes or has a failure. */
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { Kafka, logLevel } from 'kafkajs';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { ErrorCode } from '../../src/wire/index.ts';
+import { ElectLeaders } from '../../src/wire/messages/index.ts';
+import { broker, client } from '../kit/broker.ts';
+import { consoleFor } from '../kit/console.ts';
+
+jest.setTimeout(120_000);
+
+let cluster: TestCluster | undefined;
+afterEach(() => cluster?.stop());
+
+const QUERY = { topic: 'orders', order: 'oldest', limit: 50 } as const;
+const LEADERLESS = { api: 'Metadata', partition: 1, error: 'LEADER_NOT_AVAILABLE' } as const;
+
+async function withTwoPartitions() {
+  const kafka = await broker({ topics: [{ name: 'orders', partitions: 2 }] });
+  for (const partition of [0, 1]) await kafka.produce('orders', { partition, value: 'tea' });
+  return { kafka, ...(await consoleFor(kafka.bootstrapServers)) };
+}
+
+test('Abort refuses a later transaction than the one that the user saw', async () => {
+  const { kafka, call } = await withTwoPartitions();
+  const stock = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
+  const producer = stock.producer({ transactionalId: 'pay' });
+  await producer.connect();
+  const begin = async () => {
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: 'orders', messages: [{ value: 'coffee' }] });
+    const [seen] = await call('transactions', {});
+    return { transaction, abort: () => call('abortTransaction', { id: 'pay', startMs: seen?.startMs ?? undefined }) };
+  };
+  const first = await begin();
+  await first.transaction.commit();
+  const second = await begin();
+  await producer.disconnect();
+  await expect(first.abort()).rejects.toThrow('pay has begun another one');
+  await expect(second.abort()).resolves.toBeNull();
+});
+
+test('Empty deletes nothing while a partition has no leader', async () => {
+  const { kafka, call } = await withTwoPartitions();
+  kafka.addFault({ ...LEADERLESS, topic: 'orders' });
+  await expect(call('emptyTopic', { topic: 'orders' })).rejects.toThrow('orders-1 has no leader');
+  expect(await kafka.records('orders')).toHaveLength(2);
+});
+
+test('Empty says if it has deleted a part', async () => {
+  const { kafka, call } = await withTwoPartitions();
+  kafka.addFault({ api: 'DeleteRecords', partition: 1, error: 'UNKNOWN_SERVER_ERROR' });
+  await expect(call('emptyTopic', { topic: 'orders' })).rejects.toThrow('emptied 1 of 2 partitions; orders-1');
+});
+
+test('the list of groups is incomplete while a coordinator is not available', async () => {
+  const { kafka, call } = await withTwoPartitions();
+  kafka.addFault({ api: 'ListGroups', answer: { errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, groups: [] } });
+  expect(await call('groupsGap', {})).toContain('groups can be missing');
+});
+
+test('the page of a topic needs only its leaders', async () => {
+  cluster = await startCluster({ brokers: 2, topics: ['orders'] });
+  const { call } = await consoleFor(cluster.bootstrapServers);
+  const fault = cluster.addFault({ api: 'DescribeLogDirs', delay: '1 ms' });
+  await call('topic', { topic: 'orders' });
+  expect(fault.count).toBe(1);
+});
+
+test('Live names records that were deleted before it read them', async () => {
+  const { kafka, call } = await withTwoPartitions();
+  const { ranges: after } = await call('records', QUERY);
+  await kafka.produce('orders', { partition: 1, value: 'unseen' });
+  await call('emptyTopic', { topic: 'orders' });
+  const { gaps } = await call('records', { ...QUERY, after });
+  expect(gaps).toEqual(['Partition 1 has lost its records before offset 2 meanwhile']);
+});
+
+test.each([
+  ['an unclean', ['Partition 0 has lost its records from offset 1 on meanwhile'], 1],
+  ['a clean', [], 2],
+])('Live and Export continue after %s election with the gaps %j', async (_, gaps, count) => {
+  cluster = await startCluster({ brokers: 2, records: { orders: ['kept'] } });
+  const { call } = await consoleFor(cluster.bootstrapServers);
+  const [next, former] = [cluster.brokers[0]!, cluster.brokers[1]!];
+  await next.stop();
+  await cluster.produce('orders', 'at risk');
+  const { ranges } = await call('records', QUERY);
+  if (gaps.length > 0) await former.stop();
+  await next.restart();
+  if (gaps.length === 0) await cluster.waitForReplicas().then(() => former.stop());
+  const topicPartitions = [{ topic: 'orders', partitions: [0] }];
+  await (await client(next)).request(ElectLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: 30_000 });
+  await cluster.produce('orders', 'new');
+  const live = await call('records', { ...QUERY, after: ranges });
+  expect(live).toMatchObject({ gaps, rows: [{ value: { text: 'new' } }] });
+  expect(await call('exportRecords', { topic: 'orders', rest: ranges })).toMatchObject({ gaps, count });
+});
