@@ -185,8 +185,7 @@ export class PartitionLeader implements Replica {
 
   /** Takes over changed metadata: another ISR or assignment, or a higher epoch in which this broker stays leader. */
   update(partition: Partition): void {
-    const isNewEpoch = partition.leaderEpoch > this.#leaderEpoch;
-    if (isNewEpoch) {
+    if (partition.leaderEpoch > this.#leaderEpoch) {
       this.#leaderEpoch = partition.leaderEpoch;
       this.#epochStartOffset = this.log.logEndOffset;
       this.log.assignEpoch(partition.leaderEpoch);
@@ -199,8 +198,8 @@ export class PartitionLeader implements Replica {
     this.#setReplicas(partition);
     this.#advance();
     this.#deleting?.reached(this.lowWatermark, ErrorCode.NONE);
-    // Waiting Fetch requests with the earlier leader epoch end with an error.
-    if (isNewEpoch) this.#advanced.notify();
+    // Waiting Fetch requests with the earlier leader epoch end with an error. A new member of the ISR can be closer to a consumer.
+    this.#advanced.notify();
     this.#appended?.notify();
   }
 

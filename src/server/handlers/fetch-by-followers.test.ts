@@ -295,6 +295,15 @@ describe('Fetch by a consumer with a rack (KIP-392)', () => {
     expect(await preferred('c', 1)).toBe(3);
   });
 
+  test('is sent there while it waits, when that replica joins the ISR', async () => {
+    const stage = new Stage(new LeaderFixture(partitionOf({ replicas: [1, 2], isr: [1] })), image);
+    const waiting = stage.fetch({ rackId: 'b', maxWaitMs: 60_000 }, { fetchOffset: 0 });
+    await stage.follow(2, { fetchOffset: 0 });
+    stage.fixture.leader.update(partitionOf({ replicas: [1, 2], partitionEpoch: 9 }));
+    stage.fixture.endTurn();
+    expect((await waiting).responses[0]?.partitions[0]?.preferredReadReplica).toBe(2);
+  });
+
   test('reads from the leader if that is in its rack, or no replica there has the record', async () => {
     expect(await preferred('a', 0)).toBeUndefined();
     expect(await preferred('c', 2)).toBeUndefined();
