@@ -34,7 +34,8 @@ interface ReadyRequest {
   readonly change: ChangeReply | undefined;
   /** Undefined if no quota applies to the request. */
   readonly quotas: RequestQuotas | undefined;
-  readonly requestBytes: number;
+  /** The throttle time for `producer_byte_rate`. */
+  readonly forWritesMs: number;
 }
 
 /**
@@ -152,9 +153,9 @@ export class Pipeline {
     if (quotas !== undefined && returnsRecords(header.apiKey))
       context = { ...context, maxReplyBytes: Math.min(context.maxReplyBytes, quotas.fetchBytes(context)) };
     const timing = this.#metrics?.begin(route, { version: header.apiVersion, bytes: frame.length, arrivedMs });
-    const requestBytes = frame.length;
+    const forWritesMs = quotas?.received(header.apiKey, context, frame.length) ?? 0;
     const answer = (prepared: unknown): Reply =>
-      this.#answer({ route, request, prepared, context, header, timing, change, quotas, requestBytes });
+      this.#answer({ route, request, prepared, context, header, timing, change, quotas, forWritesMs });
     const startMs = quotas === undefined ? 0 : this.#clock.elapsed();
     const preparation = route.preparation(request, context);
     if (quotas !== undefined) connection.slicedMs += this.#clock.elapsed() - startMs;
@@ -224,14 +225,14 @@ export class Pipeline {
     reply: object | undefined,
     encoder?: Pick<Codec, 'encode'>,
   ): readonly Chunk[] {
-    const { quotas, route, request, context, requestBytes, header, timing } = ready;
+    const { quotas, route, request, context, forWritesMs, header, timing } = ready;
     const busyMs = handlerMs + context.connection.slicedMs;
     context.connection.slicedMs = 0;
     const encode = (given: object): readonly Chunk[] =>
       encodeResponseFrame(route.response, header.apiVersion, header.correlationId, given as Input<Message>, encoder);
     try {
       if (quotas === undefined) return reply === undefined ? nothing : encode(reply);
-      return quotas.answer({ apiKey: header.apiKey, request, context, requestBytes, busyMs }, reply, encode);
+      return quotas.answer({ apiKey: header.apiKey, request, context, forWritesMs, busyMs }, reply, encode);
     } catch (error) {
       throw this.#failed(error, route, context, header);
     } finally {

@@ -29,6 +29,15 @@ describe('a client above its quota', () => {
     expect(performance.now() - startMs).toBeGreaterThan(50);
   });
 
+  test('of bytes produced gets no pipelined request handled during the throttle time', async () => {
+    const started = await broker({ topics: ['orders'] });
+    const wire = await client(started);
+    await produceTo(wire, 'orders', batchOf(['before the quota']));
+    await limit(wire, 'producer_byte_rate', 1);
+    await Promise.race(Array.from({ length: 5 }, () => produceTo(wire, 'orders', batchOf(['x'.repeat(1_000)]))));
+    expect(await started.records('orders')).toHaveLength(2);
+  });
+
   test('of bytes fetched gets a response without records and a throttle time; these records do not count', async () => {
     const wire = await client(await broker());
     await createTopic(wire, 'orders');

@@ -21,7 +21,8 @@ export interface ServedRequest {
   readonly apiKey: number;
   readonly request: unknown;
   readonly context: RequestContext;
-  readonly requestBytes: number;
+  /** The result of `received`. */
+  readonly forWritesMs: number;
   /** Time that the handler used, ms. */
   readonly busyMs: number;
 }
@@ -60,6 +61,17 @@ export class RequestQuotas {
     return this.#rates.burst('consumer_byte_rate', quotaClientOf(context));
   }
 
+  /**
+   * Counts the bytes of a Produce request, and returns its throttle time, ms. Pauses the connection at once: pipelined requests would
+   * otherwise add up to a pause above the client's timeout.
+   */
+  received(apiKey: number, context: RequestContext, bytes: number): number {
+    if (apiKey !== PRODUCE) return 0;
+    const pauseMs = this.#rates.record('producer_byte_rate', quotaClientOf(context), bytes, this.#clock.elapsed());
+    if (pauseMs > 0) context.connection.mute(pauseMs);
+    return pauseMs;
+  }
+
   /** Encodes the response with the throttle time of the client. `reply` is undefined if the request has no response. */
   answer(
     served: ServedRequest,
@@ -67,13 +79,12 @@ export class RequestQuotas {
     encode: (reply: object) => readonly Chunk[],
   ): readonly Chunk[] {
     const now = this.#clock.elapsed();
-    const { apiKey, context, requestBytes, busyMs } = served;
+    const { apiKey, context, forWritesMs, busyMs } = served;
     const client = quotaClientOf(context);
     // The response may have a throttle time already, because the controller enforces a quota of its own.
     const forMutationsMs = (reply as { readonly throttleTimeMs?: number } | undefined)?.throttleTimeMs ?? 0;
     const forTimeMs = reply === undefined ? 0 : this.#rates.record('request_percentage', client, busyMs / 10, now);
     let chunks = reply === undefined ? [] : encode(reply);
-    const forWritesMs = apiKey === PRODUCE ? this.#rates.record('producer_byte_rate', client, requestBytes, now) : 0;
     const fetched = returnsRecords(apiKey) ? chunks.reduce((sum, { length }) => sum + length, 0) : 0;
     const forReadsMs = returnsRecords(apiKey) ? this.#rates.record('consumer_byte_rate', client, fetched, now) : 0;
     const pauseMs = Math.max(forMutationsMs, forTimeMs, forWritesMs, forReadsMs);
