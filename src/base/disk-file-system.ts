@@ -5,7 +5,7 @@ import { lockDirectory } from './directory-lock.ts';
 import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
 import { countRead } from './heavy-reading.ts';
 import { Slots } from './slots.ts';
-import { Vmstat } from './vmstat.ts';
+import { Writeback } from './writeback.ts';
 
 function attempt<T>(operation: string, path: string, action: () => T): T {
   try {
@@ -36,7 +36,7 @@ function asFileError(operation: string, path: string, cause: unknown): FileError
 /** Maximum number of buffers in one writev (IOV_MAX on Linux). */
 const MAX_BUFFERS = 1024;
 
-const vmstat = new Vmstat(systemClock);
+const writeback = new Writeback(systemClock);
 
 /** Number of asynchronous writes in progress by file, see `DiskFile.#identity`. */
 const writing = new Map<string, number>();
@@ -279,8 +279,8 @@ function infoOf(stat: fs.Stats | undefined): FileInfo | undefined {
 }
 
 export const diskFileSystem: FileSystem = {
-  isWritingBack: () => vmstat.isWritingBack(),
-  eviction: () => vmstat.eviction(),
+  isWritingBack: () => writeback.isActive(),
+  isBusy: () => writeback.isRecent(),
   open: (path, options) =>
     new DiskFile(
       path,

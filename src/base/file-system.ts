@@ -76,14 +76,6 @@ export interface DirectoryLock {
   release(): void;
 }
 
-/** Figures of the whole operating system. */
-export interface Eviction {
-  /** Removed from the page cache since the boot. */
-  readonly evictedBytes: number;
-  /** The part of the page cache that takes new pages, and from which the oldest are evicted. */
-  readonly inactiveBytes: number;
-}
-
 /**
  * The only access to disks. Paths are absolute or relative to the working directory. Every method throws (or rejects with) FileError.
  * A method whose name ends in `Later` does not block the event loop.
@@ -94,7 +86,8 @@ export interface FileSystem {
    * block; at other times, a slow write probably has another cause. Undefined if this is not known.
    */
   isWritingBack(): boolean | undefined;
-  eviction?(): Eviction | undefined;
+  /** Whether a read from the disk may have to wait for writeback, or for the flush after it. */
+  isBusy?(): boolean;
   /** Whether a write would wait now. Only a simulated disk knows this in advance. */
   isKnownSlow?(): boolean;
   /** Opens a file for reading and writing; `isReadOnly` needs no right to write. Without `create`, a missing file is ENOENT. */

@@ -18,7 +18,7 @@ export class FileSystemFigures {
 export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSystemFigures): FileSystem {
   return {
     isWritingBack: () => fs.isWritingBack(),
-    eviction: () => fs.eviction?.(),
+    isBusy: () => fs.isBusy?.() === true,
     isKnownSlow: () => fs.isKnownSlow?.() === true,
     open: (path, options) => new MeasuredFile(fs.open(path, options), clock, figures),
     openLater: async (path, options) => new MeasuredFile(await fs.openLater(path, options), clock, figures),

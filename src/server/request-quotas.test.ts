@@ -30,12 +30,13 @@ describe('a client above its quota', () => {
   });
 
   test('of bytes produced gets no pipelined request handled during the throttle time', async () => {
-    const started = await broker({ topics: ['orders'] });
+    // The response waits for the sync, as it would for followers.
+    const started = await broker({ topics: ['orders'], config: { 'log.flush.interval.messages': 1 } });
     const wire = await client(started);
-    await produceTo(wire, 'orders', batchOf(['before the quota']));
+    for (let i = 0; i < 100; i++) await produceTo(wire, 'orders', batchOf(['before the quota']));
     await limit(wire, 'producer_byte_rate', 1);
     await Promise.race(Array.from({ length: 5 }, () => produceTo(wire, 'orders', batchOf(['x'.repeat(1_000)]))));
-    expect(await started.records('orders')).toHaveLength(2);
+    expect(await started.records('orders')).toHaveLength(101);
   });
 
   test('of bytes fetched gets a response without records and a throttle time; these records do not count', async () => {

@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { FileError } from '../base/index.ts';
+import { FileError, SimulatedClock } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { scanBatches } from '../wire/records/index.ts';
 import { append, LogFixture, read, values } from './log-fixture.ts';
@@ -216,24 +216,20 @@ describe('reads of data outside of the page cache', () => {
   });
 
   test.each([
-    ['include written data after the page cache has shrunk', 1, 1, false],
-    ['include written data after other programs have filled the page cache', 600, 1_000, false],
-    ['exclude written data after a few evictions', 10, 1_000, true],
-    ['exclude written data in a small page cache without evictions', 0, 1, true],
-  ])('%s', async (_, evictedMb, inactiveMb, isWarm) => {
+    ['include idle data during writeback', 4_000, true, false],
+    ['exclude recent data during writeback', 999, true, true],
+    ['exclude idle data without writeback', 4_000, false, true],
+  ])('%s', async (_, idleMs, isBusy, isWarm) => {
     const { fs, kit, log } = coldLog();
-    const eviction = { evictedBytes: 1e12, inactiveBytes: inactiveMb * 1e6 };
-    Object.assign(fs, { eviction: () => eviction });
     for (let i = 400; i < 800; i++) append(log, kit.batch([`${i} ${'x'.repeat(2000)}`]));
     kit.endTurn();
-    eviction.evictedBytes += evictedMb * 1e6;
+    kit.clock.advance(idleMs);
+    Object.assign(fs, { isBusy: () => isBusy });
     await log.planPreparation(450, 400_000);
     const plan = planned(log, 450, 400_000);
     expect(isInPageCache(plan)).toBe(isWarm);
     expect(firstValue(await log.readLater(plan))).toBe('450');
-    append(log, kit.batch(['new']));
-    kit.endTurn();
-    expect(isInPageCache(planned(log, 800, 10_000))).toBe(true);
+    expect(isInPageCache(plan)).toBe(true);
   });
 
   test('rebuild a missing index while planning', async () => {
@@ -308,7 +304,7 @@ describe('the estimate of the page cache', () => {
   const MIB = 1 << 20;
 
   test('contains the pieces that were written or read last', () => {
-    const cache = new PageCache({}, 256 * MIB);
+    const cache = new PageCache(new SimulatedClock(), new WatchedFileSystem(), 256 * MIB);
     const [file, other] = [cache.pieces(), cache.pieces()];
     file.read(10 * MIB, MIB);
     expect([file.has(10 * MIB, MIB), file.has(9 * MIB, 2 * MIB), file.has(11 * MIB, 1)]).toEqual([true, false, false]);
@@ -319,7 +315,7 @@ describe('the estimate of the page cache', () => {
   });
 
   test('keeps pieces that are read repeatedly, without removing others', () => {
-    const cache = new PageCache({}, 256 * MIB);
+    const cache = new PageCache(new SimulatedClock(), new WatchedFileSystem(), 256 * MIB);
     const [file, other] = [cache.pieces(), cache.pieces()];
     file.read(0, MIB);
     for (let i = 0; i < 1000; i++) other.read(0, MIB);

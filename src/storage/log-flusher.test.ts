@@ -15,7 +15,7 @@ class Disk {
     [];
   readonly synced: string[] = [];
   readonly failures: unknown[] = [];
-  readonly #cache = new PageCache({});
+  readonly #cache = new PageCache(new SimulatedClock(), new MemoryFileSystem());
 
   log(): { readonly flusher: LogFlusher; readonly roll: (name: string) => void } {
     const segments: Segment[] = [];

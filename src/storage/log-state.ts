@@ -94,7 +94,7 @@ export class LogState {
       entries: new FolderEntries(options),
       steps,
       scans: new LongScans(clock, { isUnavailable, truncations, logger, onFailed }),
-      pageCache: options.pageCache ?? new PageCache(fs),
+      pageCache: options.pageCache ?? new PageCache(clock, fs),
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
     this.mayHaveUnsyncedTruncation =

@@ -55,7 +55,7 @@ export class LogOpener {
   constructor(options: LogOpenerOptions) {
     this.#options = options;
     this.#prefix = join(options.path, sep);
-    this.#pageCache = new PageCache(options.fs);
+    this.#pageCache = new PageCache(options.clock, options.fs);
     this.#writeScheduler = new WriteScheduler(options.clock, options.fs);
   }
 

@@ -1,7 +1,9 @@
-import { Slots, systemMemoryBytes, type FileSystem } from '../../base/index.ts';
+import { Slots, systemMemoryBytes, type Clock, type FileSystem } from '../../base/index.ts';
 
 /** Number of the most recently read or written bytes that are assumed to be in the operating system's page cache. */
 const WARM_BYTES = Math.max(256 * 1024 * 1024, systemMemoryBytes() / 8);
+/** A piece is recent for one to three periods after its use, so that reads at the end of a log do not queue behind slow ones. */
+const PERIOD_MS = 1_000;
 /** Approximate size of the operating system's read-ahead. */
 const PIECE_BYTES = 128 * 1024;
 /** Maximum number of concurrent slow reads: writes and syncs use the same thread pool. */
@@ -20,16 +22,20 @@ export class PageCache {
    * loaded.
    */
   #movedBytes: number;
-  /** Pieces whose last use was not later may have been evicted. */
-  #coldUpTo = 0;
-  #evictedBytes: number | undefined;
-  readonly #fs: Pick<FileSystem, 'eviction'>;
+  /** `#movedBytes` before the current period. */
+  #beforePeriod = 0;
+  /** Pieces with a later use are recent. */
+  #beforeRecent = 0;
+  #periodStartMs = -Infinity;
+  readonly #clock: Clock;
+  readonly #fs: FileSystem;
   readonly #warmBytes: number;
   readonly #slowReads = new Slots(MOST_SLOW_READS);
   readonly #backgroundSyncs = new Slots(1);
   readonly #smallWrites = new Slots(2);
 
-  constructor(fs: Pick<FileSystem, 'eviction'>, warmBytes = WARM_BYTES) {
+  constructor(clock: Clock, fs: FileSystem, warmBytes = WARM_BYTES) {
+    this.#clock = clock;
     this.#fs = fs;
     this.#movedBytes = this.#warmBytes = warmBytes;
   }
@@ -47,20 +53,21 @@ export class PageCache {
     this.#movedBytes += bytes;
   }
 
+  /** The system can evict any idle page. Reading it again takes milliseconds, but seconds during writeback. */
   isWarm(movedBytes: number): boolean {
-    return movedBytes > Math.max(this.#coldUpTo, this.#movedBytes - this.#warmBytes);
+    if (movedBytes <= this.#movedBytes - this.#warmBytes) return false;
+    return movedBytes > this.#beforeRecent || this.#fs.isBusy?.() !== true;
   }
 
-  /** Other programs can fill the page cache or take its memory, and a virtual machine can return memory to its host. */
-  checkEviction(): void {
-    const eviction = this.#fs.eviction?.();
-    if (eviction === undefined) return;
-    const bytes = eviction.evictedBytes - (this.#evictedBytes ?? eviction.evictedBytes);
-    this.#evictedBytes = eviction.evictedBytes;
-    if (bytes <= 0) return;
-    this.#movedBytes += bytes;
-    // Half, because the order of evictions is only roughly that of use.
-    this.#coldUpTo = Math.max(this.#coldUpTo, this.#movedBytes - Math.max(PIECE_BYTES, eviction.inactiveBytes / 2));
+  /** Must precede each use or check of pieces. */
+  updatePeriod(): void {
+    const now = this.#clock.elapsed();
+    const periods = (now - this.#periodStartMs) / PERIOD_MS;
+    if (periods < 1) return;
+    this.#periodStartMs = now;
+    this.#beforeRecent = periods < 2 ? this.#beforePeriod : this.#movedBytes;
+    // Repeated reads move no bytes, but need a later time too.
+    this.#beforePeriod = this.#movedBytes++;
   }
 
   /** Runs reads that may wait for the disk, with limited concurrency. */
@@ -96,7 +103,7 @@ export class CachedPieces {
 
   written(position: number, bytes: number): void {
     if (bytes === 0) return;
-    this.#cache.checkEviction();
+    this.#cache.updatePeriod();
     this.#cache.moved(bytes);
     const last = pieceAt(position + bytes - 1);
     const times = this.#roomFor(last);
@@ -107,6 +114,7 @@ export class CachedPieces {
 
   read(position: number, bytes: number): void {
     if (bytes === 0) return;
+    this.#cache.updatePeriod();
     const end = position + bytes;
     const first = pieceAt(position);
     const last = pieceAt(end - 1);
@@ -135,7 +143,7 @@ export class CachedPieces {
 
   /** Whether everything before `end` is probably in the page cache. Also false if that would require checking each piece. */
   hasAllUpTo(end: number): boolean {
-    this.#cache.checkEviction();
+    this.#cache.updatePeriod();
     return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince);
   }
 
