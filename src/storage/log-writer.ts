@@ -102,9 +102,13 @@ export class LogWriter {
 
   /** Whether batches wait for the thread pool. */
   get isBehind(): boolean {
-    return (
-      this.#writing !== undefined || (this.#queue.length > 0 && this.#options.scheduler.isLater(this.#queuedBytes))
-    );
+    return this.#writing !== undefined || (this.#queue.length > 0 && this.#isLater);
+  }
+
+  /** A write first reads the last page of its file if the system has evicted it. */
+  get #isLater(): boolean {
+    const needsRead = this.#fileEnd > 0 && !this.#active.isWarm(this.#fileEnd - 1, 1);
+    return this.#options.scheduler.isLater(this.#queuedBytes, needsRead);
   }
 
   /** Whether `writeAll` or a roll may wait for the disk: for earlier writes, or for the syncs that hold them. */
@@ -144,10 +148,9 @@ export class LogWriter {
   /** Writes queued batches: synchronously, or in the thread pool if the disk is slow. */
   write(): void {
     if (this.#queue.length === 0 || this.#isStopped) return;
-    const { scheduler, steps } = this.#options;
     // The end of the steps or of the running write calls this again.
-    if (steps.released !== undefined || this.#writing !== undefined) return;
-    if (!scheduler.isLater(this.#queuedBytes)) this.writeNow();
+    if (this.#options.steps.released !== undefined || this.#writing !== undefined) return;
+    if (!this.#isLater) this.writeNow();
     else if (!this.#isWaitingForSlot) void this.#writeLater();
   }
 

@@ -328,6 +328,23 @@ describe('a log on a busy disk', () => {
   });
 });
 
+test.each([
+  [4_000, true, 'the thread pool'],
+  [500, true, 'the event loop'],
+  [4_000, false, 'the event loop'],
+])('after %i idle ms, with writeback %s, %s appends to a log', async (idleMs, isBusy, writer) => {
+  const kit = new LogFixture(Object.assign(new MemoryFileSystem(), { isBusy: () => isBusy }));
+  const log = kit.open();
+  append(log, kit.batch(['a']));
+  kit.endTurn();
+  kit.clock.advance(idleMs);
+  append(log, kit.batch(['b']));
+  kit.endTurn();
+  expect(log.writtenEndOffset === 2 ? 'the event loop' : 'the thread pool').toBe(writer);
+  await later();
+  expect(values(read(log))).toEqual(['a', 'b']);
+});
+
 describe('the write scheduler', () => {
   const clock = new SimulatedClock();
   let isWritingBack: boolean | undefined;

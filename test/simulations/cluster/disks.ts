@@ -46,6 +46,7 @@ export class Disks {
     if (random === undefined) return;
     const phases = Array.from({ length: PHASES }, () => random.chance(BUSY_PERCENT));
     fs.isKnownSlow = () => phases[Math.floor(clock.elapsed() / PHASE_MS) % PHASES] === true;
+    Object.assign(fs, { isBusy: () => fs.isKnownSlow() });
     fs.busy = () => sleep(clock, random.below(WRITE_MS[random.chance(5) ? 1 : 0]));
   }
 
