@@ -256,6 +256,23 @@ describe('reads of data outside of the page cache', () => {
     expect(fs.mostReadsUnderWay).toBe(2);
   });
 
+  test('do not delay reads of data that is only idle', async () => {
+    const { fs, kit, log } = coldLog();
+    append(log, kit.batch(['idle']));
+    kit.endTurn();
+    kit.clock.advance(4_000);
+    Object.assign(fs, { isBusy: () => true });
+    await Promise.all([stuckRead(log, fs), stuckRead(log, fs)]);
+    fs.hold = undefined;
+    expect(firstValue(await log.readLater(planned(log, 400, 1_000)))).toBe('idle');
+  });
+
+  test('are not needed for a partition that gets no room in a response', () => {
+    const { fs, log } = coldLog();
+    expect(log.plan({ from: 30, maxBytes: 0, upTo: Infinity, minOneBatch: false })).toMatchObject({ sizeInBytes: 0 });
+    expect(fs.reads).toEqual([]);
+  });
+
   /** Starts a read that waits for the disk. */
   async function stuckRead(log: PartitionLog, fs: WatchedFileSystem) {
     const plan = planned(log, 30, 50_000);

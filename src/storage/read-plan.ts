@@ -72,7 +72,7 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
   let endOffset = from;
   for (let index = floorSegment(segments, from); index < segments.length; index++) {
     const segment = segments[index] as Segment;
-    if (Math.max(from, segment.baseOffset) >= limit) break;
+    if (Math.max(from, segment.baseOffset) >= limit || (maxBytes === 0 && !minOneBatch)) break;
     const end = endOfReadable(view, index, limit);
     const position = segment.positionOf(from, end);
     const nextOffset = segments[index + 1]?.baseOffset;

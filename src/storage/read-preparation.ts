@@ -123,7 +123,6 @@ async function load(segments: readonly Segment[], first: SegmentRange): Promise<
 /** @throws FileError */
 async function loadSegment({ segment, from, bytes }: SegmentRange): Promise<void> {
   await segment.indexes.loadOffsetsLater();
-  for (const place of headerPositions(segment, from, bytes) ?? []) {
-    if (!segment.isWarm(place, 1)) await warm(place, (target, position) => segment.readLater(target, position));
-  }
+  const cold = (headerPositions(segment, from, bytes) ?? []).filter((place) => !segment.isWarm(place, 1));
+  await warm(cold, (target, position) => segment.readLater(target, position));
 }

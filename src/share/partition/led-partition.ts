@@ -10,7 +10,7 @@ import type { Persister } from '../state/persister.ts';
 import { UNSET } from '../state/state-requests.ts';
 import type { AcquiredRange, Demand } from './acquiring.ts';
 import { withoutLostRecords } from './lost-records.ts';
-import { abortedBatches, batchesIn, bytesOf, planRead, type ReadRange } from './reading.ts';
+import { abortedBatches, batchesIn, bytesOf, planRead, readPreparation, type ReadRange } from './reading.ts';
 import {
   clientFailure,
   SharePartition,
@@ -293,7 +293,7 @@ export class LedPartition {
     const { log } = this.leader;
     const later = { ...range, maxBytes: Math.min(range.maxBytes, maxReadAheadBytes) };
     if (range.from < log.localStartOffset) return this.#readRemote(later);
-    const preparation = log.planPreparation(range.from, range.maxBytes, range.isolation === 'read committed');
+    const preparation = readPreparation(log, range);
     if (preparation !== undefined) return this.#readLater(later, preparation);
     const plan = planRead(this.leader, range);
     if (plan.kind === 'refused') return plan.errorCode;
@@ -307,7 +307,7 @@ export class LedPartition {
   }
 
   /** Reads without blocking the event loop. Other requests wait, because they would read the same records. */
-  #readLater(range: ReadRange, preparation: Promise<void> | undefined): Buffer {
+  #readLater(range: ReadRange, preparation: Promise<unknown> | undefined): Buffer {
     let isOutdated = (): boolean => false;
     const read = async (): Promise<Buffer | number> => {
       await preparation;

@@ -21,6 +21,14 @@ export interface ReadBatch extends OffsetRange {
   readonly transactionProducerId: number;
 }
 
+/** Undefined if `planRead` need not wait for the disk. */
+export function readPreparation(log: PartitionLog, range: ReadRange): Promise<unknown> | undefined {
+  const { from, lastWantedOffset, maxBytes, isolation } = range;
+  const first = log.planPreparation(from, maxBytes, isolation === 'read committed');
+  const last = log.planPreparation(lastWantedOffset, 1);
+  return (first ?? last) && Promise.all([first, last]);
+}
+
 /** Plans no more than the batches up to the one with the last wanted offset: clients allow 50 MB and take 500 records. */
 export function planRead(leader: PartitionLeader, range: ReadRange): ReadPlan | ReadRefused {
   const { from, lastWantedOffset, maxBytes, minOneBatch, isolation } = range;

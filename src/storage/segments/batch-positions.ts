@@ -81,6 +81,8 @@ export class BatchPositions {
   headerPositions(offset: number, bytes: number, index: OffsetIndex): readonly number[] {
     const before = (entries: number): number => (entries === 0 ? 0 : index.positionAt(entries - 1));
     const start = this.#hint?.offset === offset ? this.#hint.position : before(index.floor(offset));
-    return [start, Math.max(start, before(index.floorOfPosition(start + bytes)))];
+    // With large batches, the index has the exact position, which is far from the entry before it.
+    const first = index.positionOf(offset) ?? start;
+    return [start, first, Math.max(first, before(index.floorOfPosition(first + bytes)))];
   }
 }

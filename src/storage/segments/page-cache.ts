@@ -31,6 +31,8 @@ export class PageCache {
   readonly #fs: FileSystem;
   readonly #warmBytes: number;
   readonly #slowReads = new Slots(MOST_SLOW_READS);
+  /** For data that is only idle, so that a follower that catches up does not queue behind replays of old data. */
+  readonly #idleReads = new Slots(MOST_SLOW_READS);
   readonly #backgroundSyncs = new Slots(1);
   readonly #smallWrites = new Slots(2);
 
@@ -54,9 +56,9 @@ export class PageCache {
   }
 
   /** The system can evict any idle page. Reading it again takes milliseconds, but seconds during writeback. */
-  isWarm(movedBytes: number): boolean {
+  isWarm(movedBytes: number, mayBeIdle = false): boolean {
     if (movedBytes <= this.#movedBytes - this.#warmBytes) return false;
-    return movedBytes > this.#beforeRecent || this.#fs.isBusy?.() !== true;
+    return mayBeIdle || movedBytes > this.#beforeRecent || this.#fs.isBusy?.() !== true;
   }
 
   /** Must precede each use or check of pieces. */
@@ -71,8 +73,8 @@ export class PageCache {
   }
 
   /** Runs reads that may wait for the disk, with limited concurrency. */
-  readWithinLimit<T>(work: () => Promise<T>): Promise<T> {
-    return this.#slowReads.run(work);
+  readWithinLimit<T>(work: () => Promise<T>, isOnlyIdle = false): Promise<T> {
+    return (isOnlyIdle ? this.#idleReads : this.#slowReads).run(work);
   }
 
   /** Limits threads and open files when retention reaches thousands of logs at once. */
@@ -120,7 +122,7 @@ export class CachedPieces {
     const last = pieceAt(end - 1);
     const times = this.#roomFor(last);
     for (let piece = first; piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number) && !this.hasAllUpTo((piece + 1) * PIECE_BYTES)) {
+      if (!this.#cache.isWarm(times[piece] as number, true) && !this.hasAllUpTo((piece + 1) * PIECE_BYTES, true)) {
         this.#cache.moved(Math.min(end, (piece + 1) * PIECE_BYTES) - Math.max(position, piece * PIECE_BYTES));
       }
       times[piece] = this.#cache.movedBytes;
@@ -129,22 +131,22 @@ export class CachedPieces {
   }
 
   /** Whether the whole range is probably in the page cache. */
-  has(position: number, bytes: number): boolean {
+  has(position: number, bytes: number, mayBeIdle = false): boolean {
     const times = this.#times;
-    if (this.hasAllUpTo(position + bytes)) return true;
+    if (this.hasAllUpTo(position + bytes, mayBeIdle)) return true;
     if (times === undefined) return bytes === 0;
     const last = pieceAt(position + bytes - 1);
     if (last >= times.length) return false;
     for (let piece = pieceAt(position); piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number)) return false;
+      if (!this.#cache.isWarm(times[piece] as number, mayBeIdle)) return false;
     }
     return true;
   }
 
   /** Whether everything before `end` is probably in the page cache. Also false if that would require checking each piece. */
-  hasAllUpTo(end: number): boolean {
+  hasAllUpTo(end: number, mayBeIdle = false): boolean {
     this.#cache.updatePeriod();
-    return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince);
+    return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince, mayBeIdle);
   }
 
   /** Frees the times of single pieces. Closing a file does not remove it from the page cache, so `hasAllUpTo` stays. */
@@ -153,7 +155,7 @@ export class CachedPieces {
   }
 
   #noteTouched(first: number, last: number): void {
-    if (this.#touched === 0 || (first === 0 && !this.#cache.isWarm(this.#touchedSince))) {
+    if (this.#touched === 0 || (first === 0 && !this.#cache.isWarm(this.#touchedSince, true))) {
       if (first > 0) return;
       this.#touched = 0;
       this.#touchedSince = this.#cache.movedBytes;
@@ -171,12 +173,12 @@ export class CachedPieces {
   }
 }
 
-/** Loads the piece of a file around `position` into the page cache. @param read reads from the file */
+/** Loads the pieces of a file around `positions` into the page cache. @param read reads from the file */
 export async function warm(
-  position: number,
+  positions: readonly number[],
   read: (target: Buffer, position: number) => Promise<unknown>,
 ): Promise<void> {
-  await read(unusedContent, pieceAt(position) * PIECE_BYTES);
+  await Promise.all([...new Set(positions.map(pieceAt))].map((piece) => read(unusedContent, piece * PIECE_BYTES)));
 }
 
 function pieceAt(position: number): number {

@@ -83,7 +83,10 @@ export class SegmentFile {
 
   /** Like `read`, without blocking the event loop. */
   async readLater(target: Buffer, position: number): Promise<number> {
-    const bytes = await this.#using(({ file }) => this.#cache.readWithinLimit(() => file.readLater(target, position)));
+    const isOnlyIdle = this.#warm.has(position, target.length, true);
+    const bytes = await this.#using(({ file }) =>
+      this.#cache.readWithinLimit(() => file.readLater(target, position), isOnlyIdle),
+    );
     this.#warm.read(position, bytes);
     return bytes;
   }
