@@ -153,7 +153,7 @@ export class Pipeline {
     if (quotas !== undefined && returnsRecords(header.apiKey))
       context = { ...context, maxReplyBytes: Math.min(context.maxReplyBytes, quotas.fetchBytes(context)) };
     const timing = this.#metrics?.begin(route, { version: header.apiVersion, bytes: frame.length, arrivedMs });
-    const forWritesMs = quotas?.received(header.apiKey, context, frame.length) ?? 0;
+    const forWritesMs = quotas?.received(header.apiKey, request, context, frame.length) ?? 0;
     const answer = (prepared: unknown): Reply =>
       this.#answer({ route, request, prepared, context, header, timing, change, quotas, forWritesMs });
     const startMs = quotas === undefined ? 0 : this.#clock.elapsed();

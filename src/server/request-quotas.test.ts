@@ -39,6 +39,17 @@ describe('a client above its quota', () => {
     expect(await started.records('orders')).toHaveLength(101);
   });
 
+  test('of request time gets one Produce request handled after each pause', async () => {
+    const config = { 'log.flush.interval.messages': 1, 'quota.window.size.seconds': 600 };
+    const started = await broker({ topics: ['orders'], config });
+    const [first, wire] = [await client(started), await client(started)];
+    for (let i = 0; i < 100; i++) await produceTo(wire, 'orders', batchOf(['before the quota']));
+    await limit(first, 'request_percentage', 1e-12);
+    await produceTo(await client(started), 'orders', batchOf(['exceeds the quota']));
+    await Promise.race(Array.from({ length: 5 }, () => produceTo(wire, 'orders', batchOf(['x']))));
+    expect(await started.records('orders')).toHaveLength(102);
+  });
+
   test('of bytes fetched gets a response without records and a throttle time; these records do not count', async () => {
     const wire = await client(await broker());
     await createTopic(wire, 'orders');

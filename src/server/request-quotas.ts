@@ -2,7 +2,7 @@ import type { Clock } from '../base/index.ts';
 import { THIS_BROKER } from '../metadata/index.ts';
 import type { ClientRates } from '../authorization/index.ts';
 import { ErrorCode, type Chunk, type Input } from '../wire/index.ts';
-import type { FetchRequest, FetchResponse } from '../wire/messages/index.ts';
+import type { FetchRequest, FetchResponse, ProduceRequest } from '../wire/messages/index.ts';
 import { replicaIdOf, type FetchSessions } from './fetch/fetch-sessions.ts';
 import { quotaClientOf } from './forwarding/quota-client.ts';
 import type { RequestMetrics } from './request-metrics.ts';
@@ -62,14 +62,17 @@ export class RequestQuotas {
   }
 
   /**
-   * Counts the bytes of a Produce request, and returns its throttle time, ms. Pauses the connection at once: pipelined requests would
-   * otherwise add up to a pause above the client's timeout.
+   * Counts the bytes of a Produce request, and returns their throttle time, ms. Pauses a client above a quota at once,
+   * because its pipelined requests would begin before the response.
    */
-  received(apiKey: number, context: RequestContext, bytes: number): number {
+  received(apiKey: number, request: unknown, context: RequestContext, bytes: number): number {
     if (apiKey !== PRODUCE) return 0;
-    const pauseMs = this.#rates.record('producer_byte_rate', quotaClientOf(context), bytes, this.#clock.elapsed());
-    if (pauseMs > 0) context.connection.mute(pauseMs);
-    return pauseMs;
+    const [client, now] = [quotaClientOf(context), this.#clock.elapsed()];
+    const forWritesMs = this.#rates.record('producer_byte_rate', client, bytes, now);
+    const forTimeMs =
+      (request as ProduceRequest).acks === 0 ? 0 : this.#rates.record('request_percentage', client, 0, now);
+    if (forWritesMs + forTimeMs > 0) context.connection.mute(Math.max(forWritesMs, forTimeMs));
+    return forWritesMs;
   }
 
   /** Encodes the response with the throttle time of the client. `reply` is undefined if the request has no response. */

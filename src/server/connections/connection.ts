@@ -119,8 +119,9 @@ export class Connection {
     this.#socket = receiveInto({ target: () => this.#target(), received: (count) => this.#received(count) }, socket);
     this.#lastActiveMs = options.clock.elapsed();
     context.mute = (forMs) => {
-      this.#mutedUntilMs = Math.max(this.#mutedUntilMs, this.#clock.elapsed() + forMs);
-      this.#clock.after(forMs, () => this.#unmuted());
+      const untilMs = this.#clock.elapsed() + forMs;
+      this.#mutedUntilMs = Math.max(this.#mutedUntilMs, untilMs);
+      this.#clock.after(forMs, () => this.#unmuted(untilMs));
     };
     this.#socket.on('drain', () => {
       // Node emits 'drain' after each piece that the system accepts at once, within the same turn.
@@ -134,12 +135,11 @@ export class Connection {
     this.#socket.on('close', () => this.#end('client'));
   }
 
-  #unmuted(): void {
-    const now = this.#clock.elapsed();
-    // Timers may fire a little early.
-    if (now < this.#mutedUntilMs - 1) return;
+  #unmuted(untilMs: number): void {
+    // A longer pause has its own timer.
+    if (untilMs < this.#mutedUntilMs) return;
     this.#mutedUntilMs = 0;
-    this.#lastActiveMs = this.#turnStartMs = now;
+    this.#lastActiveMs = this.#turnStartMs = this.#clock.elapsed();
     this.#pump();
   }
 
