@@ -2,11 +2,12 @@ import type { Clock } from '../../base/index.ts';
 import type { FetchResult } from './fetch-request.ts';
 
 const MIN_BYTES = 1024 * 1024;
-const MAX_BYTES = 16 * MIN_BYTES;
+/** Still arrives within the timeout of a request if the link drops to 150 kB/s. */
+const MAX_BYTES = 4 * MIN_BYTES;
 /** A response with fewer records may have waited for new ones. */
 const BACKLOG_BYTES = MIN_BYTES / 4;
+const FAST_MS = 25;
 const SLOW_MS = 100;
-/** Far below the timeout of a request, also on a narrow link. */
 const TOO_SLOW_MS = 2_000;
 
 /**
@@ -34,6 +35,7 @@ export class ResponseSize {
     } finally {
       const tookMs = this.#clock.elapsed() - startMs;
       if (result === undefined || result.isThrottled || tookMs >= TOO_SLOW_MS) this.#maxBytes = MIN_BYTES;
+      else if (tookMs < FAST_MS) this.#maxBytes = Math.max(MIN_BYTES, this.#maxBytes / 2);
       else if (tookMs >= SLOW_MS && bytesIn(result) >= BACKLOG_BYTES)
         this.#maxBytes = Math.min(MAX_BYTES, 2 * this.#maxBytes);
     }
