@@ -37,6 +37,13 @@ describe('an error', () => {
     expect(await wire.request(OffsetFetch, 8, { groups: [group] })).toMatchObject({ groups: [expected] });
   });
 
+  test('for a topic, without an api, leaves the offsets of groups alone', async () => {
+    const started = await withOffsets();
+    const fault = started.addFault({ topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' });
+    await (await client(started)).request(OffsetFetch, 8, { groups: [{ groupId: 'kitchen', topics }] });
+    expect(fault.count).toBe(0);
+  });
+
   test('of the session fails a Fetch as a whole', async () => {
     const started = await withOffsets();
     started.addFault({ api: 'Fetch', error: 'FETCH_SESSION_ID_NOT_FOUND' });
@@ -79,15 +86,17 @@ describe('an error', () => {
 });
 
 test.each([
-  ['orders', false],
-  ['bills', true],
-])('after a new fault for %s, a waiting fetch of orders gets the next record: %s', async (topic, isDelivered) => {
+  [{ api: 'Fetch', topic: 'orders', times: 1 }, false],
+  [{ topic: 'orders' }, false],
+  [{ topic: 'orders', times: 1 }, true],
+  [{ api: 'Fetch', topic: 'bills' }, true],
+])('after a new fault for %j, a waiting fetch of orders gets the next record: %s', async (filter, isDelivered) => {
   const started = await withOffsets();
   const wire = await client(started);
   await fetchFrom(wire, 'orders', 0);
   const waiting = fetchFrom(wire, 'orders', 1, { maxWaitMs: 600_000 });
   await until(() => started.requests().length === 2);
-  started.addFault({ api: 'Fetch', topic, error: 'NOT_LEADER_OR_FOLLOWER' });
+  started.addFault({ ...filter, error: 'NOT_LEADER_OR_FOLLOWER' });
   await started.produce('orders', 'tea');
   expect(Boolean((await waiting).records?.length)).toBe(isDelivered);
 });

@@ -14,7 +14,7 @@ import { applyEffect, CLOSED } from './effects.ts';
 import type { Events } from './events.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { LongPolls } from './long-polls.ts';
-import { isAt, partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
+import { groupsIn, isAt, partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
 import { futileFilters, isIn } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
 import { selectsOperation, storeFaultOf } from './store-faults.ts';
@@ -142,8 +142,10 @@ export class Faults {
     if (this.#active.size === 0 && turbulence === undefined) return run();
     const partitions = fetched ?? partitionsIn(exchange.body, this.#options.names);
     for (const fault of this.#active) {
-      if (!fault.selects(nodeId, exchange, partitions)) continue;
-      const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, partitions), partitions);
+      // A fault for a topic's leader must not fail the request for a group's offsets, which clients would not retry.
+      const visible = fault.rule.api === undefined && groupsIn(exchange.body).length > 0 ? [] : partitions;
+      if (!fault.selects(nodeId, exchange, visible)) continue;
+      const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, visible), partitions);
       if (rule === undefined) continue;
       this.#options.activity.changed();
       this.#shareFetches.changed(exchange, rule);

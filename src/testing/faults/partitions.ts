@@ -1,4 +1,5 @@
 /** Finds and changes topics and partitions in requests and responses, whose field names differ between Kafka's messages. */
+import { ErrorCode } from '../../wire/index.ts';
 import type { FaultRule } from '../api/index.ts';
 
 interface Entry {
@@ -57,7 +58,7 @@ export function partitionsIn(message: unknown, names: TopicNames): TopicPartitio
   );
 }
 
-function groupsIn(message: unknown): readonly unknown[] {
+export function groupsIn(message: unknown): readonly unknown[] {
   const groups = (message as Entry | undefined)?.['groups'];
   return Array.isArray(groups) ? groups.filter((group) => typeof group === 'object') : [];
 }
@@ -93,6 +94,12 @@ export function withTopicsOf(reply: unknown, other: unknown): unknown {
   return { ...(reply as Entry), ...Object.fromEntries(lists) };
 }
 
+const OF_TOPIC: readonly number[] = [
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.INVALID_TOPIC_EXCEPTION,
+];
+
 /** The fields of a failed partition, if its response has them. */
 const WITHOUT_RESULT = Object.entries({ records: Buffer.alloc(0), committedOffset: -1, leaderId: -1 });
 
@@ -104,7 +111,7 @@ export function withErrors(reply: unknown, names: TopicNames, errorCode: number,
       const entry = each as Entry;
       const topic = topicOf(entry, names) ?? '';
       // In a Metadata response, a whole topic can have the error.
-      if ('errorCode' in entry && rule.partition === undefined)
+      if ('errorCode' in entry && (rule.partition === undefined || OF_TOPIC.includes(errorCode)))
         return isAt(rule, { topic, partition: undefined }) ? { ...entry, errorCode, partitions: [] } : entry;
       const list = PARTITION_LISTS.find((partitions) => Array.isArray(entry[partitions]));
       if (list === undefined) return entry;
