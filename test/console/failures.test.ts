@@ -1,9 +1,10 @@
 /** The console while the cluster changes or has a failure. */
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
-import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { SENT_BACK_TOPIC } from '../../src/readable-records/index.ts';
+import { startCluster, type ClusterBroker, type TestCluster } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { ElectLeaders } from '../../src/wire/messages/index.ts';
+import { CreateTopics, ElectLeaders } from '../../src/wire/messages/index.ts';
 import { broker, client } from '../kit/broker.ts';
 import { consoleFor } from '../kit/console.ts';
 
@@ -14,6 +15,11 @@ afterEach(() => cluster?.stop());
 
 const QUERY = { topic: 'orders', order: 'oldest', limit: 50 } as const;
 const LEADERLESS = { api: 'Metadata', partition: 1, error: 'LEADER_NOT_AVAILABLE' } as const;
+
+async function electUncleanly(at: ClusterBroker, topic: string): Promise<void> {
+  const topicPartitions = [{ topic, partitions: [0] }];
+  await (await client(at)).request(ElectLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: 30_000 });
+}
 
 async function withTwoPartitions() {
   const kafka = await broker({ topics: [{ name: 'orders', partitions: 2 }] });
@@ -67,13 +73,43 @@ test('the page of a topic needs only its leaders', async () => {
   expect(fault.count).toBe(1);
 });
 
-test('Live names records that were deleted before it read them', async () => {
+test('Live says that records were deleted before it read them', async () => {
   const { kafka, call } = await withTwoPartitions();
   const { ranges: after } = await call('records', QUERY);
   await kafka.produce('orders', { partition: 1, value: 'unseen' });
   await call('emptyTopic', { topic: 'orders' });
   const { gaps } = await call('records', { ...QUERY, after });
-  expect(gaps).toEqual(['Partition 1 has lost its records before offset 2 meanwhile']);
+  expect(gaps).toEqual(['Records were deleted before Live could show them']);
+});
+
+test('Send back tells a letter from an earlier one at its offset', async () => {
+  cluster = await startCluster({ brokers: 2, topics: ['orders', 'dead'] });
+  const { call } = await consoleFor(cluster.bootstrapServers);
+  const [next, former] = [cluster.brokers[0]!, cluster.brokers[1]!];
+  const letter = { value: 'tea', headers: { '__connect.errors.topic': 'orders' } };
+  // Only the dead letters lose records.
+  const topics = [
+    {
+      name: SENT_BACK_TOPIC,
+      numPartitions: -1,
+      replicationFactor: -1,
+      configs: [],
+      assignments: [{ partitionIndex: 0, brokerIds: [former.nodeId] }],
+    },
+  ];
+  await (await client(former)).request(CreateTopics, 5, { topics, timeoutMs: 30_000 });
+  await next.stop();
+  await cluster.produce('dead', letter);
+  const { rows: places } = await call('records', { ...QUERY, topic: 'dead' });
+  expect(await call('resend', { topic: 'dead', places })).toMatchObject({ sent: [['orders', 1]] });
+  await former.stop();
+  await next.restart();
+  await electUncleanly(next, 'dead');
+  await former.restart();
+  await cluster.produce('dead', letter);
+  expect(await call('planResend', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
+  const { skipped } = await call('planResend', { topic: 'dead', places });
+  expect(skipped).toEqual([['another record has replaced the selected one', 1]]);
 });
 
 test.each([
@@ -89,8 +125,7 @@ test.each([
   if (gaps.length > 0) await former.stop();
   await next.restart();
   if (gaps.length === 0) await cluster.waitForReplicas().then(() => former.stop());
-  const topicPartitions = [{ topic: 'orders', partitions: [0] }];
-  await (await client(next)).request(ElectLeaders, 2, { electionType: 1, topicPartitions, timeoutMs: 30_000 });
+  await electUncleanly(next, 'orders');
   await cluster.produce('orders', 'new');
   const live = await call('records', { ...QUERY, after: ranges });
   expect(live).toMatchObject({ gaps, rows: [{ value: { text: 'new' } }] });

@@ -89,8 +89,8 @@ export interface RecordStep {
 }
 
 export interface ResendQuery extends RecordQuery {
-  /** Limits it to these records. */
-  readonly places?: readonly Omit<RecordPlace, 'topic'>[] | undefined;
+  /** Limits it to these records. A record with another timestamp has replaced the one that the user saw. */
+  readonly places?: readonly (Omit<RecordPlace, 'topic'> & { readonly timestampMs?: number })[] | undefined;
   /** Includes the dead letters that were, or may have been, sent back before. */
   readonly again?: boolean;
   /** That of the preview. */

@@ -56,7 +56,11 @@ export async function rangesOf(
     const end = rest === undefined ? logEnd : (kept.get(partition) ?? 0);
     const given = rest?.get(partition)?.offset ?? Math.max(kept.get(partition) ?? 0, lowest);
     if (kept.has(partition) && from === 'earliest' && given < Math.min(end, start))
-      gaps.add(`Partition ${partition} has lost its records before offset ${start} meanwhile`);
+      gaps.add(
+        rest === undefined
+          ? 'Records were deleted before Live could show them'
+          : `Partition ${partition} has lost its records before offset ${start} meanwhile`,
+      );
     return { topic, partition, offset: Math.min(end, Math.max(start, given)), end };
   });
   const epochs = new Map(ends.map(({ partition, leaderEpoch }) => [partition, leaderEpoch]));

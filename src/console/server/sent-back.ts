@@ -21,6 +21,8 @@ import { Refusal } from './refusal.ts';
 const NOTE = v.object({
   state: v.picklist(['begun', 'done']),
   partition: v.number(),
+  /** After an unclean election, letters of a later epoch can have the same offsets. */
+  leaderEpoch: v.optional(v.number()),
   /** The first and the last offset of each run, in ascending order. */
   runs: v.array(v.tuple([v.number(), v.number()])),
 });
@@ -29,6 +31,7 @@ type Note = v.InferOutput<typeof NOTE>;
 export interface Letter {
   readonly partition: number;
   readonly offset: number;
+  readonly leaderEpoch: number;
 }
 
 const NEW_TOPIC = {
@@ -77,8 +80,10 @@ export class SentBack {
       (note) =>
         note.partition === partition && (note.runs[0]?.[0] ?? 0) <= highest && (note.runs.at(-1)?.[1] ?? 0) >= lowest,
     );
-    return ({ offset }) => {
-      const notes = near.filter(({ runs }) => runs.some(([first, last]) => first <= offset && offset <= last));
+    return ({ offset, leaderEpoch }) => {
+      const notes = near
+        .filter((note) => leaderEpoch <= (note.leaderEpoch ?? Infinity))
+        .filter(({ runs }) => runs.some(([first, last]) => first <= offset && offset <= last));
       return notes.some(({ state }) => state === 'done') ? 'done' : notes[0]?.state;
     };
   }
@@ -88,10 +93,14 @@ export class SentBack {
     if (!this.#exists) await this.#create(false);
     const sorted = letters.toSorted((one, other) => one.partition - other.partition || one.offset - other.offset);
     let count = 0;
-    const shares = groupBy(sorted, ({ partition }) => `${partition} ${Math.floor(count++ / NOTE_OFFSETS)}`);
+    const shares = groupBy(
+      sorted,
+      ({ partition, leaderEpoch }) => `${partition} ${leaderEpoch} ${Math.floor(count++ / NOTE_OFFSETS)}`,
+    );
     const notes = [...shares.values()].map((share): Note => ({
       state,
       partition: share[0]?.partition ?? 0,
+      leaderEpoch: share[0]?.leaderEpoch,
       runs: runsOf(share),
     }));
     await this.#producer.send(

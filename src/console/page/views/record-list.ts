@@ -2,6 +2,7 @@ import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Failure, Range, RecordQuery, RecordRow, RecordStep } from '../../api.ts';
 import { call, failureOf, LIVE_MS, type Output } from '../calls.ts';
 import { LaterPasses } from './later-passes.ts';
+import { PendingOffsets } from './pending-offsets.ts';
 
 const PAGE = 50;
 const MAX_NOTES = 6;
@@ -45,8 +46,7 @@ export class RecordList {
   #loading: AbortController | undefined;
   /** The ranges whose ends the live tail has reached. */
   #seen: readonly Range[] | undefined;
-  /** By partition, when `#seen` was read. */
-  #stableEnds: Output<'records'>['stableEnds'] = {};
+  #pending = new PendingOffsets();
   #incarnation: string | undefined;
   #later = new LaterPasses();
   #tail: AbortSignal | undefined;
@@ -79,8 +79,10 @@ export class RecordList {
           limit = PAGE;
           continue;
         }
-        if (this.#seen === undefined)
-          [this.#seen, this.#stableEnds, this.total] = [step.ranges, step.stableEnds, offsetsIn(step.ranges)];
+        if (this.#seen === undefined) {
+          [this.#seen, this.total, this.#pending] = [step.ranges, offsetsIn(step.ranges), new PendingOffsets()];
+          this.#pending.note(step);
+        }
         [this.rest, this.columns, this.failure] = [step.rest, step.columns, undefined];
         this.#note(step);
         this.#later.note(step);
@@ -139,10 +141,8 @@ export class RecordList {
   }
 
   async #addNew(seen: readonly Range[], signal: AbortSignal): Promise<void> {
-    // The end of a transaction changes whether its records match `is:aborted`, so pending ones are searched again.
-    const after = /is:\W?aborted/i.test(this.#query.search ?? '')
-      ? seen.map((each) => ({ ...each, end: Math.min(each.end, this.#stableEnds[each.partition] ?? each.end) }))
-      : seen;
+    const after = /is:\W?aborted/i.test(this.#query.search ?? '') ? this.#pending.rewound(seen) : seen;
+    const mostRows = after.some((range, at) => range !== seen[at]) ? MAX_TAIL_ROWS : TAIL_PAGE;
     const query = { ...this.#query, order: 'newest', limit: TAIL_PAGE } as const;
     const first = await call('records', { ...query, after }, signal);
     if (this.#forgetsOtherTopic(first)) {
@@ -151,7 +151,7 @@ export class RecordList {
     }
     const added = [...first.rows];
     let { rest } = first;
-    while (rest.length > 0 && added.length < TAIL_PAGE) {
+    while (rest.length > 0 && added.length < mostRows) {
       const step = await call('records', { ...query, rest }, signal);
       if (step.incarnation !== first.incarnation) return;
       this.#note(step);
@@ -160,7 +160,7 @@ export class RecordList {
     }
     // A partition without a leader is missing for a while, and keeps its place.
     this.#seen = updated(seen, first.ranges);
-    this.#stableEnds = { ...this.#stableEnds, ...first.stableEnds };
+    this.#pending.note(first, after);
     this.#forgetFrom(first.ranges, seen);
     this.total += offsetsIn(first.ranges);
     this.hasGaps ||= rest.length > 0 || added.length + this.rows.length > MAX_TAIL_ROWS;

@@ -110,7 +110,10 @@ function SendBack({
   readonly query: RecordQuery;
   readonly chosen: readonly RecordRow[];
 }): JSX.Element | null {
-  const places = chosen.length === 0 ? undefined : chosen.map(({ partition, offset }) => ({ partition, offset }));
+  const places =
+    chosen.length === 0
+      ? undefined
+      : chosen.map(({ partition, offset, timestampMs }) => ({ partition, offset, timestampMs }));
   if (!useAllowed('topics')('resend')) return null;
   return (
     <div class="actions">

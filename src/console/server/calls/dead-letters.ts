@@ -45,7 +45,14 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
   };
   const producer = sends ? new Producer(client, reports) : undefined;
   const chosen = input.has('places')
-    ? new Set(input.list('places').map((each) => `${each.whole('partition')} ${each.whole('offset')}`))
+    ? new Map(
+        input
+          .list('places')
+          .map((each) => [
+            `${each.whole('partition')} ${each.whole('offset')}`,
+            each.optionalWhole('timestampMs', -Infinity, Infinity),
+          ]),
+      )
     : undefined;
   const destinations = new Map<string, number | string>();
   const sent = new Map<string, number>();
@@ -54,6 +61,8 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
   const count = (counts: Map<string, number>, name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1);
 
   async function recordFor(letter: ShownRecord): Promise<ProducerRecord | string> {
+    const seenMs = chosen?.get(`${letter.partition} ${letter.offset}`) ?? letter.timestampMs;
+    if (seenMs !== letter.timestampMs) return 'another record has replaced the selected one';
     const origin = originOf(letter);
     if (origin === undefined) return 'no header names the original topic';
     if (origin.topic === letter.topic) return 'the header names this topic';
@@ -77,7 +86,7 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
     const noted = notes?.statesOf(letters);
     const records = new Map<Letter, ProducerRecord>();
     for (const letter of letters) {
-      const { partition, offset } = letter;
+      const { partition, offset, leaderEpoch } = letter;
       if (chosen?.has(`${partition} ${offset}`) === false) continue;
       const record = await recordFor(letter);
       if (typeof record === 'string') {
@@ -89,7 +98,7 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
       if (repeat !== undefined) count(repeats, repeat);
       if (repeat !== undefined && !input.isSet('again')) continue;
       count(sent, record.topic);
-      records.set({ partition, offset }, record);
+      records.set({ partition, offset, leaderEpoch }, record);
     }
     if (producer === undefined) return true;
     await notes?.note('begun', [...records.keys()]);
