@@ -55,7 +55,10 @@ export class PageCache {
     this.#movedBytes += bytes;
   }
 
-  /** The system can evict any idle page. Reading it again takes milliseconds, but seconds during writeback. */
+  /**
+   * The system can evict any idle page. Reading it again takes milliseconds, but seconds during writeback.
+   * @param mayBeIdle accepts that risk
+   */
   isWarm(movedBytes: number, mayBeIdle = false): boolean {
     if (movedBytes <= this.#movedBytes - this.#warmBytes) return false;
     return mayBeIdle || movedBytes > this.#beforeRecent || this.#fs.isBusy?.() !== true;
