@@ -5,6 +5,7 @@ import type { Clock } from './clock.ts';
 const CHECK_INTERVAL_MS = 100;
 const BACKGROUND_PART = 0.75;
 const FEW_PAGES = 1_000;
+/** This many written pages between two checks show a writeback that neither check saw. */
 const MANY_PAGES = 25_000;
 /** After the last page, a sync flushes the cache of the disk. No counter shows that, and reads can wait for it. */
 const FLUSH_MS = 5_000;

@@ -57,7 +57,7 @@ export class PageCache {
 
   /**
    * The system can evict any idle page. Reading it again takes milliseconds, but seconds during writeback.
-   * @param mayBeIdle accepts that risk
+   * @param mayBeIdle whether an idle piece counts as warm during writeback too
    */
   isWarm(movedBytes: number, mayBeIdle = false): boolean {
     if (movedBytes <= this.#movedBytes - this.#warmBytes) return false;
@@ -135,8 +135,13 @@ export class CachedPieces {
 
   /** Whether the whole range is probably in the page cache. */
   has(position: number, bytes: number, mayBeIdle = false): boolean {
+    this.#cache.updatePeriod();
+    // Single pieces come first, because recent ones need no check for writeback.
+    return this.#hasEachPiece(position, bytes, mayBeIdle) || this.hasAllUpTo(position + bytes, mayBeIdle);
+  }
+
+  #hasEachPiece(position: number, bytes: number, mayBeIdle: boolean): boolean {
     const times = this.#times;
-    if (this.hasAllUpTo(position + bytes, mayBeIdle)) return true;
     if (times === undefined) return bytes === 0;
     const last = pieceAt(position + bytes - 1);
     if (last >= times.length) return false;
