@@ -50,8 +50,7 @@ class MemoryPartition implements CoordinatedPartition {
     logStartOffset: 0,
     logEndOffset: 0,
     config: { maxMessageBytes: 300 },
-    scanPreparation: (): undefined => undefined,
-    batches: (): Iterable<RecordBatch> => this.written,
+    loadingBatches: (): Iterable<RecordBatch> => this.written,
   };
 
   append(records: Buffer): ReturnType<CoordinatedPartition['append']> {

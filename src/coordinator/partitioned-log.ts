@@ -50,10 +50,8 @@ export interface CoordinatedPartition {
     readonly logStartOffset: number;
     readonly logEndOffset: number;
     readonly config: { readonly maxMessageBytes: number };
-    /** A promise to await so that `batches` does not block the event loop. */
-    scanPreparation(): Promise<void> | undefined;
-    /** The batches from the one that contains offset `from`. */
-    batches(from: number): Iterable<RecordBatch>;
+    /** The batches from the one that contains offset `from`, and promises to await between them. */
+    loadingBatches(from: number): Iterable<RecordBatch | Promise<void>>;
   };
   append(
     records: Buffer,
@@ -149,9 +147,12 @@ export class PartitionedLog<Rec> implements Log<Rec> {
   /** Also loads the codec that `append` needs, because `append` is synchronous. */
   async *read(): AsyncGenerator<readonly LogEntry<Rec>[]> {
     await prepareCodec(this.#compressionType);
-    await this.#partition.log.scanPreparation();
     let slice: LogEntry<Rec>[] = [];
-    for (const batch of this.#partition.log.batches(this.#partition.log.logStartOffset)) {
+    for (const batch of this.#partition.log.loadingBatches(this.#partition.log.logStartOffset)) {
+      if ('then' in batch) {
+        await batch;
+        continue;
+      }
       await prepareCodec(batch.compressionType);
       const { producerId, producerEpoch, isControl } = batch;
       const origin = { producerId, producerEpoch, isControl };

@@ -96,7 +96,7 @@ describe('a broker that reads the log of this controller', () => {
     const partition = { partition: 0, currentLeaderEpoch: leaderEpoch, snapshotId: { endOffset: 0, epoch: 0 } };
     const topics = [{ name: METADATA_TOPIC, partitions: [{ ...partition, position: 0 }] }];
     const request = decoded(FetchSnapshotRequest, 1, { clusterId: CLUSTER, maxBytes: 1000, topics });
-    expect(log.fetchSnapshot(request, 1, undefined).topics?.[0]?.partitions?.[0]?.errorCode).toBe(
+    expect((await log.fetchSnapshot(request, 1, undefined)).topics?.[0]?.partitions?.[0]?.errorCode).toBe(
       ErrorCode.SNAPSHOT_NOT_FOUND,
     );
   });

@@ -89,10 +89,12 @@ export class LogServer {
       wanted.lastFetchedEpoch >= 0 &&
       wanted.lastFetchedEpoch <= wanted.currentLeaderEpoch;
     if (isValid && !this.#isClosed && !this.#admits(request, wanted)) return OTHER_CLUSTER;
+    const { log } = this.#options.store;
+    if (isValid && wanted.fetchOffset < log.committedOffset) await log.loadCommitted(wanted.fetchOffset, maxBytes);
     const storing = this.#readers.untilStored();
     if (storing !== undefined) await storing;
     // A candidate commits a batch before its own disk has it. After an empty response, the broker would fetch in a busy loop.
-    const writing = this.#options.store.log.untilReadable(wanted.fetchOffset);
+    const writing = log.untilReadable(wanted.fetchOffset);
     if (writing !== undefined) await within(this.#options.clock, maxWaitMs, writing, undefined);
     const answer = (): PartitionAnswer =>
       isValid ? this.#read(wanted, maxBytes) : this.#failed(ErrorCode.INVALID_REQUEST);
@@ -111,7 +113,11 @@ export class LogServer {
   }
 
   /** Returns a piece of a snapshot. */
-  fetchSnapshot(request: FetchSnapshotRequest, version: number, address: LeaderAddress | undefined): SnapshotAnswer {
+  async fetchSnapshot(
+    request: FetchSnapshotRequest,
+    version: number,
+    address: LeaderAddress | undefined,
+  ): Promise<SnapshotAnswer> {
     const { clusterId, topics, maxBytes } = request;
     if (clusterId !== null && clusterId !== this.#options.clusterId)
       return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, topics: [] };
@@ -143,7 +149,7 @@ export class LogServer {
     if (topic.name !== METADATA_TOPIC || wanted.partition !== 0) return answer(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const problem = this.#epochProblem(wanted.currentLeaderEpoch);
     if (problem !== undefined) return answer(problem);
-    const piece = this.#options.store.readSnapshot(snapshotId, position, maxBytes);
+    const piece = await this.#options.store.readSnapshot(snapshotId, position, maxBytes);
     if (piece === undefined) return answer(ErrorCode.SNAPSHOT_NOT_FOUND);
     if (piece.bytes.length === 0) return answer(ErrorCode.POSITION_OUT_OF_RANGE);
     return answer(ErrorCode.NONE, piece.size, piece.bytes);

@@ -1,5 +1,5 @@
 import { assert, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
-import { defaultLogConfig, type LogConfig, PartitionLog } from '../storage/index.ts';
+import { defaultLogConfig, isInPageCache, type LogConfig, PartitionLog } from '../storage/index.ts';
 import { encodeRareMessage } from '../wire/index.ts';
 import { LeaderChangeMessage } from '../wire/messages/index.ts';
 import { batchesOf, buildBatch, controlRecordKey, type RecordBatch, type RecordInput } from '../wire/records/index.ts';
@@ -156,6 +156,13 @@ export class MetadataLog {
     const plan = this.#log.plan({ from, maxBytes, upTo: this.#committed, minOneBatch: true });
     if (plan.kind === 'refused') throw new MetadataLogError(`${this.#directory}: offset ${from} cannot be read`);
     return this.#log.read(plan);
+  }
+
+  /** Loads the batches of `readCommitted` into the page cache. That call reports a failure. */
+  async loadCommitted(from: number, maxBytes: number): Promise<void> {
+    await this.#log.planPreparation(from, maxBytes, false, this.#committed);
+    const plan = this.#log.plan({ from, maxBytes, upTo: this.#committed, minOneBatch: true });
+    if (plan.kind === 'plan' && !isInPageCache(plan)) await this.#log.readLater(plan).catch(() => undefined);
   }
 
   /** Resolves when `readCommitted` can return the committed batch at `from`; undefined unless that batch waits for the disk. */

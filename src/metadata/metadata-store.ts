@@ -108,11 +108,11 @@ export class MetadataStore {
   }
 
   /** Up to `maxBytes` of a snapshot from `position` on; undefined if there is no such snapshot. Throws FileError. */
-  readSnapshot(
+  async readSnapshot(
     id: SnapshotId,
     position: number,
     maxBytes: number,
-  ): { readonly size: number; readonly bytes: Buffer } | undefined {
+  ): Promise<{ readonly size: number; readonly bytes: Buffer } | undefined> {
     const latest = this.latestSnapshot;
     if (latest === undefined || latest.endOffset !== id.endOffset || latest.epoch !== id.epoch) return undefined;
     const { fs, directory } = this.#options;
@@ -120,7 +120,7 @@ export class MetadataStore {
     try {
       const size = file.size();
       const bytes = Buffer.alloc(position < 0 ? 0 : Math.max(0, Math.min(maxBytes, size - position)));
-      if (bytes.length > 0) file.read(bytes, position);
+      if (bytes.length > 0) await file.readLater(bytes, position);
       return { size, bytes };
     } finally {
       file.close();

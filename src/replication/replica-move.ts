@@ -131,7 +131,9 @@ export class ReplicaMove {
 
   /** Copies the next chunk. Resolves to the number of bytes that it has read. */
   async #copy(): Promise<number> {
-    await this.#replica.log.planPreparation(this.future.logEndOffset, CHUNK_BYTES);
+    const { log } = this.#replica;
+    if (this.future.logEndOffset < log.localStartOffset) await log.tiers.prefixPreparation();
+    await log.planPreparation(Math.max(this.future.logEndOffset, log.localStartOffset), CHUNK_BYTES);
     await this.future.settled;
     while (!this.#isStopped && this.#validEndOffset !== undefined) await this.#truncateOnce(this.#validEndOffset);
     if (this.#isStopped) return 0;

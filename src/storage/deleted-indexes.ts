@@ -1,4 +1,4 @@
-import { atOnce, isError, type FileSystem } from '../base/index.ts';
+import { isError, type FileSystem } from '../base/index.ts';
 import type { ListedSegments } from './checkpoint-file.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
@@ -6,6 +6,7 @@ import { abortedIn, producerStateAt } from './replay.ts';
 import { fileName, SUFFIX } from './segments/file-names.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
+import { wholeScan } from './segments/trials.ts';
 import { TransactionIndex } from './segments/transaction-index.ts';
 
 /**
@@ -34,7 +35,7 @@ export function restoreDeletedIndexes(
       if (producers?.endOffset !== segment.baseOffset)
         producers = producerStateAt(segments, snapshots, segment.baseOffset);
       const transactions = new TransactionIndex();
-      for (const each of atOnce(abortedIn(fs, segments, index, producers))) transactions.append(each);
+      for (const each of wholeScan(abortedIn(fs, segments, index, producers))) transactions.append(each);
       // The lost end may have had abort markers. Recovery rebuilds the index, unless the log needs a repair.
       if (next === undefined && producers.endOffset < recoveryPoint) markAsUnknown(fs, segment);
       else if (transactions.count === 0) fs.remove(segment.path(SUFFIX.transactionChecksum));

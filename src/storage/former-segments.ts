@@ -1,11 +1,16 @@
 import { dirname } from 'node:path';
-import { inSlices, isError, isFileError, type File, type Work } from '../base/index.ts';
+import { inSlices, isError, isFileError, type File, type WaitingWork } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import { batchesBetween, type ReadView } from './read-plan.ts';
+import { scanningBatches } from './batch-scan.ts';
+import type { ReadView } from './read-plan.ts';
 import { fileIn, offsetOfFormerName, UNCONFIRMED } from './segments/file-names.ts';
 import { copyLater, freeName } from './segments/keep-as-former.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { survivingBatchesInSteps } from './segments/surviving-batches.ts';
+import type { Trial } from './segments/trials.ts';
+
+/** The thread pool loads this much of a file before its scan. Half of it holds the next batches of the default maximum size. */
+const READ_AHEAD_BYTES = 8 * 1024 * 1024;
 
 interface CopiedLog {
   readonly context: SegmentContext;
@@ -104,26 +109,43 @@ export class FormerSegments {
     this.#names.delete(name);
   }
 
-  *#comparing(file: File, baseOffset: number, comparison: Comparison, missing: MissingBatches): Work {
-    const copies = this.#batches(baseOffset, comparison.endOffset);
-    let copy = copies.next().value;
+  *#comparing(file: File, baseOffset: number, comparison: Comparison, missing: MissingBatches): WaitingWork {
+    const copies = scanningBatches(() => this.#log.view(), baseOffset, comparison.endOffset);
+    let copy = yield* this.#nextOf(copies, comparison);
+    const unused = Buffer.allocUnsafeSlow(Math.min(file.size(), READ_AHEAD_BYTES));
+    let loadedFrom = 0;
+    const load = (): Promise<void> =>
+      this.#log.context.pageCache.readWithinLimit(async () => void (await file.readLater(unused, loadedFrom)), false);
+    yield load();
     // With Infinity, the scan would check trailing zeros in a single step.
     for (const section of survivingBatchesInSteps(file, baseOffset, Number.MAX_SAFE_INTEGER)) {
       yield;
       if (section?.kind !== 'batch') continue;
       const { batch, position } = section;
-      for (; copy !== undefined && copy.lastOffset < batch.lastOffset; copy = copies.next().value) yield;
+      for (; copy !== undefined && copy.lastOffset < batch.lastOffset; copy = yield* this.#nextOf(copies, comparison))
+        yield;
       const isCopied = copy !== undefined && isSameBatch(copy, batch);
       if (!isCopied && !this.#isExpired(batch)) missing.add(batch, position, this.#isLoss(batch, comparison));
+      if (position - loadedFrom < READ_AHEAD_BYTES / 2) continue;
+      loadedFrom = position;
+      yield load();
     }
   }
 
-  /** Ends at damage, so that all later batches count as missing. */
-  *#batches(from: number, upTo: number): Generator<RecordBatch, undefined, undefined> {
+  /** Undefined at damage too, so that all later batches count as missing. */
+  *#nextOf(
+    copies: Iterator<RecordBatch | Trial, void>,
+    { isCurrent }: Comparison,
+  ): WaitingWork<RecordBatch | undefined> {
     try {
-      yield* batchesBetween(() => this.#log.view(), from, upTo);
+      for (;;) {
+        const step = copies.next().value ?? undefined;
+        if (typeof step !== 'function') return step;
+        yield this.#log.context.trials.preparation(() => isCurrent() && step());
+      }
     } catch (error) {
       if (!isError(error, 'CorruptSegmentError')) throw error;
+      return undefined;
     }
   }
 

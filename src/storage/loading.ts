@@ -17,6 +17,7 @@ import { restoreRecentBatches } from './producers/restore-recent-batches.ts';
 import { rollJitterMs } from './rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { Segment } from './segments/segment.ts';
+import { wholeScan } from './segments/trials.ts';
 import { recover, type Recovered } from './recovery.ts';
 import { addLeaderEpoch, rebuildingTransactions, replay, verifyingBatches } from './replay.ts';
 
@@ -79,7 +80,7 @@ function loadSegments(
   const formerNames = names.filter((name) => offsetOfFormerName(name) !== undefined);
   const formerHighWatermark = formerNames.length > 0 ? Infinity : (options.highWatermark ?? 0);
   const found = segments.length;
-  const snapshots = new ProducerSnapshots(fs, logger, directory, names);
+  const snapshots = new ProducerSnapshots(context, names);
   // A crash can leave the snapshot of a deleted segment, with transactions that have ended in that segment.
   snapshots.deleteBefore(segments[0]?.baseOffset ?? options.logStartOffset ?? 0);
   const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), listed, options);
@@ -224,7 +225,7 @@ function openCleanly(
     // A rebuilt index would lack the abort markers of a lost end, and a repair would commit their transactions.
     if (logEndOffset >= (recoveryPoint ?? 0))
       transactionsOf(active, () =>
-        runSteps(atOnce(rebuildingTransactions(context, segments, segments.length - 1, snapshots))),
+        runSteps(wholeScan(rebuildingTransactions(context, segments, segments.length - 1, snapshots))),
       );
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
@@ -235,7 +236,7 @@ function openCleanly(
   // The log was shortened after the shutdown, so its index may list aborted transactions at offsets that will be used again.
   if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) {
     // Recovery would take a damaged batch for a torn end, and remove all later ones.
-    atOnce(verifyingBatches(active));
+    wholeScan(verifyingBatches(active));
     return undefined;
   }
   if (recoveryPoint !== undefined && logEndOffset > recoveryPoint) {

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
 import type { EpochCheckpoint } from './epoch-checkpoint.ts';
-import { MemoryFileSystem, OrderedSteps, silentLogger, SimulatedClock } from '../base/index.ts';
+import { MemoryFileSystem, OrderedSteps, SimulatedClock } from '../base/index.ts';
 import { LogFlusher } from './log-flusher.ts';
 import type { LogWriter } from './log-writer.ts';
-import { ProducerSnapshots } from './producers/producer-snapshots.ts';
+import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import { PageCache } from './segments/page-cache.ts';
 import type { Segment } from './segments/segment.ts';
 
@@ -28,7 +28,7 @@ class Disk {
       logEndOffset: () => segments.length,
       syncInBackground: (sync) => this.#cache.syncInBackground(sync),
       epochs: { write: () => undefined } as EpochCheckpoint,
-      snapshots: new ProducerSnapshots(new MemoryFileSystem(), silentLogger, '/', []),
+      snapshots: { syncing: () => [].values() } as unknown as ProducerSnapshots,
       isUnavailable: () => false,
       onSegmentSynced: () => undefined,
       onFailed: (error) => this.failures.push(error),

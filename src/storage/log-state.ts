@@ -1,8 +1,8 @@
 import { FormerSegments } from './former-segments.ts';
 import { SegmentList } from './segment-list.ts';
 import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
-import { LongScans } from './segments/long-scans.ts';
-import { FileError, isError, OrderedSteps, type DiskSteps, type Work } from '../base/index.ts';
+import { Trials, type Scan, type Trial } from './segments/trials.ts';
+import { FileError, isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
 import { endOfListable, findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
@@ -85,6 +85,7 @@ export class LogState {
     const steps = new OrderedSteps(onFailed);
     const isUnavailable = (): boolean => this.isUnavailable;
     const truncations = (): number => this.compaction.truncations;
+    const pageCache = options.pageCache ?? new PageCache(clock, fs);
     this.context = {
       fs,
       clock,
@@ -93,8 +94,8 @@ export class LogState {
       openSegments: options.openSegments ?? new OpenSegments(),
       entries: new FolderEntries(options),
       steps,
-      scans: new LongScans(clock, { isUnavailable, truncations, logger, onFailed }),
-      pageCache: options.pageCache ?? new PageCache(clock, fs),
+      trials: new Trials(clock, pageCache, { isUnavailable, truncations, logger, onFailed }),
+      pageCache,
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
     this.mayHaveUnsyncedTruncation =
@@ -273,13 +274,27 @@ export class LogState {
     transactionsOf(this.segments.all[index] as Segment, () => this.#rebuildTransactions(index));
   }
 
-  /** A promise to await so that no index of the segment is rebuilt within a turn; undefined if none is damaged. */
+  /** @throws FileError if the log was closed, or truncated since it had this number of truncations */
+  assertUnchanged(truncations: number): void {
+    if (this.isUnavailable || this.compaction.truncations !== truncations)
+      throw new FileError('EBADF', 'read', this.directory);
+  }
+
+  /** The preparation of a trial whose positions are invalid after a further truncation. */
+  preparationSince(truncations: number, trial: Trial): Promise<void> | undefined {
+    return this.context.trials.preparation(() => this.compaction.truncations === truncations && trial());
+  }
+
+  /** A promise to await so that the indexes of a closed segment, and the check of its end, do not block. */
   indexPreparation(segment: Segment): Promise<void> | undefined {
-    return this.context.scans.preparation(() => {
+    return this.context.trials.preparation(() => {
       if (segment.isMarkedDeleted) return;
       segment.indexes.offsets();
       segment.indexes.times();
-      this.checkTransactions(floorSegment(this.segments.all, segment.baseOffset));
+      const index = floorSegment(this.segments.all, segment.baseOffset);
+      this.checkTransactions(index);
+      const next = this.segments.all[index + 1];
+      if (next !== undefined) segment.lostFrom(next.baseOffset, this);
     });
   }
 
@@ -288,10 +303,10 @@ export class LogState {
     // Each fetch would read the segment again.
     if (this.#failedRebuild?.segment === segment) throw this.#failedRebuild.error;
     if (segment === this.segments.active) this.writer.writeAll();
-    this.context.scans.run(segment, this.#rebuildingTransactions(segment, index));
+    this.context.trials.runScan(segment, this.#rebuildingTransactions(segment, index));
   }
 
-  *#rebuildingTransactions(segment: Segment, index: number): Work {
+  *#rebuildingTransactions(segment: Segment, index: number): Scan {
     const { context, segments, snapshots } = this;
     try {
       void context.steps.add(yield* rebuildingTransactions(context, [...segments.all], index, snapshots));

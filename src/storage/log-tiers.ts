@@ -17,8 +17,8 @@ export interface ClosedSegment {
   /** The base offset of the next segment. */
   readonly nextOffset: number;
   readonly sizeInBytes: number;
-  /** A promise to await before `timestampMs` and `indexes`; undefined unless a damaged index is being rebuilt. */
-  preparation(): Promise<void> | undefined;
+  /** A promise to await so that `timestampMs` and `indexes` do not block. */
+  preparation(): Promise<void>;
   /** The time that retention compares with: the maximum timestamp, or the file's modification time if there is none. */
   timestampMs(): number;
   /** Reads bytes of the log file. @throws FileError, also if the segment was deleted */
@@ -128,7 +128,10 @@ export class LogTiers {
       baseOffset: segment.baseOffset,
       nextOffset,
       sizeInBytes,
-      preparation: () => log.indexPreparation(segment),
+      async preparation() {
+        await log.indexPreparation(segment);
+        await log.snapshots.preparation(nextOffset);
+      },
       timestampMs: () => retentionTimestamp(segment),
       async readLater(target, position) {
         checkUnchanged();
@@ -151,6 +154,11 @@ export class LogTiers {
         };
       },
     };
+  }
+
+  /** A promise to await so that `localPrefix` does not wait for the disk. */
+  prefixPreparation(): Promise<void> | undefined {
+    return this.#log.snapshots.preparation(this.#log.segments.first.baseOffset);
   }
 
   /** The prefix for a copy of this log's segments. @throws FileError, CorruptSegmentError */

@@ -104,8 +104,11 @@ describe('a damaged index is rebuilt in short turns', () => {
     slow.damage('.index', 0);
     slow.log.deleteRecordsBefore(102);
     const first = await slow.inShortTurns(async (log) => {
-      await log.scanPreparation();
-      return log.batches(102).next().value;
+      for (const step of log.loadingBatches(102)) {
+        if (!('then' in step)) return step;
+        await step;
+      }
+      return undefined;
     });
     expect(first?.baseOffset).toBe(102);
   });

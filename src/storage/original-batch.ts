@@ -2,7 +2,7 @@
  * Recognizes the retry of a batch that is older than the five remembered ones. Java's producer limits its requests for each
  * connection, so it sends any number of batches to a new leader while a stored batch waits at a frozen one.
  */
-import { inSlices, isError, isFileError } from '../base/index.ts';
+import { inSlices, isError, isFileError, type WaitingWork } from '../base/index.ts';
 import { batchesOf, type RecordBatch } from '../wire/records/index.ts';
 import type { LogState } from './log-state.ts';
 import { sequenceDistance } from './producers/sequences.ts';
@@ -142,36 +142,45 @@ class SequenceSearch {
     return this.#readRemote !== undefined && offset < this.#localStart;
   }
 
-  /** Moves the cursor past the batch, and returns whether it is the one that the cursor looks for. */
-  #passes(cursor: Cursor, header: RecordBatch): boolean {
+  /** Moves the cursor past the batch. If it is the wanted one, `read` comes first, because it can end a trial. */
+  #pass(cursor: Cursor, header: RecordBatch, read: () => RecordBatch | undefined): void {
+    if (header.baseOffset < cursor.to && header.producerId === this.#retry.producerId && !header.isControl)
+      cursor.batch = read();
     this.#headersLeft--;
     cursor.offset = Math.max(cursor.offset + 1, header.nextOffset);
-    return header.baseOffset < cursor.to && header.producerId === this.#retry.producerId && !header.isControl;
   }
 
   async #scanRemote(cursor: Cursor): Promise<void> {
     const records = await this.#readRemote?.(cursor.offset);
     this.#headersLeft = records === undefined || records.length === 0 ? 0 : this.#headersLeft - HEADERS_PER_REMOTE_READ;
     for (const batch of batchesOf(records ?? Buffer.alloc(0)))
-      if (this.#isOpen(cursor) && this.#passes(cursor, batch)) cursor.batch = batch;
+      if (this.#isOpen(cursor)) this.#pass(cursor, batch, () => batch);
   }
 
-  *#scanLocal(cursor: Cursor): Generator<void, void, undefined> {
-    while (this.#isOpen(cursor) && !this.#isRemote(cursor)) {
-      const segments = this.#log.segments.all;
-      const index = floorSegment(segments, cursor.offset);
-      const segment = segments[index] as Segment;
-      const scan = new HeaderScan(segment.file(), segment.positionOf(cursor.offset, segment.end), segment.end);
-      for (let left = HEADERS_PER_STEP; left > 0 && this.#isOpen(cursor); left--) {
-        const header = scan.next();
-        if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-        if (header === undefined) {
-          cursor.offset = segments[index + 1]?.baseOffset ?? cursor.to;
-          break;
-        }
-        if (this.#passes(cursor, header)) cursor.batch = segment.scan(scan.position, scan.end).next();
+  *#scanLocal(cursor: Cursor): WaitingWork {
+    const isLocal = (): boolean => this.#isOpen(cursor) && !this.#isRemote(cursor);
+    while (isLocal()) {
+      const { offset } = cursor;
+      const step = (): void => void (cursor.offset === offset && isLocal() && this.#advance(cursor));
+      yield this.#log.context.trials.preparation(step);
+      // Throws the error of a trial that has not advanced.
+      step();
+    }
+  }
+
+  #advance(cursor: Cursor): void {
+    const segments = this.#log.segments.all;
+    const index = floorSegment(segments, cursor.offset);
+    const segment = segments[index] as Segment;
+    const scan = new HeaderScan(segment.reader(), segment.positionOf(cursor.offset, segment.end), segment.end);
+    for (let left = HEADERS_PER_STEP; left > 0 && this.#isOpen(cursor); left--) {
+      const header = scan.next();
+      if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+      if (header === undefined) {
+        cursor.offset = segments[index + 1]?.baseOffset ?? cursor.to;
+        return;
       }
-      yield;
+      this.#pass(cursor, header, () => segment.scan(scan.position, scan.end).next());
     }
   }
 }

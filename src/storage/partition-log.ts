@@ -1,5 +1,5 @@
 import type { FormerSegments } from './former-segments.ts';
-import { prepareToRead, prepareToScan } from './read-preparation.ts';
+import { isPlannable, preparePlan } from './read-preparation.ts';
 import { type DiskSteps, type Syncable, type WaitingWork, type Work } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
@@ -23,7 +23,8 @@ import type {
 } from './segments/log-types.ts';
 import type { ProducerEntry } from './producers/producer-entry.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
-import { batchesBetween, type ReadPlan } from './read-plan.ts';
+import { batchesBetween, loadingBatches } from './batch-scan.ts';
+import type { ReadPlan } from './read-plan.ts';
 import { countExpired, logStartAfterRetention, segmentsPastRetention } from './retention.ts';
 import { maxSegmentMs } from './rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
@@ -312,8 +313,20 @@ export class PartitionLog {
    * read or written, as at the end of the log. An error during this preparation occurs again in `plan`.
    * @param needsAborted whether `abortedTransactions` follows
    */
-  planPreparation(from: number, maxBytes: number, needsAborted = false): Promise<void> | undefined {
-    return prepareToRead(this.#state, from, maxBytes, needsAborted);
+  planPreparation(from: number, maxBytes: number, needsAborted = false, upTo = Infinity): Promise<unknown> | undefined {
+    if (this.isPlannable(from, maxBytes, needsAborted)) return undefined;
+    const size = this.preparePlan({ from, maxBytes, upTo, minOneBatch: true }, needsAborted);
+    return typeof size === 'number' ? undefined : size;
+  }
+
+  /** Whether a quick check shows that a plan needs no preparation. */
+  isPlannable(from: number, maxBytes: number, needsAborted: boolean): boolean {
+    return isPlannable(this.#state, from, maxBytes, needsAborted);
+  }
+
+  /** Like `planPreparation`. Its result is the size of the plan. */
+  preparePlan(request: ReadRequest, needsAborted: boolean): number | Promise<number> {
+    return preparePlan(this.#state, request, needsAborted);
   }
 
   /** Determines which bytes a read returns, without reading the records. At the end of the log this needs no disk access. */
@@ -336,17 +349,17 @@ export class PartitionLog {
     return this.#state.reader.readLater(plan, target);
   }
 
-  /** Like `planPreparation`, for `batches` from the log start offset on. */
-  scanPreparation(): Promise<void> | undefined {
-    return prepareToScan(this.#state);
-  }
-
   /**
-   * The batches from the one that contains `from` up to `upTo` (default: log end offset). Coordinators load their state with it.
+   * The batches from the one that contains `from` up to `upTo` (default: log end offset).
    * @throws FileError, CorruptSegmentError
    */
   *batches(from: number, upTo: number = this.#state.logEndOffset): Generator<RecordBatch, void, undefined> {
     yield* batchesBetween(() => this.#state.viewOfAll(), from, upTo);
+  }
+
+  /** Like `batches`. Instead of waiting for the disk, it yields a promise to await. A truncation ends it with FileError. */
+  loadingBatches(from: number): Generator<RecordBatch | Promise<void>, void, undefined> {
+    return loadingBatches(this.#state, from);
   }
 
   /** The first record with a timestamp of at least `timestampMs`. */

@@ -2,7 +2,6 @@ import { ErrorCode } from '../wire/index.ts';
 import type { ReadPart } from './header-check.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ReadRefused, ReadRequest } from './segments/log-types.ts';
-import type { RecordBatch } from '../wire/records/index.ts';
 import type { GapBounds } from './segments/gaps.ts';
 import { missingOffsets } from './segments/lost-end.ts';
 import type { Segment } from './segments/segment.ts';
@@ -146,43 +145,4 @@ export function assertWholeEnd(segment: Segment, nextOffset: number, bounds: Gap
 function assertServed(segment: Segment, position: number): void {
   const damage = segment.verified.damageAt(position);
   if (damage !== undefined) throw segment.corrupt(position, damage);
-}
-
-/**
- * The batches from the one that contains `from` to the last one below `upTo`. The consumer of the generator may wait between
- * batches: if segments are replaced or deleted in the meantime, it continues in the current ones.
- * @throws FileError, CorruptSegmentError
- */
-export function* batchesBetween(
-  viewNow: () => ReadView,
-  from: number,
-  upTo: number,
-): Generator<RecordBatch, void, undefined> {
-  let next = from;
-  while (next < upTo) {
-    const view = viewNow();
-    const index = floorSegment(view.segments, next);
-    const segment = view.segments[index] as Segment;
-    if (segment.baseOffset >= upTo) return;
-    const end = endOfReadable(view, index, upTo);
-    // The index is not valid after a yield: compaction and retention remove earlier segments from the list.
-    const nextOffset = view.segments[index + 1]?.baseOffset;
-    const scan = segment.scan(segment.positionOf(next, end), end);
-    let batch = scan.next();
-    while (batch !== undefined) {
-      if (!batch.isValid()) {
-        const reason = `the crc of the batch at offset ${batch.baseOffset} does not match`;
-        throw segment.corrupt(scan.position, reason);
-      }
-      next = batch.nextOffset;
-      yield batch;
-      if (segment.isMarkedDeleted) break;
-      batch = scan.next();
-    }
-    if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-    if (batch !== undefined) continue;
-    if (nextOffset !== undefined && next < Math.min(nextOffset, upTo) && end === segment.size)
-      assertWholeEnd(segment, nextOffset, view);
-    next = Math.max(next, nextOffset ?? upTo);
-  }
 }

@@ -1,11 +1,12 @@
 import type { SegmentContext } from './segments/segment-context.ts';
-import { atOnce, type DiskSteps, type FileSystem, type Work } from '../base/index.ts';
+import type { DiskSteps, FileSystem } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import { ProducerStates, type CompletedTransaction } from './producers/producer-state.ts';
 import { hasLostEnd } from './segments/lost-end.ts';
 import type { Segment } from './segments/segment.ts';
+import { wholeScan, type Scan } from './segments/trials.ts';
 
 /** Calls `visit` for each whole batch between the two offsets. */
 export function replay(
@@ -14,13 +15,14 @@ export function replay(
   to: number,
   visit: (batch: RecordBatch) => void,
 ): void {
-  atOnce(replaying(segments, from, to, visit));
+  wholeScan(replaying(segments, from, to, visit));
 }
 
-function* replaying(segments: readonly Segment[], from: number, to: number, visit: (batch: RecordBatch) => void): Work {
+function* replaying(segments: readonly Segment[], from: number, to: number, visit: (batch: RecordBatch) => void): Scan {
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1]?.baseOffset ?? Infinity;
     if (next <= from || segment.baseOffset >= to) continue;
+    yield () => segment.positionOf(from, segment.size);
     const scan = segment.scan(segment.positionOf(from, segment.size), segment.size);
     yield* scan.visiting((batch) => {
       if (batch.nextOffset <= to) visit(batch);
@@ -36,7 +38,7 @@ export function producerStateAt(
   snapshots: ProducerSnapshots,
   offset: number,
 ): ProducerStates {
-  return atOnce(replayingProducers(segments, snapshots, offset));
+  return wholeScan(replayingProducers(segments, snapshots, offset));
 }
 
 /** Like `producerStateAt`. The list of segments must not change between the steps. */
@@ -44,8 +46,9 @@ export function* replayingProducers(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
   offset: number,
-): Work<ProducerStates> {
+): Scan<ProducerStates> {
   const start = (segments[0] as Segment).baseOffset;
+  yield () => snapshots.beforeRead(offset);
   const producers = snapshots.latestAtMost(offset) ?? new ProducerStates(start);
   yield* replaying(segments, Math.max(producers.endOffset, start), offset, (batch) => producers.update(batch));
   producers.endOffset = offset;
@@ -56,7 +59,7 @@ export function* replayingProducers(
  * Checks the crc of each batch of a segment, and then calls `visit` for it.
  * @throws FileError, CorruptSegmentError
  */
-export function* verifyingBatches(segment: Segment, visit?: (batch: RecordBatch) => void): Work {
+export function* verifyingBatches(segment: Segment, visit?: (batch: RecordBatch) => void): Scan {
   const scan = segment.scan(0, segment.size);
   yield* scan.visiting((batch) => {
     if (!batch.isValid())
@@ -75,7 +78,7 @@ export function* abortedIn(
   segments: readonly Segment[],
   index: number,
   producers: ProducerStates,
-): Work<CompletedTransaction[]> {
+): Scan<CompletedTransaction[]> {
   const segment = segments[index] as Segment;
   const { baseOffset, size } = segment;
   const content = { baseOffset, size, nextOffset: baseOffset, maxTimestampMs: -1 };
@@ -103,7 +106,7 @@ export function* rebuildingTransactions(
   segments: readonly Segment[],
   index: number,
   snapshots: ProducerSnapshots,
-): Work<DiskSteps> {
+): Scan<DiskSteps> {
   const segment = segments[index] as Segment;
   const producers = yield* replayingProducers(segments, snapshots, segment.baseOffset);
   const aborted = yield* abortedIn(fs, segments, index, producers);

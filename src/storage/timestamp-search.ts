@@ -1,5 +1,5 @@
 import type { LogState } from './log-state.ts';
-import { FileError, nextTurn, resultInSlices, Slots, type Clock, type WaitingWork } from '../base/index.ts';
+import { nextTurn, resultInSlices, Slots, type Clock, type WaitingWork } from '../base/index.ts';
 import { MAX_DECOMPRESSED_BYTES, openingRecords, visitingRecords, type RecordBatch } from '../wire/records/index.ts';
 import type { TimestampOffset } from './segments/log-types.ts';
 import { assertWholeEnd, endOfReadable, type ReadView } from './read-plan.ts';
@@ -18,10 +18,16 @@ const searchedBatches = new WeakMap<Clock, Slots>();
 const isReplaced = (log: LogState, segment: Segment): boolean =>
   segment.isRemoved && segment.baseOffset >= (log.segments.all[0] as Segment).baseOffset;
 
-/** @throws FileError if the log was closed or truncated during a search */
-function assertUnchanged(log: LogState, view: ReadView): void {
-  if (log.isUnavailable || log.compaction.truncations !== view.truncations)
-    throw new FileError('EBADF', 'read', log.directory);
+/**
+ * Calls `read` after its preparation. Undefined if retention or compaction has removed the segment.
+ * @throws FileError if the log was closed or truncated since the view
+ */
+async function prepared<T>(log: LogState, view: ReadView, segment: Segment, read: () => T): Promise<T | undefined> {
+  let result: { readonly value: T | undefined } | undefined;
+  const trial = (): { readonly value: T | undefined } => (result = { value: segment.isRemoved ? undefined : read() });
+  await log.preparationSince(view.truncations, trial);
+  log.assertUnchanged(view.truncations);
+  return (result ?? trial()).value;
 }
 
 /** The first record from the log start offset on with a timestamp of at least `timestampMs`. */
@@ -36,7 +42,7 @@ export async function findTimestamp(log: LogState, timestampMs: number): Promise
     if (found !== undefined) return found;
     if (isReplaced(log, segment)) return findTimestamp(log, timestampMs);
   }
-  if (view.writtenEnd === 0) assertNoLossBefore(view, view.segments.length - 1);
+  if (view.writtenEnd === 0) await assertNoLossBefore(log, view, view.segments.length - 1);
   return undefined;
 }
 
@@ -47,36 +53,39 @@ async function findInSegment(
   index: number,
   timestampMs: number,
 ): Promise<TimestampOffset | undefined> {
-  const { clock, scans } = log.context;
+  const { clock } = log.context;
   const segment = view.segments[index] as Segment;
-  const mayHaveRecord = (): boolean => !segment.isRemoved && segment.largestTimestamp().timestampMs >= timestampMs;
-  await scans.preparation(() => mayHaveRecord() && startOfSearch(segment, timestampMs, view, segment.end));
-  assertUnchanged(log, view);
-  if (!mayHaveRecord()) return undefined;
-  const end = endOfReadable(view, index, view.writtenEndOffset);
-  let position = startOfSearch(segment, timestampMs, view, end);
-  for (let isDone = false; !isDone && !segment.isRemoved;) {
-    ({ position, isDone } = skipOlder(segment, timestampMs, position, end));
-    if (!isDone) await nextTurn(clock);
-    assertUnchanged(log, view);
+  const range = await prepared(log, view, segment, () => {
+    if (segment.largestTimestamp().timestampMs < timestampMs) return undefined;
+    const end = endOfReadable(view, index, view.writtenEndOffset);
+    return { position: startOfSearch(segment, timestampMs, view, end), end };
+  });
+  if (range === undefined) return undefined;
+  for (;;) {
+    const from = range.position;
+    // A step also ends after a load, because a preparation has only a few of them.
+    const step = (): boolean => range.position === from && skipOlder(segment, timestampMs, range);
+    if ((await prepared(log, view, segment, step)) !== false) break;
+    await nextTurn(clock);
   }
   if (segment.isRemoved) return undefined;
-  if (position === 0) assertNoLossBefore(view, index);
-  const scan = segment.scan(position, end);
-  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
+  if (range.position === 0) await assertNoLossBefore(log, view, index);
+  const scan = segment.scan(range.position, range.end);
+  for (;;) {
+    const batch = await prepared(log, view, segment, () => scan.next());
+    if (batch === undefined) return undefined;
     if (batch.maxTimestamp < timestampMs) continue;
     const found = await firstRecord(batch, view.logStartOffset, timestampMs, clock);
-    assertUnchanged(log, view);
-    if (found !== undefined || segment.isRemoved) return found;
+    log.assertUnchanged(view.truncations);
+    if (found !== undefined) return found;
   }
-  return undefined;
 }
 
 /** The wanted record may be among lost ones right before segment number `index`. @throws FileError, CorruptSegmentError */
-function assertNoLossBefore(view: ReadView, index: number): void {
+async function assertNoLossBefore(log: LogState, view: ReadView, index: number): Promise<void> {
   const [previous, { baseOffset }] = [view.segments[index - 1], view.segments[index] as Segment];
-  if (previous?.isMarkedDeleted === false && baseOffset > view.logStartOffset)
-    assertWholeEnd(previous, baseOffset, view);
+  if (previous === undefined || baseOffset <= view.logStartOffset) return;
+  await prepared(log, view, previous, () => previous.isMarkedDeleted || assertWholeEnd(previous, baseOffset, view));
 }
 
 /** A position before which the time index rules out a timestamp of at least `timestampMs`. */
@@ -94,25 +103,21 @@ function startOfSearch(segment: Segment, timestampMs: number, view: ReadView, en
   return segment.positionOf(offset, end);
 }
 
-/** Skips older batches for one turn. It is done at the first batch with a timestamp of at least `timestampMs`, or at `end`. */
-function skipOlder(
-  segment: Segment,
-  timestampMs: number,
-  from: number,
-  end: number,
-): { position: number; isDone: boolean } {
-  const scan = new HeaderScan(segment.file(), from, end);
-  for (let left = HEADERS_PER_TURN; left > 0 && scan.end < end; left--) {
+/** Advances the range for one turn. Returns whether it is empty, or starts at a batch with a timestamp of at least `timestampMs`. */
+function skipOlder(segment: Segment, timestampMs: number, range: { position: number; readonly end: number }): boolean {
+  const scan = new HeaderScan(segment.reader(), range.position, range.end);
+  for (let left = HEADERS_PER_TURN; left > 0 && scan.end < range.end; left--) {
     const header = scan.next();
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-    if (header !== undefined && header.maxTimestamp >= timestampMs) return { position: scan.position, isDone: true };
+    if (header !== undefined && header.maxTimestamp >= timestampMs) return true;
+    range.position = scan.end;
   }
-  return { position: scan.end, isDone: scan.end >= end };
+  return scan.end >= range.end;
 }
 
 /** The first record with the maximum timestamp of the log. */
 export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset | undefined> {
-  const { clock, scans } = log.context;
+  const { clock } = log.context;
   const view = log.viewForSearch();
   let best: Segment | undefined;
   let greatest = { timestampMs: -1, offset: -1 };
@@ -120,8 +125,7 @@ export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset |
   for (const segment of view.segments.toReversed()) {
     if (segment !== view.segments.at(-1)) {
       await nextTurn(clock);
-      await scans.preparation(() => segment.isRemoved || segment.largestTimestamp());
-      assertUnchanged(log, view);
+      await prepared(log, view, segment, () => segment.largestTimestamp());
     }
     if (isReplaced(log, segment)) return findMaxTimestamp(log);
     if (segment.isRemoved) continue;
@@ -131,15 +135,13 @@ export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset |
     greatest = largest;
   }
   if (best === undefined) return undefined;
-  if (greatest.offset >= log.writer.fileEnd.writtenEndOffset) {
-    await log.writer.untilInFile();
-    assertUnchanged(log, view);
-  }
+  if (greatest.offset >= log.writer.fileEnd.writtenEndOffset) await log.writer.untilInFile();
+  const batch = await prepared(log, view, best, () =>
+    best.scan(best.positionOf(greatest.offset, best.end), best.end).next(),
+  );
   if (best.isRemoved) return findMaxTimestamp(log);
-  const scan = best.scan(best.positionOf(greatest.offset, best.end), best.end);
-  const batch = scan.next();
   const found = batch && (await firstRecord(batch, 0, batch.maxTimestamp, clock));
-  assertUnchanged(log, view);
+  log.assertUnchanged(view.truncations);
   return found;
 }
 

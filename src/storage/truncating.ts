@@ -1,4 +1,4 @@
-import { assert, atOnce, isError, type DiskSteps, type WaitingWork, type Work } from '../base/index.ts';
+import { assert, atOnce, isError, type DiskSteps, type WaitingWork } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
@@ -10,6 +10,7 @@ import { retentionTimestamp, segmentsPastLocalRetention, segmentsPastRetention }
 import { UNCONFIRMED } from './segments/file-names.ts';
 import type { EpochEnd } from './segments/log-types.ts';
 import type { Segment } from './segments/segment.ts';
+import type { Scan } from './segments/trials.ts';
 
 /** Moves the log start offset up. */
 export function raiseLogStart(log: LogState, offset: number): void {
@@ -27,13 +28,13 @@ export function* preparingRetention(log: LogState, now: number): WaitingWork {
   let isExpired = cleanupPolicy.delete && limitMs >= 0;
   for (let index = 0; isExpired; index++) {
     isExpired = false;
-    yield log.context.scans.preparation(() => {
+    yield log.context.trials.preparation(() => {
       const segment = log.segments.all[index];
       isExpired = segment !== undefined && segment.size > 0 && now - retentionTimestamp(segment) > limitMs;
     });
   }
   // The config may have changed in the meantime.
-  const rebuilding = log.context.scans.preparation(() => segmentsPastRetention(log, log.segments.all, now, Infinity));
+  const rebuilding = log.context.trials.preparation(() => segmentsPastRetention(log, log.segments.all, now, Infinity));
   if (rebuilding !== undefined) yield rebuilding;
 }
 
@@ -57,7 +58,7 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number, maxC
 
 /** The local start offset after the local retention of a tiered log; -1 if that is unavailable. */
 export async function nextLocalStart(log: LogState, now: number): Promise<number> {
-  const preparation = log.context.scans.preparation(() => segmentsPastLocalRetention(log, log.segments.all, now));
+  const preparation = log.context.trials.preparation(() => segmentsPastLocalRetention(log, log.segments.all, now));
   if (preparation !== undefined) await preparation;
   return log.isUnavailable ? -1 : (log.disk.attempt(() => localStartAfterRetention(log, now)) ?? -1);
 }
@@ -88,7 +89,7 @@ export async function deleteLocalBefore(
   let count = 0;
   for (; isDue(); count++) {
     const [first, { baseOffset }] = segments.all as [Segment, Segment];
-    await snapshots.warmLater(baseOffset);
+    await snapshots.preparation(baseOffset);
     if (!isDue() || segments.first !== first) break;
     const producers = producersAt(log, baseOffset);
     if (producers === undefined) break;
@@ -144,21 +145,23 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
   const again = (): Promise<void> | undefined => truncationPreparation(log, offset);
   const pending = context.steps.settled ?? writer.untilInFile();
   if (pending !== undefined) return pending.then(again);
-  function* replaying(): Work {
+  function* replaying(): Scan {
     log.producersAtTruncation = yield* replayingProducers([...segments.all], snapshots, offset);
   }
-  const scanning = context.scans.preparation(() => {
+  const scanning = context.trials.preparation(() => {
     const isInFile = offset >= segments.first.baseOffset && offset < writer.fileEnd.writtenEndOffset;
     if (!isInFile || log.producersAtTruncation?.endOffset === offset) return;
     const index = floorSegment(segments.all, offset);
     const segment = segments.all[index] as Segment;
     if (segment.baseOffset < offset) {
-      // Loads and checks the indexes that the truncation uses.
-      segment.positionOf(offset, segment.end);
+      // Loads and checks the indexes and headers that the truncation uses.
+      segment.lowestOffsetAt(segment.positionOf(offset, segment.end));
+      segment.headerAt(offset);
+      segment.firstTimestampMs();
       segment.indexes.times();
       log.checkTransactions(index);
     }
-    context.scans.run(segment, replaying());
+    context.trials.runScan(segment, replaying());
   });
   return scanning?.then(() => context.steps.settled);
 }

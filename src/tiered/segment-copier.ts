@@ -87,8 +87,10 @@ export class SegmentCopier {
     if (local.nextOffset !== segment.endOffset + 1 || local.sizeInBytes !== segment.sizeInBytes) return;
     const entry = metadata.catalog.entryOf(segment);
     const goesOn = (): boolean => entry?.state === 'copy finished';
-    await local.preparation();
-    await this.#slots.run(() => this.#upload(log, local, segment, local.indexes(), goesOn, 'repair'));
+    await this.#slots.run(async () => {
+      await local.preparation();
+      await this.#upload(log, local, segment, local.indexes(), goesOn, 'repair');
+    });
     remote.forget(segment);
     if (entry?.state === 'delete started' || entry?.state === 'delete finished') await remote.delete(segment);
   }
@@ -97,6 +99,8 @@ export class SegmentCopier {
     const { metadata, nodeId: brokerId, networkClock, remote, ownership, status } = this.#context;
     // First, because a restore of an earlier snapshot compares the time of a segment with that of the claim.
     const claimed = await ownership.check();
+    // Again, because the waits for a slot and for the store can be long.
+    await local.preparation();
     if (!isWanted()) return false;
     if (!claimed.ok) {
       status.refused('copy', leader.log, claimed);

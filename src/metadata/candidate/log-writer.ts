@@ -74,8 +74,8 @@ export class LogWriter {
   /** Resolves to the reason why this node no longer leads. Rejects with FileError. */
   async run(): Promise<string> {
     for (;;) {
+      this.#upload ??= await this.#newerSnapshot();
       if (this.#isResigning) return (await this.#write({ leaderId: NO_LEADER_ID })) ?? 'this node stops';
-      this.#upload ??= this.#newerSnapshot();
       const problem = this.#waiting.length > 0 ? await this.#writeBatches() : await this.#writeWithoutBatches();
       // One piece after each append, so that neither starves the other.
       const failure = problem ?? (this.#upload && (await this.#writeSnapshotPiece(this.#upload)));
@@ -117,11 +117,11 @@ export class LogWriter {
   }
 
   /** The copy writes snapshots as the configs of the node say. */
-  #newerSnapshot(): SnapshotUpload | undefined {
+  async #newerSnapshot(): Promise<SnapshotUpload | undefined> {
     const { metadata } = this.#copy;
     const id = metadata.latestSnapshot;
     if (id === undefined || id.endOffset <= this.#head.snapshot.endOffset) return undefined;
-    const content = metadata.readSnapshot(id, 0, Infinity)?.bytes;
+    const content = (await metadata.readSnapshot(id, 0, Infinity))?.bytes;
     assert(content !== undefined, 'the latest snapshot can be read');
     const name = `${id.endOffset}-${this.#head.epoch}`;
     return { snapshot: { ...id, name, bytes: content.length }, pieces: piecesOf(snapshotPrefix(name), content) };

@@ -47,7 +47,7 @@ export function standbyLog(clusterId: string, known: KnownLeader): ServedLog {
         ...(version >= FIRST_WITH_ENDPOINTS.fetch && { nodeEndpoints }),
       };
     },
-    fetchSnapshot(request, version) {
+    async fetchSnapshot(request, version) {
       if (isForeign(request.clusterId)) return { errorCode: ErrorCode.INCONSISTENT_CLUSTER_ID, topics: [] };
       const topics = request.topics.map(({ name, partitions }) => ({
         name,

@@ -1,4 +1,4 @@
-import { mapping, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import {
   PartitionLeader,
@@ -12,7 +12,6 @@ import {
 import type { ReadPlan } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { BufferPool } from '../connections/buffer-pool.ts';
-import { inRequestSlices } from '../request-slices.ts';
 import { closestReplica } from './closest-replica.ts';
 import type { FetchContext, FetchTarget } from './fetch-session.ts';
 import type { FetchSessions } from './fetch-sessions.ts';
@@ -119,31 +118,12 @@ const EXCLUDING: ReadonlySet<number> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
 ]);
 
-/** Loads index data from disk without blocking the event loop; undefined if it is in memory, as for recent records. */
-export function prepare({ services, session, context, maxBytes, isolation }: Query): Promise<unknown> | undefined {
-  let left = maxBytes;
-  let preparations: Promise<void>[] | undefined;
-  const prepareOne = (target: FetchTarget): void => {
-    const replica = replicaFor(services.replicas, target, context.version);
-    if (typeof replica === 'number') return;
-    const most = Math.min(target.maxBytes, left);
-    const prepared = replica.log.planPreparation(target.fetchOffset, most, isolation === 'read committed');
-    if (prepared === undefined) return;
-    (preparations ??= []).push(prepared);
-    left -= most;
-  };
-  const loaded = (): Promise<unknown> | undefined => preparations && Promise.all(preparations);
-  const targets = session.targets();
-  // The look-up of a replica opens a log that the start has deferred.
-  if (targets.length > READS_AT_ONCE || services.replicas.opening !== undefined) {
-    const begun = inRequestSlices(services.clock, context, mapping(targets, prepareOne));
-    if (begun instanceof Promise) return begun.then(loaded);
-  } else targets.forEach(prepareOne);
-  return loaded();
-}
-
 /** This broker's replica of a partition, or an error code if it has none. */
-function replicaFor(replicas: FetchServices['replicas'], target: FetchTarget, version: number): Replica | number {
+export function replicaFor(
+  replicas: FetchServices['replicas'],
+  target: FetchTarget,
+  version: number,
+): Replica | number {
   // The topic may have been created or deleted since the session added the partition.
   const topic = version >= FIRST_BY_TOPIC_ID ? replicas.topicName(target.topicId) : target.topic;
   if (topic !== undefined) return replicas.replica(topic, target.partition);

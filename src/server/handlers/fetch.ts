@@ -18,12 +18,12 @@ import {
   FIRST_BY_TOPIC_ID,
   isExcluded,
   planAll,
-  prepare,
   type AnswerServices,
   type FetchServices,
   type Outcome,
   type Query,
 } from '../fetch/fetch-planning.ts';
+import { prepare } from '../fetch/fetch-preparation.ts';
 import type { FetchContext, FetchTarget, TargetPartition } from '../fetch/fetch-session.ts';
 import { replicaIdOf } from '../fetch/fetch-sessions.ts';
 import { isolationOf } from '../isolation.ts';
@@ -135,22 +135,31 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
     planAll(query).map((outcome) =>
       isExcluded(outcome) && !excludedAtFirst.has(outcome.target) ? { ...outcome, isLate: true } : outcome,
     );
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     const stops: (() => void)[] = [];
-    let isCompleted = false;
+    let [isPreparing, isOver, isCompleted] = [false, false, false];
     const complete = (outcomes: Outcome[]): void => {
       isCompleted = true;
       context.connection.endLongPoll = undefined;
       for (const stop of stops) stop();
       resolve(outcomes);
     };
-    const again = mergedChecks(services.clock, () => {
+    const plan = (): number | undefined => {
+      isPreparing = false;
       if (isCompleted) return undefined;
       const outcomes = planLater();
-      if (isComplete(outcomes, query)) return void complete(outcomes);
+      if (isOver || isComplete(outcomes, query)) return void complete(outcomes);
       watch(outcomes);
       return outcomes.length;
-    });
+    };
+    // The end of a long transaction makes old records readable. Followers wait only for new ones.
+    const check = (): number | undefined => {
+      if (isCompleted) return undefined;
+      if (!isPreparing && query.follower === undefined)
+        isPreparing = prepare(query)?.then(plan).catch(reject) !== undefined;
+      return isPreparing ? session.targets().length : plan();
+    };
+    const again = mergedChecks(services.clock, check);
     const watched = new Set<Replica>();
     const watch = (outcomes: readonly Outcome[]): void => {
       for (const outcome of outcomes) {
@@ -161,7 +170,10 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
         stops.push(isFollowed ? replica.onAppended(again) : replica.onAdvance(again));
       }
     };
-    context.connection.endLongPoll = () => complete(planLater());
+    context.connection.endLongPoll = () => {
+      isOver = true;
+      check();
+    };
     const timer = services.clock.after(maxWaitMs, context.connection.endLongPoll);
     stops.push(() => timer.cancel());
     stops.push(context.connection.onClosed(() => complete([])));

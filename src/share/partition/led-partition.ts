@@ -82,6 +82,7 @@ export class LedPartition {
   readonly #waiters = new Set<() => void>();
   #isWakeScheduled = false;
   #isReading = false;
+  #loadingHeaders: Promise<void> | undefined;
   #readAhead: ReadAhead | undefined;
 
   /**
@@ -133,11 +134,19 @@ export class LedPartition {
     return nextOffset < this.leader.endFor(this.#settings().isolation) || nextOffset < this.leader.logStartOffset;
   }
 
-  /** The size of the readable batches, up to `maxBytes`. */
+  /** The size of the readable batches, up to `maxBytes`; 0 while their headers are loaded from disk. */
   availableBytes(maxBytes: number): number {
     if (this.#state === undefined || !this.hasRecords) return 0;
     const from = Math.max(this.#state.nextOffset, this.leader.logStartOffset);
-    const plan = this.leader.plan({ from, maxBytes, isolation: this.#settings().isolation, minOneBatch: true });
+    const { isolation } = this.#settings();
+    this.#loadingHeaders ??= this.leader.log
+      .planPreparation(from, maxBytes, false, this.leader.endFor(isolation))
+      ?.then(() => {
+        this.#loadingHeaders = undefined;
+        this.#wakeLater();
+      });
+    if (this.#loadingHeaders !== undefined) return 0;
+    const plan = this.leader.plan({ from, maxBytes, isolation, minOneBatch: true });
     return plan.kind === 'plan' ? plan.sizeInBytes : maxBytes;
   }
 

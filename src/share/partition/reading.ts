@@ -24,7 +24,7 @@ export interface ReadBatch extends OffsetRange {
 /** Undefined if `planRead` need not wait for the disk. */
 export function readPreparation(log: PartitionLog, range: ReadRange): Promise<unknown> | undefined {
   const { from, lastWantedOffset, maxBytes, isolation } = range;
-  const first = log.planPreparation(from, maxBytes, isolation === 'read committed');
+  const first = log.planPreparation(from, maxBytes, isolation === 'read committed', lastWantedOffset + 1);
   const last = log.planPreparation(lastWantedOffset, 1);
   return (first ?? last) && Promise.all([first, last]);
 }

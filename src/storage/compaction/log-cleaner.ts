@@ -106,6 +106,7 @@ export class LogCleaner {
       const now = clock.now();
       yield* log.preparingRetention(now);
       this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
+      yield log.compaction.preparation(() => cleanablePart(log.compaction, clock.now()));
       const part = this.#duePart(directory, log);
       if (part !== undefined) due.push({ directory, log, part });
       yield;

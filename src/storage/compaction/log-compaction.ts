@@ -108,9 +108,9 @@ export class LogCompaction implements CleanableLog {
     return context.steps.add(snapshots.syncing(offset));
   }
 
-  /** See `LongScans.preparation`. */
+  /** See `Trials.preparation`. */
   preparation(trial: () => unknown): Promise<void> | undefined {
-    return this.#interior.context.scans.preparation(trial);
+    return this.#interior.context.trials.preparation(trial);
   }
 
   /** Rebuilds the damaged indexes of the closed segments, one per step. */

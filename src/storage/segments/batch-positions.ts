@@ -1,14 +1,13 @@
-import type { File } from '../../base/index.ts';
 import type { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { lastBoundary, offsetAfter, positionOfOffset, type Boundary } from './header-search.ts';
 import type { OffsetIndex } from './offset-index.ts';
 import { RecentBatches } from './recent-batches.ts';
-import { HeaderScan } from './segment-scan.ts';
+import { HeaderScan, type FileReader } from './segment-scan.ts';
 
 /** A segment's log file and its offset index. */
 interface IndexedFile {
   readonly baseOffset: number;
-  file(): File;
+  reader(): FileReader;
   readonly indexes: { offsets(): OffsetIndex };
   /** A scan from the batch that the last of the first `entries` index entries refers to, or from the start of the file. */
   scanFrom(entries: number, end: number): HeaderScan;
@@ -25,6 +24,8 @@ export class BatchPositions {
   readonly recent: RecentBatches;
   /** End of the last read that was limited by size: a consumer's next read starts there. */
   #hint: Boundary | undefined;
+  /** The hint that was used last, because a read is planned again after its preparation. */
+  #usedHint: Boundary | undefined;
 
   constructor(segment: IndexedFile) {
     this.#segment = segment;
@@ -33,7 +34,7 @@ export class BatchPositions {
 
   /** Must be called after the file was truncated. */
   forgetHint(): void {
-    this.#hint = undefined;
+    this.#hint = this.#usedHint = undefined;
   }
 
   /** See `Segment.positionOf`. */
@@ -42,7 +43,8 @@ export class BatchPositions {
     if (offset <= baseOffset) return 0;
     const recent = this.recent.positionOf(offset, end);
     if (recent >= 0) return Math.min(recent, end);
-    if (this.#hint?.offset === offset && this.#hint.position <= end) return this.#hint.position;
+    if (this.#hint?.offset === offset) this.#usedHint = this.#hint;
+    if (this.#usedHint?.offset === offset && this.#usedHint.position <= end) return this.#usedHint.position;
     if (end === 0) return 0;
     const index = this.#segment.indexes.offsets();
     const indexed = index.positionOf(offset);
@@ -57,7 +59,7 @@ export class BatchPositions {
   /** See `Segment.lowestOffsetAt`. */
   lowestOffsetAt(position: number, isEnd: boolean): number {
     if (position === 0) return this.#segment.baseOffset;
-    if (isEnd) return this.recent.offsetBefore(position) + 1;
+    if (isEnd || this.recent.boundaryAtMost(position) === position) return this.recent.offsetBefore(position) + 1;
     const entries = this.#segment.indexes.offsets().floorOfPosition(position - 1);
     return offsetAfter(this.#segment.scanFrom(entries, position), this.#segment.baseOffset);
   }
@@ -65,24 +67,17 @@ export class BatchPositions {
   /** See `Segment.boundaryAtMost`. */
   boundaryAtMost(target: number, position: number, end: number): Boundary {
     const recent = this.recent.boundaryAtMost(target);
-    if (recent > position) return { position: recent, offset: this.recent.offsetBefore(recent) + 1 };
+    if (recent >= position) return { position: recent, offset: this.recent.offsetBefore(recent) + 1 };
     const index = this.#segment.indexes.offsets();
     const indexed = index.boundaryAtMost(target);
     if (indexed !== undefined && indexed.position > position) return (this.#hint = indexed);
     const entries = index.floorOfPosition(target);
     const isIndexed = entries > 0 && index.positionAt(entries - 1) > position;
-    const scan = isIndexed ? this.#segment.scanFrom(entries, end) : new HeaderScan(this.#segment.file(), position, end);
+    const scan = isIndexed
+      ? this.#segment.scanFrom(entries, end)
+      : new HeaderScan(this.#segment.reader(), position, end);
     const boundary = lastBoundary(scan, position, target, this.#segment.baseOffset);
     if (scan.problem !== undefined) throw this.#segment.corrupt(scan.problem.position, scan.problem.message);
     return (this.#hint = boundary);
-  }
-
-  /** Positions from which headers are read to find the first and the last batch of a read. */
-  headerPositions(offset: number, bytes: number, index: OffsetIndex): readonly number[] {
-    const before = (entries: number): number => (entries === 0 ? 0 : index.positionAt(entries - 1));
-    const start = this.#hint?.offset === offset ? this.#hint.position : before(index.floor(offset));
-    // With large batches, the index has the exact position, which is far from the entry before it.
-    const first = index.positionOf(offset) ?? start;
-    return [start, first, Math.max(first, before(index.floorOfPosition(first + bytes)))];
   }
 }

@@ -1,11 +1,12 @@
 import { OffsetIndex } from './offset-index.ts';
-import { isError, type File, type Work } from '../../base/index.ts';
+import { isError } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { MAX_RELATIVE_OFFSET, type SegmentContext } from './segment-context.ts';
 import type { SegmentIndexes } from './segment-indexes.ts';
-import { SegmentScan, type HeaderScan } from './segment-scan.ts';
+import { SegmentScan, type FileReader, type HeaderScan } from './segment-scan.ts';
 import { TimeIndex, type LargestTimestamp } from './time-index.ts';
+import type { Scan } from './trials.ts';
 
 /** A segment's log file and its indexes. */
 interface IndexedFile {
@@ -15,7 +16,7 @@ interface IndexedFile {
   /** Position in the file after the last written batch. */
   readonly end: number;
   readonly indexes: SegmentIndexes;
-  file(): File;
+  reader(): FileReader;
   corrupt(position: number, message: string): CorruptSegmentError;
 }
 
@@ -105,7 +106,7 @@ export class IndexEntries {
    * Makes new indexes from the log file, which replace both in the last step. Returns the offset after its last batch.
    * @throws FileError, CorruptSegmentError
    */
-  *rebuilding(): Work<number> {
+  *rebuilding(): Scan<number> {
     const segment = this.#segment;
     const [offsets, times] = [new OffsetIndex(segment.baseOffset), new TimeIndex(segment.baseOffset)];
     const rebuilt = new IndexEntries(segment, this.#intervalBytes);
@@ -136,12 +137,12 @@ export class IndexEntries {
     return this.#damage;
   }
 
-  *#addingAll(): Work<number> {
+  *#addingAll(): Scan<number> {
     const segment = this.#segment;
     let nextOffset = segment.baseOffset;
     // The active segment grows between the steps.
     for (let position = 0; position < segment.end;) {
-      const scan = new SegmentScan(() => segment.file(), position, segment.end);
+      const scan = new SegmentScan(() => segment.reader(), position, segment.end);
       yield* scan.visiting((batch) => {
         this.#assertFollows(batch, nextOffset, scan.position);
         nextOffset = batch.nextOffset;

@@ -1,16 +1,17 @@
 import { Slots, systemMemoryBytes, type Clock, type FileSystem } from '../../base/index.ts';
+import { RecentRanges } from './recent-ranges.ts';
 
 /** Number of the most recently read or written bytes that are assumed to be in the operating system's page cache. */
 const WARM_BYTES = Math.max(256 * 1024 * 1024, systemMemoryBytes() / 8);
-/** A piece is recent for one to three periods after its use, so that reads at the end of a log do not queue behind slow ones. */
-const PERIOD_MS = 1_000;
 /** Approximate size of the operating system's read-ahead. */
 const PIECE_BYTES = 128 * 1024;
 /** Maximum number of concurrent slow reads: writes and syncs use the same thread pool. */
 const MOST_SLOW_READS = 2;
 
 /** Target of reads that only load data into the page cache; its content is never used. */
-const unusedContent = Buffer.allocUnsafeSlow(PIECE_BYTES);
+const unusedContent = Buffer.allocUnsafeSlow(3 * PIECE_BYTES);
+const unusedTarget = (bytes: number): Buffer =>
+  bytes <= unusedContent.length ? unusedContent.subarray(0, bytes) : Buffer.allocUnsafeSlow(bytes);
 
 /**
  * Estimates which parts of a disk's files are in the operating system's page cache, so that a read does not block: those that
@@ -22,17 +23,12 @@ export class PageCache {
    * loaded.
    */
   #movedBytes: number;
-  /** `#movedBytes` before the current period. */
-  #beforePeriod = 0;
-  /** Pieces with a later use are recent. */
-  #beforeRecent = 0;
-  #periodStartMs = -Infinity;
   readonly #clock: Clock;
   readonly #fs: FileSystem;
   readonly #warmBytes: number;
   readonly #slowReads = new Slots(MOST_SLOW_READS);
-  /** For data that is only idle, so that a follower that catches up does not queue behind replays of old data. */
-  readonly #idleReads = new Slots(MOST_SLOW_READS);
+  /** For the broker's own reads and for data that is only idle, so that coordinators and followers do not queue behind replays. */
+  readonly #urgentReads = new Slots(MOST_SLOW_READS);
   readonly #backgroundSyncs = new Slots(1);
   readonly #smallWrites = new Slots(2);
 
@@ -55,29 +51,33 @@ export class PageCache {
     this.#movedBytes += bytes;
   }
 
-  /**
-   * The system can evict any idle page. Reading it again takes milliseconds, but seconds during writeback.
-   * @param mayBeIdle whether an idle piece counts as warm during writeback too
-   */
-  isWarm(movedBytes: number, mayBeIdle = false): boolean {
-    if (movedBytes <= this.#movedBytes - this.#warmBytes) return false;
-    return mayBeIdle || movedBytes > this.#beforeRecent || this.#fs.isBusy?.() !== true;
+  isWarm(movedBytes: number): boolean {
+    return movedBytes > this.#movedBytes - this.#warmBytes;
   }
 
-  /** Must precede each use or check of pieces. */
-  updatePeriod(): void {
-    const now = this.#clock.elapsed();
-    const periods = (now - this.#periodStartMs) / PERIOD_MS;
-    if (periods < 1) return;
-    this.#periodStartMs = now;
-    this.#beforeRecent = periods < 2 ? this.#beforePeriod : this.#movedBytes;
-    // Repeated reads move no bytes, but need a later time too.
-    this.#beforePeriod = this.#movedBytes++;
+  get isBusy(): boolean {
+    return this.#fs.isBusy?.() === true;
+  }
+
+  get elapsedMs(): number {
+    return this.#clock.elapsed();
   }
 
   /** Runs reads that may wait for the disk, with limited concurrency. */
-  readWithinLimit<T>(work: () => Promise<T>, isOnlyIdle = false): Promise<T> {
-    return (isOnlyIdle ? this.#idleReads : this.#slowReads).run(work);
+  readWithinLimit<T>(work: () => Promise<T>, isUrgent: boolean): Promise<T> {
+    return (isUrgent ? this.#urgentReads : this.#slowReads).run(work);
+  }
+
+  /** Loads a whole file into the page cache. Rejects with FileError. */
+  loadFile(path: string, isUrgent: boolean): Promise<void> {
+    return this.readWithinLimit(async () => {
+      const file = await this.#fs.openLater(path, { isReadOnly: true });
+      try {
+        await file.readLater(unusedTarget(file.size()), 0);
+      } finally {
+        file.close();
+      }
+    }, isUrgent);
   }
 
   /** Limits threads and open files when retention reaches thousands of logs at once. */
@@ -101,6 +101,7 @@ export class CachedPieces {
   /** All pieces below this index were used at `#touchedSince` or later. Most files are in the page cache as a whole. */
   #touched = 0;
   #touchedSince = 0;
+  readonly #recent = new RecentRanges();
 
   constructor(cache: PageCache) {
     this.#cache = cache;
@@ -108,7 +109,7 @@ export class CachedPieces {
 
   written(position: number, bytes: number): void {
     if (bytes === 0) return;
-    this.#cache.updatePeriod();
+    this.#recent.add(position, position + bytes, this.#cache.elapsedMs);
     this.#cache.moved(bytes);
     const last = pieceAt(position + bytes - 1);
     const times = this.#roomFor(last);
@@ -119,13 +120,13 @@ export class CachedPieces {
 
   read(position: number, bytes: number): void {
     if (bytes === 0) return;
-    this.#cache.updatePeriod();
     const end = position + bytes;
+    this.#recent.add(position, end, this.#cache.elapsedMs);
     const first = pieceAt(position);
     const last = pieceAt(end - 1);
     const times = this.#roomFor(last);
     for (let piece = first; piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number, true) && !this.hasAllUpTo((piece + 1) * PIECE_BYTES, true)) {
+      if (!this.#cache.isWarm(times[piece] as number) && !this.#wasLoadedUpTo((piece + 1) * PIECE_BYTES)) {
         this.#cache.moved(Math.min(end, (piece + 1) * PIECE_BYTES) - Math.max(position, piece * PIECE_BYTES));
       }
       times[piece] = this.#cache.movedBytes;
@@ -133,28 +134,36 @@ export class CachedPieces {
     this.#noteTouched(first, last);
   }
 
-  /** Whether the whole range is probably in the page cache. */
-  has(position: number, bytes: number, mayBeIdle = false): boolean {
-    this.#cache.updatePeriod();
-    // Single pieces come first, because recent ones need no check for writeback.
-    return this.#hasEachPiece(position, bytes, mayBeIdle) || this.hasAllUpTo(position + bytes, mayBeIdle);
+  /**
+   * Whether a read of the range probably does not block. The system can evict any idle page. Reading it again takes milliseconds,
+   * but seconds during writeback.
+   */
+  has(position: number, bytes: number): boolean {
+    if (!this.wasLoaded(position, bytes)) return false;
+    // The recent ranges come first, because the check for writeback can read a file.
+    return this.#recent.covers(position, position + bytes, this.#cache.elapsedMs) || !this.#cache.isBusy;
   }
 
-  #hasEachPiece(position: number, bytes: number, mayBeIdle: boolean): boolean {
+  /** Like `has`, for everything before `end`. Also false if that would require checking each piece. */
+  hasAllUpTo(end: number): boolean {
+    return this.#wasLoadedUpTo(end) && !this.#cache.isBusy;
+  }
+
+  /** Whether the whole range is probably in the page cache, although it may be idle. */
+  wasLoaded(position: number, bytes: number): boolean {
+    if (this.#wasLoadedUpTo(position + bytes)) return true;
     const times = this.#times;
     if (times === undefined) return bytes === 0;
     const last = pieceAt(position + bytes - 1);
     if (last >= times.length) return false;
     for (let piece = pieceAt(position); piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number, mayBeIdle)) return false;
+      if (!this.#cache.isWarm(times[piece] as number)) return false;
     }
     return true;
   }
 
-  /** Whether everything before `end` is probably in the page cache. Also false if that would require checking each piece. */
-  hasAllUpTo(end: number, mayBeIdle = false): boolean {
-    this.#cache.updatePeriod();
-    return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince, mayBeIdle);
+  #wasLoadedUpTo(end: number): boolean {
+    return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince);
   }
 
   /** Frees the times of single pieces. Closing a file does not remove it from the page cache, so `hasAllUpTo` stays. */
@@ -163,7 +172,7 @@ export class CachedPieces {
   }
 
   #noteTouched(first: number, last: number): void {
-    if (this.#touched === 0 || (first === 0 && !this.#cache.isWarm(this.#touchedSince, true))) {
+    if (this.#touched === 0 || (first === 0 && !this.#cache.isWarm(this.#touchedSince))) {
       if (first > 0) return;
       this.#touched = 0;
       this.#touchedSince = this.#cache.movedBytes;
@@ -181,12 +190,10 @@ export class CachedPieces {
   }
 }
 
-/** Loads the pieces of a file around `positions` into the page cache. @param read reads from the file */
-export async function warm(
-  positions: readonly number[],
-  read: (target: Buffer, position: number) => Promise<unknown>,
-): Promise<void> {
-  await Promise.all([...new Set(positions.map(pieceAt))].map((piece) => read(unusedContent, piece * PIECE_BYTES)));
+/** The arguments of a read that loads the whole pieces of a range into the page cache. */
+export function loadOfPieces(position: number, bytes: number): [target: Buffer, position: number] {
+  const first = pieceAt(position);
+  return [unusedTarget((pieceAt(position + bytes - 1) + 1 - first) * PIECE_BYTES), first * PIECE_BYTES];
 }
 
 function pieceAt(position: number): number {

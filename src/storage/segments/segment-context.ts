@@ -1,4 +1,4 @@
-import type { LongScans } from './long-scans.ts';
+import type { Trials } from './trials.ts';
 import type { Clock, FileSystem, Logger, OrderedSteps } from '../../base/index.ts';
 import type { FolderEntries } from './folder-entries.ts';
 import type { OpenSegments } from './open-segments.ts';
@@ -17,7 +17,7 @@ export interface SegmentContext {
   readonly entries: FolderEntries;
   /** The changes of files that wait for a sync. */
   readonly steps: OrderedSteps;
-  readonly scans: LongScans;
+  readonly trials: Trials;
   readonly pageCache: PageCache;
   readonly indexIntervalBytes: () => number;
 }

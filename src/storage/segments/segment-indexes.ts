@@ -1,4 +1,4 @@
-import { isScanInProgress } from './long-scans.ts';
+import { isInterruption } from './trials.ts';
 import { isFileError, readFileIfThere, type File } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -36,7 +36,7 @@ interface IndexedSegment {
   touch(): void;
 }
 
-type FilesContext = Pick<SegmentContext, 'fs' | 'logger' | 'pageCache' | 'entries'>;
+type FilesContext = Pick<SegmentContext, 'fs' | 'logger' | 'trials' | 'entries'>;
 
 /** The index files of a segment. Each is loaded on first use and can be released. */
 export class SegmentIndexes {
@@ -78,7 +78,7 @@ export class SegmentIndexes {
   offsets(): OffsetIndex {
     if (this.#offsets === undefined) {
       const segment = this.#segment;
-      const bytes = readFileIfThere(this.#context.fs, segment.path(SUFFIX.offsetIndex));
+      const bytes = this.#read(SUFFIX.offsetIndex);
       this.#offsets = bytes && OffsetIndex.from(segment.baseOffset, bytes, segment.size);
       if (this.#offsets === undefined) segment.rebuildIndexes(segment.path(SUFFIX.offsetIndex), problemOf(bytes));
       segment.touch();
@@ -91,33 +91,10 @@ export class SegmentIndexes {
     return this.#offsets;
   }
 
-  /** Loads the offset index without blocking the event loop, unless it must be rebuilt. @throws FileError */
-  async loadOffsetsLater(): Promise<void> {
-    if (this.#offsets !== undefined) return;
-    const { fs, pageCache } = this.#context;
-    const segment = this.#segment;
-    const logBytes = segment.size;
-    const indexPath = segment.path(SUFFIX.offsetIndex);
-    const bytes = Buffer.allocUnsafe(fs.info(indexPath)?.size ?? 0);
-    if (bytes.length === 0) return;
-    const file = fs.open(indexPath);
-    let read: number;
-    try {
-      read = await pageCache.readWithinLimit(() => file.readLater(bytes, 0));
-    } finally {
-      file.close();
-    }
-    // In the meantime the index may have been loaded, or the log truncated.
-    const isStale = this.#offsets !== undefined || segment.size !== logBytes || read < bytes.length;
-    if (isStale) return;
-    this.#offsets = OffsetIndex.from(segment.baseOffset, bytes, logBytes);
-    segment.touch();
-  }
-
   times(): TimeIndex {
     if (this.#times === undefined) {
       const segment = this.#segment;
-      const bytes = readFileIfThere(this.#context.fs, segment.path(SUFFIX.timeIndex));
+      const bytes = this.#read(SUFFIX.timeIndex);
       const times = (this.#times = bytes && TimeIndex.from(segment.baseOffset, bytes));
       if (times === undefined) segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), problemOf(bytes));
       else this.#checkLastEntry(times);
@@ -135,7 +112,7 @@ export class SegmentIndexes {
       else if (segment.endsAfter(times.largest().timestampMs))
         segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), 'its last entries are missing');
     } catch (error) {
-      if (isScanInProgress(error) || isFileError(error)) this.#times = undefined;
+      if (isInterruption(error) || isFileError(error)) this.#times = undefined;
       throw error;
     }
   }
@@ -144,9 +121,9 @@ export class SegmentIndexes {
   transactions(): TransactionIndex {
     if (this.#transactions === undefined) {
       const segment = this.#segment;
-      const bytes = this.#read(SUFFIX.transactionIndex) ?? NO_BYTES;
+      const bytes = this.#readRare(SUFFIX.transactionIndex) ?? NO_BYTES;
       const index = TransactionIndex.from(bytes, segment.baseOffset);
-      const checksum = this.#read(SUFFIX.transactionChecksum);
+      const checksum = this.#readRare(SUFFIX.transactionChecksum);
       if (index === undefined || !this.#isAsWritten(index, checksum)) {
         this.#context.logger.warn('an index of aborted transactions is damaged, or its checksum is outdated', {
           path: segment.path(SUFFIX.transactionIndex),
@@ -310,9 +287,15 @@ export class SegmentIndexes {
     return this.#context.fs.info(this.#segment.path(suffix)) !== undefined;
   }
 
-  /** For the files that most segments do not have. */
   #read(suffix: string): Buffer | undefined {
-    return this.#exists(suffix) ? this.#context.fs.readFile(this.#segment.path(suffix)) : undefined;
+    const path = this.#segment.path(suffix);
+    this.#context.trials.beforeFileRead(path);
+    return readFileIfThere(this.#context.fs, path);
+  }
+
+  /** For the files that most segments do not have. */
+  #readRare(suffix: string): Buffer | undefined {
+    return this.#exists(suffix) ? this.#read(suffix) : undefined;
   }
 
   #write(suffix: string, index: { writeTo(file: File): void }): void {

@@ -1,5 +1,8 @@
-import type { File, Work } from '../../base/index.ts';
-import { batchAt, RecordBatch } from '../../wire/records/index.ts';
+import type { File } from '../../base/index.ts';
+import { batchAt, FIELD, RecordBatch } from '../../wire/records/index.ts';
+import type { Scan } from './trials.ts';
+
+export type FileReader = Pick<File, 'read'>;
 
 const CHUNK_BYTES = 256 * 1024;
 
@@ -14,7 +17,7 @@ export interface ScanProblem {
  * of indexes. Checks that each batch fits into the file; the caller checks the CRC.
  */
 export class SegmentScan {
-  readonly #file: () => File;
+  readonly #file: () => FileReader;
   readonly #to: number;
   #chunk: Buffer = Buffer.alloc(0);
   /** Position of the chunk in the file. */
@@ -29,7 +32,7 @@ export class SegmentScan {
    * between
    * @param to exclusive end; a batch that extends beyond it is reported as a problem
    */
-  constructor(file: File | (() => File), from: number, to: number) {
+  constructor(file: FileReader | (() => FileReader), from: number, to: number) {
     this.#file = typeof file === 'function' ? file : () => file;
     this.#to = to;
     this.#chunkAt = from;
@@ -39,6 +42,15 @@ export class SegmentScan {
 
   /** The next complete batch, in a buffer that is never reused. Undefined at the end or at a problem. */
   next(): RecordBatch | undefined {
+    const batch = this.peek();
+    if (batch === undefined) return undefined;
+    this.position = this.#next;
+    this.#next += batch.sizeInBytes;
+    return batch;
+  }
+
+  /** Like `next`, without advancing. */
+  peek(): RecordBatch | undefined {
     const at = this.#next;
     const left = this.#to - at;
     if (left === 0 || this.problem !== undefined) return undefined;
@@ -52,8 +64,6 @@ export class SegmentScan {
     const size = header.sizeInBytes;
     this.#fill(at, size);
     if (!this.#has(at, size)) return this.#stop('the file was truncated during the scan');
-    this.position = at;
-    this.#next = at + size;
     return batchAt(this.#chunk, at - this.#chunkAt);
   }
 
@@ -62,13 +72,19 @@ export class SegmentScan {
     return this.#next;
   }
 
+  /** Whether `next` reads the file. */
+  get mustRead(): boolean {
+    const at = this.#next;
+    if (!this.#has(at, RecordBatch.HEADER_BYTES)) return at < this.#to;
+    return !this.#has(at, RecordBatch.LOG_OVERHEAD + this.#chunk.readInt32BE(at - this.#chunkAt + FIELD.batchLength));
+  }
+
   /** Calls `visit` for each further batch until it returns false, with a step for each chunk. */
-  *visiting(visit: (batch: RecordBatch) => unknown): Work {
-    let stepAt = this.#next;
-    for (let batch = this.next(); batch !== undefined && visit(batch) !== false; batch = this.next()) {
-      if (this.#next - stepAt < CHUNK_BYTES) continue;
-      stepAt = this.#next;
-      yield;
+  *visiting(visit: (batch: RecordBatch) => unknown): Scan {
+    for (;;) {
+      if (this.mustRead) yield () => this.peek();
+      const batch = this.next();
+      if (batch === undefined || visit(batch) === false) return;
     }
   }
 
@@ -108,7 +124,7 @@ let headerChunkOwner = 0;
 /** Reads batch headers without records, in small chunks, for example from an index entry to the wanted batch. */
 export class HeaderScan {
   readonly #id = ++scans;
-  readonly #file: File;
+  readonly #file: FileReader;
   readonly #to: number;
   #chunkAt = -1;
   #chunkEnd = -1;
@@ -117,7 +133,7 @@ export class HeaderScan {
   position: number;
   problem: ScanProblem | undefined;
 
-  constructor(file: File, from: number, to: number) {
+  constructor(file: FileReader, from: number, to: number) {
     this.#file = file;
     this.#to = to;
     this.#from = from;

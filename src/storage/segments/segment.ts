@@ -1,4 +1,4 @@
-import { FileError, runSteps, type DiskSteps, type File, type Work } from '../../base/index.ts';
+import { FileError, runSteps, type DiskSteps, type File } from '../../base/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -13,8 +13,9 @@ import { SegmentEnd } from './segment-end.ts';
 import { SegmentFile } from './segment-file.ts';
 import { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentNames } from './segment-names.ts';
-import { HeaderScan, SegmentScan } from './segment-scan.ts';
+import { HeaderScan, SegmentScan, type FileReader } from './segment-scan.ts';
 import type { LargestTimestamp } from './time-index.ts';
+import type { Scan } from './trials.ts';
 
 /** Limits the check of a time index if `index.interval.bytes` is large. */
 const MAX_END_HEADERS = 512;
@@ -153,6 +154,8 @@ export class Segment implements Releasable {
     this.#size = this.#fileSize = scan.end;
     this.verified.trustFrom(this.#size);
     this.batches.recent.clear(nextOffset - 1);
+    // An append needs it, and cannot wait for the disk.
+    this.firstTimestampMs();
     return nextOffset;
   }
 
@@ -207,6 +210,18 @@ export class Segment implements Releasable {
     if (this.#isNameTaken) this.#context.steps.release();
     this.touch();
     return this.#log.open();
+  }
+
+  /** The log file for scans. During a trial, its reads do not wait for the disk. */
+  reader(): FileReader {
+    const [file, { trials }] = [this.file(), this.#context];
+    if (!trials.isTrial) return file;
+    return {
+      read: (target, position) => {
+        trials.beforeRead(this.#log, position, target.length);
+        return file.read(target, position);
+      },
+    };
   }
 
   /** Must be called when a file was opened or an index loaded, so that `OpenSegments` can release them. */
@@ -297,7 +312,7 @@ export class Segment implements Releasable {
     this.indexes.times();
     this.indexes.transactions();
     // The offset may be within a batch, and so may an entry of the time index.
-    const firstRemoved = new HeaderScan(this.file(), position, this.#fileSize).next()?.baseOffset ?? offset;
+    const firstRemoved = new HeaderScan(this.reader(), position, this.#fileSize).next()?.baseOffset ?? offset;
     this.#size = this.#fileSize = position;
     this.#indexEntries.truncateTo(Math.min(firstRemoved, offset));
     this.batches.forgetHint();
@@ -358,10 +373,10 @@ export class Segment implements Releasable {
 
   /** Replaces the offset and time index by new ones, made from the log file. @throws CorruptSegmentError */
   rebuildIndexes(path: string, reason: string): void {
-    this.#context.scans.run(this, this.#rebuildingIndexes(path, reason));
+    this.#context.trials.runScan(this, this.#rebuildingIndexes(path, reason));
   }
 
-  *#rebuildingIndexes(path: string, reason: string): Work {
+  *#rebuildingIndexes(path: string, reason: string): Scan {
     this.#context.logger.warn('rebuilding the indexes of a segment from its log file', { path, reason });
     const nextOffset = yield* this.#indexEntries.rebuilding();
     this.#largestTimestamp = undefined;
@@ -429,17 +444,17 @@ export class Segment implements Releasable {
   /** A scan from the batch that the last of the first `entries` index entries refers to, or from the start of the file. */
   scanFrom(entries: number, end: number): HeaderScan {
     const index = this.indexes.offsets();
-    if (entries === 0) return new HeaderScan(this.file(), 0, end);
+    if (entries === 0) return new HeaderScan(this.reader(), 0, end);
     const [position, offset] = [index.positionAt(entries - 1), index.offsetAt(entries - 1)];
-    const scan = new HeaderScan(this.file(), position, end);
+    const scan = new HeaderScan(this.reader(), position, end);
     const isIndexed =
-      scan.next()?.lastOffset === offset || endsBatch(new HeaderScan(this.file(), position, this.#fileSize), offset);
+      scan.next()?.lastOffset === offset || endsBatch(new HeaderScan(this.reader(), position, this.#fileSize), offset);
     if (isIndexed) {
       scan.restart();
       return scan;
     }
     this.rebuildIndexes(this.path(SUFFIX.offsetIndex), `entry ${entries - 1} does not point to its batch`);
-    return new HeaderScan(this.file(), 0, end);
+    return new HeaderScan(this.reader(), 0, end);
   }
 
   // Reading
@@ -461,7 +476,7 @@ export class Segment implements Releasable {
 
   /** The batch boundary after the batch at `position`. */
   boundaryAfter(position: number, end: number): Boundary {
-    const scan = new HeaderScan(this.file(), position, end);
+    const scan = new HeaderScan(this.reader(), position, end);
     const header = scan.next();
     if (header === undefined) throw this.corrupt(position, scan.problem?.message ?? 'there is no batch');
     return { position: scan.end, offset: header.nextOffset };
@@ -469,11 +484,11 @@ export class Segment implements Releasable {
 
   /** The header of the first written batch whose last offset is at least `offset`. */
   headerAt(offset: number): RecordBatch | undefined {
-    return new HeaderScan(this.file(), this.positionOf(offset, this.end), this.end).next();
+    return new HeaderScan(this.reader(), this.positionOf(offset, this.end), this.end).next();
   }
 
   scan(from: number, end: number): SegmentScan {
-    return new SegmentScan(() => this.file(), from, end);
+    return new SegmentScan(() => this.reader(), from, end);
   }
 
   // Times
@@ -481,7 +496,7 @@ export class Segment implements Releasable {
   /** The maximum timestamp of the first batch; undefined if the segment is empty. */
   firstTimestampMs(): number | undefined {
     if (this.#firstTimestampMs === undefined && this.size > 0) {
-      this.#firstTimestampMs = new HeaderScan(this.file(), 0, this.#fileSize).next()?.maxTimestamp;
+      this.#firstTimestampMs = new HeaderScan(this.reader(), 0, this.#fileSize).next()?.maxTimestamp;
     }
     return this.#firstTimestampMs;
   }

@@ -20,9 +20,9 @@ const SETTLE_MS = 1_000;
 const TIMEOUT_MS = 30_000;
 
 /** Broker 1 coordinates the share group, broker 2 stores its state, and broker 3 leads a topic with three records. */
-export function onShareStage(scenario: (stage: ShareStage) => Promise<void>): Promise<void> {
+export function onShareStage(scenario: (stage: ShareStage) => Promise<void>, hasSlowDisks = false): Promise<void> {
   const configs = { 'broker.session.timeout.ms': '60000', 'errors.deadletterqueue.auto.create.topics.enable': 'true' };
-  return simulate({ seed: 1, configs }, async (cluster) => {
+  return simulate({ seed: 1, configs, hasSlowDisks }, async (cluster) => {
     const stage = new ShareStage(cluster);
     for (const [index, name] of ['__consumer_offsets', '__share_group_state', TOPIC].entries())
       await stage.createTopic(name, index + 1);
@@ -103,8 +103,8 @@ class ShareMember {
   }
 
   /** Resolves to the acquired ranges, such as `0-2`. */
-  async fetch(): Promise<string> {
-    const limits = { maxWaitMs: SETTLE_MS, minBytes: 1, maxRecords: 100, batchSize: 100, forgottenTopicsData: [] };
+  async fetch(minBytes = 1): Promise<string> {
+    const limits = { maxWaitMs: SETTLE_MS, minBytes, maxRecords: 100, batchSize: 100, forgottenTopicsData: [] };
     const { acquiredRecords } = await this.client.retry(async () => {
       const response = await this.client.send(3, ShareFetch, { ...this.#request([]), ...limits }, 1);
       assert.equal(response?.errorCode, ErrorCode.NONE);
