@@ -95,7 +95,13 @@ export {
 export { executeMoves, previewMoves } from './admin/moves/move-execution.ts';
 export { leftThrottle, mayHaveThrottle } from './admin/moves/left-throttle.ts';
 export { THROTTLE_CONFIGS } from './admin/moves/throttle.ts';
-export { planMoves, type MoveGoal, type MovePlan, type SizedMove } from './admin/moves/move-plan.ts';
+export {
+  checkReplicasKnown,
+  planMoves,
+  type MoveGoal,
+  type MovePlan,
+  type SizedMove,
+} from './admin/moves/move-plan.ts';
 export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
 export {
   canBeHidden,

@@ -3,6 +3,7 @@ import { afterEach, expect, test } from '@jest/globals';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { consoleFor } from '../kit/console.ts';
 import { scriptsFor } from '../kit/kafka-script.ts';
 import { until } from '../kit/until.ts';
 
@@ -56,6 +57,26 @@ test('a drain fails if the user cannot see all topics of the broker', async () =
   await until(async () => (await run('topics')).out === '');
   expect(await run('cluster health --wait')).toMatchObject(failure(/not checked: the topics that this user may not/));
   expect(await run('cluster drain 2 --execute')).toMatchObject(failure(/these replicas stay.*secret-\d/));
+}, 60_000);
+
+test('a stopped broker counts as empty only for a user who sees all topics', async () => {
+  cluster = await startCluster({ config: { ...LONG_SESSIONS, ...AUTHORIZER } });
+  const { run, json } = commandsFor(cluster.bootstrapServers);
+  const { call } = await consoleFor(cluster.bootstrapServers);
+  await json('topics create secret -p 3 -r 2');
+  await json('acls create -u other -o read -t secret');
+  await cluster.brokers[2]!.stop();
+  await until(async () => (await run('topics')).out === '');
+  const unknown = /cannot tell whether broker 3 is empty/;
+  expect([await run('cluster drain 3 --execute'), await run('cluster unregister 3')]).toMatchObject([
+    failure(unknown),
+    failure(unknown),
+  ]);
+  await expect(call('planMoves', { goal: { kind: 'drain', brokers: [3] } })).rejects.toThrow(unknown);
+  await json('acls create -u ANONYMOUS -o describe -t *');
+  await until(async () => (await run('topics')).out !== '');
+  await json('cluster drain 3 --execute');
+  await json('cluster unregister 3');
 }, 60_000);
 
 test('a reset of all topics says that it leaves out hidden ones', async () => {

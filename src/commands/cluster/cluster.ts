@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import {
   asValue,
   canBeHidden,
+  checkReplicasKnown,
   isKafkaError,
   leftThrottle,
   listReassignments,
@@ -79,6 +80,7 @@ async function unregister(session: Session, nodeId: number): Promise<void> {
       `broker ${nodeId} has ${counted(broker.replicas, 'replica')}; move them with \`ottla cluster drain ${nodeId}\``,
     );
   if (broker?.isUp === true) throw new Error(`broker ${nodeId} is running; stop it first`);
+  await checkReplicasKnown(client, nodeId);
   await unregisterBroker(client, nodeId);
   await session.output.result({ id: nodeId }, `Unregistered broker ${nodeId}.`);
 }

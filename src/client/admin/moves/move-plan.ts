@@ -8,6 +8,7 @@ import { describeLogDirs } from '../cluster.ts';
 import { describeConfigs } from '../configs.ts';
 import { readLayout, type BrokerLoad, type Layout } from '../layout.ts';
 import { listReassignments } from '../reassignments.ts';
+import { canBeHidden } from '../rights.ts';
 import { checkSameTopics, type WithTopicId } from '../same-topics.ts';
 import { describeTopics } from '../topics.ts';
 import { planBalance, planDrain, planReplicationFactor, type Move, type Targets } from './placement.ts';
@@ -91,12 +92,22 @@ function moved(layout: Layout, { topic, partition }: TopicPartition, to: readonl
   return { moves, elections: state.leader === to[0] ? [] : [state] };
 }
 
+/** Only the metadata has the replicas of a broker that is down, so the user must see all of it. */
+export async function checkReplicasKnown(client: Client, downId: number): Promise<void> {
+  if (await canBeHidden(client, 'Topic'))
+    throw new Error(
+      `cannot tell whether broker ${downId} is empty: it is down, and ACLs can hide topics from this user; this needs Describe on the cluster and on all topics`,
+    );
+}
+
 /** The metadata omits the topics that the user may not describe, but the log directories have their replicas. */
 export async function checkNoneHidden(client: Client, ids: readonly number[]): Promise<void> {
   for (const deadline = client.deadline(REMOVAL_MS); ;) {
     const directories = (await describeLogDirs(client)).filter(({ nodeId }) => ids.includes(nodeId));
     const visible = new Set((await readLayout(client)).partitions.map(({ topic }) => topic));
     const hidden = directories.flatMap(({ replicas }) => replicas).filter(({ topic }) => !visible.has(topic));
+    const down = ids.find((id) => !directories.some(({ nodeId }) => nodeId === id));
+    if (down !== undefined) await checkReplicasKnown(client, down);
     if (hidden.length === 0) return;
     if (!(await deadline.backOff()))
       throw new Error(
