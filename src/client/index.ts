@@ -213,3 +213,4 @@ export { Transactions } from './producer/transactions.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export { consumerOptions, producerOptions } from './properties/record-options.ts';
 export { REGISTRY_PROPERTY, unusedProperties } from './properties/unused.ts';
+export { asPathPart } from './path-part.ts';

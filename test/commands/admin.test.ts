@@ -190,3 +190,10 @@ test('completion offers commands, flags and the names in the cluster', async () 
   expect(await offered('configs -t or')).toBe('orders\n');
   expect(await offered('topics describe orders or')).toBe('');
 });
+
+test.each(['', '.', '..'])('the subject "%s" does not stand for the whole registry', async (subject) => {
+  const { run, json } = await started({ schemaRegistry: true });
+  for (const line of [`compatibility ${subject} --set NONE`, `delete ${subject} 1`])
+    expect(await run(`schemas ${line}`)).toMatchObject(failure(2, /a subject cannot be named/));
+  expect(await json('schemas compatibility')).toEqual({ level: 'BACKWARD' });
+});

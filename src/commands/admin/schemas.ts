@@ -1,5 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { isError } from '../../base/index.ts';
+import { asPathPart } from '../../client/index.ts';
 import type { RegistryRequestError } from '../../serde/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
@@ -61,7 +62,13 @@ function reference(text: string): Reference {
   return { name, subject, version: Number(version) };
 }
 
-const pathOf = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`;
+function subjectPart(subject: string): string {
+  const part = asPathPart(subject);
+  if (part === undefined) throw new UsageError(`a subject cannot be named "${subject}"`);
+  return part;
+}
+
+const pathOf = (subject: string): string => `/subjects/${subjectPart(subject)}`;
 
 /** Requests each version, because not all registries have `/schemas`, and Confluent's returns only its first page. */
 async function showVersions(session: Session, paths: readonly string[]): Promise<void> {
@@ -157,7 +164,7 @@ async function compatibility(
   { set }: { readonly set?: string },
 ): Promise<void> {
   const registry = await session.registry();
-  const path = subject === undefined ? '/config' : `/config/${encodeURIComponent(subject)}`;
+  const path = subject === undefined ? '/config' : `/config/${subjectPart(subject)}`;
   if (set !== undefined) await registry.request('PUT', path, { compatibility: set });
   const level =
     set ??

@@ -1,5 +1,5 @@
 import { isError } from '../../../base/index.ts';
-import { compareNames } from '../../../client/index.ts';
+import { asPathPart, compareNames } from '../../../client/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
@@ -24,9 +24,9 @@ const rowOf = ({ subject: name, version, id, schemaType: type = 'AVRO' }: Regist
 
 /** The subject as a part of a path. */
 export function subjectPath(subject: string): string {
-  // These would name another resource, such as the config of the whole registry.
-  if (/^\.{0,2}$/.test(subject)) throw new Refusal('invalid', `a subject cannot be named "${subject}"`);
-  return encodeURIComponent(Buffer.from(subject).toString());
+  const part = asPathPart(subject);
+  if (part === undefined) throw new Refusal('invalid', `a subject cannot be named "${subject}"`);
+  return part;
 }
 
 const subjectIn = (input: Fields): string => subjectPath(input.text('subject'));

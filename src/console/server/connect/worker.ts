@@ -1,4 +1,5 @@
 import { messageOf } from '../../../base/index.ts';
+import { asPathPart } from '../../../client/index.ts';
 import { httpSender } from '../../../http/index.ts';
 import { exactJson, isPlainObject, parseExactJson } from '../../../serde/index.ts';
 import type { Failure } from '../../api.ts';
@@ -17,9 +18,9 @@ const kindOf = (status: number): Failure['kind'] =>
 
 /** A name as a part of a path. */
 export function pathPart(name: string): string {
-  // These would name another resource.
-  if (/^\.{0,2}$/.test(name)) throw new Refusal('invalid', `"${name}" is not a valid name`);
-  return encodeURIComponent(Buffer.from(name).toString());
+  const part = asPathPart(name);
+  if (part === undefined) throw new Refusal('invalid', `"${name}" is not a valid name`);
+  return part;
 }
 
 /**
