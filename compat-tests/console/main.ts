@@ -7,6 +7,7 @@ import { Broker } from '../brokers.ts';
 import { ConnectWorker } from '../connect-worker.ts';
 import { Tally } from '../tally.ts';
 import { MOVING, offlineTask } from './cluster-tasks.ts';
+import { CONNECT_DIALOGS, startMockWorker } from './connect-dialogs.ts';
 import { connectTasks } from './connect-tasks.ts';
 import { GROUP_KINDS } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
@@ -171,6 +172,14 @@ async function operating(setup: string): Promise<void> {
   await ottla.stop();
 }
 
+async function mockWorker(setup: string): Promise<void> {
+  const ottla = await startOttla('--memory');
+  const address = ottla.printed(BROKERS);
+  const served = await serve('console', '--port', '0', '-b', address, '--connect', await startMockWorker());
+  await perform(setup, served.url, address, CONNECT_DIALOGS);
+  await Promise.all([served.stop(), ottla.stop()]);
+}
+
 async function kafkaConnect(setup: string): Promise<void> {
   const folder = temporaryFolder();
   const ottla = await startOttla('--memory');
@@ -276,6 +285,7 @@ const LANES = [
     'three brokers': threeBrokers,
     operating,
     'on call': onCall,
+    'mock worker': mockWorker,
     ...((options.long || options.only !== '') && WITH_JAVA),
   },
 ];

@@ -12,7 +12,7 @@ import type {
   TopicFigures,
   TopicRow,
 } from './api-types/cluster.ts';
-import type { ConnectorCheck, ConnectorConfig, ConnectorRow } from './api-types/connect.ts';
+import type { ConnectorCheck, ConnectorConfig, ConnectorInput, ConnectorRow } from './api-types/connect.ts';
 import type { ControlState, FindingRow } from './api-types/control.ts';
 import type { Diagnosis, Group, GroupChange, PlannedReset, Reset, Transaction } from './api-types/groups.ts';
 import type { MoveGoal, MoveProgress, PlannedMoves, ReassignmentRow } from './api-types/moves.ts';
@@ -144,9 +144,9 @@ export interface Calls {
   connector: Call<Named, ConnectorRow & { readonly config: ConnectorConfig }>;
   connectorClasses: Call<Nothing, readonly string[]>;
   connectorOffsets: Call<Named, { readonly count: number; readonly json: string }>;
-  checkConnector: Call<Named & Creation & { readonly config: ConnectorConfig }, ConnectorCheck>;
+  checkConnector: Call<Named & Creation & ConnectorInput, ConnectorCheck>;
   /** Saves nothing if the result has errors. */
-  saveConnector: Call<Named & Creation & { readonly config: ConnectorConfig }, ConnectorCheck>;
+  saveConnector: Call<Named & Creation & ConnectorInput, ConnectorCheck>;
   controlConnector: Call<Named & { readonly action: 'pause' | 'resume' | 'stop' | 'restart'; readonly task?: number }>;
   /** The JSON null deletes all offsets. */
   setConnectorOffsets: Call<Named & { readonly json: string | null }>;

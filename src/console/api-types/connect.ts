@@ -16,6 +16,12 @@ export interface ConnectorRow extends ConnectorState {
 /** Secrets are masked. A mask that comes back unchanged keeps its secret. */
 export type ConnectorConfig = Readonly<Record<string, string | null>>;
 
+export interface ConnectorInput {
+  readonly config: ConnectorConfig;
+  /** Of a new connector, such as STOPPED (KIP-980). */
+  readonly initialState?: string | null;
+}
+
 export interface ConnectorCheck {
   readonly errors: readonly Readonly<Record<'config' | 'message' | 'documentation', string>>[];
 }

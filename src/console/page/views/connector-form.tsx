@@ -1,6 +1,7 @@
 import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
-import type { ConnectorCheck, ConnectorConfig } from '../../api.ts';
+import { parseProperty, propertyLines } from '../../../config/sources/properties.ts';
+import type { ConnectorCheck, ConnectorConfig, ConnectorInput } from '../../api.ts';
 import { call, failureOf, useCall } from '../calls.ts';
 import { Field, Form, openDialog, valuesOf, type Values } from '../parts/dialog.tsx';
 import { Button } from '../parts/layout.tsx';
@@ -15,27 +16,39 @@ interface Known {
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null && !Array.isArray(value);
 
-/** Takes JSON, also with `name` and `config` as for the worker's API, or lines of `name=value`. */
-function configIn(text: string): ConnectorConfig {
-  if (!text.trim().startsWith('{')) {
-    const lines = text.split('\n').map((line) => line.trim());
-    return Object.fromEntries(
-      lines
-        .filter((line) => line !== '' && !line.startsWith('#'))
-        .map((line) => {
-          const [name = '', value] = line.split(/\s*=\s*(.*)/);
-          if (value === undefined) throw new Error(`Write the config as JSON, or ${line} as name=value.`);
-          return [name, value];
-        }),
-    );
-  }
+function propertyIn(line: string): [name: string, value: string] {
+  if (!line.includes('=')) throw new Error(`Write the config as JSON, or ${line} as name=value.`);
+  const [name, value] = parseProperty(line);
+  // The format drops the backslash of an unknown escape, which would change a regular expression or a path.
+  if (line.replace(/\\([\\tnrf=:#! "']|u[\da-fA-F]{4})/g, '').includes('\\'))
+    throw new Error(`Write each backslash in ${name} twice, as in a .properties file.`);
+  return [name, value];
+}
+
+/** A worker adds `tasks` and `type` when it describes a connector. They are no settings. */
+const OUTER_KEYS = ['name', 'config', 'initial_state', 'tasks', 'type'];
+
+/** Takes JSON, also with `name` and `config` as for the worker's API, or the lines of a .properties file. */
+function connectorIn(text: string): ConnectorInput {
+  if (!text.trim().startsWith('{'))
+    return { config: Object.fromEntries(propertyLines(text.trim()).map((line) => propertyIn(line.text))) };
   let json: Record<string, unknown>;
   try {
     json = JSON.parse(text.trim()) as typeof json;
   } catch (cause) {
     throw new Error(`The config is not JSON: ${(cause as Error).message}`, { cause });
   }
-  const entries = Object.entries(isObject(json['config']) ? json['config'] : json).map(([name, value]) => {
+  const { config, initial_state: initialState = null } = json;
+  if (!isObject(config)) return { config: configIn(json) };
+  const unknown = Object.keys(json).find((key) => !OUTER_KEYS.includes(key));
+  if (unknown !== undefined) throw new Error(`Move ${unknown} into "config", or remove it.`);
+  if (initialState !== null && typeof initialState !== 'string')
+    throw new Error('Put the value of initial_state in quotes.');
+  return { config: configIn(config), initialState };
+}
+
+function configIn(json: Record<string, unknown>): ConnectorConfig {
+  const entries = Object.entries(json).map(([name, value]) => {
     if (value === null || typeof value === 'string') return [name, value] as const;
     if (typeof value === 'boolean' || Number.isSafeInteger(value)) return [name, JSON.stringify(value)] as const;
     throw new Error(`Put the value of ${name} in quotes.`);
@@ -51,11 +64,12 @@ function ConnectorForm({ known }: { readonly known: Known | undefined }): JSX.El
   const [result, setResult] = useState<ConnectorCheck | string>();
   const buttons = useRef<HTMLDivElement>(null);
   const inputOf = ({ text }: Values) => {
+    const entered = connectorIn(text('config'));
     const config = {
       ...(text('class') !== '' && { 'connector.class': text('class').trim() }),
-      ...configIn(text('config')),
+      ...entered.config,
     };
-    return { name: known?.name ?? text('name').trim(), config, isNew: known === undefined };
+    return { ...entered, name: known?.name ?? text('name').trim(), config, isNew: known === undefined };
   };
   const validate = async (): Promise<void> => {
     try {
@@ -85,7 +99,11 @@ function ConnectorForm({ known }: { readonly known: Known | undefined }): JSX.El
         name="config"
         rows={14}
         initial={known && JSON.stringify(known.config, null, 2)}
-        hint={known ? 'A mask keeps its secret. Saving restarts the tasks.' : 'JSON, or one name=value in each line.'}
+        hint={
+          known
+            ? 'A mask keeps its secret. Saving restarts the tasks.'
+            : 'JSON, or name=value lines as in a .properties file.'
+        }
       />
       <div ref={buttons}>
         <Button label="Validate" onClick={() => void validate()} />

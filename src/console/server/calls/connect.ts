@@ -87,6 +87,8 @@ async function validated(
   input: Fields,
 ): Promise<{ config: Config; secrets: Secrets; check: ConnectorCheck }> {
   const edited = input.map('config', (all, name) => (all.has(name) ? all.content(name) : null));
+  if (input.isSet('isNew') ? 'initial_state' in edited : input.has('initialState'))
+    throw new Refusal('invalid', 'initial_state works only for a new connector, in JSON beside "config"');
   const before = input.isSet('isNew') ? new Secrets({}, []) : await secretsAt(pathIn(input));
   const config = { ...before.restoredIn(edited), name: input.text('name') } as Config;
   if (typeof config['connector.class'] !== 'string') throw new Refusal('invalid', 'the config needs connector.class');
@@ -157,9 +159,10 @@ export const connectCalls: Handlers<
     const path = pathIn(input);
     const { config, secrets, check } = await validated(worker, input);
     if (check.errors.length > 0) return check;
+    const state = input.has('initialState') && { initial_state: input.text('initialState') };
     // Unlike PUT, POST refuses a name that exists.
     const saving = input.isSet('isNew')
-      ? worker.ask('POST', '/connectors', { name: input.text('name'), config })
+      ? worker.ask('POST', '/connectors', { name: input.text('name'), config, ...state })
       : worker.ask('PUT', `${path}/config`, config);
     await scrubbing(secrets, saving);
     return check;
