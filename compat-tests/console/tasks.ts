@@ -271,6 +271,14 @@ export const TASKS: readonly Task[] = [
     },
   ],
   [
+    'says that a new password does not replace one of PLAIN',
+    async ({ visitor }) => {
+      await visitor.open('access/users');
+      await visitor.click('New user');
+      assert.match(await visitor.dialog.innerText(), /PLAIN password .* keeps working/);
+    },
+  ],
+  [
     'creates and deletes a user, an ACL and a quota',
     async ({ visitor }) => {
       const things = [

@@ -128,6 +128,7 @@ export {
   alterUsers,
   deleteUser,
   describeUsers,
+  otherPasswordWarnings,
   saltedPasswordOf,
   SCRAM_MECHANISMS,
   setPasswords,

@@ -197,3 +197,10 @@ test.each(['', '.', '..'])('the subject "%s" does not stand for the whole regist
     expect(await run(`schemas ${line}`)).toMatchObject(failure(2, /a subject cannot be named/));
   expect(await json('schemas compatibility')).toEqual({ level: 'BACKWARD' });
 });
+
+test('a new password for one mechanism names the password that stays', async () => {
+  const { run, json } = await started();
+  await json('users set bob --mechanism scram-sha-512');
+  expect(await run('users set bob --mechanism scram-sha-256')).toMatchObject(failure(0, /SCRAM-SHA-512 is unchanged/));
+  await json('users set bob');
+});

@@ -34,6 +34,8 @@ test('after --secure the commands need no flags, and new users can sign in', asy
   expect(await run(asAlice)).toMatchObject({ code: 0 });
   await run('users delete alice');
   expect(await run(asAlice)).toMatchObject({ code: 1, err: expect.stringContaining('check the user') });
+  for (const line of ['users set admin', 'users delete admin'])
+    expect(await run(line)).toMatchObject({ code: 0, err: expect.stringContaining('PLAIN password for admin') });
 
   const other = await broker();
   expect(await run(`topics --json -b ${other.bootstrapServers}`)).toEqual({ code: 0, out: '[]\n', err: '' });

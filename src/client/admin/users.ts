@@ -1,8 +1,9 @@
 import { mapInSlices, nodeCrypto, type Random } from '../../base/index.ts';
 import { AlterUserScramCredentials, DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
-import { allSucceeded, checked, errorIn, type Outcome } from '../kafka-error.ts';
+import { allSucceeded, asValue, checked, errorIn, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { compareNames } from '../partitions.ts';
+import { describeConfigs } from './configs.ts';
 
 const MECHANISMS = {
   'SCRAM-SHA-256': { code: 1, hash: 'sha256', keyBytes: 32 },
@@ -99,6 +100,38 @@ export async function deleteUser(client: Client, user: string, only?: ScramMecha
     checked(results[0], `user ${user}`);
   }
   return mechanisms;
+}
+
+/** A warning is not worth a longer wait for a broker, ms. */
+const WARNING_MS = 3_000;
+
+/** True also if the broker does not tell. No API names the users of PLAIN. */
+async function mayAcceptPlain(client: Client): Promise<boolean> {
+  const options = { timeoutMs: WARNING_MS };
+  const { brokers } = await client.metadata([], options);
+  const [broker] = await describeConfigs(client, [{ type: 'broker', name: String(brokers[0]?.nodeId) }], options);
+  const lists = broker?.configs.filter(({ name }) => name.endsWith('sasl.enabled.mechanisms')) ?? [];
+  return lists.length === 0 || lists.some(({ value }) => /PLAIN/i.test(value ?? ''));
+}
+
+/** A sentence for each password of a user that can still work after those of `changed` were set or deleted. */
+export async function otherPasswordWarnings(
+  client: Client,
+  user: string,
+  changed: readonly ScramMechanism[],
+): Promise<string[]> {
+  const warnings: string[] = [];
+  for (const other of SCRAM_MECHANISMS.filter((each) => !changed.includes(each))) {
+    const found = await describeUsers(client, [user]).catch(asValue);
+    if (isKafkaError(found)) warnings.push(`Whether ${user} has a password for ${other} is unknown.`);
+    else if (found[0]?.credentials.some(({ mechanism }) => mechanism === other))
+      warnings.push(`The password of ${user} for ${other} is unchanged and still works.`);
+  }
+  if ((await mayAcceptPlain(client).catch(asValue)) !== false)
+    warnings.push(
+      `If the configs of the brokers have a PLAIN password for ${user}, as for the admin of --secure, it still works.`,
+    );
+  return warnings;
 }
 
 /** SaltedPassword of RFC 5802. Wrong for a number of iterations that brokers refuse, because that hash is not worth its time. */

@@ -2,6 +2,7 @@ import { Command } from 'commander';
 import {
   deleteUser,
   describeUsers,
+  otherPasswordWarnings,
   SCRAM_MECHANISMS,
   setPasswords,
   unlimitedRightsWarning,
@@ -66,9 +67,16 @@ async function set(session: Session, user: string, options: UserOptions): Promis
     given === undefined ? { Password: password } : '',
     warning ?? '',
   );
+  await warnOfOtherPasswords(session, user, mechanisms);
 }
 
 async function remove(session: Session, user: string, options: UserOptions): Promise<void> {
   const mechanisms = await deleteUser(await session.client(), user, options.mechanism);
   await session.output.result({ user, mechanisms }, `Deleted the password of ${user} for ${mechanisms.join(' and ')}.`);
+  await warnOfOtherPasswords(session, user, mechanisms);
+}
+
+async function warnOfOtherPasswords(session: Session, user: string, changed: readonly ScramMechanism[]): Promise<void> {
+  for (const warning of await otherPasswordWarnings(await session.client(), user, changed))
+    session.output.note(`Warning: ${warning}`);
 }

@@ -40,6 +40,9 @@ interface ListProps {
   readonly mayChange: boolean;
 }
 
+/** No API names the users of PLAIN. */
+const PLAIN_STAYS = 'A PLAIN password in the configs of the brokers, as for the admin of --secure, keeps working.';
+
 function openUser(known?: { readonly name: string; readonly mechanisms: readonly string[] }): void {
   const save = async ({ text }: Values): Promise<string> => {
     const name = known?.name ?? text('name');
@@ -60,6 +63,7 @@ function openUser(known?: { readonly name: string; readonly mechanisms: readonly
       {known === undefined && <Field label="Name" name="name" required />}
       <Field label="Password" name="password" type="password" autocomplete="new-password" required />
       {known === undefined && <Field label="Mechanism" name="mechanism" choices={['SCRAM-SHA-512', 'SCRAM-SHA-256']} />}
+      <p class="muted">This sets a SCRAM password. {PLAIN_STAYS}</p>
     </Form>,
   );
 }
@@ -71,6 +75,7 @@ function UserLoss({ name }: { readonly name: string }): JSX.Element {
   return (
     <ul class="loss">
       {useCall('status', {}).data?.user === name && <li>You are signed in as this user.</li>}
+      <li>{PLAIN_STAYS}</li>
       {acls && <li>Its {counted(acls.length, 'ACL')} will stay.</li>}
       <li>
         {clients === undefined
@@ -87,7 +92,7 @@ function Users({ mayChange }: ListProps): JSX.Element {
     confirm(
       'Delete user',
       <>
-        <code>{name}</code> will no longer be able to sign in, and its password cannot be restored.
+        <code>{name}</code> will no longer be able to sign in with SCRAM, and that password cannot be restored.
         <UserLoss name={name} />
       </>,
       () => call('deleteUser', { name }).then(() => `Deleted ${name}.`),
