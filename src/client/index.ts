@@ -102,7 +102,7 @@ export {
   type MovePlan,
   type SizedMove,
 } from './admin/moves/move-plan.ts';
-export { alterQuotas, describeQuotas, type Quota, type QuotaEntity } from './admin/quotas.ts';
+export { alterQuotas, describeQuotas, quotaWarnings, type Quota, type QuotaEntity } from './admin/quotas.ts';
 export {
   canBeHidden,
   clusterRights,

@@ -128,7 +128,7 @@ export interface Calls {
   deleteAcl: Call<AclRow>;
   quotas: Call<Nothing, readonly QuotaRow[]>;
   /** The value null removes the quota. */
-  setQuota: Call<QuotaRow & Creation>;
+  setQuota: Call<QuotaRow & Creation, { readonly warnings: readonly string[] }>;
   clients: Call<Nothing, readonly ClientRow[]>;
   clientsGap: Call<Nothing, string | null>;
   /** `run` is the last plan of this console; `reassignments` are those of all clients. */

@@ -3,6 +3,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import type { TestBrokerOptions } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { consoleFor } from '../kit/console.ts';
 
 async function started(options: TestBrokerOptions = {}) {
   const kafka = await broker(options);
@@ -203,4 +204,30 @@ test('a new password for one mechanism names the password that stays', async () 
   await json('users set bob --mechanism scram-sha-512');
   expect(await run('users set bob --mechanism scram-sha-256')).toMatchObject(failure(0, /SCRAM-SHA-512 is unchanged/));
   await json('users set bob');
+});
+
+test('an ACL for a host that no client has gets a warning', async () => {
+  const { run, json } = await started({
+    config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    },
+  });
+  const create = 'acls create -u bob -o read -t orders --host';
+  for (const host of ['localhost', '127.0.0.*', '::1', '10.0.0.256', '10.0.0'])
+    expect(await run(`${create} ${host}`)).toMatchObject(failure(0, /matches no client/));
+  for (const host of ['*', '192.168.0.255', '2001:db8:0:0:0:0:0:1']) await json(`${create} ${host}`);
+  expect((await run(`${create} 10.0.0.0/8`)).err).not.toContain('Warning');
+});
+
+test('a quota for a name that looks like a principal or the default gets a warning', async () => {
+  const { bootstrapServers } = await broker();
+  const { run, json } = commandsFor(bootstrapServers);
+  for (const entity of ['-u User:bob', '-u <default>', '--client-id *']) {
+    expect(await run(`quotas set ${entity} producer_byte_rate=1`)).toMatchObject(failure(0, /taken literally/));
+    await json(`quotas unset ${entity} producer_byte_rate`);
+  }
+  const { call } = await consoleFor(bootstrapServers);
+  const quota = { entity: { user: 'User:bob' }, name: 'producer_byte_rate', value: 1 };
+  expect(await call('setQuota', quota)).toEqual({ warnings: [expect.stringContaining('taken literally')] });
 });

@@ -1,3 +1,4 @@
+import { isSubnet } from '../../base/index.ts';
 import {
   ACL_WILDCARD,
   AclPattern,
@@ -11,7 +12,7 @@ import {
 export const aclWarnings = (acls: readonly Acl[]): string[] => [
   ...new Set(
     acls.flatMap((acl) =>
-      [principalWarning(acl), nameWarning(acl), operationWarning(acl)].flatMap((each) => each ?? []),
+      [principalWarning(acl), hostWarning(acl), nameWarning(acl), operationWarning(acl)].flatMap((each) => each ?? []),
     ),
   ),
 ];
@@ -24,6 +25,15 @@ function principalWarning({ principal }: Acl): string | undefined {
   if (name !== ACL_WILDCARD && name.includes('*'))
     return `${principal} is one name: only User:* stands for several users.`;
   return undefined;
+}
+
+/** Brokers compare the host as text with the address of a client, as Java prints it. */
+const IPV4 = /^((25[0-5]|(2[0-4]|1\d|[1-9])?\d)(\.\b|$)){4}$/;
+const IPV6 = /^((0|[1-9a-f][\da-f]{0,3})(:\b|(%.+)?$)){8}$/;
+
+function hostWarning({ host }: Acl): string | undefined {
+  if (host === ACL_WILDCARD || isSubnet(host) || IPV4.test(host) || IPV6.test(host)) return undefined;
+  return `The host "${host}" matches no client: write an address like 127.0.0.1 or 0:0:0:0:0:0:0:1, a subnet like 10.0.0.0/8, or * for all.`;
 }
 
 function nameWarning({ resourceName: name, patternType }: Acl): string | undefined {

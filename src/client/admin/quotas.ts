@@ -12,6 +12,16 @@ export interface Quota {
   readonly values: Readonly<Record<string, number>>;
 }
 
+/** The reasons why a quota that a broker accepts will probably apply to nobody. Each is one sentence. */
+export const quotaWarnings = (entity: QuotaEntity): string[] =>
+  Object.entries(entity).flatMap(([type, name]) => {
+    if (name === '<default>' || name === '*')
+      return `The name ${name} is taken literally: \`ottla quotas set --default ${type}\` sets the default.`;
+    if (type === 'user' && /^user:/i.test(name ?? ''))
+      return `The name ${name} is taken literally: a quota names its user without "User:".`;
+    return [];
+  });
+
 const MATCH = { exact: 0, default: 1, any: 2 } as const;
 
 /**

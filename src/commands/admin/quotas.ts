@@ -1,5 +1,12 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { allSucceeded, alterQuotas, compareNames, describeQuotas, type QuotaEntity } from '../../client/index.ts';
+import {
+  allSucceeded,
+  alterQuotas,
+  compareNames,
+  describeQuotas,
+  quotaWarnings,
+  type QuotaEntity,
+} from '../../client/index.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { assignment, listOf, oneOf, repeated, UsageError } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
@@ -81,6 +88,8 @@ async function change(session: Session, changes: readonly QuotaChange[], options
   const [entity, values] = [entityOf(options), Object.fromEntries(changes)];
   if (Object.keys(entity).length === 0) throw new UsageError('give --user, --client-id, --ip or --default');
   allSucceeded(await alterQuotas(await session.client(), [{ entity, values }]));
+  if (changes.some(([, value]) => value !== null))
+    for (const warning of quotaWarnings(entity)) session.output.note(`Warning: ${warning}`);
   await session.output.result(
     { entity, values },
     `Changed ${Object.keys(values).join(', ')} of ${entityText(entity)}.`,

@@ -222,14 +222,14 @@ function openQuota(known?: QuotaRow): void {
   const save = async ({ text, number }: Values): Promise<string> => {
     const named = Object.keys(ENTITIES).filter((type) => text(type) !== '');
     const entity = Object.fromEntries(named.map((type) => [type, text(type) === DEFAULT_ENTITY ? null : text(type)]));
-    await call('setQuota', {
+    const { warnings } = await call('setQuota', {
       entity,
       name: text('name'),
       ...known,
       value: number('value') ?? 0,
       isNew: known === undefined,
     });
-    return 'Saved the quota.';
+    return ['Saved the quota.', ...warnings].join(' ');
   };
   openDialog(
     known ? `Quota of ${entityText(known)}` : 'New quota',

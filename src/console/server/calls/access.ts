@@ -11,6 +11,7 @@ import {
   describeQuotas,
   describeUsers,
   isKafkaError,
+  quotaWarnings,
   SCRAM_MECHANISMS,
   setPasswords,
   HOW_TO_ENABLE_ACLS,
@@ -115,6 +116,6 @@ export const accessCalls: Handlers<
         );
     }
     allSucceeded(await alterQuotas(client, [{ entity, values }]));
-    return null;
+    return { warnings: quotaWarnings(entity) };
   },
 };
