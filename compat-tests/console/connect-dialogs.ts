@@ -64,4 +64,38 @@ export const CONNECT_DIALOGS: Task[] = [
       await visitor.submit('Write each backslash in regex twice');
     },
   ],
+  [
+    'does not revert a config that was changed while the dialog was open',
+    async ({ visitor }) => {
+      await visitor.open('connect/sink');
+      await visitor.click('Edit');
+      await visitor.submit('Saved sink.');
+      assert.ok(sent.delete('PUT /connectors/sink/config'));
+      await visitor.click('Edit');
+      answers.set('GET /connectors/sink/config', { ...config, topics: 'new' });
+      await visitor.submit(/Saved sink|changed meanwhile/);
+      assert.equal(sent.get('PUT /connectors/sink/config'), undefined);
+      await visitor.sees('changed meanwhile (topics)');
+    },
+  ],
+  [
+    'edits the offsets from after a stop, and writes only the changed ones',
+    async ({ visitor }) => {
+      const entry = (id: number, position: number) => ({ partition: { id }, offset: { position } });
+      const reach = (state: string, position: number): void => {
+        answers.set('GET /connectors/sink/status', { connector: { state }, tasks: [] });
+        answers.set('GET /connectors/sink/offsets', { offsets: [entry(0, position), entry(1, position)] });
+      };
+      reach('RUNNING', 100);
+      await visitor.open('connect/sink/offsets');
+      await visitor.sees('Stop the connector to change them.');
+      await visitor.sees('"position": 100');
+      reach('STOPPED', 200);
+      await visitor.click('Edit offsets');
+      const shown = await visitor.dialog.getByLabel('Offsets').inputValue();
+      await visitor.fill({ Offsets: shown.replace('200', '7') });
+      await visitor.submit('Changed the offsets.');
+      assert.deepEqual(sent.get('PATCH /connectors/sink/offsets'), { offsets: [entry(0, 7)] });
+    },
+  ],
 ];

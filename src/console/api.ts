@@ -148,8 +148,8 @@ export interface Calls {
   /** Saves nothing if the result has errors. */
   saveConnector: Call<Named & Creation & ConnectorInput, ConnectorCheck>;
   controlConnector: Call<Named & { readonly action: 'pause' | 'resume' | 'stop' | 'restart'; readonly task?: number }>;
-  /** The JSON null deletes all offsets. */
-  setConnectorOffsets: Call<Named & { readonly json: string | null }>;
+  /** The JSON null deletes all offsets. Entries that are also in the JSON `shown` are not written. */
+  setConnectorOffsets: Call<Named & { readonly json: string | null; readonly shown?: string }>;
   deleteConnector: Call<Named>;
   control: Call<Nothing, ControlState>;
   findings: Call<Nothing, readonly FindingRow[]>;

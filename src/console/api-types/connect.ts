@@ -20,6 +20,8 @@ export interface ConnectorInput {
   readonly config: ConnectorConfig;
   /** Of a new connector, such as STOPPED (KIP-980). */
   readonly initialState?: string | null;
+  /** The config with which an edit began. The call is refused if the worker has another by now. */
+  readonly shown?: ConnectorConfig | undefined;
 }
 
 export interface ConnectorCheck {

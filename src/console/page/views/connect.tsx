@@ -161,7 +161,8 @@ export function ConnectorPage({ name, tab }: { readonly name: string; readonly t
               <Code label="Config" text={JSON.stringify(data.config, null, 2)} isJson />
             </Card>
           ) : tab === 'offsets' ? (
-            <Offsets connector={data} mayChange={mayChange} />
+            // Tasks commit when they stop, so a new state discards the loaded offsets.
+            <Offsets key={data.state} connector={data} mayChange={mayChange} />
           ) : (
             <Tasks connector={data} mayChange={mayChange} />
           )
@@ -226,14 +227,16 @@ const openOffsets = (name: string, json: string): void =>
     <Form
       action="Save"
       isDangerous
-      run={({ text }) => call('setConnectorOffsets', { name, json: text('json') }).then(() => 'Changed the offsets.')}
+      run={({ text }) =>
+        call('setConnectorOffsets', { name, json: text('json'), shown: json }).then(() => 'Changed the offsets.')
+      }
     >
       <Field
         label="Offsets"
         name="json"
         rows={16}
         initial={indented(json)}
-        hint="The offset null deletes that of a partition."
+        hint="Only the entries that you change are written. The offset null deletes that of a partition."
       />
     </Form>,
     'wide',

@@ -69,7 +69,13 @@ function ConnectorForm({ known }: { readonly known: Known | undefined }): JSX.El
       ...(text('class') !== '' && { 'connector.class': text('class').trim() }),
       ...entered.config,
     };
-    return { ...entered, name: known?.name ?? text('name').trim(), config, isNew: known === undefined };
+    return {
+      ...entered,
+      name: known?.name ?? text('name').trim(),
+      config,
+      shown: known?.config,
+      isNew: known === undefined,
+    };
   };
   const validate = async (): Promise<void> => {
     try {

@@ -54,6 +54,22 @@ async function workerOf(
 
 const pathIn = (input: Fields): string => `/connectors/${pathPart(input.text('name'))}`;
 
+const configIn = (input: Fields, field: string): Config =>
+  input.map(field, (all, name) => (all.has(name) ? all.content(name) : null));
+
+/** Without the entries that the user has left alone, because their offsets can have advanced since the page read them. */
+function editedOffsets(input: Fields): unknown[] {
+  const listIn = (field: string): unknown[] => {
+    const list = input.has(field) ? parseExactJson(input.content(field)) : [];
+    if (!Array.isArray(list)) throw new Refusal('invalid', 'the offsets must be a list');
+    return list;
+  };
+  const shown = new Set(listIn('shown').map((each) => exactJson(each)));
+  const edited = listIn('json').filter((each) => !shown.has(exactJson(each)));
+  if (edited.length === 0) throw new Refusal('invalid', 'no offset was changed');
+  return edited;
+}
+
 const unlessMissing = (error: unknown): undefined => {
   if (isError<Refusal>(error, 'Refusal') && error.kind === 'missing') return undefined;
   throw error;
@@ -86,10 +102,13 @@ async function validated(
   { ask, secretsIn, secretsAt }: Worker,
   input: Fields,
 ): Promise<{ config: Config; secrets: Secrets; check: ConnectorCheck }> {
-  const edited = input.map('config', (all, name) => (all.has(name) ? all.content(name) : null));
+  const edited = configIn(input, 'config');
   if (input.isSet('isNew') ? 'initial_state' in edited : input.has('initialState'))
     throw new Refusal('invalid', 'initial_state works only for a new connector, in JSON beside "config"');
   const before = input.isSet('isNew') ? new Secrets({}, []) : await secretsAt(pathIn(input));
+  const changed = input.has('shown') ? before.changedSince(configIn(input, 'shown')) : [];
+  if (changed.length > 0)
+    throw new Refusal('invalid', `the config has changed meanwhile (${changed.join(', ')}): open this dialog again`);
   const config = { ...before.restoredIn(edited), name: input.text('name') } as Config;
   if (typeof config['connector.class'] !== 'string') throw new Refusal('invalid', 'the config needs connector.class');
   const validation = await scrubbing(before, validate(ask, config));
@@ -180,7 +199,7 @@ export const connectCalls: Handlers<
   async setConnectorOffsets(session, input) {
     const { ask, secretsAt } = await workerOf(session, 'Alter');
     const path = `${pathIn(input)}/offsets`;
-    const offsets = input.has('json') ? await checking(() => parseExactJson(input.content('json'))) : undefined;
+    const offsets = input.has('json') ? await checking(() => editedOffsets(input)) : undefined;
     const secrets = await secretsAt(pathIn(input));
     if (offsets !== undefined) new Secrets({}, []).restoredIn({ 'the offsets': input.content('json') });
     await scrubbing(secrets, offsets === undefined ? ask('DELETE', path) : ask('PATCH', path, { offsets }));

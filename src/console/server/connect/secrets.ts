@@ -43,6 +43,15 @@ export class Secrets {
     );
   }
 
+  /** The names whose values differ from an earlier `masked`. Secrets are not compared, or the result would confirm a guess. */
+  changedSince(shown: Config): string[] {
+    const now = this.masked;
+    return Object.keys({ ...shown, ...now }).filter((name) => {
+      const values = [shown[name], now[name]];
+      return values.includes(undefined) || (!values.includes(MASK) && shown[name] !== now[name]);
+    });
+  }
+
   /** Errors and offsets can quote a config. */
   readonly scrubbed = (text: string): string =>
     [...this.#names]
