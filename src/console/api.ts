@@ -136,7 +136,7 @@ export interface Calls {
   planMoves: Call<{ readonly goal: MoveGoal }, PlannedMoves>;
   /** `throttle` is in bytes per second. */
   startMoves: Call<{ readonly goal: MoveGoal; readonly digest: string; readonly throttle?: number | undefined }>;
-  stopMoves: Call<Nothing>;
+  stopMoves: Call<Pick<MoveProgress, 'id'>>;
   /** The topics that have the throttle of an interrupted move. */
   leftThrottle: Call<Nothing, readonly string[]>;
   removeThrottle: Call<Nothing>;

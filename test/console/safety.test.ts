@@ -210,7 +210,7 @@ test('a user learns what the ACLs hide and allow, and the cluster is not called 
     expect(await admin.call('allowed', { scope, name })).not.toEqual([]);
   }
   expect(await admin.call('subjects', {})).toEqual([]);
-  await expect(call('stopMoves', {})).rejects.toThrow(/^denied/);
+  await expect(call('stopMoves', { id: '' })).rejects.toThrow(/^denied/);
 });
 
 test('without a leader, records, rates and exports are unknown or incomplete', async () => {

@@ -22,6 +22,8 @@ export interface PlannedMoves {
 }
 
 export interface MoveProgress {
+  /** `stopMoves` takes it, so that it stops no later run. */
+  readonly id: string;
   readonly goal: MoveGoal;
   readonly state: 'running' | 'done' | 'failed';
   readonly moved: number;

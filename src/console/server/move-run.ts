@@ -1,4 +1,4 @@
-import { messageOf, systemClock } from '../../base/index.ts';
+import { messageOf, randomUuid, systemClock, systemRandom } from '../../base/index.ts';
 import { allSucceeded, executeMoves, type Client, type MoveGoal, type MovePlan } from '../../client/index.ts';
 import type { MoveProgress } from '../api.ts';
 import { Refusal } from './refusal.ts';
@@ -15,7 +15,13 @@ export class MoveRun {
   start(client: Client, goal: MoveGoal, plan: MovePlan, throttle: number | undefined): void {
     if (this.progress?.state === 'running') throw new Refusal('invalid', 'the console is still moving other replicas');
     this.#stopping = new AbortController();
-    let progress: MoveProgress = { goal, state: 'running', moved: 0, total: plan.moves.length };
+    let progress: MoveProgress = {
+      id: randomUuid(systemRandom),
+      goal,
+      state: 'running',
+      moved: 0,
+      total: plan.moves.length,
+    };
     const update = (change: Partial<MoveProgress>): void =>
       void (this.progress = progress = { ...progress, ...change });
     update({});

@@ -112,14 +112,14 @@ const Preview = ({ moves, elections }: PlannedMoves): JSX.Element => (
   </>
 );
 
-const openStop = (): void =>
+const openStop = (id: string): void =>
   confirm(
     'Stop moving',
     'Unfinished partitions go back to their former brokers. Finished ones stay where they are.',
-    () => call('stopMoves', {}).then(() => 'Asked the brokers to stop.'),
+    () => call('stopMoves', { id }).then(() => 'Asked the brokers to stop.'),
   );
 
-function Run({ goal, state, moved, total, reason = '' }: MoveProgress): JSX.Element {
+function Run({ id, goal, state, moved, total, reason = '' }: MoveProgress): JSX.Element {
   const may = useAllowed('cluster');
   if (state === 'failed')
     return (
@@ -134,7 +134,7 @@ function Run({ goal, state, moved, total, reason = '' }: MoveProgress): JSX.Elem
         {state === 'running' && reason !== '' && `. ${reason}`}
       </span>
       {state === 'running' && <progress aria-label="Moved partitions" max={total} value={moved} />}
-      {state === 'running' && may('startMoves') && <Button label="Stop" onClick={openStop} />}
+      {state === 'running' && may('startMoves') && <Button label="Stop" onClick={() => openStop(id)} />}
     </div>
   );
 }

@@ -78,8 +78,10 @@ export const moveCalls: Handlers<
     return null;
   },
 
-  async stopMoves({ actionClient, moveRun }) {
+  async stopMoves({ actionClient, moveRun }, input) {
     await checkAlter(actionClient);
+    if (moveRun.progress?.id !== input.text('id') || moveRun.progress.state !== 'running')
+      throw new Refusal('invalid', 'this move has ended already, so nothing was stopped');
     moveRun.stop();
     return null;
   },
