@@ -37,3 +37,14 @@ test('Stop for a move that has ended leaves a later one running', async () => {
   expect(await run()).toMatchObject({ state: 'running' });
   await stop(second);
 });
+
+test('Stop ends a move whose reassignments another client has cancelled', async () => {
+  const { cluster, json, start, stop } = await slowMoves();
+  const move = await start();
+  await commandsFor(cluster.bootstrapServers).run('cluster reassignments --cancel');
+  expect(await json('cluster reassignments')).toEqual([]);
+  // The run sends this request while it waits for the new replicas to appear.
+  const waiting = cluster.addFault({ api: 'DescribeCluster', delay: 1 });
+  await until(() => waiting.count > 1);
+  expect(await stop(move)).toMatchObject({ state: 'failed', reason: expect.stringMatching(/^stopped before/) });
+});

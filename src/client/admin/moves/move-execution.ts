@@ -104,6 +104,8 @@ async function moveTogether(
     );
     checkSameTopics(client, moves, '; run the command again');
     if (wrong === undefined) return;
+    if (stopped.aborted)
+      throw new Error(`stopped before ${partitionName(wrong)} was seen on its new brokers; run the command again`);
     if (!(await deadline.backOff()))
       throw new Error(`the reassignment of ${partitionName(wrong)} was cancelled or replaced; run the command again`);
   }
