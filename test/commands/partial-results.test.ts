@@ -113,3 +113,14 @@ test('checks and configs that an ACL denies are named, and do not count as healt
   );
   expect(health.out).not.toContain('is healthy');
 });
+
+test('an empty list does not deny what ACLs can hide', async () => {
+  const kafka = await broker({ config: AUTHORIZER, schemaRegistry: true });
+  const { run, json } = commandsFor(kafka.bootstrapServers, kafka.schemaRegistryUrl);
+  const lists = () => Promise.all(['topics', 'groups', 'transactions'].map((line) => run(line)));
+  const empty = (note: string) => ({ code: 0, out: '', err: expect.stringContaining(note) });
+  expect(await lists()).toEqual(Array(3).fill(empty('There are no')));
+  await json('acls create -u other -o describe -t secret -g secret --transactional-id secret');
+  expect(await lists()).toEqual(Array(3).fill(empty('ACLs can hide')));
+  expect(await run('schemas')).toEqual(empty('No schemas are visible'));
+});

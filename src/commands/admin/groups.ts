@@ -22,6 +22,7 @@ import { counted } from '../output/text.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { duration, listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { emptyListNote } from './empty-list.ts';
 import { watchGroup } from './lag-watching.ts';
 
 const TOPIC_FLAG = '-t, --topic <topic>';
@@ -72,7 +73,11 @@ async function list(session: Session): Promise<void> {
     members: coordinator === undefined ? null : members.length,
     lag: total.lag ?? null,
   }));
-  await session.output.list(rows, (row) => row, error === undefined ? 'There are no groups.' : 'No group was found.');
+  await session.output.list(
+    rows,
+    (row) => row,
+    error === undefined ? await emptyListNote(session, rows, 'Group', 'There are no groups.') : 'No group was found.',
+  );
 }
 
 async function describe(session: Session, groupId: string, { watch }: { readonly watch?: number }): Promise<void> {

@@ -83,7 +83,8 @@ async function showVersions(session: Session, paths: readonly string[]): Promise
   await session.output.list(
     rows,
     (row) => row,
-    'There are no schemas. Add one with `ottla schemas register SUBJECT FILE`.',
+    // A registry does not tell whether it hides subjects, and this command needs no broker that could.
+    'No schemas are visible to this user. Add one with `ottla schemas register SUBJECT FILE`.',
   );
 }
 

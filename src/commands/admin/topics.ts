@@ -25,6 +25,7 @@ import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { assignment, listOf, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { emptyListNote } from './empty-list.ts';
 import { deleteMatching, topicPattern } from './matching-topics.ts';
 
 export function topicsCommand(define: Define): Command {
@@ -71,7 +72,7 @@ async function list(session: Session, { all = false }: { readonly all?: boolean 
   await session.output.list(
     topics,
     ({ name, partitions, replicationFactor }) => ({ name, partitions, replicas: replicationFactor }),
-    'There are no topics. Create one with `ottla topics create NAME`.',
+    await emptyListNote(session, topics, 'Topic', 'There are no topics. Create one with `ottla topics create NAME`.'),
   );
 }
 

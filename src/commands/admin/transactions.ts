@@ -11,6 +11,7 @@ import {
 import type { Row } from '../output/table.ts';
 import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
+import { emptyListNote } from './empty-list.ts';
 
 export function transactionsCommand(define: Define): Command {
   const transactions = new Command('transactions').description('show transactions and what they block, abort one');
@@ -44,7 +45,15 @@ const rowOf = (each: TransactionDescription): Row => ({
 async function list(session: Session, { open = false }: { readonly open?: boolean }): Promise<void> {
   const { transactions, errors } = await allTransactions(await session.client(), open ? 'open' : 'any');
   for (const { message } of errors) session.output.fail(message);
-  const ifEmpty = errors.length > 0 ? 'No transaction was found.' : `There are no ${open ? 'open ' : ''}transactions.`;
+  const ifEmpty =
+    errors.length > 0
+      ? 'No transaction was found.'
+      : await emptyListNote(
+          session,
+          transactions,
+          'TransactionalId',
+          `There are no ${open ? 'open ' : ''}transactions.`,
+        );
   await session.output.list(transactions, rowOf, ifEmpty);
 }
 
