@@ -68,15 +68,14 @@ test('a stopped broker counts as empty only for a user who sees all topics', asy
   await cluster.brokers[2]!.stop();
   await until(async () => (await run('topics')).out === '');
   const unknown = /cannot tell whether broker 3 is empty/;
-  expect([await run('cluster drain 3 --execute'), await run('cluster unregister 3')]).toMatchObject([
-    failure(unknown),
-    failure(unknown),
-  ]);
+  expect(await run('cluster drain 3 --execute')).toMatchObject(failure(unknown));
   await expect(call('planMoves', { goal: { kind: 'drain', brokers: [3] } })).rejects.toThrow(unknown);
   await json('acls create -u ANONYMOUS -o describe -t *');
   await until(async () => (await run('topics')).out !== '');
   await json('cluster drain 3 --execute');
-  await json('cluster unregister 3');
+  await json('acls delete -u ANONYMOUS --execute');
+  await until(async () => (await run('topics')).out === '');
+  expect(await run('cluster unregister 3')).toMatchObject({ ...failure(unknown), code: 0 });
 }, 60_000);
 
 test('a reset of all topics says that it leaves out hidden ones', async () => {

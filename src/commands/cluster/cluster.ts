@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { messageOf } from '../../base/index.ts';
 import {
   asValue,
   canBeHidden,
@@ -80,7 +81,10 @@ async function unregister(session: Session, nodeId: number): Promise<void> {
       `broker ${nodeId} has ${counted(broker.replicas, 'replica')}; move them with \`ottla cluster drain ${nodeId}\``,
     );
   if (broker?.isUp === true) throw new Error(`broker ${nodeId} is running; stop it first`);
-  await checkReplicasKnown(client, nodeId);
+  // Only a warning, because the request needs no right on topics, and deletes no replica.
+  await checkReplicasKnown(client, nodeId).catch((error: unknown) =>
+    session.output.note(`Warning: ${messageOf(error)}.`),
+  );
   await unregisterBroker(client, nodeId);
   await session.output.result({ id: nodeId }, `Unregistered broker ${nodeId}.`);
 }
