@@ -13,7 +13,7 @@ async function started(options: TestBrokerOptions = {}) {
     'orders',
     ...[1, 2, 3].map((day) => ({ partition: 0, value: 'x', timestamp: Date.UTC(2020, 0, day) })),
   );
-  return { ...commands, stock: new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING }) };
+  return { ...commands, kafka, stock: new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING }) };
 }
 
 const failure = (code: number, message: RegExp) => ({ code, err: expect.stringMatching(message) });
@@ -177,6 +177,24 @@ test('ottla transactions shows what a transaction blocks, and aborts it', async 
     await json('transactions abort t --execute');
     expect(await json('transactions --open')).toEqual([]);
     await expect(transaction.commit()).rejects.toThrow(/epoch/);
+  } finally {
+    await producer.disconnect();
+  }
+});
+
+test('an abort fails if the producer commits before it is fenced', async () => {
+  const { run, kafka, stock } = await started();
+  const producer = stock.producer({ transactionalId: 't' });
+  await producer.connect();
+  try {
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: 'orders', messages: [{ partition: 0, value: 'open' }] });
+    const fault = kafka.addFault({ api: 'InitProducerId', error: 'COORDINATOR_LOAD_IN_PROGRESS' });
+    const aborting = run('transactions abort t --execute');
+    await fault.wait();
+    await transaction.commit();
+    fault.remove();
+    expect(await aborting).toMatchObject(failure(1, /transaction of t .* committed/));
   } finally {
     await producer.disconnect();
   }

@@ -112,7 +112,7 @@ interface AbortOptions extends ChangeOptions {
   readonly startTimeMs?: number | undefined;
 }
 
-/** Aborts an open transaction and fences its producer. Returns the transaction as it was. Rejects if none is open. */
+/** Aborts an open transaction and fences its producer. Returns the transaction as it was. Rejects if none is open, or if it may be committed. */
 export async function abortTransaction(
   client: Client,
   id: string,
@@ -132,8 +132,25 @@ export async function abortTransaction(
       undefined,
       `this transaction has ended, and ${id} has begun another one`,
     );
-  if (!validateOnly) await fenceProducer(client, transaction);
+  if (!validateOnly) await abortOngoing(client, transaction);
   return transaction;
+}
+
+/** Fencing succeeds after a commit too. An abort takes two requests, and only the state between them shows it. */
+async function abortOngoing(client: Client, transaction: TransactionDescription): Promise<void> {
+  const { transactionalId, startTimeMs } = transaction;
+  let state = 'Ongoing';
+  const notAborted = (): KafkaError => {
+    const result = state.endsWith('Commit') ? 'was committed before the abort' : 'has ended, and may be committed';
+    return new KafkaError(ErrorCode.INVALID_TXN_STATE, undefined, `the transaction of ${transactionalId} ${result}`);
+  };
+  await fenceProducer(client, transaction, async () => {
+    if (state.endsWith('Abort')) return;
+    const now = await describeTransaction(client, transactionalId);
+    state = now.startTimeMs === startTimeMs ? now.state : 'Unknown';
+    if (state !== 'Ongoing' && !state.endsWith('Abort')) throw notAborted();
+  });
+  if (state === 'Ongoing') throw notAborted();
 }
 
 type ProducersPart = DescribeProducersResponse['topics'][number]['partitions'][number];
@@ -169,18 +186,15 @@ export async function describeProducers(
   }));
 }
 
-/** Aborts the open transaction by raising the producer epoch, as `Admin.fenceProducers` does. */
+/**
+ * Aborts the open transaction by raising the producer epoch, as `Admin.fenceProducers` does.
+ * @param guard runs before each request; CONCURRENT_TRANSACTIONS causes another one
+ */
 export async function fenceProducer(
   client: Client,
   { transactionalId, timeoutMs }: Pick<TransactionDescription, 'transactionalId' | 'timeoutMs'>,
+  guard?: () => Promise<void>,
 ): Promise<void> {
-  const deadline = client.deadline();
-  let response;
-  do
-    response = await client.toCoordinator('transaction', transactionalId, InitProducerId, {
-      transactionalId,
-      transactionTimeoutMs: timeoutMs,
-    });
-  while (response.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS && (await deadline.backOff()));
-  checked(response, transactionalId);
+  const body = { transactionalId, transactionTimeoutMs: timeoutMs };
+  checked(await client.toCoordinator('transaction', transactionalId, InitProducerId, body, { guard }), transactionalId);
 }
