@@ -1,4 +1,4 @@
-import { assert, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
+import { assert, inSlices, type Clock, type FileSystem, type Logger, type Random } from '../base/index.ts';
 import { defaultLogConfig, isInPageCache, type LogConfig, PartitionLog } from '../storage/index.ts';
 import { encodeRareMessage } from '../wire/index.ts';
 import { LeaderChangeMessage } from '../wire/messages/index.ts';
@@ -252,6 +252,11 @@ export class MetadataLog {
     this.#snapshot = snapshot;
     this.#committed = snapshot.endOffset;
     this.#voters = [{ from: 0, voters }];
+  }
+
+  /** A promise to await so that `deleteBefore` does not wait for the time indexes. */
+  deletionPreparation(): Promise<void> | undefined {
+    return inSlices(this.#clock, this.#log.preparingRetention(this.#clock.now()));
   }
 
   /** Moves the log start to `offset`, the end of a snapshot. Deletes the segments before it that exceed the retention. */

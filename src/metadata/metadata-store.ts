@@ -215,6 +215,7 @@ export class MetadataStore {
   async #writeSnapshot(image: MetadataImage, lastTimestampMs: number): Promise<void> {
     try {
       if (!this.#isClosed) await this.#snapshots.write(image, lastTimestampMs, this.log.totalBytes);
+      await this.log.deletionPreparation();
       if (!this.#isClosed) this.log.deleteBefore(image.position.offset + 1);
     } catch (error) {
       this.fail(asError(error));

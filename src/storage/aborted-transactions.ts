@@ -61,8 +61,26 @@ export function endOfListable(
   return to;
 }
 
-/** The first offset of the transactions that are open after the last batch of a segment from an earlier process. */
 const firstOpenOffsets = new WeakMap<Segment, number>();
+
+/** The first offset of the transactions that are open after the last batch of a closed segment from an earlier process; -1 if unknown. */
+export function firstOpenAfter(
+  segments: readonly Segment[],
+  index: number,
+  snapshots: ProducerSnapshots,
+  bounds: GapBounds,
+): number {
+  const [segment, { baseOffset }] = [segments[index] as Segment, segments[index + 1] as Segment];
+  const lostFrom = segment.lostFrom(baseOffset, bounds);
+  let firstOpen = firstOpenOffsets.get(segment);
+  if (firstOpen === undefined) {
+    const producers =
+      lostFrom === undefined ? snapshots.at(baseOffset) : producerStateAt(segments, snapshots, lostFrom);
+    firstOpen = producers === undefined ? -1 : (producers.firstOpenOffset() ?? Infinity);
+    firstOpenOffsets.set(segment, firstOpen);
+  }
+  return firstOpen;
+}
 
 /**
  * The number of leading segments that contain all markers of the transactions with records between two offsets.
@@ -78,15 +96,7 @@ export function segmentsWithMarkers(
   for (let index = floorSegment(segments, from); index < segments.length - 1; index++) {
     const [segment, { baseOffset }] = [segments[index] as Segment, segments[index + 1] as Segment];
     if (segment.isEndKnown) break;
-    const lostFrom = segment.lostFrom(baseOffset, bounds);
-    let firstOpen = firstOpenOffsets.get(segment);
-    if (firstOpen === undefined) {
-      const producers =
-        lostFrom === undefined ? snapshots.at(baseOffset) : producerStateAt(segments, snapshots, lostFrom);
-      firstOpen = producers === undefined ? -1 : (producers.firstOpenOffset() ?? Infinity);
-      firstOpenOffsets.set(segment, firstOpen);
-    }
-    if (firstOpen < to) assertWholeEnd(segment, baseOffset, bounds);
+    if (firstOpenAfter(segments, index, snapshots, bounds) < to) assertWholeEnd(segment, baseOffset, bounds);
     else if (baseOffset >= to) return index + 1;
   }
   return segments.length;

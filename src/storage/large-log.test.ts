@@ -58,7 +58,9 @@ describe('a log with thousands of segments', () => {
 
   test('keeps a limited number of open files and loaded indexes, however much of it is read', () => {
     fs.forget();
-    expect(values(read(log, { from: 0 }))).toHaveLength(logEndOffset);
+    // A read ends after 64 segments.
+    for (let from = 0; from < logEndOffset; from += 128)
+      expect(values(read(log, { from }))).toHaveLength(Math.min(128, logEndOffset - from));
     for (let from = 1; from < logEndOffset; from += 7) read(log, { from, maxBytes: 100 });
     expect(new Set(fs.opened).size).toBeGreaterThan(1000);
     expect(fs.openFiles).toBeLessThan(260);

@@ -4,7 +4,13 @@ import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
 import { Trials, type Scan, type Trial } from './segments/trials.ts';
 import { FileError, isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
-import { endOfListable, findAborted, segmentsWithMarkers, transactionsOf } from './aborted-transactions.ts';
+import {
+  endOfListable,
+  findAborted,
+  firstOpenAfter,
+  segmentsWithMarkers,
+  transactionsOf,
+} from './aborted-transactions.ts';
 import { DiskFailure } from './disk-failure.ts';
 import { EpochCheckpoint } from './epoch-checkpoint.ts';
 import { LogCompaction } from './compaction/log-compaction.ts';
@@ -94,7 +100,7 @@ export class LogState {
       openSegments: options.openSegments ?? new OpenSegments(),
       entries: new FolderEntries(options),
       steps,
-      trials: new Trials(clock, pageCache, { isUnavailable, truncations, logger, onFailed }),
+      trials: new Trials(clock, pageCache, { fs, isUnavailable, truncations, logger, onFailed }),
       pageCache,
       indexIntervalBytes: () => this.config.indexIntervalBytes,
     };
@@ -293,8 +299,8 @@ export class LogState {
       segment.indexes.times();
       const index = floorSegment(this.segments.all, segment.baseOffset);
       this.checkTransactions(index);
-      const next = this.segments.all[index + 1];
-      if (next !== undefined) segment.lostFrom(next.baseOffset, this);
+      if (!segment.isEndKnown && segment !== this.segments.active)
+        firstOpenAfter(this.segments.all, index, this.snapshots, this);
     });
   }
 

@@ -35,6 +35,8 @@ export interface ReadView extends GapBounds {
 const OUT_OF_RANGE: ReadRefused = { kind: 'refused', errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };
 const MOVED: ReadRefused = { kind: 'refused', errorCode: ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE };
 const NO_PARTS: readonly ReadPart[] = [];
+/** Limits the files that one read opens and checks if segments are tiny. Apache Kafka reads only one segment. */
+export const MAX_PARTS = 64;
 
 /** Index of the segment that contains `offset`, or of the first one. */
 export function floorSegment(segments: readonly Segment[], offset: number): number {
@@ -59,7 +61,7 @@ export function endOfReadable(view: ReadView, index: number, limit: number): num
   return limit >= endOffset ? end : segment.positionOf(limit, end);
 }
 
-/** Determines the byte ranges of a read: from a batch boundary on, across segments until `maxBytes` is reached. */
+/** Determines the byte ranges of a read: from a batch boundary on, across segments up to `maxBytes` or MAX_PARTS. */
 export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadRefused {
   const { from, maxBytes, upTo, minOneBatch } = request;
   if (from < view.logStartOffset || from > view.logEndOffset) return OUT_OF_RANGE;
@@ -103,7 +105,7 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
       if (isLimited) break;
     }
     endOffset = endOfSegment;
-    if (bytesLeft <= 0 || lostFrom !== undefined) break;
+    if (bytesLeft <= 0 || lostFrom !== undefined || parts?.length === MAX_PARTS) break;
   }
   return { kind: 'plan', sizeInBytes: maxBytes - bytesLeft, endOffset, truncations, parts: parts ?? NO_PARTS };
 }

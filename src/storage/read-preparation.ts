@@ -1,6 +1,6 @@
 import type { ReadPart } from './header-check.ts';
 import type { LogState } from './log-state.ts';
-import { floorSegment, planRead } from './read-plan.ts';
+import { floorSegment, MAX_PARTS, planRead } from './read-plan.ts';
 import type { ReadRequest } from './segments/log-types.ts';
 import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
@@ -16,7 +16,9 @@ export function isPlannable(log: LogState, from: number, maxBytes: number, needs
   if (recent >= 0 && active.size - recent <= maxBytes) return true;
   if (needsAborted && from < active.baseOffset) return false;
   let left = Math.max(maxBytes, 1);
-  for (let index = floorSegment(all, from); index < all.length && left > 0; index++) {
+  const first = floorSegment(all, from);
+  for (let index = first; index < all.length && left > 0; index++) {
+    if (index - first > MAX_PARTS) return false;
     const segment = all[index] as Segment;
     if (segment.indexes.loadedOffsets === undefined || !segment.isAllWarm) return false;
     if (from <= segment.baseOffset) left -= segment.size;
@@ -26,7 +28,7 @@ export function isPlannable(log: LogState, from: number, maxBytes: number, needs
 
 /** Implements `PartitionLog.preparePlan`. */
 export function preparePlan(log: LogState, request: ReadRequest, needsAborted: boolean): number | Promise<number> {
-  let [from, bytes, isPlanned] = [request.from, 0, false];
+  let [from, bytes, parts, isPlanned] = [request.from, 0, 0, false];
   const preparation = log.context.trials.preparation(() => {
     const view = log.view();
     // Plans one segment at a time, so that a repeated trial continues where it has ended.
@@ -39,7 +41,8 @@ export function preparePlan(log: LogState, request: ReadRequest, needsAborted: b
       plan.parts.forEach(readNeighbours);
       from = plan.endOffset;
       bytes += plan.sizeInBytes;
-      isPlanned = from < nextOffset || (bytes > 0 && bytes >= request.maxBytes);
+      parts += plan.parts.length;
+      isPlanned = from < nextOffset || parts === MAX_PARTS || (bytes > 0 && bytes >= request.maxBytes);
     }
     if (needsAborted && bytes > 0) log.aborted(request.from, log.endOfListable(request.from, from));
   }, 'fetch');

@@ -82,7 +82,6 @@ export class LedPartition {
   readonly #waiters = new Set<() => void>();
   #isWakeScheduled = false;
   #isReading = false;
-  #loadingHeaders: Promise<void> | undefined;
   #readAhead: ReadAhead | undefined;
 
   /**
@@ -134,20 +133,16 @@ export class LedPartition {
     return nextOffset < this.leader.endFor(this.#settings().isolation) || nextOffset < this.leader.logStartOffset;
   }
 
-  /** The size of the readable batches, up to `maxBytes`; 0 while their headers are loaded from disk. */
+  /** The size of the readable batches, up to `maxBytes`. */
   availableBytes(maxBytes: number): number {
     if (this.#state === undefined || !this.hasRecords) return 0;
     const from = Math.max(this.#state.nextOffset, this.leader.logStartOffset);
-    const { isolation } = this.#settings();
-    this.#loadingHeaders ??= this.leader.log
-      .planPreparation(from, maxBytes, false, this.leader.endFor(isolation))
-      ?.then(() => {
-        this.#loadingHeaders = undefined;
-        this.#wakeLater();
-      });
-    if (this.#loadingHeaders !== undefined) return 0;
-    const plan = this.leader.plan({ from, maxBytes, isolation, minOneBatch: true });
-    return plan.kind === 'plan' ? plan.sizeInBytes : maxBytes;
+    const { log } = this.leader;
+    const upTo = this.leader.endFor(this.#settings().isolation);
+    // `deliver` then reads from disk, and the request checks the size again afterwards.
+    if (log.planPreparation(from, maxBytes, false, upTo) !== undefined) return maxBytes;
+    const plan = log.plan({ from, maxBytes, upTo, minOneBatch: true });
+    return plan.kind === 'plan' && plan.endOffset >= upTo ? plan.sizeInBytes : maxBytes;
   }
 
   /** Acquires records and returns them, or an error code. Records that must come from disk are read for a later call. */

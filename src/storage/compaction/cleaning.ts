@@ -122,16 +122,6 @@ class Cleaning {
     if (!this.#log.has(group)) throw new CleaningAbortedError('segments of the log were deleted');
   }
 
-  /** Loads what is needed to find the first batch and the aborted transactions of a range that starts in `first`. */
-  async #prepare(first: Segment | undefined, from: number, to: number): Promise<void> {
-    await this.#log.preparation(() => {
-      this.#check(first);
-      first?.positionOf(from, first.size);
-      this.#log.someAborted(from, to);
-    });
-    this.#check(first);
-  }
-
   // The offset map
 
   /** Adds the last offset of each key in the dirty section. Returns whether all keys fit into the map. */
@@ -192,14 +182,17 @@ class Cleaning {
     const { firstUncleanableOffset } = this.#part;
     const segments = segmentsBetween(this.#log.segments, from, firstUncleanableOffset);
     const transactions = new CleanedTransactions(this.#log);
-    await this.#prepare(segments[0], from, firstUncleanableOffset);
     transactions.expect(from, firstUncleanableOffset);
     this.#latestOffset = -1;
     for (const [index, segment] of segments.entries()) {
       const visit = (batch: RecordBatch): WaitingWork<boolean> =>
         this.#passing(batch, segment, { from, take, transactions });
-      const position = segment.positionOf(from, segment.size);
-      if (!(await this.#batches.visit(segment, position, { check: this.#check, visit, pieceDone }))) return false;
+      const start = (): number => {
+        this.#check(segment);
+        return segment.positionOf(from, segment.size);
+      };
+      await this.#log.preparation(start);
+      if (!(await this.#batches.visit(segment, start(), { check: this.#check, visit, pieceDone }))) return false;
       this.#latestOffset = (segments[index + 1]?.baseOffset ?? firstUncleanableOffset) - 1;
     }
     return true;
@@ -253,9 +246,7 @@ class Cleaning {
       for (const [index, segment] of group.entries()) {
         const all = this.#log.segments;
         const next = group[index + 1] ?? all[all.indexOf(segment) + 1];
-        const endOffset = next?.baseOffset ?? segment.baseOffset;
-        await this.#prepare(segment, segment.baseOffset, endOffset);
-        transactions.expect(segment.baseOffset, endOffset);
+        transactions.expect(segment.baseOffset, next?.baseOffset ?? segment.baseOffset);
         await this.#cleanInto(cleaned, segment, transactions);
         if (next !== undefined && !segment.isMarkedDeleted) this.#log.assertWhole(segment, next.baseOffset);
       }

@@ -92,8 +92,12 @@ export class LogCleaner {
       if (this.#mustCheckAgain) this.start();
       else if (!this.#isClosed) this.#timer = clock.after(Math.max(config().backoffMs, 1), () => this.start());
     };
-    this.#check = inSlices(clock, this.#checking())?.then(checked);
+    this.#check = this.#untilClosed(this.#checking())?.then(checked);
     if (this.#check === undefined) checked();
+  }
+
+  #untilClosed(steps: WaitingWork): Promise<void> | undefined {
+    return inSlices(this.#options.clock, { next: () => (this.#isClosed ? steps.return() : steps.next()) });
   }
 
   *#checking(): WaitingWork {
@@ -106,7 +110,7 @@ export class LogCleaner {
       const now = clock.now();
       yield* log.preparingRetention(now);
       this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
-      yield log.compaction.preparation(() => cleanablePart(log.compaction, clock.now()));
+      yield* log.compaction.preparingTimestamps(now);
       const part = this.#duePart(directory, log);
       if (part !== undefined) due.push({ directory, log, part });
       yield;
@@ -209,8 +213,8 @@ export class LogCleaner {
       await log.compaction.syncSnapshot(part.firstUncleanableOffset);
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
       await directory.checkpointRecoveryPointsLater();
-      await inSlices(clock, log.compaction.preparingIndexes());
-      if (log.compaction.isUnavailable || truncations !== log.compaction.truncations) return;
+      await this.#untilClosed(log.compaction.preparingIndexes());
+      if (this.#isClosed || log.compaction.isUnavailable || truncations !== log.compaction.truncations) return;
       const { endOffset, bytesRead, bytesWritten } = await clean(log.compaction, part, {
         clock,
         pace: this.#pace,

@@ -3,7 +3,7 @@ import { assert, type DiskSteps, type File, type Syncable } from '../../base/ind
 import type { CleanableLog } from './cleanable.ts';
 import { SUFFIX } from '../segments/file-names.ts';
 import type { GapBounds } from '../segments/gaps.ts';
-import { assertWholeEnd } from '../read-plan.ts';
+import { assertWholeEnd, floorSegment } from '../read-plan.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { RetainedLog } from '../retention.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
@@ -113,7 +113,19 @@ export class LogCompaction implements CleanableLog {
     return this.#interior.context.trials.preparation(trial);
   }
 
-  /** Rebuilds the damaged indexes of the closed segments, one per step. */
+  /** Loads the timestamps that `cleanablePart` compares with the compaction lags, with a step for each dirty segment. */
+  *preparingTimestamps(now: number): Generator<Promise<void> | undefined, void, undefined> {
+    const [hasMinLag, hasMaxLag] = [this.config.minCompactionLagMs > 0, this.config.maxCompactionLagMs < now];
+    if (!hasMinLag && !hasMaxLag) return;
+    for (const segment of this.segments.slice(floorSegment(this.segments, this.firstDirtyOffset ?? 0), -1))
+      yield this.preparation(() => {
+        if (segment.isMarkedDeleted) return;
+        if (hasMinLag) segment.largestTimestamp();
+        if (hasMaxLag) segment.firstTimestampMs();
+      });
+  }
+
+  /** Loads or rebuilds the indexes of the closed segments, one per step. */
   *preparingIndexes(): Generator<Promise<void> | undefined, void, undefined> {
     for (const segment of this.segments.slice(0, -1)) yield this.#interior.indexPreparation(segment);
   }

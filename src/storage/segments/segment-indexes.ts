@@ -36,6 +36,11 @@ interface IndexedSegment {
   touch(): void;
 }
 
+interface IndexSizes {
+  readonly offsetIndexBytes: number;
+  readonly timeIndexBytes: number;
+}
+
 type FilesContext = Pick<SegmentContext, 'fs' | 'logger' | 'trials' | 'entries'>;
 
 /** The index files of a segment. Each is loaded on first use and can be released. */
@@ -51,6 +56,8 @@ export class SegmentIndexes {
   /** Whether the files may contain entries of batches that were truncated since the last sync. */
   #wasTruncated = false;
   #isChecksumDue = false;
+  /** Compaction needs the sizes for all segments at once, which may be more than stay loaded. */
+  #releasedSizes: IndexSizes | undefined;
   #creation: Promise<void> | undefined;
 
   constructor(segment: IndexedSegment, context: FilesContext) {
@@ -71,7 +78,8 @@ export class SegmentIndexes {
     );
   }
 
-  fileSizes(): { readonly offsetIndexBytes: number; readonly timeIndexBytes: number } {
+  fileSizes(): IndexSizes {
+    if (this.#releasedSizes !== undefined && (this.#offsets && this.#times) === undefined) return this.#releasedSizes;
     return { offsetIndexBytes: this.offsets().count * 8, timeIndexBytes: this.times().count * 12 };
   }
 
@@ -280,6 +288,7 @@ export class SegmentIndexes {
   }
 
   release(): void {
+    if (this.#offsets !== undefined && this.#times !== undefined) this.#releasedSizes = this.fileSizes();
     this.#offsets = this.#times = this.#transactions = undefined;
   }
 

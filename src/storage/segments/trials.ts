@@ -1,4 +1,12 @@
-import { inSlices, isError, isFileError, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
+import {
+  inSlices,
+  isError,
+  isFileError,
+  type Clock,
+  type FileSystem,
+  type Logger,
+  type WaitingWork,
+} from '../../base/index.ts';
 import type { PageCache } from './page-cache.ts';
 import type { SegmentFile } from './segment-file.ts';
 
@@ -16,8 +24,8 @@ export function wholeScan<Result>(scan: Scan<Result>): Result {
   }
 }
 
-/** Each load repeats the trial, so the work would be quadratic for one that reads all over a file. */
-const MAX_LOADS_OF_FILE = 16;
+/** Each load repeats the trial, which is quadratic work. Beyond these limits, it reads on the event loop, so long work needs a trial for each step. */
+const [MAX_LOADS_OF_FILE, MAX_FILES] = [16, 512];
 
 /** Ends a trial that would have to wait. */
 class TrialInterruptedError extends Error {
@@ -34,6 +42,7 @@ export const isInterruption = (error: unknown): error is TrialInterruptedError =
   isError(error, 'TrialInterruptedError');
 
 interface TriedLog {
+  readonly fs: FileSystem;
   readonly isUnavailable: () => boolean;
   readonly truncations: () => number;
   readonly logger: Logger;
@@ -115,16 +124,18 @@ export class Trials {
 
   /** Must precede a synchronous read of a whole index or snapshot. */
   beforeFileRead(path: string): void {
-    this.#loadOnce(path, 0, (isUrgent) => this.#pageCache.loadFile(path, isUrgent));
+    if (this.isTrial && (this.#log.fs.info(path)?.size ?? 0) > 0)
+      this.#loadOnce(path, 0, (isUrgent) => this.#pageCache.loadFile(path, isUrgent));
   }
 
   #loadOnce(file: SegmentFile | string, position: number, load: (isUrgent: boolean) => Promise<void>): void {
     const current = this.#current;
     if (current === undefined) return;
     const positions = current.loaded?.get(file) ?? [];
-    if (positions.includes(position) || positions.length === MAX_LOADS_OF_FILE) return;
+    if (positions.includes(position) || positions.length === MAX_LOADS_OF_FILE || current.loaded?.size === MAX_FILES)
+      return;
     (current.loaded ??= new Map()).set(file, [...positions, position]);
-    // The trial continues after a failure, because a missing index needs a scan.
+    // The trial continues after a failure, because its file may have been renamed.
     throw new TrialInterruptedError(load(current.purpose !== 'fetch').catch(ignoreStorageError));
   }
 
