@@ -63,7 +63,7 @@ async function findInSegment(
   if (range === undefined) return undefined;
   for (;;) {
     const from = range.position;
-    // A step also ends after a load, because a preparation has only a few of them.
+    // A step also ends after a load, because `Trials` limits the loads of one preparation.
     const step = (): boolean => range.position === from && skipOlder(segment, timestampMs, range);
     if ((await prepared(log, view, segment, step)) !== false) break;
     await nextTurn(clock);

@@ -170,11 +170,12 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
         stops.push(isFollowed ? replica.onAppended(again) : replica.onAdvance(again));
       }
     };
-    context.connection.endLongPoll = () => {
+    // Without a preparation, because a record that arrives during it would escape the test's new fault.
+    context.connection.endLongPoll = () => complete(planLater());
+    const timer = services.clock.after(maxWaitMs, () => {
       isOver = true;
       check();
-    };
-    const timer = services.clock.after(maxWaitMs, context.connection.endLongPoll);
+    });
     stops.push(() => timer.cancel());
     stops.push(context.connection.onClosed(() => complete([])));
     stops.push(session.onDataAvailable(again));

@@ -139,7 +139,7 @@ export class LedPartition {
     const from = Math.max(this.#state.nextOffset, this.leader.logStartOffset);
     const { log } = this.leader;
     const upTo = this.leader.endFor(this.#settings().isolation);
-    // `deliver` then reads from disk, and the request checks the size again afterwards.
+    // Cold records count as enough, so that `deliver` loads them. The request then checks their size again.
     if (log.planPreparation(from, maxBytes, false, upTo) !== undefined) return maxBytes;
     const plan = log.plan({ from, maxBytes, upTo, minOneBatch: true });
     return plan.kind === 'plan' && plan.endOffset >= upTo ? plan.sizeInBytes : maxBytes;

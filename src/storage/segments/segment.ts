@@ -154,7 +154,7 @@ export class Segment implements Releasable {
     this.#size = this.#fileSize = scan.end;
     this.verified.trustFrom(this.#size);
     this.batches.recent.clear(nextOffset - 1);
-    // An append needs it, and cannot wait for the disk.
+    // Caches the timestamp for the roll check of appends, which cannot wait for the disk.
     this.firstTimestampMs();
     return nextOffset;
   }
