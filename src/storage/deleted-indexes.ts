@@ -28,7 +28,10 @@ export function restoreDeletedIndexes(
     const next = segments[index + 1];
     if (!cleanShutdown && (next?.baseOffset ?? Infinity) > recoveryPoint) break;
     if (segment.hasTransactionFile) continue;
-    if (listed?.segments.get(segment.baseOffset) !== true && !mayHaveLostIndex(segment, names)) continue;
+    if (listed?.segments.get(segment.baseOffset) !== true && !mayHaveLostIndex(segment, names)) {
+      segment.wasFoundWithoutTransactions = true;
+      continue;
+    }
     haveChanged = true;
     const path = segment.path(SUFFIX.transactionIndex);
     try {

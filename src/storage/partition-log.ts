@@ -432,7 +432,7 @@ export class PartitionLog {
 
   // Deleting and truncating
 
-  /** Loads or rebuilds the time indexes that a check of the retention needs. */
+  /** Loads the sizes of the segments, and loads or rebuilds the time indexes that a check of the retention needs. */
   preparingRetention(now: number): WaitingWork {
     return preparingRetention(this.#state, now);
   }

@@ -1,4 +1,4 @@
-import { assert, atOnce, isError, type DiskSteps, type WaitingWork } from '../base/index.ts';
+import { assert, atOnce, inSlices, isError, type DiskSteps, type WaitingWork } from '../base/index.ts';
 import { roll } from './appending.ts';
 import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
@@ -21,8 +21,18 @@ export function raiseLogStart(log: LogState, offset: number): void {
   log.readableListeners.forEach((listener) => listener(log.writer.writtenEndOffset));
 }
 
+/** Looks up the sizes of the segments from an earlier process, with a step for each. */
+function* loadingSizes(log: LogState): WaitingWork {
+  for (const segment of log.segments.all.filter(({ isSizeKnown }) => !isSizeKnown)) {
+    if (log.isUnavailable) return;
+    log.disk.attempt(() => segment.size);
+    yield;
+  }
+}
+
 /** Implements `PartitionLog.preparingRetention`, with a step for each expired segment. */
 export function* preparingRetention(log: LogState, now: number): WaitingWork {
+  yield* loadingSizes(log);
   const { cleanupPolicy, tiering, retentionMs } = log.config;
   const limitMs = tiering?.isCopying === true ? tiering.localRetentionMs : retentionMs;
   let isExpired = cleanupPolicy.delete && limitMs >= 0;
@@ -143,7 +153,7 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
   const { segments, snapshots, context, writer } = log;
   if (offset >= log.logEndOffset || log.isUnavailable) return undefined;
   const again = (): Promise<void> | undefined => truncationPreparation(log, offset);
-  const pending = context.steps.settled ?? writer.untilInFile();
+  const pending = context.steps.settled ?? writer.untilInFile() ?? inSlices(context.clock, loadingSizes(log));
   if (pending !== undefined) return pending.then(again);
   function* replaying(): Scan {
     log.producersAtTruncation = yield* replayingProducers([...segments.all], snapshots, offset);

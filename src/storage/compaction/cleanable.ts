@@ -99,6 +99,8 @@ export interface GroupBounds {
 }
 
 const MAX_RELATIVE_OFFSET = 2 ** 31 - 1;
+/** A group leaves its log in one turn of the event loop. The next compaction merges the results. */
+const MAX_GROUP_SEGMENTS = 512;
 
 /** Groups segments so that each group fits into one segment even if no record is removed (Kafka's groupSegmentsBySize). */
 export function groupSegments(segments: readonly Segment[], bounds: GroupBounds): Segment[][] {
@@ -112,6 +114,7 @@ export function groupSegments(segments: readonly Segment[], bounds: GroupBounds)
     const nextBaseOffset = segments[index + 1]?.baseOffset ?? bounds.firstUncleanableOffset;
     const fits =
       group !== undefined &&
+      group.length < MAX_GROUP_SEGMENTS &&
       bytes + segment.size <= bounds.segmentBytes &&
       offsetIndexBytes + sizes.offsetIndexBytes <= bounds.segmentIndexBytes &&
       timeIndexBytes + sizes.timeIndexBytes <= bounds.segmentIndexBytes &&

@@ -30,8 +30,17 @@ export class CleanedTransactions {
     this.#log = log;
   }
 
-  /** Adds the aborted transactions of the next range of offsets. Successive ranges may report the same transaction. */
-  expect(from: number, to: number): void {
+  /**
+   * Adds the aborted transactions of the next range of offsets. Successive ranges may report the same transaction.
+   * @param check called after the wait for their indexes; throws to stop
+   */
+  async expect(from: number, to: number, check: () => void): Promise<void> {
+    await this.#log.preparation(() => this.#log.someAborted(from, to));
+    check();
+    this.#list(from, to);
+  }
+
+  #list(from: number, to: number): void {
     const { entries, end } = this.#log.someAborted(from, to);
     this.#unlisted = end < to ? { from: end, to } : undefined;
     this.#upcoming = this.#upcoming
@@ -71,7 +80,7 @@ export class CleanedTransactions {
 
   #beginUpTo(offset: number): void {
     while (this.#unlisted !== undefined && offset >= this.#unlisted.from)
-      this.expect(this.#unlisted.from, this.#unlisted.to);
+      this.#list(this.#unlisted.from, this.#unlisted.to);
     for (
       let next = this.#upcoming.at(-1);
       next !== undefined && next.firstOffset <= offset;

@@ -24,7 +24,7 @@ export const eagerConfig: LogConfig = {
 
 /** For tests: a log directory in memory with a cleaner. */
 export class CleanerFixture {
-  readonly clock = new SimulatedClock();
+  readonly clock: SimulatedClock;
   readonly fs: FileSystem;
   directory: LogDirectory;
   cleanerConfig: LogCleanerConfig = {
@@ -41,7 +41,8 @@ export class CleanerFixture {
 
   readonly path: string;
 
-  constructor(fs?: FileSystem, path = '/data') {
+  constructor(fs?: FileSystem, path = '/data', clock = new SimulatedClock()) {
+    this.clock = clock;
     this.path = path;
     this.fs = fs ?? new MemoryFileSystem({ clock: this.clock });
     this.directory = this.#openDirectory();

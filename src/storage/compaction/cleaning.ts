@@ -182,7 +182,6 @@ class Cleaning {
     const { firstUncleanableOffset } = this.#part;
     const segments = segmentsBetween(this.#log.segments, from, firstUncleanableOffset);
     const transactions = new CleanedTransactions(this.#log);
-    transactions.expect(from, firstUncleanableOffset);
     this.#latestOffset = -1;
     for (const [index, segment] of segments.entries()) {
       const visit = (batch: RecordBatch): WaitingWork<boolean> =>
@@ -191,9 +190,11 @@ class Cleaning {
         this.#check(segment);
         return segment.positionOf(from, segment.size);
       };
+      const endOffset = segments[index + 1]?.baseOffset ?? firstUncleanableOffset;
+      await transactions.expect(Math.max(from, segment.baseOffset), endOffset, this.#check);
       await this.#log.preparation(start);
       if (!(await this.#batches.visit(segment, start(), { check: this.#check, visit, pieceDone }))) return false;
-      this.#latestOffset = (segments[index + 1]?.baseOffset ?? firstUncleanableOffset) - 1;
+      this.#latestOffset = endOffset - 1;
     }
     return true;
   }
@@ -246,7 +247,7 @@ class Cleaning {
       for (const [index, segment] of group.entries()) {
         const all = this.#log.segments;
         const next = group[index + 1] ?? all[all.indexOf(segment) + 1];
-        transactions.expect(segment.baseOffset, next?.baseOffset ?? segment.baseOffset);
+        await transactions.expect(segment.baseOffset, next?.baseOffset ?? segment.baseOffset, this.#check);
         await this.#cleanInto(cleaned, segment, transactions);
         if (next !== undefined && !segment.isMarkedDeleted) this.#log.assertWhole(segment, next.baseOffset);
       }

@@ -186,7 +186,7 @@ export class LogCompaction implements CleanableLog {
     this.#swap = undefined;
     segments.splice(segments.indexOf(replaced[0] as Segment), replaced.length, cleaned);
     const gone = new Set(replaced.slice(1).map(({ baseOffset }) => baseOffset));
-    snapshots.keep((offset) => !gone.has(offset));
+    void context.steps.add(snapshots.deletingAt(gone, context.entries));
     function* swapping(discarding: DiskSteps): DiskSteps {
       yield* discarding;
       cleaned.rename('');

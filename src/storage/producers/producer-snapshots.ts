@@ -127,6 +127,12 @@ export class ProducerSnapshots {
     return this.#deleting((at) => at < offset, entries);
   }
 
+  /** The same for the snapshots at these offsets, except the latest one. */
+  deletingAt(offsets: ReadonlySet<number>, entries: FolderEntries): DiskSteps {
+    const latest = this.#offsets.at(-1);
+    return this.#deleting((at) => at !== latest && offsets.has(at), entries);
+  }
+
   #deleting(isDeleted: (offset: number) => boolean, entries: FolderEntries): DiskSteps {
     const deleted = this.#offsets.filter(isDeleted);
     this.#offsets = this.#offsets.filter((at) => !isDeleted(at));

@@ -24,6 +24,7 @@ interface IndexedSegment {
   /** Size of all batches in bytes. */
   readonly size: number;
   hasTransactionFile: boolean;
+  readonly wasFoundWithoutTransactions: boolean;
   /** The current path of the file with this suffix. */
   path(suffix: string): string;
   /** The header of the first written batch whose last offset is at least `offset`. */
@@ -171,6 +172,7 @@ export class SegmentIndexes {
 
   /** A checksum alone shows that the index is lost. */
   #hasTransactionFiles(): boolean {
+    if (this.#segment.wasFoundWithoutTransactions) return false;
     return this.#exists(SUFFIX.transactionIndex) || this.#exists(SUFFIX.transactionChecksum);
   }
 

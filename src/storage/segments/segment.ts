@@ -58,6 +58,8 @@ export class Segment implements Releasable {
   readonly verified: VerifiedRanges;
   /** Set when its `.txnindex` is written, or found while the log is opened. */
   hasTransactionFile = false;
+  /** Set if the opening of the log shows that neither that file nor its checksum exists, which saves their look-ups. */
+  wasFoundWithoutTransactions = false;
 
   /** @param ending is appended to the names of its files, see `rename` */
   constructor(context: SegmentContext, baseOffset: number, rollJitterMs = 0, ending = '') {
@@ -131,6 +133,11 @@ export class Segment implements Releasable {
   get size(): number {
     this.#size ??= this.#fileSize = this.#context.fs.info(this.path(SUFFIX.log))?.size ?? 0;
     return this.#size;
+  }
+
+  /** Whether `size` needs no look-up of the file. */
+  get isSizeKnown(): boolean {
+    return this.#size !== undefined;
   }
 
   /** Opens the segment for appending; zeros at its end are overwritten. Returns the offset after its last batch. */
