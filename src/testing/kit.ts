@@ -8,6 +8,7 @@ import { ContentsError } from './contents/contents-input.ts';
 import { fill, warnOfIgnored } from './contents/fill.ts';
 import { Events } from './faults/events.ts';
 import { warn } from './input/warnings.ts';
+import { EarlierTransactions } from './nodes/earlier-transactions.ts';
 import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from './nodes/replication.ts';
@@ -25,6 +26,7 @@ export class Kit {
   readonly activity: Activity;
   /** The identities of the transactions that had ended at the last `clear`. A wait must not report them to the next test. */
   readonly clearedTransactions = new Set<string>();
+  readonly earlierTransactions: EarlierTransactions;
   readonly earlierTurbulence = new EarlierTurbulence();
   readonly consoles: OpenConsole[] = [];
   readonly #events = new Events(() => this.nodes);
@@ -55,6 +57,7 @@ export class Kit {
       nodes: () => this.nodes,
     });
     this.nodes = new Nodes(settings, this.traffic);
+    this.earlierTransactions = new EarlierTransactions(this.nodes);
   }
 
   static start(settings: KitSettings, contents: readonly Contents[]): Promise<Kit> {
@@ -68,6 +71,7 @@ export class Kit {
       await nodes.start(saved);
       await balance(nodes);
       this.traffic.findings.noteOldRecords((this.#endsAtStart = logEnds(nodes)));
+      this.earlierTransactions.note(this.#endsAtStart);
       if (saved === undefined) await nodes.prepare();
       await fill(nodes, contents);
       warnOfIgnored(nodes.settings.logger, contents);
@@ -125,7 +129,9 @@ export class Kit {
       });
       await this.#events.idle();
       await balance(this.nodes);
-      this.traffic.findings.noteOldRecords(saved === this.#initial ? this.#endsAtStart : logEnds(this.nodes));
+      const ends = saved === this.#initial ? this.#endsAtStart : logEnds(this.nodes);
+      this.traffic.findings.noteOldRecords(ends);
+      this.earlierTransactions.note(ends);
       this.#startFaults();
     });
   }
@@ -148,6 +154,7 @@ export class Kit {
       const ends = logEnds(nodes).filter(isApplicationTopic);
       await settle(() => uncommitted(nodes, ends));
       const cleared = nodes.clearLogs(ends);
+      this.earlierTransactions.note(ends);
       traffic.recorder.clear();
       traffic.emptyReads.endTest();
       traffic.findings.observation.clear();

@@ -87,7 +87,7 @@ export function testBroker(kit: Kit): TestBroker {
         (name) => `createTopics ignores ${name} in topics`,
       );
     },
-    ...recordMethods(nodes, activity, traffic.emptyReads, nodes.settings.logger),
+    ...recordMethods(kit),
     ...waitMethods(kit),
     ...findingMethods(traffic.findings),
 

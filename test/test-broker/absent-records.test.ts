@@ -12,6 +12,7 @@ import {
 } from '../../src/testing/index.ts';
 import { JoinGroup, Metadata } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, deleteTopic, fetchFrom, produceTo } from '../kit/broker.ts';
+import { Clients, send } from '../kit/kafkajs-clients.ts';
 
 expect.extend(matchers);
 const expectNot = (subject: unknown) => expect(subject).not as unknown as BrokerMatchers;
@@ -49,6 +50,23 @@ test('a group with a typing error is refused, and one that can be meant gets a w
   expect(() => started.addFault({ group: 'Billing', delay: 1 })).toThrow('but billing does');
   for (const group of ['kitchen', 'kitchens', 'bar']) await expectNot(started).toHaveGroup(group);
   expect(JSON.stringify(logger).match(/The group \w+/g)).toEqual(['The group kitchens']);
+});
+
+test.each(['clear', 'restore'])('a read warns once if a transaction from before a %s hides records', async (way) => {
+  const logger = new RecordingLogger();
+  const warnings = (): unknown => JSON.stringify(logger).match(/(?<=hides later records of )[\w-]+/g);
+  const started = await broker({ logger, topics: ['orders', 'bills'] });
+  const producer = await new Clients(started).producer({ transactionalId: 'till' });
+  await send(await producer.transaction(), 'orders', 'tea');
+  await started.waitForRecords('orders', {}, none);
+  await (way === 'clear' ? started.clear() : started.restore(await started.snapshot()));
+  await started.produce('bills', 'coffee');
+  for (const topic of ['orders', 'bills']) await started.records(topic);
+  expect(warnings()).toBeNull();
+  await started.produce('orders', 'coffee');
+  await started.waitForRecords('orders', {}, none);
+  await started.records('orders');
+  expect(warnings()).toEqual(['orders-0']);
 });
 
 /** A broker whose application has written a record. */

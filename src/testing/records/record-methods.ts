@@ -1,14 +1,13 @@
-import { isError, mapInSlices, milliseconds, systemClock, type Logger } from '../../base/index.ts';
+import { isError, mapInSlices, milliseconds, systemClock } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
-import type { TestTarget } from '../access/target.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import { checkType, type PropertyTypes } from '../input/checks.ts';
 import { warn, warnOfUnknown } from '../input/warnings.ts';
-import type { EmptyReads } from '../traffic/empty-reads.ts';
+import type { Kit } from '../kit.ts';
 import { untilMarkersAreWritten } from '../waits/ending-transactions.ts';
-import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
+import { checkWaitOptions } from '../waits/waiting.ts';
 import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { encodeRecords } from './producing.ts';
@@ -36,17 +35,17 @@ export interface InternalWaitOptions extends RecordWaitOptions {
 const hasOnlyUndefined = (match: unknown): boolean =>
   isPlainObject(match) && Object.keys(match).length > 0 && Object.values(match).every((each) => each === undefined);
 
-export function recordMethods(
-  target: TestTarget,
-  activity: Activity,
-  emptyReads: EmptyReads,
-  logger: Logger,
-): RecordMethods {
+export function recordMethods({ nodes: target, activity, traffic, earlierTransactions }: Kit): RecordMethods {
+  const [{ emptyReads }, { logger }] = [traffic, target.settings];
   const readerOf = (topic: string): TopicReader =>
     new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
   /** A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to. */
-  const noteRead = (topic: string, isSameTest: boolean): void =>
-    isSameTest ? emptyReads.noteRead(topic) : void emptyReads.checkName(topic);
+  const noteRead = (topic: string, isSameTest: boolean): void => {
+    if (!isSameTest) return void emptyReads.checkName(topic);
+    emptyReads.noteRead(topic);
+    const warning = earlierTransactions.takeWarning(topic);
+    if (warning !== undefined) warn(logger, warning);
+  };
   return {
     async produce(topic, ...records) {
       checkType('topic', topic, ['string']);
