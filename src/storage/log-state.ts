@@ -2,7 +2,7 @@ import { FormerSegments } from './former-segments.ts';
 import { SegmentList } from './segment-list.ts';
 import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
 import { Trials, type Scan, type Trial } from './segments/trials.ts';
-import { FileError, isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
+import { FileError, isError, OrderedSteps, type DiskSteps, type Work } from '../base/index.ts';
 import { CleanClose } from './clean-close.ts';
 import {
   endOfListable,
@@ -302,6 +302,15 @@ export class LogState {
       if (!segment.isEndKnown && segment !== this.segments.active)
         firstOpenAfter(this.segments.all, index, this.snapshots, this);
     });
+  }
+
+  /** Looks up the sizes of the segments from an earlier process, with a step for each. */
+  *loadingSizes(): Work {
+    for (const segment of this.segments.all.filter(({ isSizeKnown }) => !isSizeKnown)) {
+      if (this.isUnavailable) return;
+      this.disk.attempt(() => segment.size);
+      yield;
+    }
   }
 
   #rebuildTransactions(index: number): void {

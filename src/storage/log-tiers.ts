@@ -9,7 +9,8 @@ import { retentionTimestamp } from './retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { Segment } from './segments/segment.ts';
-import { deleteCopied, deleteLocalBefore, nextLocalStart, startAfter } from './truncating.ts';
+import { deleteCopied, deleteLocalBefore, nextLocalStart } from './deleting.ts';
+import { startAfter } from './truncating.ts';
 
 /** A segment that no longer grows. */
 export interface ClosedSegment {

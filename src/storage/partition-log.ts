@@ -6,6 +6,7 @@ import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { append, roll, rollPreparation, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
+import { deleteOldSegments, preparingRetention, raiseLogStart } from './deleting.ts';
 import { LogState } from './log-state.ts';
 import { LogTiers } from './log-tiers.ts';
 import { findOriginal, type ReadRemote } from './original-batch.ts';
@@ -29,10 +30,7 @@ import { countExpired, logStartAfterRetention, segmentsPastRetention } from './r
 import { maxSegmentMs } from './rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
 import {
-  deleteOldSegments,
   divergenceFrom,
-  preparingRetention,
-  raiseLogStart,
   restartAsCopyOf,
   syncTruncation,
   truncateFullyAndStartAt,

@@ -86,10 +86,10 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
       let partEnd = end;
       const isLimited = end - position > bytesLeft;
       if (isLimited) {
-        let boundary = segment.boundaryAtMost(position + bytesLeft, position, end);
+        let boundary = segment.batches.boundaryAtMost(position + bytesLeft, position, end);
         if (boundary.position === position) {
           if (!minOneBatch || parts !== undefined) break;
-          boundary = segment.boundaryAfter(position, end);
+          boundary = segment.batches.boundaryAfter(position, end);
         }
         partEnd = Math.max(boundary.position, position + bytesLeft);
         endOffset = boundary.offset;

@@ -53,6 +53,18 @@ export class ProducerSnapshots {
     yield* syncingFile(this.#fs, this.#path(offset));
   }
 
+  /** Makes the current state of `producers` durable, unless `isWanted` returns false when the steps start. */
+  saving(producers: ProducerStates, entries: FolderEntries, isWanted = (): boolean => true): DiskSteps {
+    const storing = this.storing(producers.endOffset, encodeProducerSnapshot(producers.entries()));
+    function* steps(): DiskSteps {
+      if (!isWanted()) return;
+      entries.make();
+      yield* storing;
+      yield entries;
+    }
+    return steps();
+  }
+
   /** Syncs the snapshot at this offset if there is one. */
   *syncing(offset: number): DiskSteps {
     if (this.#fs.info(this.#path(offset)) !== undefined) yield* syncingFile(this.#fs, this.#path(offset));

@@ -18,7 +18,7 @@ export function restoreRecentBatches(producers: ProducerStates, active: Segment)
   }
   if (sought.size === 0) return;
   const found = new Map<ProducerEntry, BatchMetadata[]>();
-  const from = active.boundaryAtMost(Math.max(0, active.size - TAIL_BYTES), 0, active.size).position;
+  const from = active.batches.boundaryAtMost(Math.max(0, active.size - TAIL_BYTES), 0, active.size).position;
   const scan = active.scan(from, active.size);
   for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
     const entry = sought.get(batch.producerId);

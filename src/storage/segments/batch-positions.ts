@@ -1,5 +1,6 @@
 import type { CorruptSegmentError } from './corrupt-segment-error.ts';
-import { lastBoundary, offsetAfter, positionOfOffset, type Boundary } from './header-search.ts';
+import { SUFFIX } from './file-names.ts';
+import { endsBatch, lastBoundary, offsetAfter, positionOfOffset, type Boundary } from './header-search.ts';
 import type { OffsetIndex } from './offset-index.ts';
 import { RecentBatches } from './recent-batches.ts';
 import { HeaderScan, type FileReader } from './segment-scan.ts';
@@ -7,10 +8,12 @@ import { HeaderScan, type FileReader } from './segment-scan.ts';
 /** A segment's log file and its offset index. */
 interface IndexedFile {
   readonly baseOffset: number;
+  /** Position after the last written batch. */
+  readonly end: number;
   reader(): FileReader;
   readonly indexes: { offsets(): OffsetIndex };
-  /** A scan from the batch that the last of the first `entries` index entries refers to, or from the start of the file. */
-  scanFrom(entries: number, end: number): HeaderScan;
+  path(suffix: string): string;
+  rebuildIndexes(path: string, reason: string): void;
   corrupt(position: number, message: string): CorruptSegmentError;
 }
 
@@ -49,7 +52,7 @@ export class BatchPositions {
     const index = this.#segment.indexes.offsets();
     const indexed = index.positionOf(offset);
     if (indexed !== undefined) return Math.min(indexed, end);
-    const scan = this.#segment.scanFrom(Math.min(index.floor(offset), index.floorOfPosition(end - 1)), end);
+    const scan = this.scanFrom(Math.min(index.floor(offset), index.floorOfPosition(end - 1)), end);
     const position = positionOfOffset(scan, offset, baseOffset);
     if (position === undefined && scan.problem !== undefined)
       throw this.#segment.corrupt(scan.problem.position, scan.problem.message);
@@ -61,10 +64,10 @@ export class BatchPositions {
     if (position === 0) return this.#segment.baseOffset;
     if (isEnd || this.recent.boundaryAtMost(position) === position) return this.recent.offsetBefore(position) + 1;
     const entries = this.#segment.indexes.offsets().floorOfPosition(position - 1);
-    return offsetAfter(this.#segment.scanFrom(entries, position), this.#segment.baseOffset);
+    return offsetAfter(this.scanFrom(entries, position), this.#segment.baseOffset);
   }
 
-  /** See `Segment.boundaryAtMost`. */
+  /** The last batch boundary after `position` and not after `target`; `position` itself if no whole batch fits. */
   boundaryAtMost(target: number, position: number, end: number): Boundary {
     const recent = this.recent.boundaryAtMost(target);
     if (recent >= position) return { position: recent, offset: this.recent.offsetBefore(recent) + 1 };
@@ -73,11 +76,35 @@ export class BatchPositions {
     if (indexed !== undefined && indexed.position > position) return (this.#hint = indexed);
     const entries = index.floorOfPosition(target);
     const isIndexed = entries > 0 && index.positionAt(entries - 1) > position;
-    const scan = isIndexed
-      ? this.#segment.scanFrom(entries, end)
-      : new HeaderScan(this.#segment.reader(), position, end);
+    const scan = isIndexed ? this.scanFrom(entries, end) : new HeaderScan(this.#segment.reader(), position, end);
     const boundary = lastBoundary(scan, position, target, this.#segment.baseOffset);
     if (scan.problem !== undefined) throw this.#segment.corrupt(scan.problem.position, scan.problem.message);
     return (this.#hint = boundary);
+  }
+
+  /** The batch boundary after the batch at `position`. */
+  boundaryAfter(position: number, end: number): Boundary {
+    const segment = this.#segment;
+    const scan = new HeaderScan(segment.reader(), position, end);
+    const header = scan.next();
+    if (header === undefined) throw segment.corrupt(position, scan.problem?.message ?? 'there is no batch');
+    return { position: scan.end, offset: header.nextOffset };
+  }
+
+  /** A scan from the batch that the last of the first `entries` index entries refers to, or from the start of the file. */
+  scanFrom(entries: number, end: number): HeaderScan {
+    const segment = this.#segment;
+    const index = segment.indexes.offsets();
+    if (entries === 0) return new HeaderScan(segment.reader(), 0, end);
+    const [position, offset] = [index.positionAt(entries - 1), index.offsetAt(entries - 1)];
+    const scan = new HeaderScan(segment.reader(), position, end);
+    const isIndexed =
+      scan.next()?.lastOffset === offset || endsBatch(new HeaderScan(segment.reader(), position, segment.end), offset);
+    if (isIndexed) {
+      scan.restart();
+      return scan;
+    }
+    segment.rebuildIndexes(segment.path(SUFFIX.offsetIndex), `entry ${entries - 1} does not point to its batch`);
+    return new HeaderScan(segment.reader(), 0, end);
   }
 }

@@ -1,17 +1,17 @@
 import { isError } from '../../base/index.ts';
+import type { BatchPositions } from './batch-positions.ts';
 import { SUFFIX } from './file-names.ts';
 import { kindOfGap, type GapBounds } from './gaps.ts';
 import { hasLostEnd, missingOffsets, type SegmentContent } from './lost-end.ts';
 import type { SegmentContext } from './segment-context.ts';
 import type { SegmentIndexes } from './segment-indexes.ts';
-import type { HeaderScan } from './segment-scan.ts';
 
 interface ClosedFile {
   readonly baseOffset: number;
   readonly size: number;
   readonly indexes: SegmentIndexes;
   path(suffix: string): string;
-  scanFrom(entries: number, end: number): HeaderScan;
+  readonly batches: BatchPositions;
 }
 
 /** Detects whole batches that are missing at the end of a segment that an earlier process has closed. */
@@ -63,7 +63,7 @@ export class SegmentEnd {
 
   #compareWithNext(nextOffset: number, bounds: GapBounds): void {
     const segment = this.#segment;
-    const scan = segment.scanFrom(segment.indexes.offsets().count, segment.size);
+    const scan = segment.batches.scanFrom(segment.indexes.offsets().count, segment.size);
     let endOffset = segment.baseOffset;
     // The last header may have a damaged offset.
     for (let header = scan.next(); header !== undefined; header = scan.next())

@@ -5,7 +5,6 @@ import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { SUFFIX } from './file-names.ts';
 import type { GapBounds } from './gaps.ts';
 import { VerifiedRanges } from './verified-ranges.ts';
-import { endsBatch, type Boundary } from './header-search.ts';
 import { IndexEntries } from './index-entries.ts';
 import type { Releasable } from './open-segments.ts';
 import type { SegmentContext } from './segment-context.ts';
@@ -154,7 +153,7 @@ export class Segment implements Releasable {
     // Loading one index may rebuild both.
     this.indexes.offsets();
     this.indexes.times();
-    const scan = this.scanFrom(this.indexes.offsets().count, this.#size);
+    const scan = this.batches.scanFrom(this.indexes.offsets().count, this.#size);
     const nextOffset = this.#indexEntries.resume(scan);
     if (scan.problem !== undefined && !this.#log.endsInZeros(scan.end))
       throw this.corrupt(scan.end, scan.problem.message);
@@ -448,22 +447,6 @@ export class Segment implements Releasable {
     return new CorruptSegmentError(this.path(SUFFIX.log), position, message);
   }
 
-  /** A scan from the batch that the last of the first `entries` index entries refers to, or from the start of the file. */
-  scanFrom(entries: number, end: number): HeaderScan {
-    const index = this.indexes.offsets();
-    if (entries === 0) return new HeaderScan(this.reader(), 0, end);
-    const [position, offset] = [index.positionAt(entries - 1), index.offsetAt(entries - 1)];
-    const scan = new HeaderScan(this.reader(), position, end);
-    const isIndexed =
-      scan.next()?.lastOffset === offset || endsBatch(new HeaderScan(this.reader(), position, this.#fileSize), offset);
-    if (isIndexed) {
-      scan.restart();
-      return scan;
-    }
-    this.rebuildIndexes(this.path(SUFFIX.offsetIndex), `entry ${entries - 1} does not point to its batch`);
-    return new HeaderScan(this.reader(), 0, end);
-  }
-
   // Reading
 
   /** Position of the first batch whose last offset is at least `offset`; `end`, a batch boundary, if there is none. */
@@ -474,19 +457,6 @@ export class Segment implements Releasable {
   /** The lowest offset possible for a batch at `position`: the one after the previous batch. */
   lowestOffsetAt(position: number): number {
     return this.batches.lowestOffsetAt(position, this.#isActive && position === this.size);
-  }
-
-  /** The last batch boundary after `position` and not after `target`; `position` itself if no whole batch fits. */
-  boundaryAtMost(target: number, position: number, end: number): Boundary {
-    return this.batches.boundaryAtMost(target, position, end);
-  }
-
-  /** The batch boundary after the batch at `position`. */
-  boundaryAfter(position: number, end: number): Boundary {
-    const scan = new HeaderScan(this.reader(), position, end);
-    const header = scan.next();
-    if (header === undefined) throw this.corrupt(position, scan.problem?.message ?? 'there is no batch');
-    return { position: scan.end, offset: header.nextOffset };
   }
 
   /** The header of the first written batch whose last offset is at least `offset`. */
@@ -510,7 +480,7 @@ export class Segment implements Releasable {
 
   endsAfter(timestampMs: number): boolean {
     if (this.#isActive || this.size === 0) return false;
-    const scan = this.scanFrom(this.indexes.offsets().count, this.size);
+    const scan = this.batches.scanFrom(this.indexes.offsets().count, this.size);
     for (let left = MAX_END_HEADERS; left > 0; left--) {
       const header = scan.next();
       if (header === undefined) break;
