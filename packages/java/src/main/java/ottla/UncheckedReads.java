@@ -11,12 +11,12 @@ import org.junit.platform.launcher.LauncherSessionListener;
 public final class UncheckedReads {
     /** The brokers that are not closed, without forks. */
     static final Set<Ottla> OPEN = ConcurrentHashMap.newKeySet();
-    private static final Queue<OttlaException> KEPT = new ConcurrentLinkedQueue<>();
+    private static final Queue<RuntimeException> KEPT = new ConcurrentLinkedQueue<>();
 
     private UncheckedReads() {}
 
-    /** For the mistake of a broker whose caller may only log it. */
-    public static void keep(OttlaException mistake) {
+    /** For the mistake or the failed start of a broker whose caller may only log it. */
+    public static void keep(RuntimeException mistake) {
         KEPT.add(mistake);
     }
 
@@ -34,7 +34,7 @@ public final class UncheckedReads {
                     keep(error);
                 }
             }
-            OttlaException first = KEPT.peek();
+            RuntimeException first = KEPT.peek();
             KEPT.clear();
             if (first != null) {
                 throw first;

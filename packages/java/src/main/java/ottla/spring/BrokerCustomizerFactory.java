@@ -10,6 +10,7 @@ import org.springframework.test.context.TestContextAnnotationUtils;
 final class BrokerCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
+        GlobalState.checkNotFailed();
         EmbeddedKafka annotation = TestContextAnnotationUtils.findMergedAnnotation(test, EmbeddedKafka.class);
         return annotation == null ? null : new BrokerCustomizer(annotation);
     }

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.junit.platform.engine.ConfigurationParameters;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestPlan;
+import ottla.UncheckedReads;
 
 /**
  * One broker for all tests of a run, with {@code ottla.global.embedded.enabled=true} and Spring's parameters {@code
@@ -18,27 +19,40 @@ public final class GlobalBroker implements TestExecutionListener {
     private static volatile OttlaKafkaBroker running;
 
     private OttlaKafkaBroker own;
+    private boolean hasFailed;
 
     /** Created by JUnit. */
     public GlobalBroker() {}
 
     /** For topics, records, waits and faults. */
     public static OttlaKafkaBroker get() {
+        GlobalState.checkNotFailed();
         if (running == null) {
             throw new IllegalStateException("there is no global broker: set ottla.global.embedded.enabled=true in "
-                    + "junit-platform.properties; if it is set, the log has the reason");
+                    + "junit-platform.properties");
         }
         return running;
     }
 
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
-        ConfigurationParameters parameters = plan.getConfigurationParameters();
+        try {
+            startIfEnabled(plan.getConfigurationParameters());
+        } catch (RuntimeException | LinkageError error) {
+            // JUnit only logs it, and the application would use the address in its own properties.
+            hasFailed = true;
+            GlobalState.failure = error;
+            UncheckedReads.keep(GlobalState.notStarted());
+            throw error;
+        }
+    }
+
+    private void startIfEnabled(ConfigurationParameters parameters) {
         boolean isEnabled = isOn(parameters, ENABLED);
         if (parameters.getBoolean(OF_SPRING).orElse(false)) {
             // Spring's own listener cannot be turned off from here, but it starts nothing without Apache Kafka.
-            if (getClass().getClassLoader().getResource("kafka/server/KafkaConfig.class") == null) {
-                isEnabled = true;
+            if (!hasClass("kafka/server/KafkaConfig")) {
+                isEnabled |= hasClass("org/springframework/kafka/test/EmbeddedKafkaBroker");
             } else if (isEnabled) {
                 Warnings.warn(OF_SPRING + " starts Apache Kafka too, and tests may get either broker: remove it");
             }
@@ -52,6 +66,10 @@ public final class GlobalBroker implements TestExecutionListener {
 
     @Override
     public void testPlanExecutionFinished(TestPlan plan) {
+        if (hasFailed) {
+            hasFailed = false;
+            GlobalState.failure = null;
+        }
         if (own != null) {
             running = null;
             OttlaKafkaBroker started = own;
@@ -73,7 +91,7 @@ public final class GlobalBroker implements TestExecutionListener {
                         list(parameters, "topics").toArray(String[]::new))
                 .brokerProperties(AnnotatedBroker.properties(location, new String[0], UnaryOperator.identity()));
         int[] ports = list(parameters, "ports").mapToInt(Integer::parseInt).toArray();
-        if (ports.length > 0) {
+        if (ports.length > 1 || ports.length == 1 && ports[0] != 0) {
             broker.kafkaPorts(ports);
         }
         if (isOn(parameters, REGISTRY)) {
@@ -99,5 +117,9 @@ public final class GlobalBroker implements TestExecutionListener {
     private static Stream<String> list(ConfigurationParameters parameters, String name) {
         String text = parameters.get(PREFIX + name).orElse("");
         return Stream.of(text.split(",")).map(String::trim).filter(each -> !each.isEmpty());
+    }
+
+    private static boolean hasClass(String path) {
+        return GlobalBroker.class.getClassLoader().getResource(path + ".class") != null;
     }
 }

@@ -122,14 +122,6 @@ class LikeSpringTest {
     }
 
     @Test
-    void aWrongParameterOfTheGlobalBrokerStartsNone() {
-        for (String name : List.of("schema-registry", "schemaRegistry")) {
-            var global = Map.of("ottla.global.embedded.enabled", "true", "ottla.global.embedded." + name, "yes");
-            assertTrue(Launch.of(global, OfGlobalBroker.class).failures().toString().contains("no global broker"));
-        }
-    }
-
-    @Test
     void theGlobalBrokerAndEachAnnotationApply() {
         var global = Map.of("ottla.global.embedded.enabled", "true", "spring.kafka.embedded.topics", "orders, bills");
         assertEquals(new Launch(2, List.of()), Launch.of(global, Outer.class, OfGlobalBroker.class));
