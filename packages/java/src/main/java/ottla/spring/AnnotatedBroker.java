@@ -15,7 +15,8 @@ import org.springframework.core.io.DefaultResourceLoader;
 final class AnnotatedBroker {
     private AnnotatedBroker() {}
 
-    static OttlaKafkaBroker start(EmbeddedKafka annotation, UnaryOperator<String> placeholders) {
+    /** The context is null for a class without one. */
+    static OttlaKafkaBroker start(EmbeddedKafka annotation, UnaryOperator<String> placeholders, CachedContext context) {
         SpringKafkaVersion.check();
         warnOfIgnored(annotation);
         String location = annotation.brokerPropertiesLocation();
@@ -32,6 +33,7 @@ final class AnnotatedBroker {
         if (annotation.schemaRegistry()) {
             broker.schemaRegistry();
         }
+        broker.belongsToAnnotation(context);
         broker.afterPropertiesSet();
         return broker;
     }

@@ -6,12 +6,15 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.TestContextAnnotationUtils;
 
-/** Spring loads this for every test, also without spring-kafka-test, so it refers to no class of that. */
+/** Spring loads this for every test, also without spring-kafka-test, so it loads no class of that. */
 final class BrokerCustomizerFactory implements ContextCustomizerFactory {
     @Override
     public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
         GlobalState.checkNotFailed();
         EmbeddedKafka annotation = TestContextAnnotationUtils.findMergedAnnotation(test, EmbeddedKafka.class);
-        return annotation == null ? null : new BrokerCustomizer(annotation);
+        if (annotation != null) {
+            return new BrokerCustomizer(annotation);
+        }
+        return GlobalState.running == null ? null : new GlobalCustomizer(GlobalState.running);
     }
 }

@@ -55,7 +55,7 @@ public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeE
                 if (annotation.serviceConnection()) {
                     Warnings.warn("serviceConnection of @EmbeddedKafka has no effect without a Spring context");
                 }
-                OttlaKafkaBroker broker = AnnotatedBroker.start(annotation, UnaryOperator.identity());
+                OttlaKafkaBroker broker = AnnotatedBroker.start(annotation, UnaryOperator.identity(), null);
                 context.getStore(NAMESPACE).put(Started.class, new Started(broker, annotation, context.getUniqueId()));
                 CURRENT.set(started(context));
             }

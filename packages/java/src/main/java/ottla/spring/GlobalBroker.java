@@ -16,7 +16,6 @@ public final class GlobalBroker implements TestExecutionListener {
     private static final String OF_SPRING = "spring.kafka.global.embedded.enabled";
     private static final String ENABLED = "ottla.global.embedded.enabled";
     private static final String REGISTRY = "ottla.global.embedded.schema-registry";
-    private static volatile OttlaKafkaBroker running;
 
     private OttlaKafkaBroker own;
     private boolean hasFailed;
@@ -27,11 +26,11 @@ public final class GlobalBroker implements TestExecutionListener {
     /** For topics, records, waits and faults. */
     public static OttlaKafkaBroker get() {
         GlobalState.checkNotFailed();
-        if (running == null) {
+        if (GlobalState.running == null) {
             throw new IllegalStateException("there is no global broker: set ottla.global.embedded.enabled=true in "
                     + "junit-platform.properties");
         }
-        return running;
+        return GlobalState.running;
     }
 
     @Override
@@ -60,7 +59,7 @@ public final class GlobalBroker implements TestExecutionListener {
         if (isEnabled) {
             SpringKafkaVersion.check();
             own = start(parameters);
-            running = own;
+            GlobalState.running = own;
         }
     }
 
@@ -71,7 +70,7 @@ public final class GlobalBroker implements TestExecutionListener {
             GlobalState.failure = null;
         }
         if (own != null) {
-            running = null;
+            GlobalState.running = null;
             OttlaKafkaBroker started = own;
             own = null;
             started.destroy();

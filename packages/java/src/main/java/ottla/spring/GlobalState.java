@@ -2,6 +2,7 @@ package ottla.spring;
 
 /** What Spring contexts know of the global broker. It needs neither Spring nor JUnit, because either can be absent. */
 final class GlobalState {
+    static volatile OttlaKafkaBroker running;
     /** Null unless the broker of this run has failed to start. */
     static volatile Throwable failure;
 

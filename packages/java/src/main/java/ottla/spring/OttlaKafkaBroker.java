@@ -34,7 +34,6 @@ import ottla.UncheckedReads;
 public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private static final Duration ASSIGNMENT_LIMIT = Duration.ofMinutes(1);
     private static final Duration POLL = Duration.ofMillis(10);
-    private static final String REGISTRY_PROPERTY = "spring.kafka.properties.schema.registry.url";
     /** Spring keeps the contexts of earlier test classes open, with their brokers. */
     private static final Set<OttlaKafkaBroker> RUNNING = ConcurrentHashMap.newKeySet();
 
@@ -42,14 +41,14 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private final int partitions;
     private final Set<String> topics = ConcurrentHashMap.newKeySet();
     private final Map<String, String> configs = new HashMap<>();
-    /** The values that the system properties had before the start. */
-    private final Map<String, String> replaced = new HashMap<>();
+    private Runnable restoreProperties = () -> {};
+    private boolean isOfAnnotation;
     private boolean hasSchemaRegistry;
     private int firstPort;
     /** The ports that were asked for, as opposed to free ones. */
     private volatile Set<Integer> fixedPorts = Set.of();
-    /** Removes the broker's context from Spring's cache and closes it; null for a broker without one. */
-    private volatile Runnable closeContext;
+    /** Null unless an annotation has started the broker for a Spring context. */
+    private volatile CachedContext context;
     private String addressProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
     private volatile Ottla ottla;
@@ -146,7 +145,12 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
             destroy();
             throw error;
         }
-        addressProperties().forEach((name, value) -> replaced.put(name, System.setProperty(name, value)));
+        Map<String, String> properties = addressProperties();
+        if (context != null) {
+            // It would replace the URL in the properties of later contexts that have no registry.
+            properties.remove(SystemAddresses.REGISTRY);
+        }
+        restoreProperties = SystemAddresses.set(properties, isOfAnnotation);
     }
 
     @Override
@@ -154,12 +158,7 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         if (ottla == null) {
             return;
         }
-        // An enclosing or global broker gets its system properties back.
-        addressProperties().forEach((name, value) -> {
-            if (replaced.get(name) != null && value.equals(System.getProperty(name))) {
-                System.setProperty(name, replaced.get(name));
-            }
-        });
+        restoreProperties.run();
         RUNNING.remove(this);
         Ottla started = ottla;
         ottla = null;
@@ -191,7 +190,7 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         properties.put(addressProperty, getBrokersAsString());
         properties.put(SPRING_EMBEDDED_KAFKA_BROKERS, getBrokersAsString());
         if (hasSchemaRegistry) {
-            properties.put(REGISTRY_PROPERTY, ottla().schemaRegistryUrl());
+            properties.put(SystemAddresses.REGISTRY, ottla().schemaRegistryUrl());
         }
         return properties;
     }
@@ -200,8 +199,9 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         return Optional.ofNullable(ottla);
     }
 
-    void belongsToContext(Runnable close) {
-        closeContext = close;
+    void belongsToAnnotation(CachedContext owner) {
+        isOfAnnotation = true;
+        context = owner;
     }
 
     /**
@@ -213,11 +213,11 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
             if (Collections.disjoint(fixedPorts, other.fixedPorts)) {
                 continue;
             }
-            if (other.closeContext == null) {
+            if (other.context == null) {
                 throw new IllegalStateException("another embedded broker still has the ports " + other.fixedPorts
                         + "; remove the fixed ports, or stop that broker first, for example with @DirtiesContext");
             }
-            other.closeContext.run();
+            other.context.close();
             // A context that failed to start is not in the cache.
             other.destroy();
         }

@@ -1,6 +1,7 @@
 package ottla.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +13,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
+import ottla.Ottla;
 
 class GlobalBrokerTest {
     private static final String ENABLED = "ottla.global.embedded.enabled";
@@ -49,5 +51,20 @@ class GlobalBrokerTest {
     void oneZeroGivesAllBrokersFreePorts() {
         var global = Map.of(ENABLED, "true", "spring.kafka.embedded.count", "2", "spring.kafka.embedded.ports", "0");
         assertEquals(new Launch(1, List.of()), Launch.of(global, Unannotated.class));
+    }
+
+    @SpringJUnitConfig
+    @EmbeddedKafka(schemaRegistry = true)
+    static class Cached {
+        @Test
+        void runs(@Autowired Ottla ottla) {
+            assertEquals(ottla.bootstrapServers(), System.getProperty(SERVERS));
+        }
+    }
+
+    @Test
+    void aCachedContextDoesNotRedirectLaterClasses() {
+        assertEquals(new Launch(2, List.of()), Launch.of(Map.of(ENABLED, "true"), Cached.class, Unannotated.class));
+        assertNull(System.getProperty("spring.kafka.properties.schema.registry.url"));
     }
 }
