@@ -23,6 +23,8 @@ record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
                 EmbeddedKafkaBroker.BEAN_NAME, new RootBeanDefinition(OttlaKafkaBroker.class, () -> broker));
         context.getBeanFactory().registerSingleton(BEAN_NAME, broker.ottla());
         ContextAddresses.add(context, new MapPropertySource("ottla", Map.copyOf(broker.addressProperties())));
+        context.addApplicationListener(
+                new OtherAddresses(context, broker.ottla().addresses(), annotation.serviceConnection()));
         if (annotation.serviceConnection()) {
             Object details = BootConnectionDetails.of(broker.ottla().addresses(), context.getClassLoader());
             context.getBeanFactory().registerSingleton("ottlaConnectionDetails", details);

@@ -51,7 +51,7 @@ public @interface EmbeddedKafka {
 
     /**
      * Adds Spring Boot's bean {@code KafkaConnectionDetails}, as {@code @ServiceConnection} does for a container. It
-     * takes precedence over all addresses in the properties of the application.
+     * applies to the clients that Spring Boot configures, not to those that the application builds from properties.
      */
     boolean serviceConnection() default false;
 

@@ -17,5 +17,6 @@ record GlobalCustomizer(OttlaKafkaBroker broker) implements ContextCustomizer {
                 return containsProperty(property) ? SystemAddresses.withoutAnnotations(property) : null;
             }
         });
+        context.addApplicationListener(new OtherAddresses(context, broker.ottla().addresses(), false));
     }
 }

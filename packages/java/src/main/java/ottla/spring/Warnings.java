@@ -1,6 +1,6 @@
 package ottla.spring;
 
-/** Tells the author of a test about a setting that has no effect. */
+/** Tells the author of a test about a probable mistake. */
 final class Warnings {
     private Warnings() {}
 

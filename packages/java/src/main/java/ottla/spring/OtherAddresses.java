@@ -1,0 +1,48 @@
+package ottla.spring;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/** Warns of properties that lead clients elsewhere. It is no failure: a test can have a proxy or a second broker. */
+record OtherAddresses(ConfigurableApplicationContext context, List<String> addresses, boolean hasConnectionDetails)
+        implements ApplicationListener<ContextRefreshedEvent> {
+    /** Not earlier, because beans can add dynamic properties. */
+    @Override
+    public void onApplicationEvent(ContextRefreshedEvent event) {
+        if (event.getApplicationContext() != context) {
+            return;
+        }
+        for (String client : List.of("", "producer.", "consumer.", "admin.", "streams.")) {
+            check("spring.kafka." + client + "bootstrap-servers");
+            check("spring.kafka." + client + "properties.bootstrap.servers");
+        }
+    }
+
+    private void check(String key) {
+        String value = valueOf(key);
+        List<String> own = addresses.stream().map(OtherAddresses::normalized).toList();
+        if (!value.isBlank() && Stream.of(value.split(",")).map(OtherAddresses::normalized).noneMatch(own::contains)) {
+            Warnings.warn(key + " is " + value + ", but the embedded broker is at " + String.join(",", addresses)
+                    + (hasConnectionDetails ? ", and serviceConnection applies only to Spring Boot's clients" : "")
+                    + "; to use that broker, set the property to ${spring.embedded.kafka.brokers} in the test");
+        }
+    }
+
+    private String valueOf(String key) {
+        try {
+            String value = context.getEnvironment().getProperty(key);
+            // A list in YAML has a key for each element.
+            return value != null ? value : context.getEnvironment().getProperty(key + "[0]", "");
+        } catch (RuntimeException error) {
+            // No client can have used a value that cannot be resolved.
+            return "";
+        }
+    }
+
+    private static String normalized(String address) {
+        return address.trim().replaceFirst("^\\w+://", "").replace("127.0.0.1:", "localhost:");
+    }
+}

@@ -1,0 +1,58 @@
+package ottla.spring;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.test.context.TestPropertySource;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import ottla.Launch;
+
+class WarningsTest {
+    private final Logger logger = Logger.getLogger("ottla");
+    private final List<String> warnings = new CopyOnWriteArrayList<>();
+
+    WarningsTest() {
+        logger.setFilter(entry -> !warnings.add(entry.getMessage()));
+    }
+
+    @AfterEach
+    void stopListening() {
+        logger.setFilter(null);
+    }
+
+    private static void pass(Class<?> test) {
+        assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), test));
+    }
+
+    @SpringJUnitConfig
+    @DirtiesContext
+    @EmbeddedKafka
+    @TestPropertySource(properties = {
+        "spring.kafka.producer.bootstrap-servers[0]=localhost:1",
+        "spring.kafka.consumer.bootstrap-servers=PLAINTEXT://${spring.embedded.kafka.brokers}",
+        "spring.kafka.streams.bootstrap-servers=${not.set}"})
+    static class Redirected {
+        @DynamicPropertySource
+        static void redirect(DynamicPropertyRegistry properties) {
+            properties.add("spring.kafka.bootstrap-servers", () -> "localhost:1");
+        }
+
+        @Test
+        void runs() {}
+    }
+
+    @Test
+    void eachKeyWithAnotherAddressIsNamed() {
+        pass(Redirected.class);
+        assertEquals(List.of("spring.kafka.bootstrap-servers", "spring.kafka.producer.bootstrap-servers"),
+                warnings.stream().map(text -> text.split(" ")[0]).toList());
+    }
+}
