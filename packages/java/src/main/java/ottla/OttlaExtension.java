@@ -129,7 +129,11 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
                 turn.unlock();
             }
             try {
-                overlaps.end(context.getUniqueId());
+                if (overlaps.end(context.getUniqueId())) {
+                    throw new IllegalStateException("parallel tests with keepingState() share their records, so they"
+                            + " cannot clear, reset or restore the broker;"
+                            + " use @Execution(SAME_THREAD) or a @ResourceLock");
+                }
             } finally {
                 closeIfUnused();
             }

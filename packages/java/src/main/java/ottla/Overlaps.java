@@ -1,14 +1,18 @@
 package ottla;
 
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.WeakHashMap;
 
 /**
  * Finds tests that keep the state of one broker, clear it and run at the same time. Tests that never clear it expect
  * the records of others. They cannot take turns instead, because one can wait for another.
+ * It is not for use in tests.
  */
-final class Overlaps {
+public final class Overlaps {
     private static final Set<String> CLEARING = Set.of("clear", "reset", "restore");
+    private static final Map<Ottla, Overlaps> WATCHED = new WeakHashMap<>();
 
     private final Set<String> running = new HashSet<>();
     /** The running tests that have run beside another one. */
@@ -16,7 +20,21 @@ final class Overlaps {
     /** Whether the broker was cleared since the last moment without a test. */
     private boolean isCleared;
 
-    synchronized void begin(String test) {
+    Overlaps() {}
+
+    /** For a broker that no {@link OttlaExtension} has started. */
+    public static synchronized Overlaps of(Ottla broker) {
+        return WATCHED.computeIfAbsent(broker, any -> {
+            Overlaps overlaps = new Overlaps();
+            broker.setGate((operation, call) -> {
+                overlaps.note(operation);
+                return call.get();
+            });
+            return overlaps;
+        });
+    }
+
+    public synchronized void begin(String test) {
         running.add(test);
         if (running.size() == 1) {
             isCleared = false;
@@ -29,11 +47,9 @@ final class Overlaps {
         isCleared |= CLEARING.contains(operation);
     }
 
-    synchronized void end(String test) {
+    /** Returns whether the test has run beside another one, and the broker was cleared. */
+    public synchronized boolean end(String test) {
         running.remove(test);
-        if (overlapped.remove(test) && isCleared) {
-            throw new IllegalStateException("parallel tests with keepingState() share their records, so they cannot"
-                    + " clear, reset or restore the broker; use @Execution(SAME_THREAD) or a @ResourceLock");
-        }
+        return overlapped.remove(test) && isCleared;
     }
 }

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.AfterAllCallback;
+import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ConditionEvaluationResult;
@@ -19,13 +20,14 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 import ottla.Ottla;
+import ottla.Overlaps;
 
 /**
  * Runs the broker of a test class that has no Spring context. It is a condition, like Spring's class of this name,
  * because static fields of the test can need the broker before any callback runs.
  */
 public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeEachCallback,
-        AfterTestExecutionCallback, AfterAllCallback, ParameterResolver {
+        AfterTestExecutionCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(EmbeddedKafkaCondition.class);
     private static final ThreadLocal<Started> CURRENT = new ThreadLocal<>();
@@ -65,12 +67,28 @@ public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeE
 
     @Override
     public void beforeEach(ExtensionContext context) {
-        ottlaOf(context).ifPresent(Ottla::checkAlive);
+        ottlaOf(context).ifPresent(ottla -> {
+            ottla.checkAlive();
+            Overlaps overlaps = Overlaps.of(ottla);
+            overlaps.begin(context.getUniqueId());
+            context.getStore(NAMESPACE).put(Overlaps.class, overlaps);
+        });
     }
 
     @Override
     public void afterTestExecution(ExtensionContext context) {
         ottlaOf(context).ifPresent(ottla -> ottla.report(context.getExecutionException().orElse(null)));
+    }
+
+    @Override
+    public void afterEach(ExtensionContext context) {
+        Overlaps overlaps = context.getStore(NAMESPACE).remove(Overlaps.class, Overlaps.class);
+        // No failure, because the other tests of an application may not use Kafka.
+        if (overlaps != null && overlaps.end(context.getUniqueId())) {
+            Warnings.warn(context.getRequiredTestClass().getName() + "." + context.getRequiredTestMethod().getName()
+                    + " shares its broker with a parallel test, and clear, reset or restore has removed the records"
+                    + " of both; use @Execution(SAME_THREAD) or a @ResourceLock");
+        }
     }
 
     private static Optional<Ottla> ottlaOf(ExtensionContext context) {

@@ -4,16 +4,21 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
+import ottla.Ottla;
 
 class WarningsTest {
     private final Logger logger = Logger.getLogger("ottla");
@@ -54,5 +59,31 @@ class WarningsTest {
         pass(Redirected.class);
         assertEquals(List.of("spring.kafka.bootstrap-servers", "spring.kafka.producer.bootstrap-servers"),
                 warnings.stream().map(text -> text.split(" ")[0]).toList());
+    }
+
+    @SpringJUnitConfig
+    @EmbeddedKafka
+    static class Clearing {
+        static CyclicBarrier overlap;
+
+        @Test
+        void clears(@Autowired Ottla ottla) throws Exception {
+            ottla.clear();
+            overlap.await(1, TimeUnit.MINUTES);
+        }
+    }
+
+    static class AlsoClearing extends Clearing {}
+
+    @Test
+    void onlyParallelTestsAreWarnedOfClear() {
+        Clearing.overlap = new CyclicBarrier(1);
+        pass(Clearing.class);
+        assertEquals(List.of(), warnings);
+        Clearing.overlap = new CyclicBarrier(2);
+        var first = CompletableFuture.runAsync(() -> pass(AlsoClearing.class));
+        pass(Clearing.class);
+        first.join();
+        assertEquals(2, warnings.stream().filter(text -> text.contains("Clearing.clears shares")).count());
     }
 }
