@@ -51,6 +51,10 @@ public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeE
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext context) {
         if (context.getElement().orElse(null) instanceof Class<?> test) {
             EmbeddedKafka annotation = AnnotatedElementUtils.findMergedAnnotation(test, EmbeddedKafka.class);
+            if (annotation != null) {
+                // For OttlaExtension, which cannot load the annotation without Spring.
+                context.getStore(ExtensionContext.Namespace.create(Ottla.class)).put("embedded", true);
+            }
             Started outer = started(context);
             boolean isNew = annotation != null && (outer == null || !outer.annotation().equals(annotation));
             if (isNew && !hasSpringContext(context)) {

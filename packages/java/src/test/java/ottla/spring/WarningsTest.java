@@ -1,6 +1,7 @@
 package ottla.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.DynamicPropertyRegistry;
@@ -19,6 +21,7 @@ import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
 import ottla.Ottla;
+import ottla.OttlaExtension;
 
 class WarningsTest {
     private final Logger logger = Logger.getLogger("ottla");
@@ -85,5 +88,19 @@ class WarningsTest {
         pass(Clearing.class);
         first.join();
         assertEquals(2, warnings.stream().filter(text -> text.contains("Clearing.clears shares")).count());
+    }
+
+    @SpringJUnitConfig
+    @EmbeddedKafka
+    @ExtendWith(OttlaExtension.class)
+    static class WithBoth {
+        @Test
+        void runs(Ottla ottla) {}
+    }
+
+    @Test
+    void theExtensionSaysThatItsBrokerIsASecondOne() {
+        pass(WithBoth.class);
+        assertTrue(warnings.toString().contains("runs(Ottla) a second broker"));
     }
 }
