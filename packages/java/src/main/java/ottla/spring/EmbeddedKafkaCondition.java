@@ -1,5 +1,6 @@
 package ottla.spring;
 
+import java.lang.reflect.Method;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -11,8 +12,10 @@ import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExecutionCondition;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
+import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
 import org.junit.platform.commons.support.AnnotationSupport;
 import org.springframework.beans.factory.NoSuchBeanDefinitionException;
 import org.springframework.context.ApplicationContext;
@@ -27,7 +30,7 @@ import ottla.Overlaps;
  * because static fields of the test can need the broker before any callback runs.
  */
 public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeEachCallback,
-        AfterTestExecutionCallback, AfterEachCallback, AfterAllCallback, ParameterResolver {
+        AfterTestExecutionCallback, AfterEachCallback, AfterAllCallback, InvocationInterceptor, ParameterResolver {
     private static final ExtensionContext.Namespace NAMESPACE =
             ExtensionContext.Namespace.create(EmbeddedKafkaCondition.class);
     private static final ThreadLocal<Started> CURRENT = new ThreadLocal<>();
@@ -82,6 +85,19 @@ public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeE
     @Override
     public void afterTestExecution(ExtensionContext context) {
         ottlaOf(context).ifPresent(ottla -> ottla.report(context.getExecutionException().orElse(null)));
+    }
+
+    /** Checks the reads of the method. In {@link #afterEach}, Spring may have closed the context already. */
+    @Override
+    public void interceptAfterEachMethod(
+            Invocation<Void> method, ReflectiveInvocationContext<Method> call, ExtensionContext context)
+            throws Throwable {
+        Optional<Ottla> broker = ottlaOf(context);
+        AutoCloseable check = () -> broker.ifPresent(ottla -> ottla.report(null));
+        // Unlike finally, this keeps the method's own failure.
+        try (check) {
+            method.proceed();
+        }
     }
 
     @Override

@@ -1,9 +1,18 @@
 package ottla.spring;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import ottla.Launch;
+import ottla.Ottla;
 
 class LifecycleTest {
     @Test
@@ -12,5 +21,25 @@ class LifecycleTest {
         brokers.forEach(broker -> broker.schemaRegistry().afterPropertiesSet());
         brokers.forEach(OttlaKafkaBroker::destroy);
         assertNull(System.getProperty("spring.kafka.properties.schema.registry.url"));
+    }
+
+    @EmbeddedKafka
+    @SpringJUnitConfig
+    @DirtiesContext(classMode = DirtiesContext.ClassMode.AFTER_EACH_TEST_METHOD)
+    static class MisreadingAfter {
+        @Test
+        void runs() {}
+
+        @AfterEach
+        void misread(@Autowired Ottla ottla) {
+            LikeSpringTest.misread(ottla);
+        }
+    }
+
+    @Test
+    void aWrongReadAfterATestFailsThatTest() {
+        Launch launch = Launch.of(Map.of(), MisreadingAfter.class);
+        assertEquals(0, launch.passed());
+        assertTrue(launch.failures().toString().contains("read of bills"));
     }
 }

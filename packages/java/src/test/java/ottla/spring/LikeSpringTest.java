@@ -88,7 +88,7 @@ class LikeSpringTest {
         }
     }
 
-    private static void misread(Ottla ottla) {
+    static void misread(Ottla ottla) {
         ottla.produce("bills", "\"tea\"");
         ottla.records("bills", TestRecord.of("tea"));
     }
