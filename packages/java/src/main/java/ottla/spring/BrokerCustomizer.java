@@ -19,8 +19,10 @@ record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
         OttlaKafkaBroker broker = AnnotatedBroker.start(
                 annotation, context.getEnvironment()::resolvePlaceholders, new CachedContext(configuration));
         BeanDefinitionRegistry beans = (BeanDefinitionRegistry) context.getBeanFactory();
-        beans.registerBeanDefinition(
-                EmbeddedKafkaBroker.BEAN_NAME, new RootBeanDefinition(OttlaKafkaBroker.class, () -> broker));
+        RootBeanDefinition definition = new RootBeanDefinition(OttlaKafkaBroker.class, () -> broker);
+        // Spring destroys only the beans that it has created, and Spring Boot can make them lazy by default.
+        definition.setLazyInit(false);
+        beans.registerBeanDefinition(EmbeddedKafkaBroker.BEAN_NAME, definition);
         context.getBeanFactory().registerSingleton(BEAN_NAME, broker.ottla());
         ContextAddresses.add(context, new MapPropertySource("ottla", Map.copyOf(broker.addressProperties())));
         context.addApplicationListener(

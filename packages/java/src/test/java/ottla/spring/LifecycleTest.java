@@ -2,6 +2,7 @@ package ottla.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
@@ -9,10 +10,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.test.annotation.DirtiesContext;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
 import ottla.Ottla;
+import ottla.OttlaException;
 
 class LifecycleTest {
     @Test
@@ -41,5 +44,23 @@ class LifecycleTest {
         Launch launch = Launch.of(Map.of(), MisreadingAfter.class);
         assertEquals(0, launch.passed());
         assertTrue(launch.failures().toString().contains("read of bills"));
+    }
+
+    @SpringJUnitConfig(LazyInitializationBeanFactoryPostProcessor.class)
+    @DirtiesContext
+    @EmbeddedKafka
+    static class Lazy {
+        static Ottla started;
+
+        @Test
+        void runs(@Autowired Ottla ottla) {
+            started = ottla;
+        }
+    }
+
+    @Test
+    void theBrokerEndsWithALazyContext() {
+        Launch.of(Map.of(), Lazy.class);
+        assertThrows(OttlaException.class, Lazy.started::clear);
     }
 }
