@@ -70,10 +70,17 @@ public final class GlobalBroker implements TestExecutionListener {
             GlobalState.failure = null;
         }
         if (own != null) {
-            GlobalState.running = null;
             OttlaKafkaBroker started = own;
             own = null;
-            started.destroy();
+            try {
+                // Clients that close after their broker wait for a timeout.
+                while (!GlobalState.CONTEXTS.isEmpty()) {
+                    GlobalState.CONTEXTS.remove().close();
+                }
+            } finally {
+                GlobalState.running = null;
+                started.destroy();
+            }
         }
     }
 

@@ -10,6 +10,7 @@ import org.springframework.test.context.MergedContextConfiguration;
 record GlobalCustomizer(OttlaKafkaBroker broker) implements ContextCustomizer {
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+        GlobalState.CONTEXTS.add(new CachedContext(configuration));
         // Not fixed values, because a test can set the system properties for a broker of its own.
         ContextAddresses.add(context, new MapPropertySource("ottla", Map.copyOf(broker.addressProperties())) {
             @Override

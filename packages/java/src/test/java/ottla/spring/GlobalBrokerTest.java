@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.core.env.Environment;
 import org.springframework.test.annotation.DirtiesContext;
@@ -66,5 +67,27 @@ class GlobalBrokerTest {
     void aCachedContextDoesNotRedirectLaterClasses() {
         assertEquals(new Launch(2, List.of()), Launch.of(Map.of(ENABLED, "true"), Cached.class, Unannotated.class));
         assertNull(System.getProperty("spring.kafka.properties.schema.registry.url"));
+    }
+
+    static class Client implements DisposableBean {
+        static boolean hasFlushed;
+
+        @Override
+        public void destroy() {
+            GlobalBroker.get().ottla().produce("orders", "last");
+            hasFlushed = true;
+        }
+    }
+
+    @SpringJUnitConfig(Client.class)
+    static class WithClient {
+        @Test
+        void runs() {}
+    }
+
+    @Test
+    void contextsCloseBeforeTheBroker() {
+        Launch.of(Map.of(ENABLED, "true"), WithClient.class);
+        assertTrue(Client.hasFlushed);
     }
 }
