@@ -59,6 +59,19 @@ final class BrokerConfigs {
                 .collect(Collectors.toSet());
     }
 
+    /** Whether the first listener for clients in these adapted configs requires TLS or SASL. */
+    static boolean isSecure(Map<String, String> configs) {
+        String listeners = configs.getOrDefault(LISTENERS, "PLAINTEXT:").replaceAll("CONTROLLER://[^,]*,?", "");
+        String name = listeners.split(":")[0].trim();
+        return Stream.of(configs.getOrDefault(PROTOCOLS, "").split(","))
+                .map(pair -> pair.trim().split("\\s*:\\s*"))
+                .filter(pair -> pair.length == 2 && pair[0].equalsIgnoreCase(name))
+                .map(pair -> pair[1])
+                .findFirst()
+                .orElse(name)
+                .matches("(?i)SSL|SASL_.*");
+    }
+
     private static boolean namesExternal(Map.Entry<String, String> config) {
         String text = config.toString().toLowerCase(Locale.ROOT);
         return config.getKey().contains("listener") && text.matches("(?s).*\\bexternal\\b.*");

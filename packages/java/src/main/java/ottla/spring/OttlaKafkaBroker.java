@@ -28,6 +28,7 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import ottla.Ottla;
 import ottla.OttlaBuilder;
 import ottla.OttlaException;
+import ottla.Topic;
 import ottla.UncheckedReads;
 
 /** Ottla as Spring's {@link EmbeddedKafkaBroker}. Its constructor has the parameters of EmbeddedKafkaKraftBroker. */
@@ -44,6 +45,7 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private Runnable restoreProperties = () -> {};
     private boolean isOfAnnotation;
     private boolean hasSchemaRegistry;
+    private boolean isSecure;
     private int firstPort;
     /** The ports that were asked for, as opposed to free ones. */
     private volatile Set<Integer> fixedPorts = Set.of();
@@ -128,6 +130,7 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         }
         Map<String, String> adapted = BrokerConfigs.adapted(configs, firstPort);
         fixedPorts = BrokerConfigs.fixedPorts(adapted, firstPort, count);
+        isSecure = BrokerConfigs.isSecure(adapted);
         freeFixedPorts();
         OttlaBuilder options = Ottla.builder().port(adapted.containsKey("listeners") ? 0 : firstPort);
         if (count != 1) {
@@ -338,6 +341,10 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         if (added.isEmpty()) {
             return failures;
         }
+        if (isSecure) {
+            added.forEach(topic -> failures.put(topic.name(), createWithoutClient(topic)));
+            return failures;
+        }
         try (Admin admin = Admin.create(Map.of("bootstrap.servers", getBrokersAsString()))) {
             CreateTopicsOptions options = new CreateTopicsOptions().timeoutMs((int) adminTimeout.toMillis());
             for (var result : admin.createTopics(added, options).values().entrySet()) {
@@ -354,6 +361,24 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
             throw new KafkaException(interruption);
         }
         return failures;
+    }
+
+    /** The control API needs no credentials, but it cannot choose replicas. Returns the failure, or null. */
+    private Exception createWithoutClient(NewTopic added) {
+        var assignments = added.replicasAssignments();
+        String replicas = configs.get("default.replication.factor");
+        if (assignments != null || added.replicationFactor() > 0 && !replicas.equals("" + added.replicationFactor())) {
+            Warnings.warn("with TLS or SASL, " + added.name() + " gets default.replication.factor=" + replicas);
+        }
+        int size = assignments == null ? added.numPartitions() : assignments.size();
+        Topic topic = Topic.named(added.name()).config(added.configs() == null ? Map.of() : added.configs());
+        topics.add(added.name());
+        try {
+            ottla().createTopics(size == -1 ? topic : topic.partitions(size));
+            return null;
+        } catch (OttlaException error) {
+            return error;
+        }
     }
 
     private static void throwFirst(Map<String, Exception> failures) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -16,6 +17,7 @@ import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
 import ottla.Ottla;
 import ottla.OttlaException;
+import ottla.TestRecord;
 
 class LifecycleTest {
     @Test
@@ -62,5 +64,24 @@ class LifecycleTest {
     void theBrokerEndsWithALazyContext() {
         Launch.of(Map.of(), Lazy.class);
         assertThrows(OttlaException.class, Lazy.started::clear);
+    }
+
+    @Test
+    void aBrokerWithSaslGetsItsTopics() {
+        OttlaKafkaBroker broker = new OttlaKafkaBroker(1, 1, "orders").brokerProperties(Map.of(
+                "listener.security.protocol.map", "EXTERNAL:SASL_PLAINTEXT",
+                "sasl.enabled.mechanisms", "PLAIN",
+                "sasl.mechanism.inter.broker.protocol", "PLAIN",
+                "listener.name.external.plain.sasl.jaas.config", "org.apache.kafka.common.security.plain."
+                        + "PlainLoginModule required username=\"a\" password=\"b\" user_a=\"b\";"));
+        broker.afterPropertiesSet();
+        try {
+            broker.ottla().waitForTopic("orders");
+            broker.addTopics(new NewTopic("bills", 3, (short) 1));
+            assertEquals(2, broker.ottla().produce("bills", TestRecord.of("tea").partition(2)).get(0).partition());
+            assertTrue(broker.addTopicsWithResults("orders").get("orders").getMessage().contains("exists"));
+        } finally {
+            broker.destroy();
+        }
     }
 }
