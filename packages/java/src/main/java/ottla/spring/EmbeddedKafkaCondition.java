@@ -58,6 +58,9 @@ public final class EmbeddedKafkaCondition implements ExecutionCondition, BeforeE
                 // For OttlaExtension, which cannot load the annotation without Spring.
                 context.getStore(ExtensionContext.Namespace.create(Ottla.class)).put("embedded", true);
             }
+            if (hasSpringContext(context)) {
+                context.getStore(NAMESPACE).put(RunningClass.class, RunningClass.begin(context));
+            }
             Started outer = started(context);
             boolean isNew = annotation != null && (outer == null || !outer.annotation().equals(annotation));
             if (isNew && !hasSpringContext(context)) {

@@ -220,6 +220,10 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
                 throw new IllegalStateException("another embedded broker still has the ports " + other.fixedPorts
                         + "; remove the fixed ports, or stop that broker first, for example with @DirtiesContext");
             }
+            RunningClass.userOf(other.context, context).ifPresent(user -> {
+                throw new IllegalStateException(user + " still runs with a broker on the ports " + other.fixedPorts
+                        + "; remove the fixed ports, or give both classes a @ResourceLock");
+            });
             other.context.close();
             // A context that failed to start is not in the cache.
             other.destroy();

@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -17,6 +18,7 @@ import org.springframework.boot.autoconfigure.kafka.KafkaConnectionDetails;
 import org.springframework.core.env.Environment;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.test.annotation.DirtiesContext;
+import org.springframework.test.context.TestPropertySource;
 import org.springframework.test.context.aot.DisabledInAotMode;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
 import ottla.Launch;
@@ -81,6 +83,32 @@ class LikeSpringTest {
         }
     }
 
+    @SpringJUnitConfig
+    @DirtiesContext
+    @EmbeddedKafka(brokerProperties = "listeners=PLAINTEXT://localhost:${held.port}")
+    static class HoldingPort {
+        @Test
+        void runs(@Autowired Ottla ottla) {
+            Launch other = CompletableFuture.supplyAsync(() -> Launch.of(Map.of(), WantingPort.class)).join();
+            ottla.produce("orders", "tea");
+            assertTrue(other.failures().get(0).getCause().getMessage().contains("HoldingPort still runs"));
+        }
+
+        @Nested
+        @TestPropertySource(properties = "own.context=true")
+        class Inner {
+            @Test
+            void takesThePort() {}
+        }
+    }
+
+    @SpringJUnitConfig
+    @EmbeddedKafka(topics = "bills", brokerProperties = "listeners=PLAINTEXT://localhost:${held.port}")
+    static class WantingPort {
+        @Test
+        void runs() {}
+    }
+
     static class MisreadingGlobalBroker {
         @Test
         void misreads() {
@@ -105,6 +133,12 @@ class LikeSpringTest {
         assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), OnFixedPort.class));
         assertTrue(Launch.of(Map.of(), OnSamePort.class).failures().get(0).getMessage().contains("read of bills"));
         assertEquals(new Launch(1, List.of()), Launch.of(Map.of(), OnFixedPort.class));
+    }
+
+    @Test
+    void aParallelClassCannotTakeThePortOfARunningOne() throws IOException {
+        System.setProperty("held.port", String.valueOf(freePort()));
+        assertEquals(new Launch(2, List.of()), Launch.of(Map.of(), HoldingPort.class));
     }
 
     @Test
