@@ -56,6 +56,8 @@ export class MemoryFileSystem implements FileSystem {
   fault: FaultHook | undefined;
   /** Set this to simulate a busy disk: asynchronous writes wait for the promise. */
   busy: (() => Promise<void>) | undefined;
+  /** The same for asynchronous reads. */
+  slowRead: (() => Promise<void>) | undefined;
   /** Set this to observe the writes that would block the event loop. */
   onBlockingWrite: ((path: string) => void) | undefined;
   /** Set this to simulate a page cache. */
@@ -157,7 +159,10 @@ export class MemoryFileSystem implements FileSystem {
       },
       isBeingWritten: () => node.writing > 0,
       read: (target, position) => read(target, position, true),
-      readLater: async (target, position) => read(target, position, false),
+      readLater: async (target, position) => {
+        if (this.slowRead !== undefined) await this.slowRead();
+        return read(target, position, false);
+      },
       truncate: (size) => {
         use();
         this.fault?.('truncate', path);

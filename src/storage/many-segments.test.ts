@@ -43,11 +43,7 @@ class Stage {
       Object.assign(fs, { [name]: (...values: unknown[]): unknown => (this.calls++, Reflect.apply(call, fs, values)) });
     }
     fs.infoLater = (path) => turn().then(() => fs.info(path));
-    const open = fs.open.bind(fs);
-    fs.open = (path, options) => {
-      const file = open(path, options);
-      return { ...file, readLater: (target, position) => turn().then(() => file.readLater(target, position)) };
-    };
+    fs.slowRead = turn;
     fs.slowSync = (_, isBlocking) => (isBlocking ? undefined : turn());
   }
 

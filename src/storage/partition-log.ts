@@ -322,9 +322,12 @@ export class PartitionLog {
     return isPlannable(this.#state, from, maxBytes, needsAborted);
   }
 
-  /** Like `planPreparation`. Its result is the size of the plan. */
-  preparePlan(request: ReadRequest, needsAborted: boolean): number | Promise<number> {
-    return preparePlan(this.#state, request, needsAborted);
+  /**
+   * Like `planPreparation`. Its result is the size of the plan.
+   * @param untilMs from this time of the monotonic clock on, it prepares no further segment, and the plan must not exceed the result
+   */
+  preparePlan(request: ReadRequest, needsAborted: boolean, untilMs = Infinity): number | Promise<number> {
+    return preparePlan(this.#state, request, needsAborted, untilMs);
   }
 
   /** Determines which bytes a read returns, without reading the records. At the end of the log this needs no disk access. */

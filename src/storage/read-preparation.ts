@@ -27,7 +27,12 @@ export function isPlannable(log: LogState, from: number, maxBytes: number, needs
 }
 
 /** Implements `PartitionLog.preparePlan`. */
-export function preparePlan(log: LogState, request: ReadRequest, needsAborted: boolean): number | Promise<number> {
+export function preparePlan(
+  log: LogState,
+  request: ReadRequest,
+  needsAborted: boolean,
+  untilMs: number,
+): number | Promise<number> {
   let [from, bytes, parts, isPlanned] = [request.from, 0, 0, false];
   const preparation = log.context.trials.preparation(() => {
     const view = log.view();
@@ -42,7 +47,8 @@ export function preparePlan(log: LogState, request: ReadRequest, needsAborted: b
       from = plan.endOffset;
       bytes += plan.sizeInBytes;
       parts += plan.parts.length;
-      isPlanned = from < nextOffset || parts === MAX_PARTS || (bytes > 0 && bytes >= request.maxBytes);
+      const isEnough = bytes > 0 && (bytes >= request.maxBytes || log.context.clock.elapsed() >= untilMs);
+      isPlanned = from < nextOffset || parts === MAX_PARTS || isEnough;
     }
     if (needsAborted && bytes > 0) log.aborted(request.from, log.endOfListable(request.from, from));
   }, 'fetch');

@@ -27,7 +27,7 @@ export function truncationPreparation(log: LogState, offset: number): Promise<vo
     const segment = segments.all[index] as Segment;
     if (segment.baseOffset < offset) {
       // Loads and checks the indexes and headers that the truncation uses.
-      segment.lowestOffsetAt(segment.positionOf(offset, segment.end));
+      segment.batches.readOffsetAt(segment.positionOf(offset, segment.end));
       segment.headerAt(offset);
       segment.firstTimestampMs();
       segment.indexes.times();

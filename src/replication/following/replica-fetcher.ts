@@ -52,6 +52,8 @@ const FIRST_WITH_REPLICA_STATE = 15;
 
 /** The longest wait of a Fetch request while log start offsets are stored, ms. The next request reports them. */
 const STORING_WAIT_MS = 20;
+/** Later truncations wait for the next response, so that the other partitions stay in sync on a slow disk, ms. */
+const TRUNCATING_MS = 500;
 
 /** A broker becomes a leader shortly before it opens its ports, so a new fetcher retries early and without a warning, ms. */
 const FIRST_PAUSES_MS = [50, 100, 200, 400];
@@ -312,10 +314,14 @@ export class ReplicaFetcher {
   }
 
   *#handlePartitions(responses: FetchResponse['responses'], handled: Handled): WaitingWork {
+    const { clock } = this.#options;
+    const untilMs = clock.elapsed() + TRUNCATING_MS;
     for (const { topicId, partitions } of responses) {
       for (const answer of partitions) {
         const key = sessionKey(topicId, answer.partitionIndex);
         const { epoch: leaderEpoch, endOffset } = answer.divergingEpoch;
+        // The leader reports the divergence again, because a truncation starts a new session.
+        if (leaderEpoch >= 0 && handled.truncated.length > 0 && clock.elapsed() >= untilMs) continue;
         if (leaderEpoch >= 0)
           yield* preparingTruncation(() => this.#session.follower(key)?.log, { leaderEpoch, endOffset });
         const current = this.#session.follower(key);

@@ -85,6 +85,8 @@ export interface Query {
   readonly rack: string;
   /** Whether the request skips reads from remote storage. */
   readonly isLocalOnly: boolean;
+  /** Lower limits of the partitions whose preparation has run out of time. */
+  preparedBytes: Map<FetchTarget, number> | undefined;
 }
 
 export interface FetchServices {
@@ -206,9 +208,11 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
     return error(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   if (leader?.awaitsHandover === true && isolation !== 'log end')
     return { kind: 'error', target, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, isDelayed: true };
+  const prepared = query.preparedBytes?.get(target);
   const isHeld =
-    follower !== undefined && leader !== undefined && isFollowerThrottled(follower, leader, services.throttle);
-  const maxBytes = isHeld ? 0 : Math.min(target.maxBytes, left);
+    prepared === 0 ||
+    (follower !== undefined && leader !== undefined && isFollowerThrottled(follower, leader, services.throttle));
+  const maxBytes = isHeld ? 0 : Math.min(target.maxBytes, left, prepared ?? left);
   const from = follower === undefined ? replica.log.skipCleared(target.fetchOffset) : target.fetchOffset;
   const plan = replica.plan({ from, maxBytes, isolation, minOneBatch: minOneBatch && !isHeld });
   if (plan.kind === 'refused')

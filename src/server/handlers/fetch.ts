@@ -66,6 +66,7 @@ export function fetch(services: FetchServices): Route {
       needsLeader: replicaId >= 0 || (replicaId === CONSUMER && context.version < FIRST_WITH_RACK),
       rack: services.selectsByRack && replicaId < 0 ? request.rackId : '',
       isLocalOnly: false,
+      preparedBytes: undefined,
     };
     const preparation = prepare(query);
     return preparation === undefined ? run(query) : preparation.then(() => run(query));

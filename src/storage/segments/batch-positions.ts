@@ -63,6 +63,11 @@ export class BatchPositions {
   lowestOffsetAt(position: number, isEnd: boolean): number {
     if (position === 0) return this.#segment.baseOffset;
     if (isEnd || this.recent.boundaryAtMost(position) === position) return this.recent.offsetBefore(position) + 1;
+    return this.readOffsetAt(position);
+  }
+
+  /** Like `lowestOffsetAt`, always from the headers in the file. */
+  readOffsetAt(position: number): number {
     const entries = this.#segment.indexes.offsets().floorOfPosition(position - 1);
     return offsetAfter(this.scanFrom(entries, position), this.#segment.baseOffset);
   }

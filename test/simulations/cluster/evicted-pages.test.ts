@@ -159,6 +159,66 @@ test('no read blocks the event loop when a former leader truncates its log', () 
     [[1, 2]],
   ));
 
+describe('with slow reads', () => {
+  const [PARTITIONS, READ_MS] = [64, 200];
+  const each = (replicas: number[]): number[][] => Array.from({ length: PARTITIONS }, () => replicas);
+
+  test('a fetch returns the first cold partitions and the recent records of a later one', () =>
+    onStage(
+      async (stage) => {
+        for (let index = 0; index < 2 * (PARTITIONS - 1); index++) await stage.client.produce(index >> 1, 'old');
+        await stage.restart();
+        for (let count = 0; count < 3; count++) await stage.client.produce(PARTITIONS - 1, 'new');
+        stage.cluster.brokers[0].fs.slowRead = () => stage.cluster.time.sleep(READ_MS);
+        const offsets = await stage.fetch(1, 100_000, { count: PARTITIONS });
+        expect(offsets.length).toBeLessThan(PARTITIONS / 2);
+        expect(offsets.slice(-3)).toEqual([1, 1, 2]);
+      },
+      each([1]),
+    ));
+
+  test('a fetch ends at a segment boundary, and later ones return the rest', () =>
+    onStage(async (stage) => {
+      await stage.fill();
+      await stage.restart();
+      stage.cluster.brokers[0].fs.slowRead = () => stage.cluster.time.sleep(READ_MS);
+      const offsets = await stage.fetch(0, 10_000_000);
+      expect(offsets.length).toBeLessThan(RECORDS);
+      while (offsets.length < RECORDS) offsets.push(...(await stage.fetch(offsets.length, 10_000_000)));
+      expect(offsets).toEqual(Array.from({ length: RECORDS }, (_, offset) => offset));
+    }));
+
+  test('a follower copies records while it still has to truncate other partitions', () =>
+    onStage(
+      async ({ cluster, client }) => {
+        const [[former, next], last] = [cluster.brokers, PARTITIONS - 1];
+        const endOf = (partition: number): number | undefined => logOf(former, partition)?.logEndOffset;
+        const diverged = (): number =>
+          each([]).filter((_, partition) => partition < last && endOf(partition) === 2).length;
+        for (let partition = 0; partition <= last; partition++) await client.produce(partition, 'kept');
+        cluster.network.separate(former.host, [next.host, cluster.controller.host]);
+        await Promise.all(
+          each([])
+            .slice(1)
+            .map((_, partition) => new SimulatedClient(cluster).produceAttempt(partition, 'lost', {})(1)),
+        );
+        await cluster.time.until(
+          'broker 2 leads',
+          () => cluster.image.topics.partition(TOPIC, last)?.leader === next.nodeId,
+        );
+        expect(diverged()).toBe(last);
+        former.fs.slowRead = () => cluster.time.sleep(READ_MS);
+        cluster.network.heal();
+        await cluster.time.until('the truncations begin', () => diverged() < last - 4);
+        expect(await client.produceAttempt(last, 'new', {}, 30_000)(next.nodeId)).toMatchObject({ baseOffset: 1 });
+        await cluster.time.until('the record is copied', () => endOf(last) === 2);
+        expect(diverged()).toBeGreaterThan(0);
+        await cluster.time.until('all logs are truncated', () => diverged() === 0);
+      },
+      each([1, 2]),
+    ));
+});
+
 test.each([1, 200_000])('no read blocks the event loop for a ShareFetch of at least %i bytes', (minBytes) =>
   onShareStage(async (stage) => {
     const producer = stage.admin;
