@@ -1,7 +1,7 @@
 import { closeSync, openSync, readdirSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { systemRandom } from '../src/base/index.ts';
+import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
+import { diskFileSystem, systemRandom } from '../src/base/index.ts';
 import { isInPageCache, type PartitionLog, type ReadPlan } from '../src/storage/index.ts';
 import {
   append,
@@ -23,6 +23,7 @@ const FETCH_BYTES = 1024 * 1024;
 const SMALL_FETCH_BYTES = 64 * 1024;
 const READS = 400;
 const ROUNDS = 9;
+const WRITEBACK_SECONDS = 10;
 
 /**
  * Measures a log of many small segments: opening, reads at both ends and replays, with cold and hot page cache, with and
@@ -125,6 +126,8 @@ export function reads({ segments }: Scale): Promise<Row[]> {
 
 /** The first replay verifies the checksums of a reopened log. */
 async function hotRows(segmentSize: string, log: PartitionLog, folder: string): Promise<Row[]> {
+  // Around writeback, a log reads idle data in the thread pool.
+  for (let left = WRITEBACK_SECONDS; left > 0 && diskFileSystem.isBusy?.() === true; left--) await pause(1000);
   plainRate(folder);
   const first = await replay(log);
   const rates = { log: [] as number[], plain: [] as number[], inTurns: [] as number[] };
