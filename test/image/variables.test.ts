@@ -1,6 +1,7 @@
 /** The variables of the images of Apache Kafka, Confluent, Bitnami and wurstmeister. compat-tests/image runs them in containers. */
 import { hostname } from 'node:os';
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { withNamedFolder } from '../../src/launch/container/default-folder.ts';
 import { ImageStart } from '../../src/launch/container/image-start.ts';
 import { topicsToCreate } from '../../src/launch/container/topics-variable.ts';
 import {
@@ -237,6 +238,30 @@ test.each(SAVED_FORMS)('a mounted server.properties in %s applies below the vari
   const { config } = settings({ KAFKA_NODE_ID: '5' }, {}, fileWith(saved('node.id=4\nnum.partitions=6\n')));
   expect([config.get('node.id'), config.get('num.partitions')]).toEqual([5, 6]);
 });
+
+test.each([
+  ['/data', 'empty', '/mnt/k', '/mnt/k', /^$/],
+  ['/data', 'used', '/mnt/k', '/data', /mnt.k would hide/],
+  ['/data', 'used', '/data', '/data', /^$/],
+  ['/data', 'empty', '/mnt/k,/tmp/k', '/data', /tmp.k may be deleted/],
+  ['/tmp/kafka-logs', 'empty', '/data', '/tmp/kafka-logs', /data may be deleted/],
+  ['/data', undefined, '/mnt/k', '/data', /^$/],
+])(
+  'with the default %s (%s), flags that name %s give %s',
+  (KAFKA_LOG_DIRS, IMAGE_DEFAULT_FOLDER, named, folder, warning) => {
+    for (const flags of [{ properties: fileWith(`log.dirs=${named}`) }, { config: new Map([['log.dir', named]]) }]) {
+      let log = '';
+      const variables = withNamedFolder(
+        { metrics: true, schemaRegistry: true, logLevel: 'info', ...flags },
+        { KAFKA_LOG_DIRS, IMAGE_DEFAULT_FOLDER },
+        containerWith({ mounts: '/data /mnt' }),
+        { debug() {}, info() {}, warn: (text) => void (log += text), error() {} },
+      );
+      expect(settings(variables, {}, true, flags).config.get('log.dirs')).toEqual([folder]);
+      expect(log).toMatch(warning);
+    }
+  },
+);
 
 describe('a warning names', () => {
   const notes = (...args: Parameters<typeof image>): string => settings(...args).notes.join('\n');

@@ -13,12 +13,13 @@ import { formatAddress } from '../../http/index.ts';
 import { connectTcp } from '../../network/index.ts';
 import { hasOwnCluster } from '../plan/dynamic-quorum.ts';
 import { propertiesText } from '../plan/properties-text.ts';
-import type { StartOptions } from '../plan/start-options.ts';
+import type { LaunchOptions, StartOptions } from '../plan/start-options.ts';
 import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } from '../plan/start-settings.ts';
 import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
 import { containerNotes, isLoopback } from './container-notes.ts';
+import { withNamedFolder } from './default-folder.ts';
 import { writeImageState } from './image-state.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { refuseOtherQuorum } from './other-quorum.ts';
@@ -38,12 +39,12 @@ const ADVISED_PORT = 9190;
  * @param environment process.env, which gets the values from files and commands
  */
 export function openImage(
-  options: StartOptions,
+  options: LaunchOptions,
   environment: NodeJS.ProcessEnv,
   logger: Logger,
 ): ImageStart | undefined {
   const container = thisContainer({ ...environment });
-  const variables = resolveVariables(environment, container);
+  const variables = withNamedFolder(options, resolveVariables(environment, container), container, logger);
   for (const name of Object.keys(environment)) if (!(name in variables)) delete environment[name];
   Object.assign(environment, variables);
   const isOneNode = options.brokers === undefined;

@@ -1,0 +1,54 @@
+/** The scripts of the image, with their paths moved into a folder. compat-tests/image runs them in containers. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { describe, expect, test } from '@jest/globals';
+import { newFolder } from '../kit/kafka-script.ts';
+
+const source = (name: string): string => readFileSync(new URL(`../../docker/${name}`, import.meta.url), 'utf8');
+
+/** Runs a script with the argument `start`. Unless `files` has another, `node` prints the data folder. */
+function run(name: string, files: Readonly<Record<string, string>>): { status: number | null; out: string } {
+  const root = newFolder();
+  const all = {
+    '/script': source(name),
+    '/node': 'echo $KAFKA_LOG_DIRS $IMAGE_DEFAULT_FOLDER',
+    '/app/docker/server.properties': source('server.properties'),
+    '/proc/self/mounts': '',
+    ...files,
+  };
+  for (const [path, text] of Object.entries(all)) {
+    mkdirSync(dirname(root + path), { recursive: true });
+    const moved = text.replace(
+      /(?<=[ (<="\n\0])\/(app|bitnami|data|dev\/tcp|etc|kafka|mnt|opt|proc|tmp|var)\b/g,
+      `${root}$&`,
+    );
+    writeFileSync(root + path, moved, { mode: 0o755 });
+  }
+  const env = { PATH: `${root}:${process.env['PATH']}`, OTTLA_IMAGE_STATE: `${root}/state` };
+  const { status, stdout } = spawnSync(`${root}/script`, ['start'], { env, cwd: root, encoding: 'utf8' });
+  return { status, out: stdout.replaceAll(root, '').trim() };
+}
+
+(process.platform === 'linux' ? describe : describe.skip)('the scripts of the image', () => {
+  const folder = (withData: string[], properties = ''): string =>
+    run('bin/ottla', {
+      '/proc/self/mounts': ' /data /var/lib/kafka/data /tmp/kafka-logs ',
+      '/opt/kafka/config/server.properties': properties,
+      ...Object.fromEntries(withData.map((path) => [`${path}/meta.properties`, ''])),
+    }).out;
+
+  test('prefer the volume that has data', () => {
+    expect(folder(['/var/lib/kafka/data'])).toBe('/var/lib/kafka/data used');
+    expect(folder(['/var/lib/kafka/data', '/tmp/kafka-logs'])).toBe('/tmp/kafka-logs used');
+    expect(folder(['/data'])).toBe('/tmp/kafka-logs empty');
+  });
+
+  test("use the volume with an edited copy of the image's file, unless /data has data", () => {
+    const copy = `${source('server.properties')}num.partitions=2\n`;
+    expect(folder([], copy)).toBe('/tmp/kafka-logs empty');
+    expect(folder(['/data', '/tmp/kafka-logs'], copy)).toBe('/data used');
+    expect(folder([], `${copy}log.dirs=/mnt/k`)).toBe('');
+    expect(folder([], 'log.dirs=/data')).toBe('');
+  });
+});
