@@ -24,7 +24,11 @@ afterEach(endAll);
 const containerWith = (files: Readonly<Record<string, string>> = {}): Container => ({
   hasFile: (path) => path in files,
   readText: (path) => files[path] ?? '',
-  mounts: () => ['/', ...(files['mounts']?.split(' ') ?? [])],
+  list: (path) =>
+    Object.keys(files).flatMap((file) =>
+      file.startsWith(`${path}/`) ? file.slice(path.length + 1).split('/', 1) : [],
+    ),
+  mounts: () => ['/', ...(files['mounts']?.split(' ') ?? [process.cwd()])],
   run: (variable) => ({ HOSTNAME_COMMAND: 'my-host', PORT_COMMAND: '32768' })[variable] ?? '7',
 });
 
@@ -279,6 +283,31 @@ describe('a warning names', () => {
   test('data in /data that another folder hides', () => {
     const files = { mounts: '/data /other', '/data/meta.properties': '' };
     expect(notes({ KAFKA_LOG_DIRS: '/other' }, files)).toMatch(/although it has the data of a broker/);
+  });
+
+  test.each<[Variables, string]>([
+    [{ KAFKA_LOG_DIRS: '/data/a,/b' }, '/data'],
+    [{ KAFKA_LOG_DIRS: '/data', KAFKA_METADATA_LOG_DIR: '/b' }, '/data'],
+    [{ KAFKA_LOG_DIRS: '/b' }, '/other'],
+  ])('the one folder of %j that is not on %s', (variables, mounts) => {
+    expect(notes(variables, { mounts })).toMatch(/^no volume holds \/b, and .*$/);
+  });
+
+  test.each(['/data/data', '/data/kafka/data', '/kafka/kafka-logs-kafka-1'])('unused data in %s', (folder) => {
+    const files = { mounts: '/data /kafka', '/data/meta.properties': '', [`${folder}/meta.properties`]: '' };
+    expect(settings({ KAFKA_LOG_DIRS: '/data' }, files).notes).toEqual([
+      expect.stringContaining(`${folder} is not used, although`),
+    ]);
+  });
+
+  test.each(['/tmp', '/kafka/kafka-logs-k', '/var/lib/kafka'])('the unused volume %s', (volume) => {
+    const files = { mounts: `/data ${volume}` };
+    expect(notes({ KAFKA_LOG_DIRS: '/data', IMAGE_DEFAULT_FOLDER: 'used' }, files)).toContain(`${volume} is not used`);
+    expect(notes({ KAFKA_LOG_DIRS: '/data' }, files)).toBe('');
+  });
+
+  test('a server.properties that is not read', () => {
+    expect(notes({}, { '/etc/kafka/docker/server.properties': '' })).toMatch(/docker.server.properties is not read/);
   });
 
   test('a listener for clients on localhost', () => {

@@ -1,17 +1,25 @@
 /** Warnings of configs with which a node looks healthy in a container, but cannot be reached or loses its data. */
 import { resolve } from 'node:path';
 import type { StartSettings } from '../plan/start-settings.ts';
+import { DATA, isIn } from './default-folder.ts';
 import type { Container } from './variables.ts';
 
-/** The volume of the image. */
-const DATA = '/data';
+/** Where users mount volumes for data. */
+const FOR_DATA =
+  /^\/(data|tmp|(tmp|kafka)\/(kafka|kraft-combined)-logs[^/]*|bitnami|(var\/lib\/|bitnami\/)?kafka(\/data)?|opt\/kafka\/data)$/;
 
 export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/i.test(host);
 
-export const containerNotes = (settings: StartSettings, container: Container, isInMemory: boolean): string[] => [
+/** @param isChosen whether a flag or a variable of the user names the data folder */
+export const containerNotes = (
+  settings: StartSettings,
+  container: Container,
+  isInMemory: boolean,
+  isChosen: boolean,
+): string[] => [
   ...loopbackNotes(settings),
   ...voterPortNotes(settings),
-  ...(isInMemory ? [] : folderNotes(settings, container)),
+  ...(isInMemory ? [] : folderNotes(settings, container, isChosen)),
 ];
 
 /** Brokers may use a listener on localhost among themselves, if clients have another one. */
@@ -39,14 +47,47 @@ function voterPortNotes({ config, voter }: StartSettings): string[] {
   ];
 }
 
-function folderNotes({ config }: StartSettings, container: Container): string[] {
+function folderNotes({ config }: StartSettings, container: Container, isChosen: boolean): string[] {
   const mounts = container.mounts();
-  const isIn = (folder: string, mount: string): boolean => `${resolve(folder)}/`.startsWith(`${mount}/`);
-  const folders = config.get('log.dirs');
-  if (!mounts.includes(DATA) || folders.some((folder) => isIn(folder, DATA))) return [];
-  const unused = `log.dirs is ${folders.join(',')}, so the volume ${DATA} is not used`;
-  if (container.hasFile(`${DATA}/meta.properties`))
-    return [`${unused}, although it has the data of a broker: set KAFKA_LOG_DIRS=${DATA} to use that`];
-  if (folders.every((folder) => mounts.some((mount) => isIn(folder, mount)))) return [];
-  return [`${unused}, and the data is deleted with the container: set KAFKA_LOG_DIRS=${DATA}, or mount a volume there`];
+  const ofLogs = config.get('process.roles').includes('broker') ? config.get('log.dirs') : [];
+  const folders = [...new Set([...ofLogs, config.get('metadata.log.dir')].map((folder) => resolve(folder)))];
+  const isUsed = (mount: string): boolean => folders.some((folder) => isIn(folder, mount));
+  const where = `the data is in ${folders.join(',')}`;
+  const besideData = mounts.includes(DATA) && !isUsed(DATA) ? `, so the volume ${DATA} is not used` : '';
+  const lost = folders.filter((folder) => !mounts.some((mount) => isIn(folder, mount)));
+  const volumes = mounts.filter((mount) => FOR_DATA.test(mount));
+  const hidden = [...new Set(volumes.flatMap((volume) => foldersWithData(volume, container)))].filter(
+    (folder) => !folders.includes(folder) && !config.get('log.dirs').includes(folder),
+  );
+  // A container cannot tell whether /data is an anonymous volume.
+  const unused = !isChosen && folders.includes(DATA) ? volumes.filter((volume) => !isUsed(volume)) : [];
+  return [
+    ...lost.map(
+      (folder) =>
+        `no volume holds ${folder}${besideData}, and the data is deleted with the container: ` +
+        'mount a volume there, or choose a folder on one',
+    ),
+    ...hidden.map(
+      (folder) =>
+        `${where}, so ${folder} is not used, although it has the data of a broker: set KAFKA_LOG_DIRS=${folder} to use that`,
+    ),
+    ...unused.map(
+      (volume) =>
+        `${where}, so the volume ${volume} is not used: set KAFKA_LOG_DIRS to a folder there, or to ${DATA} if you keep that volume`,
+    ),
+  ];
 }
+
+function foldersWithData(folder: string, container: Container, depth = 2): string[] {
+  const own = container.hasFile(`${folder}/meta.properties`) ? [folder] : [];
+  // A data folder can have thousands of partitions.
+  const isPartition = (name: string): boolean => own.length > 0 && /(?<!^kafka-logs.*)-\d+$/.test(name);
+  const names = depth === 0 ? [] : container.list(folder).filter((name) => !isPartition(name));
+  return [...own, ...names.flatMap((name) => foldersWithData(`${folder}/${name}`, container, depth - 1))];
+}
+
+/** Reading such a file could move the data folder of an existing container, so it is only named. */
+export const unreadFileNotes = (container: Container, read: readonly unknown[]): string[] =>
+  ['/etc/kafka/docker/server.properties', '/opt/bitnami/kafka/config/kraft/server.properties']
+    .filter((path) => container.hasFile(path) && !read.includes(path))
+    .map((path) => `${path} is not read: mount it as /mnt/shared/config/server.properties`);

@@ -17,6 +17,14 @@ export const thisContainer = (variables: Variables): Container => ({
       return refuse(variable, `needs the file ${path}, which cannot be read: ${error.code}`);
     }
   },
+  list(path) {
+    try {
+      return diskFileSystem.list(path);
+    } catch (error) {
+      if (!isFileError(error)) throw error;
+      return [];
+    }
+  },
   mounts() {
     const table = diskFileSystem.info(MOUNTS) === undefined ? '' : diskFileSystem.readFile(MOUNTS).toString();
     return table.split('\n').flatMap((line) => line.split(' ')[1]?.replaceAll('\\040', ' ') ?? []);

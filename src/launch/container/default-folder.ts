@@ -34,3 +34,6 @@ export function withNamedFolder(
   logger.warn(`the data is in ${standard}, because ${named} ${reason}: set KAFKA_LOG_DIRS to choose`);
   return variables;
 }
+
+export const namesFolder = (variables: Variables): boolean =>
+  Boolean(variables['KAFKA_CFG_LOG_DIRS'] || (variables['KAFKA_LOG_DIRS'] && !variables[DEFAULT_FOLDER]));

@@ -18,8 +18,8 @@ import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } 
 import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
-import { containerNotes, isLoopback } from './container-notes.ts';
-import { withNamedFolder } from './default-folder.ts';
+import { containerNotes, isLoopback, unreadFileNotes } from './container-notes.ts';
+import { namesFolder, withNamedFolder } from './default-folder.ts';
 import { writeImageState } from './image-state.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
 import { refuseOtherQuorum } from './other-quorum.ts';
@@ -102,7 +102,12 @@ export class ImageStart {
     const isOfCluster = ['voters', 'bootstrap.servers'].some((name) => this.#given.has(`controller.quorum.${name}`));
     const users = [...security.scramUsers, ...queuedUsers(variables, container)];
     this.contents = { topics: topicsToCreate(variables), users, isOfCluster };
-    this.#notes = [...(file?.notes ?? []), ...listeners.notes, ...security.notes];
+    this.#notes = [
+      ...(file?.notes ?? []),
+      ...listeners.notes,
+      ...security.notes,
+      ...unreadFileNotes(container, [options.image, options.properties]),
+    ];
   }
 
   /** Writes the configs for scripts that call `kafka-storage format`. Throws FileError. */
@@ -141,7 +146,8 @@ export class ImageStart {
     const options = { ...this.#options, config: new Map([...(this.#options.config ?? []), ...this.#chosen]) };
     const merged = mergeProperties(defaults, this.#defaults);
     const settings = readStartSettings(options, this.#variables, merged, machine, this.#advertisesHostName);
-    const ofContainer = containerNotes(settings, this.#container, this.#options.memory === true);
+    const isChosen = options.dataDir !== undefined || namesFolder(this.#variables);
+    const ofContainer = containerNotes(settings, this.#container, options.memory === true, isChosen);
     return { ...settings, notes: [...this.#notes, ...settings.notes, ...ofContainer] };
   }
 

@@ -9,6 +9,8 @@ export interface Container {
   readonly hasFile: (path: string) => boolean;
   /** Returns a text file without the line ends at its end. Throws UnusableConfigError, which names the variable. */
   readonly readText: (path: string, variable: string) => string;
+  /** The names in a folder; none if it cannot be read. */
+  readonly list: (path: string) => readonly string[];
   /** The paths on which something is mounted. */
   readonly mounts: () => readonly string[];
   /** Runs the command in a variable with bash, and returns its output. Throws UnusableConfigError. */
