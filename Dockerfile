@@ -27,6 +27,6 @@ VOLUME /data
 EXPOSE 8081 9092 9404
 # Without other variables, clients on the host connect to localhost:9092: see docs/starting/docker.md.
 ENV OTTLA_METRICS_LISTENER=:9404 OTTLA_SCHEMA_REGISTRY_LISTENER=:8081 OTTLA_IMAGE_STATE=/dev/shm/ottla KAFKA_HOME=/opt/kafka
-HEALTHCHECK --interval=2s --timeout=5s --retries=15 CMD ["/app/docker/bin/health-check"]
+HEALTHCHECK --interval=2s --timeout=5s --start-period=10m --retries=15 CMD ["/app/docker/bin/health-check"]
 ENTRYPOINT ["/app/docker/bin/entry-point"]
 CMD ["start"]

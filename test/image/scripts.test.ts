@@ -51,4 +51,23 @@ function run(name: string, files: Readonly<Record<string, string>>): { status: n
     expect(folder([], `${copy}log.dirs=/mnt/k`)).toBe('');
     expect(folder([], 'log.dirs=/data')).toBe('');
   });
+
+  test.each([
+    ['sleep 5; exec /etc/confluent/docker/run', 1],
+    ['sleep 5\n/run.sh', 1],
+    ['sleep 5; ottla start', 1],
+    ['kafka-topics --list', 0],
+  ])('check the health of %j without a node: %d', (command, status) => {
+    expect(run('bin/health-check', { '/proc/1/cmdline': `sh\0-c\0${command}\0` }).status).toBe(status);
+  });
+
+  test('keep the state only while its node runs', () => {
+    const files = { '/state': 'ready', '/node': 'cat $OTTLA_IMAGE_STATE' };
+    expect(run('bin/ottla', { ...files, '/proc/1/cmdline': 'node\0/app/dist/cli/main.js\0start\0' }).out).toBe('ready');
+    expect(run('bin/ottla', files).out).toBe('starting');
+  });
+
+  test('have minutes for a recovery', () => {
+    expect(source('../Dockerfile')).toMatch(/^HEALTHCHECK .*--start-period=\d+m/m);
+  });
 });
