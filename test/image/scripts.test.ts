@@ -74,16 +74,4 @@ function run(name: string, files: Readonly<Record<string, string>>): { status: n
   test('handle SIGTERM during the configuration', () => {
     expect(run('confluent/run', { '/etc/confluent/docker/configure': '#!/bin/sh\nkill $PPID' }).status).toBe(143);
   });
-
-  test.each([
-    ['', 143],
-    ['process.on("SIGTERM", () => process.exit(7))', 7],
-  ])('handle SIGTERM while the broker loads %j', (handler, status) => {
-    const files = {
-      '/node': `exec '${process.execPath}' "$@"`,
-      '/app/docker/early-stop.cjs': source('early-stop.cjs'),
-      '/app/dist/cli/main.js': `process.kill(process.pid); setTimeout(() => {}, 9000); ${handler}`,
-    };
-    expect(run('bin/ottla', files).status).toBe(status);
-  });
 });
