@@ -39,7 +39,7 @@ class Stage {
     const elapsed = clock.elapsed.bind(clock);
     clock.elapsed = () => elapsed() + this.calls * CALL_MS;
     for (const name of ['info', 'open', 'readFile', 'rename', 'remove'] as const) {
-      const call = fs[name];
+      const call = fs[name].bind(fs);
       Object.assign(fs, { [name]: (...values: unknown[]): unknown => (this.calls++, Reflect.apply(call, fs, values)) });
     }
     fs.infoLater = (path) => turn().then(() => fs.info(path));
