@@ -8,6 +8,13 @@ const GROUP_SIZE = 8;
 /** After this time, a fetch returns what is prepared, so that old records do not delay the other partitions of its client, ms. */
 const PREPARATION_MS = 500;
 
+/**
+ * The cold partitions that a connection has received since others began to wait. They get no further records until those have had
+ * their turn, because a client without a session can list the same partitions first in each request.
+ */
+const servedPartitions = new WeakMap<Query['context']['connection'], ReadonlySet<string>>();
+const keyOf = ({ topicId, topic, partition }: FetchTarget): string => `${topicId} ${topic} ${partition}`;
+
 /** A promise to await so that the plans do not wait for the disk; undefined if they would not, as for recent records. */
 export function prepare(query: Query): Promise<void> | undefined {
   const { services, session, context } = query;
@@ -27,17 +34,39 @@ function isPlannable({ services, context, maxBytes, isolation }: Query, target: 
   );
 }
 
-/** Divides the room in the response as `Planner` does, because the end of a read determines which headers it needs. */
 function* preparing(query: Query, all: readonly FetchTarget[]): WaitingWork {
-  const { services, context, isolation } = query;
+  const { connection } = query.context;
   const plannable = yield* mapping(all, (target) => isPlannable(query, target));
-  const targets = all.slice(0, plannable.lastIndexOf(false) + 1);
+  const cold = new Set(all.filter((_, at) => plannable[at] === false));
+  const earlier = servedPartitions.get(connection);
+  servedPartitions.delete(connection);
+  const held = new Set([...cold].filter((target) => earlier?.has(keyOf(target))));
+  const targets = all.slice(0, plannable.lastIndexOf(false) + 1).filter((target) => !held.has(target));
+  const { served, unprepared } = yield* loading(query, targets, cold);
+  if (served.length === 0 && held.size > 0) return yield* preparing(query, all);
+  for (const target of [...held, ...unprepared]) shorten(query, target, 0);
+  if (unprepared.length > 0) servedPartitions.set(connection, new Set([...(earlier ?? []), ...served.map(keyOf)]));
+}
+
+function shorten(query: Query, target: FetchTarget, bytes: number): void {
+  (query.preparedBytes ??= new Map()).set(target, bytes);
+}
+
+/**
+ * Divides the room in the response as `Planner` does, because the end of a read determines which headers it needs. Returns the cold
+ * partitions with records, and those for which no time was left.
+ */
+function* loading(
+  query: Query,
+  targets: readonly FetchTarget[],
+  cold: ReadonlySet<FetchTarget>,
+): WaitingWork<Record<'served' | 'unprepared', FetchTarget[]>> {
+  const { services, context, isolation } = query;
   const untilMs = services.clock.elapsed() + PREPARATION_MS;
-  let [used, hasColdRecords] = [0, false];
+  const served: FetchTarget[] = [];
+  let used = 0;
   const limitOf = (target: FetchTarget): number => Math.max(0, Math.min(target.maxBytes, query.maxBytes - used));
   const isLate = (): boolean => services.clock.elapsed() >= untilMs;
-  const shorten = (target: FetchTarget, bytes: number): void =>
-    void (query.preparedBytes ??= new Map()).set(target, bytes);
   const prepareOne = (target: FetchTarget): number | Promise<number> => {
     const replica = replicaFor(services.replicas, target, context.version);
     if (typeof replica === 'number') return 0;
@@ -45,8 +74,9 @@ function* preparing(query: Query, all: readonly FetchTarget[]): WaitingWork {
     const request = { from: target.fetchOffset, maxBytes, upTo, minOneBatch: used === 0 };
     return replica.log.preparePlan(request, isolation === 'read committed', untilMs);
   };
-  let at = 0;
-  while (at < targets.length && used < Math.max(query.maxBytes, 1) && !(hasColdRecords && isLate())) {
+  for (let at = 0; at < targets.length && used < Math.max(query.maxBytes, 1); at += GROUP_SIZE) {
+    if (served.length > 0 && isLate())
+      return { served, unprepared: targets.slice(at).filter((each) => cold.has(each)) };
     const group = yield* mapping(targets.slice(at, at + GROUP_SIZE), (target) => ({
       target,
       size: prepareOne(target),
@@ -54,14 +84,12 @@ function* preparing(query: Query, all: readonly FetchTarget[]): WaitingWork {
     for (const { target, size } of group) {
       const first = yield* settled(size);
       const bytes = used > 0 && first > limitOf(target) ? yield* settled(prepareOne(target)) : first;
-      if (bytes > 0 && isLate()) shorten(target, bytes);
-      hasColdRecords ||= bytes > 0 && plannable[at] === false;
+      if (bytes > 0 && isLate()) shorten(query, target, bytes);
+      if (bytes > 0 && cold.has(target)) served.push(target);
       used += bytes;
-      at++;
     }
   }
-  if (!isLate()) return;
-  for (; at < targets.length; at++) if (plannable[at] === false) shorten(targets[at] as FetchTarget, 0);
+  return { served, unprepared: [] };
 }
 
 function* settled(size: number | Promise<number>): WaitingWork<number> {

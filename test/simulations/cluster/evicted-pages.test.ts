@@ -177,6 +177,25 @@ describe('with slow reads', () => {
       each([1]),
     ));
 
+  test('cold partitions take turns, although each request lists them in the same order', () =>
+    onStage(
+      async (stage) => {
+        for (let index = 0; index < 2 * PARTITIONS; index++) await stage.client.produce(index >> 1, 'old');
+        await stage.restart();
+        stage.cluster.brokers[0].fs.slowRead = () => stage.cluster.time.sleep(READ_MS);
+        const partitions = each([]).map((_, partition) => ({ partition, fetchOffset: 1, partitionMaxBytes: 1000 }));
+        const request = { maxWaitMs: 0, minBytes: 1, topics: [{ topic: TOPIC, partitions }] };
+        const [client, served] = [new SimulatedClient(stage.cluster), [] as number[]];
+        for (let left = PARTITIONS; left > 0 && served.length <= PARTITIONS; left--) {
+          const answers = (await client.send(1, Fetch, request, 12, IDLE_MS))?.responses[0]?.partitions ?? [];
+          served.push(...answers.flatMap(({ records, partitionIndex }) => (records?.length ? partitionIndex : [])));
+          await stage.idle();
+        }
+        expect(served.slice(0, PARTITIONS + 1)).toEqual([...partitions.keys(), 0]);
+      },
+      each([1]),
+    ));
+
   test('a fetch ends at a segment boundary, and later ones return the rest', () =>
     onStage(async (stage) => {
       await stage.fill();
