@@ -14,13 +14,14 @@ function run(name: string, files: Readonly<Record<string, string>>): { status: n
     '/script': source(name),
     '/node': 'echo $KAFKA_LOG_DIRS $IMAGE_DEFAULT_FOLDER',
     '/app/docker/server.properties': source('server.properties'),
+    '/run.sh': source('bin/run'),
     '/proc/self/mounts': '',
     ...files,
   };
   for (const [path, text] of Object.entries(all)) {
     mkdirSync(dirname(root + path), { recursive: true });
     const moved = text.replace(
-      /(?<=[ (<="\n\0])\/(app|bitnami|data|dev\/tcp|etc|kafka|mnt|opt|proc|tmp|var)\b/g,
+      /(?<=[ (<="\n\0])\/(app|bitnami|data|dev\/tcp|etc|kafka|mnt|opt|proc|run|tmp|var)\b/g,
       `${root}$&`,
     );
     writeFileSync(root + path, moved, { mode: 0o755 });
@@ -55,10 +56,18 @@ function run(name: string, files: Readonly<Record<string, string>>): { status: n
   test.each([
     ['sleep 5; exec /etc/confluent/docker/run', 1],
     ['sleep 5\n/run.sh', 1],
+    ['/opt/bitnami/scripts/kafka/run.sh', 1],
+    ['sleep 5;start-kafka.sh', 1],
+    ['/scripts/kafka/run.sh', 0],
+    ['/scripts/after-start-kafka.sh', 0],
     ['sleep 5; ottla start', 1],
     ['kafka-topics --list', 0],
   ])('check the health of %j without a node: %d', (command, status) => {
     expect(run('bin/health-check', { '/proc/1/cmdline': `sh\0-c\0${command}\0` }).status).toBe(status);
+  });
+
+  test('count a tool with its own /run.sh as healthy', () => {
+    expect(run('bin/health-check', { '/proc/1/cmdline': 'sh\0/run.sh\0', '/run.sh': 'sleep 9' }).status).toBe(0);
   });
 
   test('keep the state only while its node runs', () => {
