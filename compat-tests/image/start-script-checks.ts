@@ -47,6 +47,23 @@ export const startScriptChecks: Checks = {
     assert.match(kafka.log, /ready on kafka:9092, data in \/tmp\/own /);
   },
 
+  async "a script that formats with the image's file formats the volume, in each new container"(network) {
+    const file = '/opt/kafka/config/server.properties';
+    const format = `kafka-storage format -s -t $(kafka-storage random-uuid) -S 'SCRAM-SHA-256=[name=ann,password=a]'`;
+    const mounts = [[join(network.folder, 'volume'), '/var/lib/kafka']] as const;
+    for (const script of [`${format} -c ${file}`, `echo num.partitions=2 >>${file}; ${format} --config=.${file}`]) {
+      const command = bash(`${script}; exec kafka-server-start ${file}`);
+      const kafka = await network.run({ names: [], command, mounts, env: { KAFKA_NODE_ID: '5' } });
+      await kafka.printed(/Kafka Server started/);
+      assert.match(kafka.log, /data in \/var\/lib\/kafka\/data /);
+      assert.match(
+        await sh(kafka, 'kafka-configs --bootstrap-server localhost:9092 --describe --user ann'),
+        /SCRAM-SHA-256/,
+      );
+      await kafka.stop('SIGTERM');
+    }
+  },
+
   async 'users that a script writes to ZooKeeper before the start exist, and zookeeper-shell finds the broker'(
     network,
   ) {
