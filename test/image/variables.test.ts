@@ -368,6 +368,13 @@ describe('KAFKA_CREATE_TOPICS', () => {
     ]);
   });
 
+  test('says what it waits for in a cluster', async () => {
+    const env = { KAFKA_CREATE_TOPICS: 'a:1:3', KAFKA_CONTROLLER_QUORUM_VOTERS: '1@localhost:0' };
+    const run = ottla(['start', '--image', '--memory', '-p', '0', '--no-metrics', '--no-schema-registry'], { env });
+    await printed(run, /(INVALID_REPLICATION_FACTOR[^]*){3}/);
+    expect(run.output().match(/the topic a of KAFKA_CREATE_TOPICS waits up to 60 s for more brokers/g)).toHaveLength(1);
+  });
+
   test('creates topics before the broker is ready, and names those that it cannot create', async () => {
     const env = { KAFKA_CREATE_TOPICS: 'prices:2:1:compact,large:1:3' };
     const run = ottla(['start', '--image', '--memory', '-p', '0', '--no-metrics', '--no-schema-registry'], { env });

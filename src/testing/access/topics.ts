@@ -1,4 +1,4 @@
-import { holdProcess, sleep, systemClock } from '../../base/index.ts';
+import { Backoff, holdProcess, sleep, systemClock } from '../../base/index.ts';
 import { createTopics as create, type NewTopic } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { TopicToCreate } from '../api/index.ts';
@@ -7,7 +7,9 @@ import { propertiesOf } from '../input/properties.ts';
 import { spreadMetadata } from './settling.ts';
 import type { TestTarget } from './target.ts';
 
-const PAUSE_MS = 100;
+/** The pauses grow, because each attempt is a line in the audit log. */
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 2_000;
 
 export const TOPIC_PROPERTIES: PropertyTypes = { name: ['string'], partitions: ['number'], config: ['object'] };
 
@@ -22,24 +24,29 @@ export async function createTopics(target: TestTarget, topics: readonly TopicToC
 /**
  * Creates the topics, unless they exist or a client creates them at the same time.
  * @param waitMs how long a topic waits for the brokers of its replicas
+ * @param onWait called once for each topic that waits
  */
 export async function createMissingTopics(
   target: TestTarget,
   topics: readonly NewTopic[],
   onRefused: (error: Error, name: string) => void,
   waitMs = 0,
+  onWait?: (error: Error, name: string) => void,
 ): Promise<void> {
   const endsAt = systemClock.elapsed() + waitMs;
   let open = topics.filter(({ name }) => target.image().topics.byName(name) === undefined);
-  while (open.length > 0) {
-    const waiting = new Set<string>();
+  const pauses = new Backoff(FIRST_PAUSE_MS, MAX_PAUSE_MS);
+  for (let isFirst = true; open.length > 0; isFirst = false) {
+    const waiting = new Map<string, Error>();
     for (const { name, error } of await create(target.client, open)) {
       if (error === undefined || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
-      if (error.code === ErrorCode.INVALID_REPLICATION_FACTOR && systemClock.elapsed() < endsAt) waiting.add(name);
+      if (error.code === ErrorCode.INVALID_REPLICATION_FACTOR && systemClock.elapsed() < endsAt)
+        waiting.set(name, error);
       else onRefused(error, name);
     }
+    if (isFirst) for (const [name, error] of waiting) onWait?.(error, name);
     open = open.filter(({ name }) => waiting.has(name));
-    if (open.length > 0) await holdProcess(sleep(systemClock, PAUSE_MS));
+    if (open.length > 0) await holdProcess(sleep(systemClock, pauses.nextMs()));
   }
 }
 

@@ -34,7 +34,11 @@ async function addFromVariables(
     const distinct = [...new Map(topics.map((topic) => [topic.name, topic])).values()];
     const onRefused = ({ message }: Error, name: string): void =>
       logger.error(`the topic ${name} of KAFKA_CREATE_TOPICS was not created: ${message}`);
-    await createMissingTopics(target, distinct, onRefused, isOfCluster ? CLUSTER_TIMEOUT_MS : 0);
+    const onWait = ({ message }: Error, name: string): void =>
+      logger.info(
+        `the topic ${name} of KAFKA_CREATE_TOPICS waits up to ${CLUSTER_TIMEOUT_MS / 1_000} s for more brokers: ${message}`,
+      );
+    await createMissingTopics(target, distinct, onRefused, isOfCluster ? CLUSTER_TIMEOUT_MS : 0, onWait);
   } catch (error) {
     if (!isKafkaError(error)) throw error;
     logger.error(`the topics and users of the variables were not all created: ${error.message}`);
