@@ -91,6 +91,18 @@ export const startScriptChecks: Checks = {
     assert.match(await sh(kafka, 'cat $OTTLA_IMAGE_STATE'), /^localhost:9500 localhost:\d+\n/);
   },
 
+  async 'a cluster in one container warns only if its data is outside of the volume'(network) {
+    const logOf = async (...flags: string[]): Promise<string> => {
+      const mounts = [[join(network.folder, 'volume'), '/data']] as const;
+      const kafka = await network.run({ names: [], mounts, command: ['start', '--brokers', '2', ...flags] });
+      await kafka.printed(/Ottla is ready/);
+      await kafka.stop('SIGTERM');
+      return kafka.log;
+    };
+    assert.doesNotMatch(await logOf(), /no volume|not used/);
+    assert.match(await logOf('--data-dir', '/tmp/k'), /no volume holds \/tmp\/k[^]*KAFKA_LOG_DIRS=\/data to use/);
+  },
+
   async 'scripts that wait for a broker end on SIGTERM'(network) {
     for (const line of [
       'kafka-topics --bootstrap-server localhost:9092 --list',

@@ -12,7 +12,7 @@ import {
 import { UnusableConfigError } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
 import { canonicalHostName } from '../network/index.ts';
-import type { ImageStart } from './container/image-start.ts';
+import { clusterFolderNotes, type ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
 import { newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
@@ -116,6 +116,8 @@ async function planCluster(
   const { given, common, path, layout, secure, firstBroker: settings } = cluster;
   await refuseBusyPorts(layout.listeners, options.brokers);
   for (const note of settings.notes) logger.warn(note);
+  if (options.image !== undefined && path !== undefined)
+    for (const note of clusterFolderNotes(resolve(path), options, process.env)) logger.warn(note);
   const folders =
     path === undefined
       ? newClusterFolders(undefined, options.brokers)

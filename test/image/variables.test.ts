@@ -306,6 +306,11 @@ describe('a warning names', () => {
     expect(notes({ KAFKA_LOG_DIRS: '/data' }, files)).toBe('');
   });
 
+  test('the unused data of a cluster as one folder', () => {
+    const files = { mounts: '/data /k', '/data/controller/meta.properties': '', '/data/broker1/meta.properties': '' };
+    expect(notes({ KAFKA_LOG_DIRS: '/k' }, files)).toMatch(/^the data is in \/k, so \/data is not used.*$/);
+  });
+
   test('a server.properties that is not read', () => {
     expect(notes({}, { '/etc/kafka/docker/server.properties': '' })).toMatch(/docker.server.properties is not read/);
   });

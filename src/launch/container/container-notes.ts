@@ -19,7 +19,7 @@ export const containerNotes = (
 ): string[] => [
   ...loopbackNotes(settings),
   ...voterPortNotes(settings),
-  ...(isInMemory ? [] : folderNotes(settings, container, isChosen)),
+  ...(isInMemory ? [] : nodeFolderNotes(settings, container, isChosen)),
 ];
 
 /** Brokers may use a listener on localhost among themselves, if clients have another one. */
@@ -47,17 +47,30 @@ function voterPortNotes({ config, voter }: StartSettings): string[] {
   ];
 }
 
-function folderNotes({ config }: StartSettings, container: Container, isChosen: boolean): string[] {
-  const mounts = container.mounts();
+function nodeFolderNotes({ config }: StartSettings, container: Container, isChosen: boolean): string[] {
   const ofLogs = config.get('process.roles').includes('broker') ? config.get('log.dirs') : [];
   const folders = [...new Set([...ofLogs, config.get('metadata.log.dir')].map((folder) => resolve(folder)))];
+  return folderNotes(folders, container, isChosen, config.get('log.dirs'));
+}
+
+/**
+ * @param folders the absolute paths of the data of a node, or of a cluster
+ * @param named folders that the configs name, even if the node does not use them
+ */
+export function folderNotes(
+  folders: readonly string[],
+  container: Container,
+  isChosen: boolean,
+  named: readonly string[] = [],
+): string[] {
+  const mounts = container.mounts();
   const isUsed = (mount: string): boolean => folders.some((folder) => isIn(folder, mount));
   const where = `the data is in ${folders.join(',')}`;
   const besideData = mounts.includes(DATA) && !isUsed(DATA) ? `, so the volume ${DATA} is not used` : '';
   const lost = folders.filter((folder) => !mounts.some((mount) => isIn(folder, mount)));
   const volumes = mounts.filter((mount) => FOR_DATA.test(mount));
   const hidden = [...new Set(volumes.flatMap((volume) => foldersWithData(volume, container)))].filter(
-    (folder) => !folders.includes(folder) && !config.get('log.dirs').includes(folder),
+    (folder) => !folders.includes(folder) && !named.includes(folder),
   );
   // A container cannot tell whether /data is an anonymous volume.
   const unused = !isChosen && folders.includes(DATA) ? volumes.filter((volume) => !isUsed(volume)) : [];
@@ -79,6 +92,8 @@ function folderNotes({ config }: StartSettings, container: Container, isChosen: 
 }
 
 function foldersWithData(folder: string, container: Container, depth = 2): string[] {
+  // The folder of `--brokers` counts as one.
+  if (['controller', 'broker1'].every((node) => container.list(`${folder}/${node}`).length > 0)) return [folder];
   const own = container.hasFile(`${folder}/meta.properties`) ? [folder] : [];
   // A data folder can have thousands of partitions.
   const isPartition = (name: string): boolean => own.length > 0 && /(?<!^kafka-logs.*)-\d+$/.test(name);

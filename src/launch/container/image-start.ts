@@ -18,7 +18,7 @@ import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } 
 import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
-import { containerNotes, isLoopback, unreadFileNotes } from './container-notes.ts';
+import { containerNotes, folderNotes, isLoopback, unreadFileNotes } from './container-notes.ts';
 import { namesFolder, withNamedFolder } from './default-folder.ts';
 import { writeImageState } from './image-state.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';
@@ -54,6 +54,10 @@ export function openImage(
     logger.warn(`${options.image} has no effect with --brokers, unless --properties names it`);
   return isOneNode ? new ImageStart(options, variables, container, logger) : undefined;
 }
+
+/** The warnings about the folder of `--brokers`, which is an absolute path. */
+export const clusterFolderNotes = (folder: string, { dataDir }: StartOptions, variables: Variables): string[] =>
+  folderNotes([folder], thisContainer(variables), dataDir !== undefined || namesFolder(variables));
 
 /** An advertised PLAINTEXT address that other containers can use, preferably that for brokers. Empty if there is none. */
 function addressForContainers({ config, listeners }: NodeSettings): string {
