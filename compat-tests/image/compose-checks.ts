@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
+import { until } from '../../test/kit/until.ts';
 import { zooKeeper } from '../../test/kit/zookeeper.ts';
 import { assertServes, withAdmin, writeSecrets } from './clients.ts';
 import { up, type Project, type Service } from './compose.ts';
@@ -110,6 +111,30 @@ export const composeChecks: Checks = {
       await sh(broker, 'kafka-metadata-quorum --bootstrap-server broker:9092 describe --status'),
       /LeaderId:\s+1\n/,
     );
+  },
+
+  async 'a voter without a broker is unhealthy while it has no quorum'(network) {
+    const start = (id: number): Promise<Container> =>
+      network.run({
+        names: [`c${id}`],
+        mounts: [[join(network.folder, `volume${id}`), '/data']],
+        env: {
+          KAFKA_NODE_ID: String(id),
+          KAFKA_PROCESS_ROLES: 'controller',
+          KAFKA_LISTENERS: 'CONTROLLER://:9093',
+          KAFKA_CONTROLLER_QUORUM_VOTERS: '1@c1:9093,2@c2:9093,3@c3:9093',
+        },
+      });
+    const [first, ...others] = await Promise.all([start(1), start(2), start(3)]);
+    for (const voter of [first, ...others]) await voter.healthy();
+    for (const voter of others) {
+      await voter.stop('SIGKILL');
+      network.forget(voter);
+    }
+    const fails = async (): Promise<boolean> => (await first.exec('/app/docker/bin/health-check')).code === 1;
+    await until(fails, 'the health check fails', 30_000, 200);
+    await start(2);
+    await first.healthy();
   },
 
   async 'brokers that were written for ZooKeeper are one cluster with one more variable, which --zookeeper finds'(

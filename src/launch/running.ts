@@ -20,8 +20,15 @@ export interface Host {
   readonly testKit: TestKit;
 }
 
-/** Without brokers, only the port of the controller; a voter without work has none. */
-export type Running = RunningBrokers | { readonly controllerPort: number | undefined };
+export type Running = RunningBrokers | RunningController;
+
+/** A node without a broker. */
+interface RunningController {
+  /** Undefined for a voter without work. */
+  readonly controllerPort: number | undefined;
+  /** Whether it can neither lead nor take over now. Undefined without a store. */
+  readonly hasProblem?: (() => boolean) | undefined;
+}
 
 /** Brokers to which clients can connect. */
 export interface RunningBrokers extends Pick<Stoppable, 'close'> {

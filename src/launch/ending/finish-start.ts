@@ -5,7 +5,7 @@ import type { OpenConsole } from '../../console/index.ts';
 import { untilKnown, type MetadataImage } from '../../metadata/index.ts';
 import { CRASHED_LEADER_WAIT_MS, isWithheldWithoutLeader } from '../../replication/index.ts';
 import { unreachable } from '../../server/index.ts';
-import { writeImageState } from '../container/image-state.ts';
+import { followController, writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
@@ -30,6 +30,8 @@ export async function finishStart(
   if (!('brokers' in running)) {
     process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);
+    if (container !== undefined && running.hasProblem !== undefined)
+      followController(process.env, running.hasProblem, logger);
     return undefined;
   }
   const { single } = running;

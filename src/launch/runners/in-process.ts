@@ -26,7 +26,7 @@ export async function runInProcess(plan: StartPlan, { environment, logger, stopp
     const controller = candidate ?? (await startController(config, controllerListeners, environment, { newClusterId }));
     await candidate?.ready().catch((error: Error) => candidate.close().then(() => Promise.reject(error)));
     stopping.started(controller);
-    return { controllerPort: controller.port };
+    return { controllerPort: controller.port, hasProblem: candidate && (() => candidate.problem() !== undefined) };
   }
   const extras = { newClusterId, schemaRegistry, controllerListeners, remoteStorage };
   const broker = await startBroker(config, listeners, environment, metrics, { ...extras, candidate });
