@@ -25,8 +25,7 @@ record BrokerCustomizer(EmbeddedKafka annotation) implements ContextCustomizer {
         beans.registerBeanDefinition(EmbeddedKafkaBroker.BEAN_NAME, definition);
         context.getBeanFactory().registerSingleton(BEAN_NAME, broker.ottla());
         ContextAddresses.add(context, new MapPropertySource("ottla", Map.copyOf(broker.addressProperties())));
-        context.addApplicationListener(
-                new OtherAddresses(context, broker.ottla().addresses(), annotation.serviceConnection()));
+        context.addApplicationListener(new OtherAddresses(context, broker, annotation.serviceConnection()));
         if (annotation.serviceConnection()) {
             Object details = BootConnectionDetails.of(broker.ottla().addresses(), context.getClassLoader());
             context.getBeanFactory().registerSingleton("ottlaConnectionDetails", details);

@@ -18,6 +18,6 @@ record GlobalCustomizer(OttlaKafkaBroker broker) implements ContextCustomizer {
                 return containsProperty(property) ? SystemAddresses.withoutAnnotations(property) : null;
             }
         });
-        context.addApplicationListener(new OtherAddresses(context, broker.ottla().addresses(), false));
+        context.addApplicationListener(new OtherAddresses(context, broker, false));
     }
 }

@@ -7,23 +7,29 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 
 /** Warns of properties that lead clients elsewhere. It is no failure: a test can have a proxy or a second broker. */
-record OtherAddresses(ConfigurableApplicationContext context, List<String> addresses, boolean hasConnectionDetails)
+record OtherAddresses(ConfigurableApplicationContext context, OttlaKafkaBroker broker, boolean hasConnectionDetails)
         implements ApplicationListener<ContextRefreshedEvent> {
     /** Not earlier, because beans can add dynamic properties. */
     @Override
     public void onApplicationEvent(ContextRefreshedEvent event) {
-        if (event.getApplicationContext() != context) {
+        if (event.getApplicationContext() != context || broker.running().isEmpty()) {
             return;
         }
         for (String client : List.of("", "producer.", "consumer.", "admin.", "streams.")) {
-            check("spring.kafka." + client + "bootstrap-servers");
+            String key = "spring.kafka." + client + "bootstrap-servers";
+            // If the test has chosen another key, the common one can still have the broker of an earlier class.
+            if (!client.isEmpty() || broker.addressProperties().containsKey(key)) {
+                check(key);
+            }
             check("spring.kafka." + client + "properties.bootstrap.servers");
         }
     }
 
     private void check(String key) {
         String value = valueOf(key);
-        List<String> own = addresses.stream().map(OtherAddresses::normalized).toList();
+        List<String> addresses = broker.ottla().addresses();
+        Stream<String> listeners = broker.fixedPorts().stream().map(port -> "localhost:" + port);
+        List<String> own = Stream.concat(addresses.stream(), listeners).map(OtherAddresses::normalized).toList();
         if (!value.isBlank() && Stream.of(value.split(",")).map(OtherAddresses::normalized).noneMatch(own::contains)) {
             Warnings.warn(key + " is " + value + ", but the embedded broker is at " + String.join(",", addresses)
                     + (hasConnectionDetails ? ", and serviceConnection applies only to Spring Boot's clients" : "")

@@ -202,6 +202,10 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         return Optional.ofNullable(ottla);
     }
 
+    Set<Integer> fixedPorts() {
+        return fixedPorts;
+    }
+
     void belongsToAnnotation(CachedContext owner) {
         isOfAnnotation = true;
         context = owner;

@@ -3,6 +3,8 @@ package ottla.spring;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.io.IOException;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -62,6 +64,28 @@ class WarningsTest {
         pass(Redirected.class);
         assertEquals(List.of("spring.kafka.bootstrap-servers", "spring.kafka.producer.bootstrap-servers"),
                 warnings.stream().map(text -> text.split(" ")[0]).toList());
+    }
+
+    @SpringJUnitConfig
+    @DirtiesContext
+    @EmbeddedKafka(bootstrapServersProperty = "shop.kafka", brokerProperties = {
+        "listeners=PLAINTEXT://localhost:0,SECOND://localhost:${second.port}",
+        "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,SECOND:PLAINTEXT"})
+    @TestPropertySource(properties = {
+        "spring.kafka.bootstrap-servers=localhost:1",
+        "spring.kafka.consumer.bootstrap-servers=localhost:${second.port}"})
+    static class WithOwnAddresses {
+        @Test
+        void runs() {}
+    }
+
+    @Test
+    void aReplacedKeyAndASecondListenerGetNoWarning() throws IOException {
+        try (ServerSocket free = new ServerSocket(0)) {
+            System.setProperty("second.port", "" + free.getLocalPort());
+        }
+        pass(WithOwnAddresses.class);
+        assertEquals(List.of(), warnings);
     }
 
     @SpringJUnitConfig
