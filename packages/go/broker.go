@@ -26,6 +26,7 @@ type Broker struct {
 
 	process  *process
 	fork     string
+	overlaps overlaps
 	isClosed atomic.Bool
 	// hasUncheckedReads says that this broker or a fork of it may have a read that CheckReads has not seen.
 	hasUncheckedReads atomic.Bool
@@ -104,10 +105,16 @@ func (b *Broker) Warnings(ctx context.Context) ([]string, error) {
 }
 
 // Clear removes records, faults and recorded requests. Clients stay connected.
-func (b *Broker) Clear(ctx context.Context) error { return b.call(ctx, "clear", object{}, nil) }
+func (b *Broker) Clear(ctx context.Context) error {
+	defer b.overlaps.noteClear(ctx)
+	return b.call(ctx, "clear", object{}, nil)
+}
 
 // Reset closes the connections of clients, and returns to the state after the start.
-func (b *Broker) Reset(ctx context.Context) error { return b.call(ctx, "reset", object{}, nil) }
+func (b *Broker) Reset(ctx context.Context) error {
+	defer b.overlaps.noteClear(ctx)
+	return b.call(ctx, "reset", object{}, nil)
+}
 
 // Snapshot is a saved state of a broker.
 type Snapshot struct {
@@ -122,6 +129,7 @@ func (b *Broker) Snapshot(ctx context.Context) (snapshot Snapshot, err error) {
 
 // Restore closes the connections of clients, and returns to a snapshot.
 func (b *Broker) Restore(ctx context.Context, snapshot Snapshot) error {
+	defer b.overlaps.noteClear(ctx)
 	return b.call(ctx, "restore", object{"snapshot": snapshot.ID}, nil)
 }
 

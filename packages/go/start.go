@@ -115,10 +115,12 @@ func Start(t testing.TB, options ...Option) *Broker {
 
 // ReportTo fails the test at its end for an error of [Broker.CheckReads], and logs the last requests of clients if it
 // has failed. [Start] does that by itself. It ends the test at once if the broker has died.
+// Parallel tests fail if their broker is cleared, reset or restored, so call it after t.Parallel.
 func (b *Broker) ReportTo(t testing.TB) {
 	if b.process.hasEnded() && !b.process.isStopped.Load() {
 		t.Fatal("ottla: the broker has died before this test:\n" + b.Log())
 	}
+	b.overlaps.watch(t)
 	b.process.reporters.Add(1)
 	t.Cleanup(func() {
 		defer b.process.reporters.Add(-1)
