@@ -1,3 +1,4 @@
+import gc
 import socket
 import subprocess
 import sys
@@ -5,13 +6,14 @@ import sysconfig
 import threading
 import time
 import warnings
+import weakref
 from datetime import timedelta
 from importlib.metadata import version
 from pathlib import Path
 
 import pytest
 
-from ottla import ConditionError, OttlaError, _control, start
+from ottla import ConditionError, OttlaError, _control, _reuse, start
 
 
 def is_open(address: str) -> bool:
@@ -33,6 +35,18 @@ def test_stop_waits_for_the_end_of_the_process() -> None:
         assert is_open(broker.bootstrap_servers)
     assert not is_open(broker.bootstrap_servers)
     broker.stop()
+
+
+def test_a_stopped_broker_and_its_forks_are_not_kept() -> None:
+    brokers = _reuse.Brokers()
+    with brokers.get({}) as broker:
+        fork = broker.fork()
+        fork.records("orders")
+    kept = weakref.WeakSet([broker, fork])
+    del broker, fork
+    brokers.get({}).stop()
+    gc.collect()
+    assert list(kept) == []
 
 
 def test_stop_fails_for_a_misspelt_fault() -> None:

@@ -151,6 +151,7 @@ class Broker(ModuleNames):
             finally:
                 unchecked.discard(self)
                 if self._control.fork is None:
+                    unchecked.difference_update(each for each in unchecked.copy() if each._process is self._process)
                     self._process.stop()
                     self._process.check_stopped()
                 elif self.is_running:

@@ -59,6 +59,7 @@ class Brokers:
                 each.broker.clear_requests()
                 return each.broker
         self.make_room(options)
+        self._started = [each for each in self._started if each.is_reusable or not each.broker._is_stopped]
         broker = start(**options)
         self._started.append(_Started(options, _paths(options), broker))
         return broker
