@@ -81,6 +81,10 @@ func (b *Broker) checkAtEnd() error {
 		if err == nil || errors.As(err, &refusal) && refusal.Code != "failed" {
 			return nil
 		}
+		if errors.Is(err, context.DeadlineExceeded) {
+			// Each further call would wait too.
+			b.process.kill()
+		}
 	}
 	if refusal == nil {
 		if !hasRead || b.process.isStopped.Load() {

@@ -165,6 +165,16 @@ func isClosed(signal chan struct{}) bool {
 	}
 }
 
+// kill is for a process that has not reacted within stopLimit.
+func (p *process) kill() {
+	_ = p.channel.owner.Kill()
+	<-p.ended
+	// A failed start has its own error.
+	if p.report != nil {
+		p.warn([]string{fmt.Sprintf("the process has not reacted for %v, and was killed with all its brokers", stopLimit)})
+	}
+}
+
 // stop waits until the process has ended. Closing and killing fail only if it already has.
 func (p *process) stop() error {
 	p.isStopped.Store(true)
@@ -172,8 +182,7 @@ func (p *process) stop() error {
 	select {
 	case <-p.ended:
 	case <-time.After(stopLimit):
-		_ = p.channel.owner.Kill()
-		<-p.ended
+		p.kill()
 	}
 	_ = os.RemoveAll(p.keys)
 	if found := notStoppedLine.FindStringSubmatch(p.output()); found != nil {

@@ -145,6 +145,19 @@ func TestASuspendedProcessFailsAWaitAndTheCheckOfItsReads(t *testing.T) {
 	expect(t, broker.process.mistake.Swap(nil) != nil, "the test would fail")
 }
 
+func TestTheEndOfATestKillsAFrozenProcessWithAWarning(t *testing.T) {
+	broker := Start(t, WithDataDir(t.TempDir()))
+	defer func(usual time.Duration) { stopLimit = usual }(stopLimit)
+	stopLimit = 100 * time.Millisecond
+	t.Run("frozen", func(t *testing.T) {
+		broker.ReportTo(t)
+		_ = broker.process.channel.owner.Signal(syscall.SIGSTOP)
+		_, _ = syscall.Wait4(pidOf(broker), nil, syscall.WUNTRACED, nil)
+	})
+	expect(t, broker.process.hasEnded(), "the process has ended")
+	expect(t, strings.Contains(fmt.Sprint(broker.process.warnings), "was killed"), "a warning says so")
+}
+
 type fatalLog struct {
 	testing.TB
 	text string

@@ -124,9 +124,9 @@ func (b *Broker) ReportTo(t testing.TB) {
 	b.process.reporters.Add(1)
 	t.Cleanup(func() {
 		defer b.process.reporters.Add(-1)
+		_ = b.checkAtEnd()
 		// The test may have closed the broker.
 		_, _ = b.Warnings(t.Context())
-		_ = b.checkAtEnd()
 		if mistake := b.process.mistake.Swap(nil); mistake != nil {
 			t.Error(mistake)
 		}

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 
-from ottla import OttlaError, _control, _shared, start
+from ottla import OttlaError, OttlaWarning, _shared, start
 
 on_posix = pytest.mark.skipif(sys.platform == "win32", reason="needs signals and fork")
 
@@ -54,10 +54,8 @@ def test_a_process_that_ends_or_hangs_is_replaced(tmp_path: Path, monkeypatch: p
     os.kill(shared_pid(), signal.SIGKILL)
     paused = start()
     os.kill(shared_pid(), signal.SIGSTOP)
-    with monkeypatch.context() as patch:
+    with monkeypatch.context() as patch, pytest.warns(OttlaWarning, match="was killed"), paused:
         patch.setattr(_shared, "STOP_SECONDS", 0.1)
-        patch.setattr(_control, "_OPTIONAL_SECONDS", 0.1)
-        paused.stop()
     for broker in killed, paused:
         with pytest.raises(OttlaError, match="may have stopped"):
             broker.reset()
@@ -89,17 +87,17 @@ with ottla.start(security=True) as broker:
 def test_a_test_whose_reads_cannot_be_checked_fails_and_the_next_runs(pytester: pytest.Pytester, name: str) -> None:
     pytester.makepyfile(f"""
         import signal
-        from ottla import _control, _shared
+        from ottla import _shared
 
         def test_first(ottla):
             assert ottla.records("orders") == []
             child = _shared.keeper._shared.child
             child.send_signal(signal.{name})
             ottla._process._reader.join(0.5)
-            _control._ANSWER_SECONDS = _shared.STOP_SECONDS = 0.1
+            _shared.STOP_SECONDS = 0.1
 
             def kill(original=child.kill):
-                _control._ANSWER_SECONDS = _shared.STOP_SECONDS = 60
+                _shared.STOP_SECONDS = 60
                 original()
 
             child.kill = kill

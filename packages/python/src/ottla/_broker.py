@@ -113,6 +113,7 @@ class Broker(ModuleNames):
 
     def __exit__(self, kind: object, error: BaseException | None, trace: object) -> None:
         try:
+            self._kill_if_frozen()
             with suppress(OttlaError):
                 if error is None:
                     self.report_warnings()
@@ -143,6 +144,7 @@ class Broker(ModuleNames):
         with self._stopping:
             self._has_begun_stop = True
             try:
+                self._kill_if_frozen()
                 if checks and self in unchecked:
                     self._check_at_end()
                 elif checks and self.is_running:
@@ -157,6 +159,11 @@ class Broker(ModuleNames):
                 elif self.is_running:
                     self._control.call("stop")
                 self._is_stopped = True
+
+    def _kill_if_frozen(self) -> None:
+        """Otherwise each call at the end of a test would wait for its own time limit."""
+        if self.is_running and self._control.is_frozen():
+            self._process.kill()
 
     def clear(self) -> None:
         """Removes records, faults and recorded requests. Clients stay connected."""
@@ -234,6 +241,7 @@ class Broker(ModuleNames):
         has_read = self in unchecked
         unchecked.discard(self)
         if self.is_running:
+            self._kill_if_frozen()
             self.check_reads()
         elif has_read and self._process.has_died:
             raise OttlaError("the reads of the test are not checked, because the broker has died")

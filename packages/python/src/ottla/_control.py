@@ -11,6 +11,7 @@ from http.client import HTTPConnection, HTTPException
 from typing import Any
 from urllib.parse import urlencode
 
+from . import _shared
 from ._json import json_text, json_value
 from ._warnings import OttlaWarning, warn
 
@@ -85,6 +86,14 @@ class Control:
 
     def overview(self) -> Any:
         return self._send("GET", "", None, _ANSWER_SECONDS)
+
+    def is_frozen(self) -> bool:
+        """Whether the process leaves a request that needs no work without a response."""
+        try:
+            self._send("GET", "", None, _shared.STOP_SECONDS)
+        except OttlaError as error:
+            return isinstance(error.__cause__, TimeoutError)
+        return False
 
     def call(self, operation: str, parameters: Mapping[str, object] | None = None, wait_seconds: float = 0) -> Any:
         """`wait_seconds` is for an operation that continues a wait."""

@@ -15,7 +15,7 @@ from pathlib import Path
 from tempfile import mkdtemp
 
 from ._control import OttlaError
-from ._shared import STOP_SECONDS, Connection, keeper
+from ._shared import STOP_SECONDS, Connection, keeper, kill
 
 _START_SECONDS = 120
 _KEPT_LINES = 200
@@ -68,8 +68,7 @@ class _OwnProcess:
         try:
             self.child.wait(STOP_SECONDS)
         except subprocess.TimeoutExpired:
-            self.child.kill()
-            self.child.wait()
+            kill(self.child, reader)
         reader.join()
 
 
@@ -121,6 +120,9 @@ class Process:
         self._owner_pid = None
         self._channel.stop(self._reader)
         self._delete_keys()
+
+    def kill(self) -> None:
+        kill(self._channel.child, self._reader)
 
     def check_stopped(self) -> None:
         """A shared process gives up a stop that takes too long, and goes on with its other brokers."""

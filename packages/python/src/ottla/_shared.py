@@ -9,10 +9,21 @@ import sys
 import threading
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
-from typing import TextIO
+from typing import Any, TextIO
+
+from ._warnings import OttlaWarning, warn
 
 STOP_SECONDS = 30.0
 """A process that does not react in this time is killed."""
+
+
+def kill(child: subprocess.Popen[Any], reader: threading.Thread) -> None:
+    """For a process that has not reacted in time. The filters of a test can raise the warning."""
+    text = f"the process has not reacted for {STOP_SECONDS:g} s, and was killed with all its brokers"
+    child.kill()
+    child.wait()
+    reader.join()
+    warn(OttlaWarning(text))
 
 
 class _Child(subprocess.Popen[bytes]):
@@ -31,15 +42,14 @@ class Connection:
 
     def stop(self, reader: threading.Thread) -> None:
         """`reader` ends with the output."""
-        # A forked copy of this process does not own the broker.
-        if os.getpid() == self._pid:
-            with suppress(OSError):
-                self._channel.shutdown(socket.SHUT_WR)
-            reader.join(STOP_SECONDS)
-            if reader.is_alive():
-                self.child.kill()
-                reader.join()
-        self._channel.close()
+        with self._channel:
+            # A forked copy of this process does not own the broker.
+            if os.getpid() == self._pid:
+                with suppress(OSError):
+                    self._channel.shutdown(socket.SHUT_WR)
+                reader.join(STOP_SECONDS)
+                if reader.is_alive():
+                    kill(self.child, reader)
 
 
 class _Shared:

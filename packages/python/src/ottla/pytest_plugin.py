@@ -77,6 +77,7 @@ def pytest_runtest_makereport(item: pytest.Item, call: pytest.CallInfo[None]) ->
         return
     for broker in dict.fromkeys(each for each in getattr(item, "funcargs", {}).values() if isinstance(each, Broker)):
         with suppress(OttlaError, OttlaWarning):
+            broker._kill_if_frozen()
             if text := broker.transcript():
                 report.sections.append((f"The last requests to {broker.bootstrap_servers}", text))
 

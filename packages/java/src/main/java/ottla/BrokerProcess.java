@@ -41,6 +41,7 @@ final class BrokerProcess {
     private volatile String controlUrl;
     private volatile boolean isReady;
     private volatile boolean isStopped;
+    private volatile boolean isKilled;
 
     private BrokerProcess(Channel channel, Path keys) {
         this.keys = keys;
@@ -109,7 +110,7 @@ final class BrokerProcess {
     }
 
     boolean isRunning() {
-        return !isStopped && reader.isAlive();
+        return !isStopped && reader.isAlive() && !isKilled;
     }
 
     boolean isStopped() {
@@ -125,6 +126,11 @@ final class BrokerProcess {
         isStopped = true;
         channel.stop(reader);
         delete(keys);
+    }
+
+    void kill() {
+        isKilled = true;
+        channel.kill();
     }
 
     /** Throws if the broker may still be running after {@link #stop}. */

@@ -15,8 +15,8 @@ import java.util.concurrent.TimeUnit;
  * @param socket the connection to a shared process; null for a process of its own
  */
 record Channel(BufferedReader output, Socket socket, Process owner) {
-    /** A process that does not react in this time is killed. */
-    static final int STOP_SECONDS = 30;
+    /** A process that does not react in this time is killed. Only tests change it. */
+    static volatile int stopSeconds = 30;
 
     static Channel ofOwn(Process child) {
         return new Channel(child.inputReader(StandardCharsets.UTF_8), null, child);
@@ -44,11 +44,18 @@ record Channel(BufferedReader output, Socket socket, Process owner) {
         }
     }
 
+    /** For a process that has not reacted in time. */
+    void kill() {
+        owner.destroyForcibly().onExit().join();
+        System.getLogger("ottla").log(System.Logger.Level.WARNING,
+                "the process has not reacted for " + stopSeconds + " s, and was killed with all its brokers");
+    }
+
     private void stopOwn() throws InterruptedException {
         try {
             owner.getOutputStream().close();
-            if (!owner.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-                owner.destroyForcibly().waitFor();
+            if (!owner.waitFor(stopSeconds, TimeUnit.SECONDS)) {
+                kill();
             }
         } catch (IOException error) {
             owner.destroyForcibly();
@@ -66,9 +73,9 @@ record Channel(BufferedReader output, Socket socket, Process owner) {
         }
         // An interrupted start must wait too: the broker may still open its ports and write its keys.
         boolean wasInterrupted = Thread.interrupted();
-        reader.join(TimeUnit.SECONDS.toMillis(STOP_SECONDS));
+        reader.join(TimeUnit.SECONDS.toMillis(stopSeconds));
         if (reader.isAlive()) {
-            owner.destroyForcibly().waitFor();
+            kill();
         }
         if (wasInterrupted) {
             Thread.currentThread().interrupt();

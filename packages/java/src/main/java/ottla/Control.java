@@ -53,6 +53,16 @@ record Control(
         return send("", null, answerMs);
     }
 
+    /** Whether the process leaves a request that needs no work without a response. */
+    boolean isFrozen() {
+        try {
+            send("", null, Channel.stopSeconds * 1000);
+            return false;
+        } catch (OttlaException error) {
+            return error.getCause() instanceof SocketTimeoutException;
+        }
+    }
+
     JsonObject call(String operation) {
         return call(operation, Json.EMPTY);
     }

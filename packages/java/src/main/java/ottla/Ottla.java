@@ -148,6 +148,7 @@ public final class Ottla implements AutoCloseable {
      * Throws like {@link #checkReads}.
      */
     public void report(Throwable failure) {
+        killIfFrozen();
         try {
             String text = failure == null ? "" : transcript();
             if (!text.isEmpty()) {
@@ -365,6 +366,7 @@ public final class Ottla implements AutoCloseable {
         if (isClosed.get() || process.isStopped()) {
             return;
         }
+        killIfFrozen();
         try {
             if (process.isRunning()) {
                 checkReads();
@@ -381,6 +383,13 @@ public final class Ottla implements AutoCloseable {
         }
         if (hasRead && !process.isStopped()) {
             throw new OttlaException("the reads of the test are not checked, because the broker has died or hangs");
+        }
+    }
+
+    /** Otherwise each call at the end of a test would wait for its own time limit. */
+    private void killIfFrozen() {
+        if (control.isFrozen()) {
+            process.kill();
         }
     }
 

@@ -62,8 +62,8 @@ record SharedProcess(Process child, int port, String token) {
         reader.start();
         SharedProcess started = null;
         try {
-            started = reading.get(Channel.STOP_SECONDS, TimeUnit.SECONDS);
-            isTooOld = started == null && child.waitFor(Channel.STOP_SECONDS, TimeUnit.SECONDS)
+            started = reading.get(Channel.stopSeconds, TimeUnit.SECONDS);
+            isTooOld = started == null && child.waitFor(Channel.stopSeconds, TimeUnit.SECONDS)
                     && child.exitValue() == UNKNOWN_FLAG;
             return started;
         } catch (ExecutionException | TimeoutException error) {
@@ -95,7 +95,7 @@ record SharedProcess(Process child, int port, String token) {
         }
         Socket socket = new Socket(Proxy.NO_PROXY);
         try {
-            int limitMs = Channel.STOP_SECONDS * 1000;
+            int limitMs = Channel.stopSeconds * 1000;
             socket.connect(new InetSocketAddress("127.0.0.1", port), limitMs);
             socket.setSoTimeout(limitMs);
             socket.getOutputStream().write((token + request + "\n").getBytes(StandardCharsets.UTF_8));
