@@ -1,9 +1,10 @@
 import * as fs from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
 import { countRead } from './heavy-reading.ts';
+import { Removals } from './removals.ts';
 import { Slots } from './slots.ts';
 import { Writeback } from './writeback.ts';
 
@@ -213,18 +214,7 @@ const identityOf = ({ dev, ino }: fs.BigIntStats): string => `${dev}:${ino}`;
 const openLater = (path: string, flags: number): Promise<number> =>
   attemptLater<number>('open', path, (done) => fs.open(path, flags, 0o644, done));
 
-/**
- * Removes one file at a time: freeing 1 GB takes a fraction of a second, and reads and syncs need threads of the same
- * pool.
- */
-let removals: Promise<void> = Promise.resolve();
-
-async function removeOneByOne(path: string): Promise<void> {
-  if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
-    for (const name of await fs.promises.readdir(path)) await removeOneByOne(join(path, name));
-  }
-  await unlinkingLater(fs.promises.rm(path, { force: true, recursive: true }));
-}
+const removals = new Removals();
 
 /** Node's recursive mkdir never returns if a parent refuses new directories, as /proc does. */
 function makeDirectories(path: string): void {
@@ -327,13 +317,8 @@ export const diskFileSystem: FileSystem = {
     countUnlink();
     attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true }));
   },
-  removeLater(path) {
-    const removal = removals.then(() => removeOneByOne(path));
-    removals = removal.catch(() => undefined);
-    return removal.catch((cause: Error) => {
-      throw asFileError('remove', path, cause);
-    });
-  },
+  removeLater: (path) =>
+    unlinkingLater(removals.remove(path)).catch((cause: Error) => Promise.reject(asFileError('remove', path, cause))),
   syncDirectory(path) {
     // Windows cannot sync a directory; its file system journals directory entries.
     if (process.platform === 'win32') return;

@@ -1,0 +1,67 @@
+import * as fs from 'node:fs';
+import { join } from 'node:path';
+import { nodeThreads } from './lazy-modules.ts';
+
+/**
+ * This many paths get a worker thread. In the thread pool, each needs a turn of the event loop, and a busy broker can create files
+ * faster than that.
+ */
+const PATHS_FOR_THREAD = 500;
+
+/** A text, because the bundles have no file for it. */
+const PROGRAM = `
+const { rmSync } = require('node:fs');
+for (const path of require('node:worker_threads').workerData) rmSync(path, { force: true, recursive: true });`;
+
+interface Removal {
+  readonly path: string;
+  readonly done: () => void;
+  readonly failed: (cause: unknown) => void;
+}
+
+/** Removes one file at a time: freeing 1 GB takes a fraction of a second, and reads and syncs need threads of the same pool. */
+export class Removals {
+  readonly #queued: Removal[] = [];
+  #isRunning = false;
+
+  /** Removes a file or a directory with its content, if it exists. Rejects with Node's error. */
+  remove(path: string): Promise<void> {
+    return new Promise((done, failed) => {
+      this.#queued.push({ path, done, failed });
+      if (!this.#isRunning) void this.#run();
+    });
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true;
+    while (this.#queued.length > 0) {
+      const removals = this.#queued.splice(0, this.#queued.length < PATHS_FOR_THREAD ? 1 : Infinity);
+      if (await removeIfMany(removals.map(({ path }) => path))) for (const { done } of removals) done();
+      else for (const { path, done, failed } of removals) await removeInPool(path).then(done, failed);
+    }
+    this.#isRunning = false;
+  }
+}
+
+async function removeInPool(path: string): Promise<void> {
+  try {
+    await fs.promises.unlink(path);
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return;
+    if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
+      const paths = (await fs.promises.readdir(path)).map((name) => join(path, name));
+      if (!(await removeIfMany(paths))) for (const each of paths) await removeInPool(each);
+    }
+    await fs.promises.rm(path, { force: true, recursive: true });
+  }
+}
+
+/** Resolves to false for few paths, after an error, or if no thread can run, as under Node's permission model. */
+async function removeIfMany(paths: readonly string[]): Promise<boolean> {
+  if (paths.length < PATHS_FOR_THREAD) return false;
+  return new Promise<boolean>((resolve, reject) => {
+    // The flags and preloaded modules of a test runner must not apply.
+    const worker = new (nodeThreads().Worker)(PROGRAM, { eval: true, workerData: paths, execArgv: [], env: {} });
+    worker.on('error', reject).on('exit', (code) => resolve(code === 0));
+  }).catch(() => false);
+}
