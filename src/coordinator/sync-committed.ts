@@ -1,4 +1,4 @@
-/** A sync in progress can lack the last records, and a roll can interrupt the next one. */
+/** A sync in progress can lack the last records, and a truncation or a move can interrupt the next one. */
 const MAX_SYNCS = 3;
 
 interface SyncedPartition {

@@ -19,6 +19,7 @@ class Disk {
 
   log(): { readonly flusher: LogFlusher; readonly roll: (name: string) => void } {
     const segments: Segment[] = [];
+    let hasFailed = false;
     const flusher = new LogFlusher({
       recoveryPoint: 0,
       clock: new SimulatedClock(),
@@ -29,9 +30,12 @@ class Disk {
       syncInBackground: (sync) => this.#cache.syncInBackground(sync),
       epochs: { write: () => undefined } as EpochCheckpoint,
       snapshots: { syncing: () => [].values() } as unknown as ProducerSnapshots,
-      isUnavailable: () => false,
+      isUnavailable: () => hasFailed,
       onSegmentSynced: () => undefined,
-      onFailed: (error) => this.failures.push(error),
+      onFailed: (error) => {
+        hasFailed = true;
+        this.failures.push(error);
+      },
     });
     const roll = (name: string): void => {
       const segment = { baseOffset: segments.length, syncLater: () => this.#sync(name) } as Segment;

@@ -34,7 +34,7 @@ export class LogFlusher {
   /** Rolled segments that are not synced yet; at startup, also those that the previous process may not have synced. */
   #rolled: Segment[];
   #syncing: Promise<void> | undefined;
-  #backgroundSync: Promise<void> | undefined;
+  #isSyncingInBackground = false;
   /** Number of truncations. The result of a sync that started before the last truncation is ignored. */
   #truncations = 0;
   /** Time on the monotonic clock. */
@@ -56,9 +56,7 @@ export class LogFlusher {
   /** Queues a sync of a rolled segment. */
   rolled(segment: Segment): void {
     this.#rolled.push(segment);
-    this.#backgroundSync ??= this.#syncAllRolled(this.#options.syncInBackground).finally(
-      () => (this.#backgroundSync = undefined),
-    );
+    if (!this.#isSyncingInBackground) void this.#syncInBackground();
   }
 
   deleted(segments: readonly Segment[]): void {
@@ -94,40 +92,47 @@ export class LogFlusher {
     return this.#rolled;
   }
 
-  /** Syncs the rolled segments in order and advances the recovery point. Reports failures instead of throwing. */
+  /**
+   * Syncs the segments that are rolled by now, and advances the recovery point. It does not wait for later ones, because a busy log
+   * can roll faster than it syncs. Reports failures instead of throwing.
+   */
   async syncRolled(): Promise<void> {
-    if (this.#rolled.length === 0) return;
-    this.#syncing ??= this.#syncAllRolled((sync) => sync()).finally(() => (this.#syncing = undefined));
-    await this.#syncing;
+    const lastOffset = this.#rolled.at(-1)?.baseOffset ?? -1;
+    while (this.#hasRolledUpTo(lastOffset))
+      await (this.#syncing ??= this.#syncOldest().finally(() => (this.#syncing = undefined)));
   }
 
-  async #syncAllRolled(inTurn: LogFlusherOptions['syncInBackground']): Promise<void> {
+  async #syncInBackground(): Promise<void> {
+    this.#isSyncingInBackground = true;
+    while (this.#hasRolledUpTo(Infinity)) await this.#options.syncInBackground(() => this.#syncOldest());
+    this.#isSyncingInBackground = false;
+  }
+
+  #hasRolledUpTo(baseOffset: number): boolean {
+    const [oldest] = this.#rolled;
+    return oldest !== undefined && oldest.baseOffset <= baseOffset && !this.#options.isUnavailable();
+  }
+
+  async #syncOldest(): Promise<void> {
     const { isUnavailable, epochs, onFailed } = this.#options;
-    for (;;) {
-      const segment = this.#rolled[0];
-      if (segment === undefined || isUnavailable()) return;
-      const truncations = this.#truncations;
-      try {
-        await inTurn(async () => {
-          if (this.#rolled[0] !== segment || isUnavailable()) return;
-          await epochs.write();
-          if (this.#rolled[0] === segment && !isUnavailable()) await segment.syncLater();
-          if (this.#rolled[0] === segment && !isUnavailable()) await runStepsLater(this.#syncingSnapshotsOf(segment));
-        });
-        if (isUnavailable()) return;
-        // After a truncation, the same segment may have been rolled again with other batches.
-        if (this.#rolled[0] !== segment || truncations !== this.#truncations) continue;
-        this.#rolled.shift();
-      } catch (error) {
-        // The segment was deleted in the meantime.
-        if (this.#rolled[0] !== segment && !isLostWrite(error)) continue;
-        onFailed(error);
-        return;
-      }
-      const next = this.#after(segment);
-      if (next !== undefined) this.#advance(next.baseOffset);
-      this.#options.onSegmentSynced();
+    const [segment, truncations] = [this.#rolled[0], this.#truncations];
+    const isOldest = (): boolean => this.#rolled[0] === segment && !isUnavailable();
+    if (segment === undefined || isUnavailable()) return;
+    try {
+      await epochs.write();
+      if (isOldest()) await segment.syncLater();
+      if (isOldest()) await runStepsLater(this.#syncingSnapshotsOf(segment));
+    } catch (error) {
+      // Otherwise the segment was deleted in the meantime.
+      if (this.#rolled[0] === segment || isLostWrite(error)) onFailed(error);
+      return;
     }
+    // After a truncation, the same segment may have been rolled again with other batches.
+    if (!isOldest() || truncations !== this.#truncations) return;
+    this.#rolled.shift();
+    const next = this.#after(segment);
+    if (next !== undefined) this.#advance(next.baseOffset);
+    this.#options.onSegmentSynced();
   }
 
   #after(segment: Segment): Segment | undefined {
@@ -172,12 +177,13 @@ export class LogFlusher {
     const isStale = (): boolean => isUnavailable() || truncations !== this.#truncations || active !== segments.at(-1);
     await this.syncBeforeActive();
     try {
-      if (isStale()) return;
-      await active.syncLogLater();
-      if (!isStale()) this.synced(end);
+      if (!isStale()) await active.syncLogLater();
+      if (!isStale()) return this.synced(end);
     } catch (error) {
       onFailed(error);
     }
+    // The active segment may have been rolled meanwhile.
+    await this.syncRolled();
   }
 
   /** Flushes if `flushMs` have passed since the last flush and there are unsynced batches. Returns whether it does. */

@@ -207,9 +207,7 @@ export class LogCleaner {
       // A crash must not restore an expired record after its tombstone is removed.
       await log.settled;
       // Markers in the active segment decide which earlier records are removed.
-      if (log.hasMarkers) await log.flushLater();
-      // Also after a flush, which skips the active segment if it is rolled meanwhile.
-      await log.tiers.syncClosed();
+      await (log.hasMarkers ? log.flushLater() : log.tiers.syncClosed());
       await log.compaction.syncSnapshot(part.firstUncleanableOffset);
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
       await directory.checkpointRecoveryPointsLater();
