@@ -22,7 +22,6 @@ import {
   conflict,
   DONE,
   failure,
-  PIECE_BYTES,
   sourceOf,
   success,
   tooShort,
@@ -47,6 +46,8 @@ export interface StoreEnvironment {
 const UPLOADS = '.uploads';
 /** A file in `UPLOADS` that has not changed for this long was left by a crash. */
 const ABANDONED_MS = 24 * 3600_000;
+/** Each write needs a turn of the event loop, and a busy broker has only about 100 turns in a second. */
+const WRITE_BYTES = 2 * 2 ** 20;
 /** One large sync would delay the writes of local logs on the same disk. */
 const SYNC_BYTES = 16 * 2 ** 20;
 const LOCK_TRIES = 100;
@@ -213,12 +214,12 @@ export class FolderStore implements ObjectStore {
   /** Writes and syncs a file. Returns its size. */
   async #fill(path: string, source: ByteSource): Promise<number | undefined> {
     await this.#files.creating(path, async (file) => {
-      const buffer = Buffer.allocUnsafe(Math.min(PIECE_BYTES, source.size));
-      for (let at = 0; at < source.size; at += PIECE_BYTES) {
+      const buffer = Buffer.allocUnsafe(Math.min(WRITE_BYTES, source.size));
+      for (let at = 0; at < source.size; at += WRITE_BYTES) {
         const piece = buffer.subarray(0, source.size - at);
         await source.read(piece, at).catch((cause: unknown) => Promise.reject(new SourceError('', { cause })));
         await file.writeLater(piece, at);
-        if ((at + PIECE_BYTES) % SYNC_BYTES === 0) await file.syncLater();
+        if ((at + WRITE_BYTES) % SYNC_BYTES === 0) await file.syncLater();
       }
       await file.syncLater();
     });

@@ -5,7 +5,6 @@ import {
   conflict,
   DONE,
   failure,
-  PIECE_BYTES,
   success,
   tooShort,
   totalBytes,
@@ -17,6 +16,8 @@ import {
   type PutCondition,
   type StoredObject,
 } from './object-store.ts';
+
+const PIECE_BYTES = 256 * 1024;
 
 export interface StoreOperation {
   readonly name: 'put' | 'upload' | 'get' | 'read' | 'head' | 'list' | 'delete' | 'abortUploads';

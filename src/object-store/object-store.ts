@@ -25,9 +25,6 @@ export interface ByteSource {
   read(target: Buffer, position: number): Promise<void>;
 }
 
-/** The most that a store reads from a source at once, so that the work on one piece delays other requests very little. */
-export const PIECE_BYTES = 256 * 1024;
-
 export interface ObjectInfo {
   readonly key: string;
   readonly size: number;

@@ -19,8 +19,8 @@ class Cancelled extends Error {
   override name = 'Cancelled';
 }
 
-/** Bytes verified in one turn of the event loop. */
-const SCAN_BYTES = 256 * 1024;
+/** The size of a read. Each needs a turn of the event loop, in which the producers of a busy broker write some MiB. */
+const SCAN_BYTES = { unhurried: 256 * 1024, behind: 2 * 2 ** 20 } as const;
 /**
  * The rate of an upload while no other segment waits for it. At full speed, checksums and copies keep the event loop and a processor busy, and
  * delay the requests of clients.
@@ -219,8 +219,9 @@ export class SegmentCopier {
         if (pauseMs > 0) await sleep(networkClock, pauseMs);
         if (!isBehind) pace.take(target.length, UNHURRIED_BYTES_PER_SECOND, networkClock.elapsed());
         this.#quota.add(target.length);
+        const scanBytes = isBehind ? SCAN_BYTES.behind : SCAN_BYTES.unhurried;
         for (let filled = 0; filled < target.length;) {
-          const next = verified.length > 0 ? verified : (await scan.next(SCAN_BYTES))?.bytes;
+          const next = verified.length > 0 ? verified : (await scan.next(scanBytes))?.bytes;
           if (next === undefined || !goesOn()) throw new Cancelled();
           const copied = next.copy(target, filled);
           verified = next.subarray(copied);

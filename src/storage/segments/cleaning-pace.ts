@@ -4,6 +4,7 @@ import { nextTurn, TokenBucket, type Clock, type Timer, type WaitingWork } from 
 const SLICE_MS = 2;
 /** If other work took longer than this between two slices, the event loop is busy and the cleaner pauses. */
 const BUSY_MS = 1;
+/** No pause follows if the other work has had this time already. */
 const STAND_BACK_MS = 6;
 /** Unused bandwidth of the rate limit can be used later, up to this duration. */
 const BURST_MS = 300;
@@ -44,7 +45,8 @@ export class CleaningPace {
   async rest(): Promise<void> {
     const from = this.#clock.elapsed();
     await nextTurn(this.#clock);
-    if (this.#clock.elapsed() - from > BUSY_MS) await this.#pause(STAND_BACK_MS);
+    const othersMs = this.#clock.elapsed() - from;
+    if (othersMs > BUSY_MS && othersMs < STAND_BACK_MS) await this.#pause(STAND_BACK_MS);
     this.#sliceStart = this.#clock.elapsed();
   }
 
