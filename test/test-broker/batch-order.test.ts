@@ -1,7 +1,7 @@
-/** The second batch of an idempotent producer must not overtake a first one that was not stored. */
+/** The second batch of a producer must not overtake a first one that was not stored. */
 import { expect, test } from '@jest/globals';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { broker, client, produceTo } from '../kit/broker.ts';
+import { batchOf, broker, client, produceTo } from '../kit/broker.ts';
 import { until } from '../kit/until.ts';
 
 function batch(baseSequence: number): Buffer {
@@ -17,4 +17,16 @@ test.each([{ error: 'NOT_ENOUGH_REPLICAS' }, { answer: false }] as const)('after
   await until(() => started.requests().length === 2);
   for (const sequence of [0, 1]) await produceTo(again, 'orders', batch(sequence));
   expect(await started.records('orders')).toMatchObject([{ value: '0' }, { value: '1' }]);
+});
+
+test('without idempotence, after a request without an answer', async () => {
+  const started = await broker({ topics: ['orders'] });
+  const [wire, again] = [await client(started), await client(started)];
+  const fault = started.addFault({ api: 'Produce', times: 2, answer: false });
+  const values = ['tea', 'milk', 'coffee'];
+  void Promise.allSettled(values.map((value) => produceTo(wire, 'orders', batchOf([value]))));
+  await until(() => started.requests().length === values.length);
+  expect(fault.count).toBe(2);
+  for (const value of values) await produceTo(again, 'orders', batchOf([value]));
+  expect(await started.records('orders')).toMatchObject(values.map((value) => ({ value })));
 });

@@ -54,9 +54,8 @@ export function applyEffect(rule: FaultRule, request: SelectedRequest, run: RunR
   const throttled = throttle(rule);
   const runs: RunRequest = (change, frame) =>
     run((reply) => throttled(change === undefined ? reply : change(reply)), frame);
-  if (rule.close === 'before' || rule.answer === false) noteRefusedBatches(exchange, request.names, () => true);
-  if (rule.close === 'before') return refused();
-  if (rule.answer === false) return { ready: undefined, reply: request.ended().then(closed), timing: undefined };
+  if (rule.close === 'before') return drop(exchange, Promise.resolve());
+  if (rule.answer === false) return drop(exchange, request.ended());
   if (rule.answer !== undefined) return answered(exchange, throttled(rule.answer));
   if (rule.error !== undefined) return fail(rule, request, runs, throttled);
   if (rule.maxBytes !== undefined) return runs(undefined, limitedFetch(exchange, rule.maxBytes));
@@ -161,6 +160,18 @@ const closed = (): never => {
   throw new RefusedRequestError(CLOSED);
 };
 
-function refused(): BegunRequest {
-  return { ready: undefined, reply: Promise.resolve().then(closed), timing: undefined };
+/** The dropped request of each connection, which gets no further response. */
+const droppedRequests = new WeakMap<Exchange['connection'], BegunRequest>();
+
+function drop(exchange: Exchange, closing: Promise<void>): BegunRequest {
+  const dropped = { ready: undefined, reply: closing.then(closed), timing: undefined };
+  // With acks=0, the client misses no response, and keeps its connection.
+  if (exchange.bodyOf(Produce.request)?.acks !== 0) droppedRequests.set(exchange.connection, dropped);
+  return dropped;
+}
+
+/** Keeps pipelined requests from overtaking a dropped one: Apache Kafka handles those of a connection one by one. */
+export function unlessBehindDropped({ connection }: Exchange, run: RunRequest): RunRequest {
+  const dropped = droppedRequests.get(connection);
+  return dropped === undefined ? run : () => dropped;
 }

@@ -10,7 +10,7 @@ import { postponed } from '../traffic/postponing.ts';
 import type { Turbulence } from '../turbulence/turbulence.ts';
 import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
 import { ActiveFault } from './active-fault.ts';
-import { applyEffect, CLOSED } from './effects.ts';
+import { applyEffect, CLOSED, unlessBehindDropped } from './effects.ts';
 import type { Events } from './events.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { LongPolls } from './long-polls.ts';
@@ -133,7 +133,7 @@ export class Faults {
   /** Applies the first fault that matches. */
   intercept(nodeId: number, given: Exchange, runGiven: RunRequest): BegunRequest {
     const shareFetch = this.#shareFetches.read(given, runGiven);
-    const { exchange, run } = shareFetch ?? { exchange: given, run: runGiven };
+    const { exchange, run } = shareFetch ?? { exchange: given, run: unlessBehindDropped(given, runGiven) };
     // Fetch requests are read even without faults, because a later one can affect the partitions of an existing fetch session.
     const fetch = exchange.bodyOf(Fetch.request);
     const fetched = fetch ? this.#fetched.of(exchange.connection, fetch) : shareFetch?.partitions;
