@@ -52,7 +52,7 @@ test('a group with a typing error is refused, and one that can be meant gets a w
   expect(JSON.stringify(logger).match(/The group \w+/g)).toEqual(['The group kitchens']);
 });
 
-test.each(['clear', 'restore'])('a read warns once if a transaction from before a %s hides records', async (way) => {
+test.each(['clear', 'restore'])('a test fails if a transaction from before a %s hides records', async (way) => {
   const logger = new RecordingLogger();
   const warnings = (): unknown => JSON.stringify(logger).match(/(?<=hides later records of )[\w-]+/g);
   const started = await broker({ logger, topics: ['orders', 'bills'] });
@@ -67,6 +67,27 @@ test.each(['clear', 'restore'])('a read warns once if a transaction from before 
   await started.waitForRecords('orders', {}, none);
   await started.records('orders');
   expect(warnings()).toEqual(['orders-0']);
+  await started.clear();
+  await expect(started.stop()).rejects.toThrow('a read of orders could not see all records');
+});
+
+test('a test passes if it ends an earlier transaction, or if that hides only uncommitted records', async () => {
+  const started = await broker({ topics: ['orders'] });
+  const clients = new Clients(started);
+  const open = await (await clients.producer({ transactionalId: 'till' })).transaction();
+  await send(open, 'orders', 'tea');
+  await started.clear();
+  await send(open, 'orders', 'milk');
+  const aborted = await (await clients.producer({ transactionalId: 'bar' })).transaction();
+  await send(aborted, 'orders', 'cola');
+  await aborted.abort();
+  await started.waitForRecords('orders', {}, none);
+  expect(() => started.checkReads()).not.toThrow();
+  await started.produce('orders', 'coffee');
+  await started.waitForRecords('orders', {}, none);
+  await open.abort();
+  await started.waitForRecords('orders', 'coffee');
+  expect(() => started.checkReads()).not.toThrow();
 });
 
 /** A broker whose application has written a record. */

@@ -6,9 +6,30 @@ import type { Nodes } from './nodes.ts';
 const isOpenBefore = (log: PartitionLog, offset: number): boolean =>
   log.producers.some(({ currentTransactionFirstOffset: first }) => first >= 0 && first < offset);
 
+/** Whether a batch from `offset` on would be readable without the open transactions. */
+function hasFinalBatch(log: PartitionLog, offset: number): boolean {
+  const from = Math.max(offset, log.localStartOffset);
+  const aborted = log.abortedTransactions(from, log.highWatermark);
+  for (const { isControl, isTransactional, producerId, baseOffset } of log.batches(from, log.highWatermark)) {
+    if (!isTransactional) return true;
+    const openFrom = log.producerChecks.entry(producerId)?.currentTransactionFirstOffset ?? -1;
+    if (isControl || (openFrom >= 0 && openFrom <= baseOffset)) continue;
+    const own = aborted.filter((each) => each.producerId === producerId);
+    if (!own.some(({ firstOffset, lastOffset }) => firstOffset <= baseOffset && baseOffset < lastOffset)) return true;
+  }
+  return false;
+}
+
+export interface HiddenRecords {
+  readonly text: string;
+  /** Whether one of the transactions is still open. */
+  readonly holds: () => boolean;
+}
+
 /** The transactions that a `clear` or a snapshot leaves open. They hide the records of the next test, which may expect none. */
 export class EarlierTransactions {
   readonly #nodes: Nodes;
+  readonly #warned = new Set<string>();
   #ends: readonly LogEnd[] = [];
 
   constructor(nodes: Nodes) {
@@ -18,23 +39,35 @@ export class EarlierTransactions {
   /** Call it with the log end offsets at the start of a test. */
   note(ends: readonly LogEnd[]): void {
     this.#ends = ends;
+    this.#warned.clear();
   }
 
-  /** Undefined unless one of them hides records that were written to the topic since. Each topic gets one warning in a test. */
-  takeWarning(topic: string): string | undefined {
-    const blocked = this.#ends.filter((end) => end.topic === topic && this.#isBlocked(end));
+  /** Undefined unless one of them hides records that were written to the topic since. */
+  hiddenIn(topic: string): HiddenRecords | undefined {
+    const blocked = this.#ends.filter(
+      (end) => end.topic === topic && this.#blockedLogs(end).some((log) => hasFinalBatch(log, end.offset)),
+    );
     if (blocked.length === 0) return undefined;
-    this.#ends = this.#ends.filter((end) => end.topic !== topic);
     const names = blocked.map(partitionName).join(', ');
-    return `a transaction from before this test is still open, and hides later records of ${names}: commit or abort it first`;
+    return {
+      text: `a transaction from before this test is still open, and hides later records of ${names}: commit or abort it first`,
+      holds: () => blocked.some((end) => this.#blockedLogs(end).length > 0),
+    };
   }
 
-  #isBlocked(end: LogEnd): boolean {
-    return this.#nodes.brokers().some((broker) => {
-      const leader = broker.replicas.leader(end.topic, end.partition);
-      if (typeof leader === 'number') return false;
-      const { log } = leader;
-      return log.topicId === end.topicId && log.highWatermark > end.offset && isOpenBefore(log, end.offset);
+  /** True once for each topic in a test. */
+  takeWarning(topic: string): boolean {
+    const isFirst = !this.#warned.has(topic);
+    this.#warned.add(topic);
+    return isFirst;
+  }
+
+  #blockedLogs({ topic, topicId, partition, offset }: LogEnd): PartitionLog[] {
+    return this.#nodes.brokerNodes.flatMap(({ broker, state }) => {
+      const leader = state === 'running' ? broker?.replicas.leader(topic, partition) : undefined;
+      return typeof leader === 'object' && leader.log.topicId === topicId && isOpenBefore(leader.log, offset)
+        ? [leader.log]
+        : [];
     });
   }
 }

@@ -40,11 +40,13 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
   const readerOf = (topic: string): TopicReader =>
     new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
   /** A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to. */
-  const noteRead = (topic: string, isSameTest: boolean): void => {
+  const noteRead = (topic: string, isSameTest: boolean, isEmpty: boolean): void => {
     if (!isSameTest) return void emptyReads.checkName(topic);
     emptyReads.noteRead(topic);
-    const warning = earlierTransactions.takeWarning(topic);
-    if (warning !== undefined) warn(logger, warning);
+    const hidden = earlierTransactions.hiddenIn(topic);
+    if (hidden === undefined) return;
+    if (earlierTransactions.takeWarning(topic)) warn(logger, hidden.text);
+    if (isEmpty) emptyReads.noteHidden(topic, hidden.text, hidden.holds);
   };
   return {
     async produce(topic, ...records) {
@@ -58,7 +60,7 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
     async records(topic) {
       const isSameTest = activity.currentTest();
       const records = await decodeRecords(target, await readerOf(topic).next(target));
-      noteRead(topic, isSameTest());
+      noteRead(topic, isSameTest(), records.length === 0);
       return mapInSlices(systemClock, records, received);
     },
     checkReads: emptyReads.check,
@@ -94,7 +96,7 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
         });
         if (watchMs > 0) await activity.watch(check, watchMs, subject);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
-        noteRead(topic, isSameTest());
+        noteRead(topic, isSameTest(), found.length === 0);
         const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
         if (isSameTest())
@@ -102,7 +104,7 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
         return await mapInSlices(systemClock, found, received);
       } catch (cause) {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;
-        noteRead(topic, isSameTest());
+        noteRead(topic, isSameTest(), true);
         // Not a WaitTimeoutError, which a test could take for the absence of records.
         const doubt = isUndecided() ? UNDECODED : await expected.doubt();
         throw doubt === undefined ? cause : new Error(`${cause.message}\n${doubt}`, { cause });

@@ -27,9 +27,10 @@ export class EmptyReads {
   /** Each error has the stack of its read. */
   readonly #missing = new Map<string, Error>();
   readonly #byMatch = new Map<string, Error>();
+  readonly #hidden = new Map<string, { readonly error: Error; readonly holds: () => boolean }>();
   /** The missing topics whose reads have overlooked records before a clear or restore. */
   readonly #overlooking = new Map<string, Error>();
-  /** The first match of an earlier test that had another encoding. */
+  /** The first read of an earlier test whose match had another encoding, or whose records were hidden. */
   #mismatch: Error | undefined;
   #checks: Set<() => void> | undefined;
 
@@ -91,6 +92,15 @@ export class EmptyReads {
     this.#checks = uncheckedReads().add(this.check);
   }
 
+  /** @param holds whether the records are still hidden. A test that ends the transaction has meant to hide them. */
+  noteHidden(topic: string, reason: string, holds: () => boolean): void {
+    this.#hidden.set(topic, {
+      error: new Error(`a read of ${topic} could not see all records, because ${reason}`),
+      holds,
+    });
+    this.#checks = uncheckedReads().add(this.check);
+  }
+
   /** Call it before records and topics disappear, because the reads of the next test excuse nothing. */
   endTest(): void {
     this.#judge();
@@ -130,7 +140,8 @@ export class EmptyReads {
       this.#overlooking.set(topic, Object.assign(error, { message, stack }));
     }
     this.#missing.clear();
-    this.#mismatch ??= [...this.#byMatch.values()][0];
+    this.#mismatch ??= [...this.#byMatch.values()][0] ?? [...this.#hidden.values()].find(({ holds }) => holds())?.error;
+    this.#hidden.clear();
     this.#byMatch.clear();
   }
 
