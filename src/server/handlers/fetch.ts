@@ -190,6 +190,7 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
  */
 function isComplete(outcomes: readonly Outcome[], { minBytes, session, isolation }: Query): boolean {
   let bytes = 0;
+  let hasMore = false;
   let isWaiting = session.hasIdleTargets;
   for (const outcome of outcomes) {
     if (isExcluded(outcome)) continue;
@@ -199,7 +200,8 @@ function isComplete(outcomes: readonly Outcome[], { minBytes, session, isolation
     const { plan, replica } = outcome;
     bytes += plan.sizeInBytes;
     // A plan ends below its limit if the next batch does not fit. A throttled follower has no bytes, and must wait.
-    if (bytes > 0 && plan.endOffset < replica.endFor(isolation)) return true;
+    hasMore ||= plan.endOffset < replica.endFor(isolation);
+    if (bytes > 0 && hasMore) return true;
   }
   return !isWaiting || bytes >= minBytes;
 }

@@ -196,6 +196,28 @@ describe('with slow reads', () => {
       each([1]),
     ));
 
+  test('a fetch does not wait for its minimum size while partitions with records wait for their turn', () =>
+    onStage(
+      async (stage) => {
+        for (let index = 0; index < 32; index++) await stage.client.produce(index >> 1, 'old');
+        await stage.restart();
+        stage.cluster.brokers[0].fs.slowRead = () => stage.cluster.time.sleep(3 * READ_MS);
+        const partitions = Array.from({ length: 16 }, (_, partition) => ({
+          partition,
+          fetchOffset: 1,
+          partitionMaxBytes: 1000,
+        }));
+        const request = { maxWaitMs: 4 * IDLE_MS, minBytes: 10_000, topics: [{ topic: TOPIC, partitions }] };
+        const client = new SimulatedClient(stage.cluster);
+        for (const first of [0, 8]) {
+          const answers = (await client.send(1, Fetch, request, 12, 3 * IDLE_MS))?.responses[0]?.partitions;
+          expect(answers?.findIndex(({ records }) => records?.length)).toBe(first);
+          await stage.idle();
+        }
+      },
+      each([1]),
+    ));
+
   test('a fetch ends at a segment boundary, and later ones return the rest', () =>
     onStage(async (stage) => {
       await stage.fill();
