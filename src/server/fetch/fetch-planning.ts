@@ -85,7 +85,7 @@ export interface Query {
   readonly rack: string;
   /** Whether the request skips reads from remote storage. */
   readonly isLocalOnly: boolean;
-  /** Lower limits of the partitions whose preparation has run out of time. */
+  /** Lower limits of the partitions that are not fully prepared. */
   preparedBytes: Map<FetchTarget, number> | undefined;
 }
 

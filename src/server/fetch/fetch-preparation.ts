@@ -1,7 +1,9 @@
 import { awaiting, mapping, type WaitingWork } from '../../base/index.ts';
+import { PartitionLeader } from '../../replication/index.ts';
 import { inRequestSlices } from '../request-slices.ts';
 import { READS_AT_ONCE, replicaFor, type Query } from './fetch-planning.ts';
 import type { FetchTarget } from './fetch-session.ts';
+import { isFollowerThrottled } from './follower-fetch.ts';
 
 /** Partitions that are prepared together, before it is known whether the response has room for all of them. */
 const GROUP_SIZE = 8;
@@ -32,6 +34,12 @@ function isPlannable({ services, context, maxBytes, isolation }: Query, target: 
     typeof replica === 'number' ||
     replica.log.isPlannable(target.fetchOffset, Math.min(target.maxBytes, maxBytes), isolation === 'read committed')
   );
+}
+
+function isThrottled({ services, context, follower }: Query, target: FetchTarget): boolean {
+  if (follower === undefined || !services.throttle.isActive) return false;
+  const replica = replicaFor(services.replicas, target, context.version);
+  return replica instanceof PartitionLeader && isFollowerThrottled(follower, replica, services.throttle);
 }
 
 function* preparing(query: Query, all: readonly FetchTarget[]): WaitingWork {
@@ -68,6 +76,11 @@ function* loading(
   const limitOf = (target: FetchTarget): number => Math.max(0, Math.min(target.maxBytes, query.maxBytes - used));
   const isLate = (): boolean => services.clock.elapsed() >= untilMs;
   const prepareOne = (target: FetchTarget): number | Promise<number> => {
+    if (isThrottled(query, target)) {
+      // The throttling can end while the request waits.
+      if (cold.has(target)) shorten(query, target, 0);
+      return 0;
+    }
     const replica = replicaFor(services.replicas, target, context.version);
     if (typeof replica === 'number') return 0;
     const [maxBytes, upTo] = [limitOf(target), replica.endFor(isolation)];

@@ -1,6 +1,12 @@
 /** Every simulated cluster with slow disks fails if a read of an evicted page blocks. These scenarios add large logs. */
 import { describe, expect, test } from '@jest/globals';
-import { EndTxn, Fetch, InitProducerId, ListOffsets } from '../../../src/wire/messages/index.ts';
+import {
+  EndTxn,
+  Fetch,
+  IncrementalAlterConfigs,
+  InitProducerId,
+  ListOffsets,
+} from '../../../src/wire/messages/index.ts';
 import { addCommitted, SimulatedClient, TOPIC, type ReadRecord, type Sender } from './client.ts';
 import { simulate, type SimulatedCluster } from './cluster.ts';
 import { logOf } from './remote-store.ts';
@@ -157,6 +163,32 @@ test('no read blocks the event loop when a former leader truncates its log', () 
       await cluster.time.until('the log is truncated', () => logOf(former)?.logEndOffset === RECORDS);
     },
     [[1, 2]],
+  ));
+
+test('no read blocks the event loop for a follower whose throttled partition would fill the response', () =>
+  onStage(
+    async (stage) => {
+      const { cluster, client } = stage;
+      await cluster.down(cluster.brokers[1]);
+      for (let index = 0; index < 90; index++) await client.produce(index % 9, 'x'.repeat(930));
+      const resources = [
+        { resourceType: 2, resourceName: TOPIC, name: 'leader.replication.throttled.replicas', value: '0:1' },
+        { resourceType: 4, resourceName: '1', name: 'leader.replication.throttled.rate', value: '1' },
+      ].map(({ name, value, ...resource }) => ({ ...resource, configs: [{ name, value, configOperation: 0 }] }));
+      await client.send(1, IncrementalAlterConfigs, { resources, validateOnly: false });
+      const partitions = Array.from({ length: 9 }, (_, partition) => ({
+        partition,
+        fetchOffset: partition % 8 === 0 ? 5 : 10,
+        partitionMaxBytes: 2000,
+      }));
+      const request = { replicaId: 2, maxWaitMs: 0, minBytes: 1, maxBytes: 1, topics: [{ topic: TOPIC, partitions }] };
+      for (const served of [0, 8]) {
+        await stage.idle();
+        const answers = (await client.send(1, Fetch, request, 12))?.responses[0]?.partitions;
+        expect(answers?.findIndex(({ records }) => records?.length)).toBe(served);
+      }
+    },
+    Array.from({ length: 9 }, () => [1, 2]),
   ));
 
 describe('with slow reads', () => {
