@@ -80,3 +80,14 @@ test('one request searches its remote partitions at the same time', async () => 
   expect(response.topics).toMatchObject(topics.map(({ name }) => ({ name, partitions: [{ offset: 0 }] })));
   expect(asked.indexOf('other')).toBeLessThan(asked.lastIndexOf(TOPIC.slice(0, 5)));
 });
+
+test('a remote and a local partition that could each fill the response share it', async () => {
+  const stage = await TieredStage.start({ 'segment.index.bytes': '1024', 'segment.ms': '60000' });
+  await stage.produce('a', 'b', 'c');
+  await stage.produceBatch(['d'], { timestampMs: stage.clock.now() + 120_000 });
+  await stage.broker.cleanLogs();
+  await addOther(stage, {});
+  const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 150 }];
+  const request = { ...OF_BOTH, maxBytes: 150, topics: [TOPIC, 'other'].map((topic) => ({ topic, partitions })) };
+  expect(valuesIn(await stage.wire.request(Fetch, 12, request))).toEqual(['a', 'tea']);
+});

@@ -17,6 +17,7 @@ import type { FetchContext, FetchTarget } from './fetch-session.ts';
 import type { FetchSessions } from './fetch-sessions.ts';
 import { updatePosition, isFollowerThrottled, markIdleForFollower, type FetchingFollower } from './follower-fetch.ts';
 import type { LocalPeriods } from './local-periods.ts';
+import { RemoteRoom } from './remote-room.ts';
 import type { RequestContext } from '../route.ts';
 import type { SharedReads } from './shared-reads.ts';
 
@@ -138,6 +139,7 @@ export class Planner {
   readonly #isFirst: boolean;
   #left: number;
   #minOneBatch = true;
+  #remoteRoom: RemoteRoom | undefined;
 
   /** @param isFirst only the first planning of a follower's request updates the follower's position at the leader */
   constructor(query: Query, isFirst: boolean) {
@@ -155,8 +157,12 @@ export class Planner {
       this.#left = Math.max(0, this.#left - sizeInBytes);
       this.#minOneBatch = false;
     } else if (outcome.kind === 'remote') {
-      this.#left -= outcome.read.maxBytes;
+      this.#remoteRoom ??= new RemoteRoom(this.#query.maxBytes, localBytes(this.#query));
+      const maxBytes = this.#remoteRoom.take(outcome.read.maxBytes);
+      if (maxBytes === 0) return withoutRecords(target, outcome.replica, outcome.read.from);
+      this.#left -= maxBytes;
       this.#minOneBatch = false;
+      return { ...outcome, read: { ...outcome.read, maxBytes } };
     }
     return outcome;
   }
@@ -179,6 +185,19 @@ export function planAll(query: Query, isFirst = false): Outcome[] {
     if (++reads > READS_AT_ONCE && bytes >= query.minBytes) break;
   }
   return outcomes;
+}
+
+/** The size of the response without remote reads; Infinity if it has too many partitions to plan at once. */
+function localBytes(query: Query): number {
+  const local = { ...query, isLocalOnly: true };
+  let [bytes, reads] = [0, 0];
+  for (const target of query.session.targets()) {
+    const outcome = planOne(local, target, Math.max(0, query.maxBytes - bytes), bytes === 0, false);
+    if (outcome.kind !== 'records' || outcome.plan.sizeInBytes === 0) continue;
+    if (++reads > READS_AT_ONCE) return Infinity;
+    bytes += outcome.plan.sizeInBytes;
+  }
+  return bytes;
 }
 
 function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: boolean, isFirst: boolean): Outcome {
@@ -241,10 +260,8 @@ function planRemote(
   if (tier === undefined || (follower !== undefined && !tier.servesFollower(replica.log, range.from)))
     return { kind: 'moved', target, replica };
   const upTo = replica.endFor(isolation);
-  if (isLocalOnly || range.maxBytes <= 0 || range.from >= upTo || !tier.acceptsReads) {
-    const plan = { kind: 'plan', sizeInBytes: 0, endOffset: range.from, truncations: 0, parts: [] } as const;
-    return { kind: 'records', target, replica, plan };
-  }
+  if (isLocalOnly || range.maxBytes <= 0 || range.from >= upTo || !tier.acceptsReads)
+    return withoutRecords(target, replica, range.from);
   // The response reserves the limit of each read, so that of a small segment is lowered.
   const neededBytes = Math.max(tier.segmentBytesAt(replica.log, range.from), Math.ceil(responseBytes / REMOTE_SHARES));
   return {
@@ -259,6 +276,11 @@ function planRemote(
       needsAborted: isolation === 'read committed',
     },
   };
+}
+
+function withoutRecords(target: FetchTarget, replica: Replica, endOffset: number): Outcome {
+  const plan = { kind: 'plan', sizeInBytes: 0, endOffset, truncations: 0, parts: [] } as const;
+  return { kind: 'records', target, replica, plan };
 }
 
 /** Followers need ClusterAction, consumers Read on the topic. An unknown id has no topic. */
