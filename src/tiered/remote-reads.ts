@@ -1,4 +1,4 @@
-import { countBefore, isError, nextTurn, sleep, Slots, within } from '../base/index.ts';
+import { countBefore, isError, nextTurn, sleep, Slots, within, type Timer } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../replication/index.ts';
 import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
@@ -19,9 +19,14 @@ type Aborted = RemoteRecords['aborted'][number];
 /** Clients repeat a failed Fetch at once. Without this delay, each repetition would be a request to the store. */
 const FAILURE_DELAY_MS = 200;
 
+/** Limits for the results that no request has collected yet. */
+const UNCLAIMED_BYTES = 32 * 2 ** 20;
+const UNCLAIMED_MS = 5000;
+
 const NO_GAP: Gap = [Infinity, Infinity];
 
 const noRecords = (from: number): RemoteRecords => ({ records: Buffer.alloc(0), endOffset: from, aborted: [] });
+const copyOf = (read: RemoteRecords): RemoteRecords => ({ ...read, records: Buffer.from(read.records) });
 
 /** Serves the records that only remote storage has (the reading part of Kafka's RemoteLogManager). */
 export class RemoteReads implements RemoteTier {
@@ -34,6 +39,9 @@ export class RemoteReads implements RemoteTier {
   readonly #searches: Slots;
   /** Reads in progress. A request that is repeated after its timeout waits for the same read. */
   readonly #pending = new Map<string, { readonly result: Promise<RemoteRecords | number>; waiters: number }>();
+  /** Results that arrived between two requests, oldest first. A new read would wait for a slot while its blocks are evicted. */
+  readonly #unclaimed = new Map<string, { readonly read: RemoteRecords; readonly expiry: Timer }>();
+  #unclaimedBytes = 0;
 
   constructor(context: TieredContext, finder: SegmentFinder) {
     this.#finder = finder;
@@ -56,27 +64,61 @@ export class RemoteReads implements RemoteTier {
   }
 
   async read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
-    const { metadata, networkClock, config } = this.#context;
+    const { metadata, networkClock, coverages } = this.#context;
     if (!metadata.isLoaded(log))
       return sleep(networkClock, FAILURE_DELAY_MS).then(() => ErrorCode.REPLICA_NOT_AVAILABLE);
     const { from, maxBytes, minOneBatch, needsAborted } = request;
     const upTo = Math.min(request.upTo, log.localStartOffset);
-    const key = [keyOf(log), from, upTo, maxBytes, minOneBatch, needsAborted].join();
+    const key = [keyOf(log), coverages.of(log).at(from)?.segment.id, from, upTo, maxBytes, needsAborted].join();
+    // `minOneBatch` changes with the order of a request's partitions, so it must not cause another read.
+    const read = this.#claim(key) ?? (await this.#join(key, log, { ...request, minOneBatch: true }));
+    if (typeof read === 'number') return read;
+    if (read.records.length > maxBytes && !minOneBatch) return noRecords(from);
+    this.#quota.add(read.records.length);
+    return read;
+  }
+
+  /** Waits for the read with this key, and starts it if necessary. */
+  async #join(key: string, log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
+    const { networkClock, config } = this.#context;
+    const { from } = request;
     let reading = this.#pending.get(key);
     if (reading === undefined) {
-      const result = this.#whenSettled(log, from, () => this.#read(log, request)).finally(() =>
-        this.#pending.delete(key),
-      );
+      const result = this.#whenSettled(log, from, () => this.#read(log, request))
+        .then((read) => {
+          if (reading?.waiters === 0 && typeof read !== 'number') this.#keep(key, read);
+          return read;
+        })
+        .finally(() => this.#pending.delete(key));
       reading = { result, waiters: 0 };
       this.#pending.set(key, reading);
     }
     reading.waiters++;
     const read = await within(networkClock, config().get('remote.fetch.max.wait.ms'), reading.result, noRecords(from));
     reading.waiters--;
-    if (typeof read === 'number') return read;
-    this.#quota.add(read.records.length);
     // The buffer is reused after it was sent, so only the last request gets the original.
-    return reading.waiters === 0 ? read : { ...read, records: Buffer.from(read.records) };
+    return typeof read === 'number' || reading.waiters === 0 ? read : copyOf(read);
+  }
+
+  #keep(key: string, read: RemoteRecords): void {
+    if (read.records.length > UNCLAIMED_BYTES) return;
+    const expiry = this.#context.networkClock.after(UNCLAIMED_MS, () => this.#claim(key));
+    // The original can be a small part of a large buffer.
+    this.#unclaimed.set(key, { read: copyOf(read), expiry });
+    this.#unclaimedBytes += read.records.length;
+    for (const oldest of this.#unclaimed.keys()) {
+      if (this.#unclaimedBytes <= UNCLAIMED_BYTES) break;
+      this.#claim(oldest);
+    }
+  }
+
+  #claim(key: string): RemoteRecords | undefined {
+    const kept = this.#unclaimed.get(key);
+    if (kept === undefined) return undefined;
+    this.#unclaimed.delete(key);
+    this.#unclaimedBytes -= kept.read.records.length;
+    kept.expiry.cancel();
+    return kept.read;
   }
 
   searchesStore(log: PartitionLog, timestampMs: number): boolean {
@@ -187,7 +229,7 @@ export class RemoteReads implements RemoteTier {
 
   async #read(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
     const { coverages, status, logger } = this.#context;
-    const { from, maxBytes, minOneBatch, needsAborted } = request;
+    const { from, maxBytes, needsAborted } = request;
     // Segments at the start are missing if another leader has deleted them. The log start offset follows soon.
     const isDeleted = (): boolean =>
       from < log.logStartOffset || from < (coverages.of(log).spans[0]?.from ?? log.localStartOffset);
@@ -210,8 +252,8 @@ export class RemoteReads implements RemoteTier {
       offset = to;
       if (found === undefined || (found.batches[0] as RecordBatch).baseOffset >= to) continue;
       const last = found.batches.findLast(({ lastOffset }) => lastOffset < Math.min(to, request.upTo));
-      const bytes = last === undefined ? 0 : last.at + last.sizeInBytes;
-      if (last === undefined || (bytes > maxBytes && !minOneBatch)) return noRecords(from);
+      if (last === undefined) return noRecords(from);
+      const bytes = last.at + last.sizeInBytes;
       const aborted = needsAborted ? await this.#aborted(log, span.from, last.nextOffset) : [];
       status.succeeded('fetch', log, bytes);
       // The search omits the aborted transactions of segments that were deleted during the read.

@@ -91,3 +91,27 @@ test('a remote and a local partition that could each fill the response share it'
   const request = { ...OF_BOTH, maxBytes: 150, topics: [TOPIC, 'other'].map((topic) => ({ topic, partitions })) };
   expect(valuesIn(await stage.wire.request(Fetch, 12, request))).toEqual(['a', 'tea']);
 });
+
+test('a late read keeps its room for some responses, although the client lists another partition first', async () => {
+  const stage = await tiered({ 'remote.fetch.max.wait.ms': '10' });
+  await addOther(stage, TIERED);
+  const asked = new Set<string>();
+  stage.store.fault = ({ key }) => (asked.add(key.slice(0, 5)), { delayMs: key.startsWith(TOPIC) ? 600_000 : 0 });
+  const request = { ...OF_BOTH, maxBytes: 60 };
+  const reversed = { ...request, topics: request.topics.toReversed() };
+  for (const each of [request, reversed, reversed]) await stage.wire.request(Fetch, 12, each);
+  expect(asked).not.toContain('other');
+  await until(async () => valuesIn(await stage.wire.request(Fetch, 12, reversed)).includes('tea'));
+});
+
+test('records that arrive between two fetches do not wait for a reader again', async () => {
+  const stage = await tiered({ 'remote.fetch.max.wait.ms': '1', 'remote.log.reader.threads': '1' });
+  await addOther(stage, TIERED);
+  const asked = new Set<string>();
+  stage.store.fault = ({ key }) => (asked.add(key.slice(0, 5)), { delayMs: key.startsWith(TOPIC) ? 200 : 600_000 });
+  const request = { ...OF_BOTH, maxBytes: 1000 };
+  expect(valuesIn(await stage.wire.request(Fetch, 12, request))).toEqual([]);
+  await until(() => asked.has('other'));
+  const reversed = { ...request, topics: request.topics.toReversed() };
+  expect(valuesIn(await stage.wire.request(Fetch, 12, reversed))).toEqual(['a']);
+});

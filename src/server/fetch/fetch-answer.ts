@@ -5,7 +5,9 @@ import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/message
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
 import { inRequestSlices } from '../request-slices.ts';
 import { FIRST_BY_TOPIC_ID, isExcluded, Planner, READS_AT_ONCE, type Outcome, type Query } from './fetch-planning.ts';
+import type { FetchTarget } from './fetch-session.ts';
 import { verifyIfRepeated } from './follower-fetch.ts';
+import { keepRoom } from './remote-room.ts';
 
 const FIRST_WITH_STORAGE_ERROR = 6;
 const FIRST_WITH_LEADER = 16;
@@ -89,17 +91,23 @@ async function answerInSlices(query: Query, isFirst: boolean): Promise<FetchAnsw
 
 /** Builds the response. In a fetch session, it leaves out unchanged partitions. */
 function response(
-  { session, services, context, follower }: Query,
+  { session, services, context, follower, isLocalOnly }: Query,
   outcomes: readonly Outcome[],
   partitions: readonly PartitionAnswer[],
 ): FetchAnswer {
   const responses: { topic: string; topicId: string; partitions: PartitionAnswer[] }[] = [];
   let leaders: CurrentLeaders | undefined;
   let remoteBytes: number | undefined;
+  let late: [FetchTarget, number][] | undefined;
   for (let i = 0; i < partitions.length; i++) {
-    const { target, kind } = outcomes[i] as Outcome;
+    const outcome = outcomes[i] as Outcome;
+    const { target, kind } = outcome;
     let partition = partitions[i] as PartitionAnswer;
-    if (kind === 'remote') remoteBytes = (remoteBytes ?? 0) + (partition.records?.length ?? 0);
+    if (kind === 'remote') {
+      const bytes = partition.records?.length ?? 0;
+      remoteBytes = (remoteBytes ?? 0) + bytes;
+      if (bytes === 0 && partition.errorCode === ErrorCode.NONE) (late ??= []).push([target, outcome.read.maxBytes]);
+    }
     if (context.version >= FIRST_WITH_LEADER && isOfStaleLeader(partition.errorCode)) {
       leaders ??= new CurrentLeaders(services.image(), context.connection.listener);
       partition = { ...partition, currentLeader: leaders.of(target.topic, target.topicId, target.partition) };
@@ -117,6 +125,7 @@ function response(
       last.partitions.push(partition);
     else responses.push({ topic: target.topic, topicId: target.topicId, partitions: [partition] });
   }
+  if (!isLocalOnly) keepRoom(context.connection, late);
   if (remoteBytes === 0) services.localPeriods.grant(context.connection);
   return {
     errorCode: ErrorCode.NONE,

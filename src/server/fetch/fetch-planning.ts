@@ -157,8 +157,14 @@ export class Planner {
       this.#left = Math.max(0, this.#left - sizeInBytes);
       this.#minOneBatch = false;
     } else if (outcome.kind === 'remote') {
-      this.#remoteRoom ??= new RemoteRoom(this.#query.maxBytes, localBytes(this.#query));
-      const maxBytes = this.#remoteRoom.take(outcome.read.maxBytes);
+      const { context, session } = this.#query;
+      this.#remoteRoom ??= new RemoteRoom(
+        context.connection,
+        session.targets(),
+        this.#query.maxBytes,
+        localBytes(this.#query),
+      );
+      const maxBytes = this.#remoteRoom.take(target, outcome.read.maxBytes);
       if (maxBytes === 0) return withoutRecords(target, outcome.replica, outcome.read.from);
       this.#left -= maxBytes;
       this.#minOneBatch = false;
