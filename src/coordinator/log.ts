@@ -15,10 +15,10 @@ export interface Log<Rec> {
    */
   append(records: readonly Rec[]): number;
   /**
-   * All records from the start to the end of the log, including uncommitted ones, in slices small enough to be replayed
-   * in one turn of the event loop. Leaves out unknown record types.
+   * All records from the start to the end of the log, including uncommitted ones. Leaves out unknown record types. The caller
+   * must await a promise before it continues.
    */
-  read(): Iterable<readonly LogEntry<Rec>[]> | AsyncIterable<readonly LogEntry<Rec>[]>;
+  read(): Iterable<LogEntry<Rec> | Promise<void>>;
   /** Calls `listener` with the committed offset each time it advances. Returns a function that removes the listener. */
   onCommitted(listener: (committedOffset: number) => void): () => void;
 }

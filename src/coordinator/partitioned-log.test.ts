@@ -74,7 +74,10 @@ const logOn = (partition: MemoryPartition, compressionType: CompressionType = 'n
 
 async function readAll(log: PartitionedLog<Entry>): Promise<LogEntry<Entry>[]> {
   const entries: LogEntry<Entry>[] = [];
-  for await (const slice of log.read()) entries.push(...slice);
+  for (const entry of log.read()) {
+    if ('then' in entry) await entry;
+    else entries.push(entry);
+  }
   return entries;
 }
 

@@ -74,8 +74,6 @@ export class AppendRefusedError extends Error {
   }
 }
 
-/** Records replayed between two turns of the event loop while loading. Several shards of each coordinator share a turn. */
-const SLICE_RECORDS = 200;
 /** Maximum decompressed size of a batch's records. */
 const MAX_BATCH_BYTES = 256 * 1024 * 1024;
 /** The size of a batch header, and the maximum size that lengths, deltas and header count add to a record. */
@@ -145,29 +143,24 @@ export class PartitionedLog<Rec> implements Log<Rec> {
   }
 
   /** Also loads the codec that `append` needs, because `append` is synchronous. */
-  async *read(): AsyncGenerator<readonly LogEntry<Rec>[]> {
-    await prepareCodec(this.#compressionType);
-    let slice: LogEntry<Rec>[] = [];
+  *read(): Generator<LogEntry<Rec> | Promise<void>> {
+    if (!isCompressionReady(this.#compressionType)) yield prepareCompression(this.#compressionType);
     for (const batch of this.#partition.log.loadingBatches(this.#partition.log.logStartOffset)) {
       if ('then' in batch) {
-        await batch;
+        yield batch;
         continue;
       }
-      await prepareCodec(batch.compressionType);
+      if (!isCompressionReady(batch.compressionType)) yield prepareCompression(batch.compressionType);
       const { producerId, producerEpoch, isControl } = batch;
       const origin = { producerId, producerEpoch, isControl };
       for (const { offset, key, value } of recordsOf(batch, { maxBytes: MAX_BATCH_BYTES })) {
         if (key === null) continue;
         const preparing = this.#serializer.prepare?.(key);
-        if (preparing !== undefined) await preparing;
+        if (preparing !== undefined) yield preparing;
         const record = this.#serializer.fromRecord(key, value, origin);
-        if (record !== undefined) slice.push({ at: { offset }, record });
-        if (slice.length < SLICE_RECORDS) continue;
-        yield slice;
-        slice = [];
+        if (record !== undefined) yield { at: { offset }, record };
       }
     }
-    if (slice.length > 0) yield slice;
   }
 
   onCommitted(listener: (committedOffset: number) => void): () => void {
@@ -210,10 +203,6 @@ export class PartitionedLog<Rec> implements Log<Rec> {
 export function batchBytes(written: readonly WrittenRecord[], compressionType: CompressionType): number {
   const records = written.map(({ key, value }) => ({ timestampMs: 0, key, value }));
   return buildBatch({ baseOffset: 0, records, compressionType }).length;
-}
-
-async function prepareCodec(type: CompressionType): Promise<void> {
-  if (!isCompressionReady(type)) await prepareCompression(type);
 }
 
 /** All records of a batch have the same producer, and a marker has its own batch. */

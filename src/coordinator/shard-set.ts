@@ -7,7 +7,7 @@ import { Shard, type Precondition } from './shard.ts';
 
 /** Delay before a failed shard is reloaded, ms, so that a failed disk does not cause constant reloads. */
 const RELOAD_MS = 1_000;
-/** Number of loading shards that replay a slice of their log in one turn. */
+/** Number of shards that begin to load in one turn. */
 const LOADS_PER_TURN = 4;
 
 /** A coordinator: its internal topic, state machine and record format. */

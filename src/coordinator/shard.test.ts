@@ -76,7 +76,7 @@ class MemoryLog implements Log<Payment> {
   refuses = false;
   /** Whether `append` loses a record. */
   loses = false;
-  sliceSize = 2;
+  onRead = (): void => {};
 
   endOffset(): number {
     return this.payments.length;
@@ -89,12 +89,11 @@ class MemoryLog implements Log<Payment> {
     this.payments.push(...(this.loses ? records.slice(1) : records));
     return this.payments.length;
   }
-  *read(): Generator<readonly LogEntry<Payment>[]> {
-    for (let from = 0; from < this.payments.length; from += this.sliceSize)
-      yield this.payments.slice(from, from + this.sliceSize).map((record, place) => ({
-        at: { offset: from + place },
-        record,
-      }));
+  *read(): Generator<LogEntry<Payment>> {
+    for (const [offset, record] of this.payments.entries()) {
+      this.onRead();
+      yield { at: { offset }, record };
+    }
   }
   onCommitted(listener: (committedOffset: number) => void): () => void {
     this.listeners.add(listener);
@@ -215,22 +214,27 @@ describe('a reply', () => {
 });
 
 describe('a loading shard', () => {
-  test('answers COORDINATOR_LOAD_IN_PROGRESS until it has read its log, a slice per turn', async () => {
+  test.each([
+    { records: 5, recordMs: 2 },
+    { records: 2_500, recordMs: 1 / 256 },
+  ])('answers COORDINATOR_LOAD_IN_PROGRESS while it reads $records records in slices of time', async (load) => {
     const log = new MemoryLog();
-    log.append([1, 2, 3, 4, 5].map((amount) => ({ amount })));
+    log.append(Array.from({ length: load.records }, () => ({ amount: 1 })));
     log.commit();
     const turns: (() => void)[] = [];
-    const { shard } = make(log, new SimulatedClock(0, (then) => turns.push(then)));
+    const clock = new SimulatedClock(0, (then) => turns.push(then));
+    log.onRead = () => clock.advance(load.recordMs);
+    const { shard } = make(log, clock);
     const loaded = shard.load();
     let slices = 0;
     while (!(await isSettled(loaded))) {
       await expect(shard.request({ type: 'balance' })).rejects.toThrow(CoordinatorLoadInProgressError);
       slices++;
-      turns.shift()?.();
+      for (const then of turns.splice(0)) then();
     }
     await loaded;
-    expect(slices).toBe(3);
-    expect(await shard.request({ type: 'balance' })).toBe(15);
+    expect(slices).toBe(2);
+    expect(await shard.request({ type: 'balance' })).toBe(load.records);
   });
 
   test('includes uncommitted records, and replies when they are committed', async () => {

@@ -2,12 +2,13 @@ import {
   asError,
   assert,
   atOnce,
-  nextTurn,
+  inSlices,
   resultInSlices,
   type Clock,
   type Logger,
   type Timer,
   type TurnLimit,
+  type WaitingWork,
   type Work,
 } from '../base/index.ts';
 import type { Log } from './log.ts';
@@ -135,10 +136,10 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   }
 
   /**
-   * Reads the log, one slice per turn of the event loop, and activates the shard. A new leader's log may end after the
+   * Reads the log in slices, and activates the shard. A new leader's log may end after the
    * high watermark: uncommitted records are replayed too, and replies wait until they are committed. Rejects if reading
    * or replaying fails, or with NotCoordinatorError if the shard is closed meanwhile.
-   * @param turns shared by shards that load at the same time
+   * @param turns limits the shards that begin to load in one turn
    */
   async load(turns?: TurnLimit): Promise<void> {
     assert(this.#state === 'loading' && this.#soft === undefined, 'a shard is loaded once');
@@ -146,17 +147,7 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
       if (turns !== undefined && this.#log.endOffset() > 0) await turns.pass();
       this.#checkNotClosed();
       this.#committed = this.#log.committedOffset();
-      let next = 0;
-      for await (const slice of this.#log.read()) {
-        this.#checkNotClosed();
-        for (const { at, record } of slice) {
-          assert(at.offset >= next, 'offsets rise while loading');
-          next = at.offset + 1;
-          this.#replay(record, at.offset);
-        }
-        await nextTurn(this.#clock);
-        await turns?.pass();
-      }
+      await inSlices(this.#clock, this.#replayingLog());
       this.#checkNotClosed();
     } catch (cause) {
       this.#state = 'closed';
@@ -169,6 +160,20 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#soft = this.#machine.soft(this.#reading(), this.#moment());
     this.#state = 'active';
     this.#step({ kind: 'tick' });
+  }
+
+  *#replayingLog(): WaitingWork {
+    let next = 0;
+    for (const entry of this.#log.read()) {
+      if ('then' in entry) yield entry;
+      else {
+        assert(entry.at.offset >= next, 'offsets rise while loading');
+        next = entry.at.offset + 1;
+        this.#replay(entry.record, entry.at.offset);
+        yield;
+      }
+      this.#checkNotClosed();
+    }
   }
 
   get isActive(): boolean {
