@@ -16,6 +16,8 @@ class TurnTime {
   readonly #clock: Clock;
   /** The time of the first slices in this turn. They can add up although none of their computations has to pause. */
   #firstMs = 0;
+  /** The end of the slice that the callers of `pauseIfDue` share in this turn. */
+  #sharedEndMs: number | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -27,6 +29,15 @@ class TurnTime {
 
   get firstSliceMs(): number {
     return this.#firstMs < SHARED_MS ? this.sliceMs : Math.min(this.sliceMs, NEGLIGIBLE_MS);
+  }
+
+  get isSharedSliceOver(): boolean {
+    const nowMs = this.#clock.elapsed();
+    if (this.#sharedEndMs === undefined) {
+      this.#sharedEndMs = nowMs + this.sliceMs;
+      this.#clock.endOfTurn(() => (this.#sharedEndMs = undefined));
+    }
+    return nowMs >= this.#sharedEndMs;
   }
 
   countFirstSlice(ms: number): void {
@@ -42,6 +53,14 @@ function turnTimeOf(clock: Clock): TurnTime {
   let time = turnTimes.get(clock);
   if (time === undefined) turnTimes.set(clock, (time = new TurnTime(clock)));
   return time;
+}
+
+/**
+ * For the loops of asynchronous functions: a promise to await when they have together used a slice of this turn. A pause after each
+ * step would make them slow on a busy broker, which has few turns.
+ */
+export function pauseIfDue(clock: Clock): Promise<void> | undefined {
+  return turnTimeOf(clock).isSharedSliceOver ? nextTurn(clock) : clock.interruption?.();
 }
 
 /** A computation that may be long. It yields wherever `inSlices` may end a slice. */

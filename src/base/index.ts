@@ -43,6 +43,7 @@ export {
   inSlices,
   mapInSlices,
   mapping,
+  pauseIfDue,
   resultInSlices,
   type WaitingWork,
   type Work,

@@ -1,5 +1,5 @@
 import type { LogState } from './log-state.ts';
-import { nextTurn, resultInSlices, Slots, type Clock, type WaitingWork } from '../base/index.ts';
+import { pauseIfDue, resultInSlices, Slots, type Clock, type WaitingWork } from '../base/index.ts';
 import { MAX_DECOMPRESSED_BYTES, openingRecords, visitingRecords, type RecordBatch } from '../wire/records/index.ts';
 import type { TimestampOffset } from './segments/log-types.ts';
 import { assertWholeEnd, endOfReadable, type ReadView } from './read-plan.ts';
@@ -8,7 +8,7 @@ import { HeaderScan } from './segments/segment-scan.ts';
 import type { Segment } from './segments/segment.ts';
 
 /** The time index has no entries for batches whose timestamps do not rise, so a search may pass a whole segment. */
-const HEADERS_PER_TURN = 512;
+const HEADERS_PER_STEP = 512;
 
 /** Limits the memory for decompressed records. Each broker has its own slots, because a test can pause it. */
 const BATCHES_AT_ONCE = 2;
@@ -37,7 +37,7 @@ export async function findTimestamp(log: LogState, timestampMs: number): Promise
     // An empty active segment may still wait for its file.
     if (view.writtenEnd === 0 && segment === view.segments.at(-1)) break;
     // Loading the indexes of many segments may block for long.
-    if (index > 0) await nextTurn(log.context.clock);
+    if (index > 0) await pauseIfDue(log.context.clock);
     const found = await findInSegment(log, view, index, timestampMs);
     if (found !== undefined) return found;
     if (isReplaced(log, segment)) return findTimestamp(log, timestampMs);
@@ -66,7 +66,7 @@ async function findInSegment(
     // A step also ends after a load, because `Trials` limits the loads of one preparation.
     const step = (): boolean => range.position === from && skipOlder(segment, timestampMs, range);
     if ((await prepared(log, view, segment, step)) !== false) break;
-    await nextTurn(clock);
+    await pauseIfDue(clock);
   }
   if (segment.isRemoved) return undefined;
   if (range.position === 0) await assertNoLossBefore(log, view, index);
@@ -103,10 +103,10 @@ function startOfSearch(segment: Segment, timestampMs: number, view: ReadView, en
   return segment.positionOf(offset, end);
 }
 
-/** Advances the range for one turn. Returns whether it is empty, or starts at a batch with a timestamp of at least `timestampMs`. */
+/** Advances the range by one step. Returns whether it is empty, or starts at a batch with a timestamp of at least `timestampMs`. */
 function skipOlder(segment: Segment, timestampMs: number, range: { position: number; readonly end: number }): boolean {
   const scan = new HeaderScan(segment.reader(), range.position, range.end);
-  for (let left = HEADERS_PER_TURN; left > 0 && scan.end < range.end; left--) {
+  for (let left = HEADERS_PER_STEP; left > 0 && scan.end < range.end; left--) {
     const header = scan.next();
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
     if (header !== undefined && header.maxTimestamp >= timestampMs) return true;
@@ -124,7 +124,7 @@ export async function findMaxTimestamp(log: LogState): Promise<TimestampOffset |
   // Starts with the active segment, which may get batches during the search that are not written yet.
   for (const segment of view.segments.toReversed()) {
     if (segment !== view.segments.at(-1)) {
-      await nextTurn(clock);
+      await pauseIfDue(clock);
       await prepared(log, view, segment, () => segment.largestTimestamp());
     }
     if (isReplaced(log, segment)) return findMaxTimestamp(log);

@@ -71,7 +71,8 @@ export class PageCache {
   /** Loads a whole file into the page cache. Rejects with FileError. */
   loadFile(path: string, isUrgent: boolean): Promise<void> {
     return this.readWithinLimit(async () => {
-      const file = await this.#fs.openLater(path, { isReadOnly: true });
+      // The caller has just looked the file up, so this does not wait for the disk.
+      const file = this.#fs.open(path, { isReadOnly: true });
       try {
         await file.readLater(unusedTarget(file.size()), 0);
       } finally {
