@@ -1,4 +1,4 @@
-import { nextTurn, type Clock, type Logger, type Timer } from '../base/index.ts';
+import { nextTurn, pauseIfDue, type Clock, type Logger, type Timer } from '../base/index.ts';
 import {
   distrustSegments,
   type EpochEnd,
@@ -16,6 +16,8 @@ import { WritePause } from './write-pause.ts';
 const ROUNDS_PER_PAUSE = 3;
 /** The time between two attempts to begin the copy, or to replace the log. */
 const RETRY_MS = 200;
+/** A busy partition has new records after each chunk, so the copy counts as caught up if it lacks only those of this time. */
+const MAX_LAG_MS = 100;
 
 /** A replica whose log can be replaced by a copy, whatever its role. */
 export interface MovableReplica {
@@ -110,15 +112,24 @@ export class ReplicaMove {
     await this.#replica.log.settled;
     await this.directory.checkpointLater();
     while (!this.#isStopped) {
-      const copied = await this.#copy();
-      if (this.#isStopped) break;
-      if (copied > 0) await this.#throttle(copied);
-      else if (!this.#isAssigned) await this.#reportDirectory();
+      if (!(await this.#catchUp()) || this.#isStopped) continue;
+      if (!this.#isAssigned) await this.#reportDirectory();
       else {
         await this.#tryToReplace();
         if (!this.#isStopped) await this.#sleep(RETRY_MS);
       }
     }
+  }
+
+  /** Copies the next chunk within the rate limit. Resolves to whether the copy has caught up. */
+  async #catchUp(): Promise<boolean> {
+    const { clock } = this.#options;
+    const startMs = clock.elapsed();
+    const endOffset = this.#replica.log.writtenEndOffset;
+    const copied = await this.#copy();
+    if (copied === 0 || this.#isStopped) return true;
+    await this.#throttle(copied);
+    return this.future.logEndOffset >= endOffset && clock.elapsed() - startMs <= MAX_LAG_MS;
   }
 
   async #reportDirectory(): Promise<void> {
@@ -141,11 +152,11 @@ export class ReplicaMove {
     if (plan.sizeInBytes === 0) return 0;
     const records = await this.#replica.log.readLater(plan);
     for (const { records: piece, follows } of piecesOf(records, () => this.future.logEndOffset)) {
-      if (follows !== undefined) await nextTurn(this.#options.clock);
+      if (follows !== undefined) await pauseIfDue(this.#options.clock);
       // The plan may have restarted the copy. A second restart would run those syncs on the event loop.
       await this.future.settled;
       // Otherwise a target that is slower than the source would collect a whole segment in memory.
-      await this.future.untilInFile();
+      await (follows === undefined ? this.future.untilInFile() : this.future.replicaPreparationFor(piece));
       if (this.#isStopped || this.#validEndOffset !== undefined) break;
       if (follows !== undefined && follows !== this.future.logEndOffset) break;
       try {

@@ -60,7 +60,7 @@ function appendAsReplica(
   if (split.kind === 'invalid') return refused(log, 'batch', split.errorCode, split.message);
   const baseOffset = split.batches[0]?.baseOffset ?? log.logEndOffset;
   for (const batch of split.batches) {
-    if (mayStop === true && log.writer.wouldBlock && mustRoll(log, batch, batch.lastOffset)) break;
+    if (mayStop === true && wouldRollBlock(log, batch)) break;
     rollIfDue(log, batch, batch.lastOffset);
     addBatch(log, batch, batch.partitionLeaderEpoch);
   }
@@ -181,6 +181,16 @@ export function rollPreparation(log: LogState, records: Buffer): Promise<void> |
   const batch = writer.isBehind ? batchAt(records) : undefined;
   return batch !== undefined && mustRoll(log, batch, log.logEndOffset) ? writer.untilInFile() : undefined;
 }
+
+/** Implements `PartitionLog.replicaPreparationFor`. */
+export function replicaRollPreparation(log: LogState, records: Buffer): Promise<void> | undefined {
+  const batch = batchAt(records);
+  return batch !== undefined && wouldRollBlock(log, batch) ? log.writer.untilInFile() : undefined;
+}
+
+/** A roll writes the queued batches on the event loop. */
+const wouldRollBlock = (log: LogState, batch: RecordBatch): boolean =>
+  log.writer.wouldBlock && mustRoll(log, batch, batch.lastOffset);
 
 async function prepareRoll(log: LogState, records: Buffer): Promise<void> {
   const { segments, writer, context } = log;

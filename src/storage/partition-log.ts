@@ -4,7 +4,7 @@ import { type DiskSteps, type Syncable, type WaitingWork, type Work } from '../b
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import { append, roll, rollPreparation, rulesFor } from './appending.ts';
+import { append, roll, replicaRollPreparation, rollPreparation, rulesFor } from './appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { deleteOldSegments, preparingRetention, raiseLogStart } from './deleting.ts';
 import { LogState } from './log-state.ts';
@@ -209,6 +209,11 @@ export class PartitionLog {
     const state = this.#state;
     const validating = preparationFor(records, rulesFor(state, true), state.context.clock);
     return validating?.then(() => rollPreparation(state, records)) ?? rollPreparation(state, records);
+  }
+
+  /** A promise to await so that an `append` with `mayStop` does not stop before the first batch; undefined in nearly all cases. */
+  replicaPreparationFor(records: Buffer): Promise<void> | undefined {
+    return replicaRollPreparation(this.#state, records);
   }
 
   /** Resolves when all appended batches are in the file, even if they still wait for a sync; undefined if they are. */

@@ -161,7 +161,7 @@ describe('a response with thousands of batches', () => {
   const BATCHES = 2_200;
 
   /** Returns after the first of them are appended. */
-  async function received(epochOf = (_offset: number): number => 0) {
+  async function received({ epochOf = (_offset: number): number => 0, pieceMs = 5 } = {}) {
     const fixture = new FetcherFixture();
     const [follower, next] = [fixture.follower(0), fixture.follower(1)];
     for (const each of [follower, next]) fixture.fetcher.add(each);
@@ -173,6 +173,11 @@ describe('a response with thousands of batches', () => {
         records: [{ timestampMs: 1_000_000, key: null, value: null }],
       }),
     );
+    const append = follower.append.bind(follower);
+    follower.append = (fetched) => {
+      fixture.clock.advance(pieceMs);
+      return append(fetched);
+    };
     await fixture.answer({ records: Buffer.concat(batches), highWatermark: BATCHES }, { records: RECORDS });
     return { fixture, follower, next, firstEnd: follower.log.logEndOffset };
   }
@@ -185,8 +190,12 @@ describe('a response with thousands of batches', () => {
     expect([follower.log.highWatermark, fixture.requests.length]).toEqual([BATCHES, 2]);
   });
 
+  test('is appended in one turn if that is quick', async () => {
+    expect((await received({ pieceMs: 0 })).firstEnd).toBe(BATCHES);
+  });
+
   test('leaves no gap if an append stops early', async () => {
-    const { fixture, follower } = await received((offset) => (offset === 7 ? 99 : 0));
+    const { fixture, follower } = await received({ epochOf: (offset) => (offset === 7 ? 99 : 0) });
     await fixture.settle();
     expect(follower.log.logEndOffset).toBe(7);
   });

@@ -370,8 +370,9 @@ export class ReplicaFetcher {
     throttle.record(topic, partition, records.length);
     for (const { records: piece, follows } of piecesOf(records, () => follower.log.logEndOffset)) {
       if (follows !== undefined) {
-        // A roll would write the queued batches on the event loop.
-        yield follower.log.untilInFile();
+        yield;
+        const preparation = follower.log.replicaPreparationFor(piece);
+        if (preparation !== undefined) yield preparation;
         // If the follower has changed, a later request fetches the rest.
         if (this.#isClosed || !this.#session.has(follower) || !follower.isAt({ ...position, fetchOffset: follows }))
           return;

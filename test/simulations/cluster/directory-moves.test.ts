@@ -85,6 +85,20 @@ test('a follower can get its first batch after a crash at each sync of a move', 
     });
 });
 
+test('a move ends although its partition gets new records during each read', () =>
+  simulate({ seed: 1 }, async (cluster) => {
+    const [client, [broker]] = [new SimulatedClient(cluster), cluster.brokers];
+    await client.createTopic([[1]]);
+    await client.produce(0, 'first');
+    broker.fs.slowRead = () => cluster.time.sleep(40);
+    await client.send(1, AlterReplicaLogDirs, moveTo('/b'));
+    let records = 1;
+    for (; countMoves(cluster) === 0 && records < 1_000; records++)
+      expect(await client.produce(0, 'next')).toMatchObject({ errorCode: 0, baseOffset: records });
+    expect(countMoves(cluster)).toBe(1);
+    expect(await client.read(1, 0, 0)).toHaveLength(records);
+  }));
+
 test('a log that starts within a batch moves without a sync on the event loop', () =>
   simulate({ seed: 1, hasSlowDisks: true }, async (cluster) => {
     const client = new SimulatedClient(cluster);
