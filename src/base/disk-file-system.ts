@@ -214,7 +214,7 @@ const identityOf = ({ dev, ino }: fs.BigIntStats): string => `${dev}:${ino}`;
 const openLater = (path: string, flags: number): Promise<number> =>
   attemptLater<number>('open', path, (done) => fs.open(path, flags, 0o644, done));
 
-const removals = new Removals();
+const removals = new Removals(systemClock);
 
 /** Node's recursive mkdir never returns if a parent refuses new directories, as /proc does. */
 function makeDirectories(path: string): void {

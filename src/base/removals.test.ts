@@ -21,13 +21,22 @@ function fill(folder: string, count = FILES): string[] {
 
 const removeEach = (paths: readonly string[]): Promise<void>[] => paths.map((path) => diskFileSystem.removeLater(path));
 
-test.each(['files', 'folder'])(
-  'a busy event loop removes the %s in fewer turns than there are files',
-  async (what) => {
-    const folder = join(root, 'log');
-    const paths = fill(folder);
-    const removing = Promise.all(removeEach(what === 'files' ? paths : [folder]));
-    const left = (): number => readdirSync(what === 'files' ? folder : root).length;
+const folders = (count: number): string[] =>
+  Array.from({ length: count }, (_, index) => {
+    const folder = join(root, `log-${index}`);
+    fill(folder, FILES / count);
+    return folder;
+  });
+
+test.each([
+  ['files', (): string[] => fill(root)],
+  ['a large folder', (): string[] => folders(1)],
+  ['small folders', (): string[] => folders(30)],
+])(
+  'a busy event loop removes %s in fewer turns than there are files',
+  async (_, create) => {
+    const removing = Promise.all(removeEach(create()));
+    const left = (): number => readdirSync(root).length;
     for (let turns = 0; turns < FILES / 2 && left() > 0; turns++) {
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, TURN_MS);
       await turn();

@@ -1,5 +1,6 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
+import type { Clock } from './clock.ts';
 import { nodeThreads } from './lazy-modules.ts';
 
 /**
@@ -7,6 +8,8 @@ import { nodeThreads } from './lazy-modules.ts';
  * faster than that.
  */
 const PATHS_FOR_THREAD = 500;
+/** Fewer paths get it after this time in the queue, because each can be a folder, ms. */
+const WAIT_FOR_THREAD_MS = 1_000;
 
 /** A text, because the bundles have no file for it. */
 const PROGRAM = `
@@ -15,6 +18,7 @@ for (const path of require('node:worker_threads').workerData) rmSync(path, { for
 
 interface Removal {
   readonly path: string;
+  readonly queuedMs: number;
   readonly done: () => void;
   readonly failed: (cause: unknown) => void;
 }
@@ -22,21 +26,29 @@ interface Removal {
 /** Removes one file at a time: freeing 1 GB takes a fraction of a second, and reads and syncs need threads of the same pool. */
 export class Removals {
   readonly #queued: Removal[] = [];
+  readonly #clock: Pick<Clock, 'elapsed'>;
   #isRunning = false;
+
+  constructor(clock: Pick<Clock, 'elapsed'>) {
+    this.#clock = clock;
+  }
 
   /** Removes a file or a directory with its content, if it exists. Rejects with Node's error. */
   remove(path: string): Promise<void> {
     return new Promise((done, failed) => {
-      this.#queued.push({ path, done, failed });
+      this.#queued.push({ path, queuedMs: this.#clock.elapsed(), done, failed });
       if (!this.#isRunning) void this.#run();
     });
   }
 
   async #run(): Promise<void> {
     this.#isRunning = true;
-    while (this.#queued.length > 0) {
-      const removals = this.#queued.splice(0, this.#queued.length < PATHS_FOR_THREAD ? 1 : Infinity);
-      if (await removeIfMany(removals.map(({ path }) => path))) for (const { done } of removals) done();
+    for (let first = this.#queued[0]; first !== undefined; first = this.#queued[0]) {
+      const isLate = this.#queued.length > 1 && this.#clock.elapsed() - first.queuedMs >= WAIT_FOR_THREAD_MS;
+      const needsThread = isLate || this.#queued.length >= PATHS_FOR_THREAD;
+      const removals = this.#queued.splice(0, needsThread ? Infinity : 1);
+      if (needsThread && (await removeInThread(removals.map(({ path }) => path))))
+        for (const { done } of removals) done();
       else for (const { path, done, failed } of removals) await removeInPool(path).then(done, failed);
     }
     this.#isRunning = false;
@@ -50,15 +62,15 @@ async function removeInPool(path: string): Promise<void> {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return;
     if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
       const paths = (await fs.promises.readdir(path)).map((name) => join(path, name));
-      if (!(await removeIfMany(paths))) for (const each of paths) await removeInPool(each);
+      if (paths.length < PATHS_FOR_THREAD || !(await removeInThread(paths)))
+        for (const each of paths) await removeInPool(each);
     }
     await fs.promises.rm(path, { force: true, recursive: true });
   }
 }
 
-/** Resolves to false for few paths, after an error, or if no thread can run, as under Node's permission model. */
-async function removeIfMany(paths: readonly string[]): Promise<boolean> {
-  if (paths.length < PATHS_FOR_THREAD) return false;
+/** Resolves to false after an error, or if no thread can run, as under Node's permission model. */
+function removeInThread(paths: readonly string[]): Promise<boolean> {
   return new Promise<boolean>((resolve, reject) => {
     // The flags and preloaded modules of a test runner must not apply.
     const worker = new (nodeThreads().Worker)(PROGRAM, { eval: true, workerData: paths, execArgv: [], env: {} });
