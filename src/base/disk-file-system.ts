@@ -39,6 +39,10 @@ const MAX_BUFFERS = 1024;
 
 const writeback = new Writeback(systemClock);
 
+/** The next read may follow only after this time, because its thread can wait for a processor, ms. */
+const READ_INTERVAL_MS = 20;
+let lastReadLaterMs = -Infinity;
+
 /** Number of asynchronous writes in progress by file, see `DiskFile.#identity`. */
 const writing = new Map<string, number>();
 
@@ -139,6 +143,7 @@ class DiskFile implements File {
       if (step === 0) break;
       filled += step;
     }
+    lastReadLaterMs = systemClock.elapsed();
     return filled;
   }
 
@@ -271,6 +276,7 @@ function infoOf(stat: fs.Stats | undefined): FileInfo | undefined {
 export const diskFileSystem: FileSystem = {
   isWritingBack: () => writeback.isActive(),
   isBusy: () => writeback.isRecent(),
+  isReadingLater: () => systemClock.elapsed() - lastReadLaterMs < READ_INTERVAL_MS,
   open: (path, options) =>
     new DiskFile(
       path,

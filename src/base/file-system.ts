@@ -88,6 +88,8 @@ export interface FileSystem {
   isWritingBack(): boolean | undefined;
   /** Whether a read from the disk may have to wait for writeback, or for the flush after it. */
   isBusy?(): boolean;
+  /** Whether a `readLater` has just ended. Its caller probably continues with another one. */
+  isReadingLater?(): boolean;
   /** Whether a write would wait now. Only a simulated disk knows this in advance. */
   isKnownSlow?(): boolean;
   /** Opens a file for reading and writing; `isReadOnly` needs no right to write. Without `create`, a missing file is ENOENT. */

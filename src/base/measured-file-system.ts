@@ -19,6 +19,7 @@ export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSy
   return {
     isWritingBack: () => fs.isWritingBack(),
     isBusy: () => fs.isBusy?.() === true,
+    isReadingLater: () => fs.isReadingLater?.() === true,
     isKnownSlow: () => fs.isKnownSlow?.() === true,
     open: (path, options) => new MeasuredFile(fs.open(path, options), clock, figures),
     openLater: async (path, options) => new MeasuredFile(await fs.openLater(path, options), clock, figures),

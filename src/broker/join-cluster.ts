@@ -48,7 +48,7 @@ export async function joinCluster(
   const { directories } = storage;
   restoreTopicIds(fs, directories, nodeId);
   void candidate?.failed.then(storage.metadataFailed);
-  const listeners = await openListeners(context, plans, security.listeners, controls?.keptPorts);
+  const listeners = await openListeners(context, plans, security.listeners, fs, controls?.keptPorts);
   const { listening, openPorts, endpoints } = listeners;
   const opened = await openCluster({
     ...forCluster,

@@ -1,4 +1,4 @@
-import { type KeptPorts } from '../base/index.ts';
+import type { FileSystem, KeptPorts } from '../base/index.ts';
 import type { Endpoint } from '../metadata/index.ts';
 import { BufferPool, Listeners, type ListenerSecurity } from '../server/index.ts';
 import type { BrokerContext } from './context.ts';
@@ -32,6 +32,7 @@ export async function openListeners(
   { staticConfig, current, networkClock, levels, cleanups }: BrokerContext,
   plans: readonly ListenerPlan[],
   security: ReadonlyMap<string, ListenerSecurity>,
+  fs: FileSystem,
   keptPorts: KeptPorts | undefined,
 ): Promise<OpenedListeners> {
   const pool = new BufferPool(MAX_SPARE_BYTES, networkClock);
@@ -41,6 +42,7 @@ export async function openListeners(
     maxQueuedBytes: staticConfig.get('queued.max.request.bytes'),
     accept: () => current.acceptLimits,
     keptPorts,
+    needsShortTurns: () => fs.isReadingLater?.() === true,
     clock: networkClock,
     logger: levels.logger(LOGGERS.network),
   });

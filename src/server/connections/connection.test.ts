@@ -14,14 +14,14 @@ import { RequestMemory } from './request-memory.ts';
 const soon = (): Promise<void> => new Promise((done) => setImmediate(done));
 
 /** The objects that all connections of a broker share. `endTurn` ends a turn of the event loop. */
-function shared() {
+function shared({ needsShortTurns = false } = {}) {
   const waiting: (() => void)[] = [];
   const clock = new SimulatedClock(undefined, (then) => waiting.push(then));
   const endTurn = async (): Promise<void> => {
     for (const then of waiting.splice(0)) then();
     await soon();
   };
-  return { clock, endTurn, memory: new RequestMemory(-1, clock), loopTurn: new LoopTurn(clock) };
+  return { clock, endTurn, memory: new RequestMemory(-1, clock), loopTurn: new LoopTurn(clock, () => needsShortTurns) };
 }
 
 /** A connection on which each request takes `requestMs`. */
@@ -113,6 +113,16 @@ describe('many connections', () => {
     expect(begun()).toEqual([1, 1, 1, 0]);
     await among.endTurn();
     expect(begun()).toEqual([1, 1, 1, 1]);
+  });
+
+  test('have 1 ms while the thread pool reads files, and get the turns in order', async () => {
+    const among = shared({ needsShortTurns: true });
+    const all = [1, 2, 3].map(() => connected({ requestMs: 1, among }));
+    const begun = (): number[] => all.map((each) => each.begun());
+    for (const each of all) await each.receive(frames(10));
+    expect(begun()).toEqual([1, 0, 0]);
+    for (let turn = 0; turn < 6; turn++) await among.endTurn();
+    expect(begun()).toEqual([3, 2, 2]);
   });
 });
 

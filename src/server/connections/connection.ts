@@ -236,11 +236,11 @@ export class Connection {
     return this.#loopTurn.isOver(nowMs) || nowMs - this.#turnStartMs >= TURN_MS;
   }
 
-  /** Whether this connection must wait. It continues in the next turn of the event loop. */
+  /** Whether this connection must wait. It continues in a later turn of the event loop. */
   #yields(): boolean {
     if (this.#yielding || !this.#isTurnOver) return this.#yielding;
     this.#yielding = true;
-    this.#clock.endOfTurn(() => {
+    this.#loopTurn.later(() => {
       this.#yielding = false;
       this.#turnStartMs = this.#clock.elapsed();
       this.#pump();
@@ -421,10 +421,10 @@ export class Connection {
     next();
   }
 
-  /** Continues now, or in the next turn if this connection has used up its time. */
+  /** Continues now, or in a later turn if this connection has used up its time. */
   #continueInTurn(continuation: () => void): void {
     if (!this.#isTurnOver) return continuation();
-    this.#clock.endOfTurn(() => {
+    this.#loopTurn.later(() => {
       this.#turnStartMs = this.#clock.elapsed();
       continuation();
     });

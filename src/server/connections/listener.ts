@@ -78,6 +78,8 @@ export class Listeners {
     readonly pool: BufferPool;
     /** Ports that stay open when this broker closes. By default, there are none. */
     readonly keptPorts?: KeptPorts | undefined;
+    /** See `LoopTurn`. */
+    readonly needsShortTurns?: () => boolean;
   }) {
     this.#limits = options.limits;
     this.#accept = options.accept;
@@ -86,7 +88,7 @@ export class Listeners {
     this.#pool = options.pool;
     this.#keptPorts = options.keptPorts;
     this.#memory = new RequestMemory(options.maxQueuedBytes, options.clock);
-    this.#loopTurn = new LoopTurn(options.clock);
+    this.#loopTurn = new LoopTurn(options.clock, options.needsShortTurns);
     this.#admission = new Admission({
       limits: options.accept,
       clock: options.clock,
