@@ -9,6 +9,7 @@ import { backlog } from './backlog.ts';
 import { bulkRequests } from './bulk-requests.ts';
 import { monitoring } from './monitoring.ts';
 import { registryRequests } from './registry.ts';
+import { saturated } from './saturated.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
 import { wideRequests } from './wide-requests.ts';
@@ -28,6 +29,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   bulk: bulkRequests,
   monitoring,
   backlog,
+  saturated,
 };
 
 const { values: options } = parseArgs({
