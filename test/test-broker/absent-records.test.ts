@@ -90,6 +90,53 @@ test('a test passes if it ends an earlier transaction, or if that hides only unc
   expect(() => started.checkReads()).not.toThrow();
 });
 
+/** Partition 1 of orders has tea, and an earlier transaction hides the cola of partition 0. */
+async function withHiddenCola(): Promise<TestBroker> {
+  const started = await broker({ logger: new RecordingLogger(), topics: [{ name: 'orders', partitions: 2 }] });
+  const open = await (await new Clients(started).producer({ transactionalId: 'till' })).transaction();
+  await open.send({ topic: 'orders', messages: [{ value: 'milk', partition: 0 }] });
+  await started.clear();
+  await started.produce('orders', 'cola', { value: 'tea', partition: 1 });
+  return started;
+}
+
+test('hidden records fail each read that must see all records, also if it finds others', async () => {
+  const started = await withHiddenCola();
+  for (const read of [
+    () => started.records('orders'),
+    () => started.waitForRecords('orders', ['tea'], { exact: true }),
+    () => started.waitForRecords('orders', {}, { during: 1 }),
+    () => started.waitForRecords('orders', {}, { count: 0, exact: false }),
+  ]) {
+    expect(await read()).toMatchObject([{ value: 'tea' }]);
+    await started.waitForRecords('orders', 'tea');
+    expect(() => started.checkReads()).toThrow('could not see all records');
+  }
+  await started.waitForRecords('orders', 'tea');
+  await started.waitForRecords('orders', ['tea']);
+  expect(() => started.checkReads()).not.toThrow();
+});
+
+test.each<[string, boolean, (started: TestBroker) => Promise<unknown>]>([
+  ['a timeout', false, (started) => started.clock.advance('2 min')],
+  [
+    'a timeout and another read',
+    true,
+    (started) => started.clock.advance('2 min').then(() => started.records('orders')),
+  ],
+  [
+    'the start of the next producer',
+    true,
+    async (started) => (await new Clients(started).producer({ transactionalId: 'till' })).transaction(),
+  ],
+])('after %s, a read of hidden records is excused: %s', async (_, isExcused, end) => {
+  const started = await withHiddenCola();
+  await expectNot(started).toHaveRecord('orders', 'cola');
+  await end(started);
+  const [{ status }] = await Promise.allSettled([(async () => started.checkReads())()]);
+  expect(status).toBe(isExcused ? 'fulfilled' : 'rejected');
+});
+
 /** A broker whose application has written a record. */
 async function afterOrder(topic = 'orders', logger = new RecordingLogger()): Promise<TestBroker> {
   const started = await broker({ logger, topics: [topic] });

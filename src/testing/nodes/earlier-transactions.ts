@@ -3,8 +3,11 @@ import type { PartitionLog } from '../../storage/index.ts';
 import type { LogEnd } from './logs.ts';
 import type { Nodes } from './nodes.ts';
 
-const isOpenBefore = (log: PartitionLog, offset: number): boolean =>
-  log.producers.some(({ currentTransactionFirstOffset: first }) => first >= 0 && first < offset);
+/** The producers whose open transactions began before `offset`. */
+const producersOpenBefore = (log: PartitionLog, offset: number): number[] =>
+  log.producers.flatMap(({ producerId, currentTransactionFirstOffset: first }) =>
+    first >= 0 && first < offset ? [producerId] : [],
+  );
 
 /** Whether a batch from `offset` on would be readable without the open transactions. */
 function hasFinalBatch(log: PartitionLog, offset: number): boolean {
@@ -22,8 +25,8 @@ function hasFinalBatch(log: PartitionLog, offset: number): boolean {
 
 export interface HiddenRecords {
   readonly text: string;
-  /** Whether one of the transactions is still open. */
-  readonly holds: () => boolean;
+  /** Those of the transactions that hide the records. */
+  readonly producerIds: readonly number[];
 }
 
 /** The transactions that a `clear` or a snapshot leaves open. They hide the records of the next test, which may expect none. */
@@ -44,14 +47,15 @@ export class EarlierTransactions {
 
   /** Undefined unless one of them hides records that were written to the topic since. */
   hiddenIn(topic: string): HiddenRecords | undefined {
-    const blocked = this.#ends.filter(
-      (end) => end.topic === topic && this.#blockedLogs(end).some((log) => hasFinalBatch(log, end.offset)),
-    );
+    const blocked = this.#ends
+      .filter((end) => end.topic === topic)
+      .map((end) => ({ ...end, producerIds: this.#hidingProducers(end) }))
+      .filter(({ producerIds }) => producerIds.length > 0);
     if (blocked.length === 0) return undefined;
     const names = blocked.map(partitionName).join(', ');
     return {
       text: `a transaction from before this test is still open, and hides later records of ${names}: commit or abort it first`,
-      holds: () => blocked.some((end) => this.#blockedLogs(end).length > 0),
+      producerIds: blocked.flatMap(({ producerIds }) => producerIds),
     };
   }
 
@@ -62,12 +66,12 @@ export class EarlierTransactions {
     return isFirst;
   }
 
-  #blockedLogs({ topic, topicId, partition, offset }: LogEnd): PartitionLog[] {
+  #hidingProducers({ topic, topicId, partition, offset }: LogEnd): number[] {
     return this.#nodes.brokerNodes.flatMap(({ broker, state }) => {
       const leader = state === 'running' ? broker?.replicas.leader(topic, partition) : undefined;
-      return typeof leader === 'object' && leader.log.topicId === topicId && isOpenBefore(leader.log, offset)
-        ? [leader.log]
-        : [];
+      if (typeof leader !== 'object' || leader.log.topicId !== topicId) return [];
+      const producerIds = producersOpenBefore(leader.log, offset);
+      return producerIds.length > 0 && hasFinalBatch(leader.log, offset) ? producerIds : [];
     });
   }
 }

@@ -39,14 +39,17 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
   const [{ emptyReads }, { logger }] = [traffic, target.settings];
   const readerOf = (topic: string): TopicReader =>
     new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
-  /** A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to. */
-  const noteRead = (topic: string, isSameTest: boolean, isEmpty: boolean): void => {
+  /**
+   * A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to.
+   * @param needsAll whether further records could change the verdict of the test
+   */
+  const noteRead = (topic: string, isSameTest: boolean, needsAll: boolean): void => {
     if (!isSameTest) return void emptyReads.checkName(topic);
     emptyReads.noteRead(topic);
     const hidden = earlierTransactions.hiddenIn(topic);
-    if (hidden === undefined) return;
+    if (hidden === undefined) return emptyReads.noteVisible(topic);
     if (earlierTransactions.takeWarning(topic)) warn(logger, hidden.text);
-    if (isEmpty) emptyReads.noteHidden(topic, hidden.text, hidden.holds);
+    if (needsAll) emptyReads.noteHidden(topic, hidden);
   };
   return {
     async produce(topic, ...records) {
@@ -60,7 +63,7 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
     async records(topic) {
       const isSameTest = activity.currentTest();
       const records = await decodeRecords(target, await readerOf(topic).next(target));
-      noteRead(topic, isSameTest(), records.length === 0);
+      noteRead(topic, isSameTest(), true);
       return mapInSlices(systemClock, records, received);
     },
     checkReads: emptyReads.check,
@@ -96,7 +99,11 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
         });
         if (watchMs > 0) await activity.watch(check, watchMs, subject);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
-        noteRead(topic, isSameTest(), found.length === 0);
+        noteRead(
+          topic,
+          isSameTest(),
+          found.length === 0 || options.count === 0 || options.exact === true || watchMs > 0,
+        );
         const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
         if (isSameTest())

@@ -1,13 +1,16 @@
 import type { Logger } from '../../base/index.ts';
 import { topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import { EndTxn, InitProducerId, WriteTxnMarkers } from '../../wire/messages/index.ts';
 import { partitionsIn } from '../faults/partitions.ts';
 import { warn } from '../input/warnings.ts';
+import type { HiddenRecords } from '../nodes/earlier-transactions.ts';
 import { nameDoubt, type NameDoubt } from '../records/wrong-topic.ts';
 import type { Exchange } from './exchange.ts';
 import { uncheckedReads } from './unchecked-reads.ts';
 
-/** Clients can ask for any number of topics. */
+/** Clients can name any number of topics and producers. */
 const MAX_NAMED = 100_000;
 /** Each is compared with all topics. */
 const MAX_MISSING = 1_000;
@@ -24,10 +27,12 @@ export class EmptyReads {
   /** Since the last clear or restore: the topics that clients have written, and those that clients or the test have read. */
   readonly #written = new Set<string>();
   readonly #read = new Set<string>();
+  /** Since the last clear or restore: the producers whose transactions a client has ended. A timeout does not count. */
+  readonly #endedProducers = new Set<number>();
   /** Each error has the stack of its read. */
   readonly #missing = new Map<string, Error>();
   readonly #byMatch = new Map<string, Error>();
-  readonly #hidden = new Map<string, { readonly error: Error; readonly holds: () => boolean }>();
+  readonly #hidden = new Map<string, HiddenRecords & { readonly error: Error }>();
   /** The missing topics whose reads have overlooked records before a clear or restore. */
   readonly #overlooking = new Map<string, Error>();
   /** The first read of an earlier test whose match had another encoding, or whose records were hidden. */
@@ -45,6 +50,11 @@ export class EmptyReads {
     else if (name === 'Produce') this.#addTopics(exchange, this.#written);
     else if (name === 'Fetch' || name === 'ShareFetch') this.#addTopics(exchange, this.#read);
     else if (name === 'Metadata' || name === 'CreateTopics') this.#addTopics(exchange, this.#known);
+  }
+
+  answered(exchange: Exchange, reply: unknown): void {
+    for (const id of endedProducers(exchange, reply))
+      if (this.#endedProducers.size < MAX_NAMED) this.#endedProducers.add(id);
   }
 
   /** The reason to doubt that the test means this topic. */
@@ -92,13 +102,16 @@ export class EmptyReads {
     this.#checks = uncheckedReads().add(this.check);
   }
 
-  /** @param holds whether the records are still hidden. A test that ends the transaction has meant to hide them. */
-  noteHidden(topic: string, reason: string, holds: () => boolean): void {
-    this.#hidden.set(topic, {
-      error: new Error(`a read of ${topic} could not see all records, because ${reason}`),
-      holds,
-    });
+  /** Call it after a read whose result may lack these records. A test that ends their transactions has meant to hide them. */
+  noteHidden(topic: string, hidden: HiddenRecords): void {
+    const error = new Error(`a read of ${topic} could not see all records, because ${hidden.text}`);
+    this.#hidden.set(topic, { ...hidden, error });
     this.#checks = uncheckedReads().add(this.check);
+  }
+
+  /** Call it after a read from which nothing was hidden. A right test can repeat a read until a transaction has timed out. */
+  noteVisible(topic: string): void {
+    this.#hidden.delete(topic);
   }
 
   /** Call it before records and topics disappear, because the reads of the next test excuse nothing. */
@@ -106,6 +119,7 @@ export class EmptyReads {
     this.#judge();
     this.#written.clear();
     this.#read.clear();
+    this.#endedProducers.clear();
   }
 
   /** Returns the first doubt that still holds, and forgets all. */
@@ -140,7 +154,10 @@ export class EmptyReads {
       this.#overlooking.set(topic, Object.assign(error, { message, stack }));
     }
     this.#missing.clear();
-    this.#mismatch ??= [...this.#byMatch.values()][0] ?? [...this.#hidden.values()].find(({ holds }) => holds())?.error;
+    const hidden = [...this.#hidden.values()].find(({ producerIds }) =>
+      producerIds.some((id) => !this.#endedProducers.has(id)),
+    );
+    this.#mismatch ??= [...this.#byMatch.values()][0] ?? hidden?.error;
     this.#hidden.clear();
     this.#byMatch.clear();
   }
@@ -153,4 +170,14 @@ export class EmptyReads {
     if (topics.size >= MAX_NAMED) return;
     for (const { topic } of partitionsIn(body, (id) => this.#image()?.topics.byId(id)?.name)) topics.add(topic);
   }
+}
+
+/** The producers whose transactions a request has ended: by a commit or abort, by a successor, or with the markers of an admin client. */
+function endedProducers(exchange: Exchange, reply: unknown): number[] {
+  const { errorCode = ErrorCode.NONE, producerId = -1 } = (reply ?? {}) as { errorCode?: number; producerId?: number };
+  if (errorCode !== ErrorCode.NONE) return [];
+  if (exchange.bodyOf(InitProducerId.request)?.transactionalId) return [producerId];
+  const end = exchange.bodyOf(EndTxn.request);
+  const ends = end === undefined ? (exchange.bodyOf(WriteTxnMarkers.request)?.markers ?? []) : [end];
+  return ends.map((each) => each.producerId);
 }
