@@ -55,7 +55,11 @@ export function applyEffect(rule: FaultRule, request: SelectedRequest, run: RunR
   const runs: RunRequest = (change, frame) =>
     run((reply) => throttled(change === undefined ? reply : change(reply)), frame);
   if (rule.close === 'before') return drop(exchange, Promise.resolve());
-  if (rule.answer === false) return drop(exchange, request.ended());
+  if (rule.answer === false) {
+    // With acks=0, the client misses no response, and keeps its connection.
+    const isMissed = exchange.bodyOf(Produce.request)?.acks !== 0;
+    return isMissed ? drop(exchange, request.ended()) : closingAt(request.ended());
+  }
   if (rule.answer !== undefined) return answered(exchange, throttled(rule.answer));
   if (rule.error !== undefined) return fail(rule, request, runs, throttled);
   if (rule.maxBytes !== undefined) return runs(undefined, limitedFetch(exchange, rule.maxBytes));
@@ -163,10 +167,15 @@ const closed = (): never => {
 /** The dropped request of each connection, which gets no further response. */
 const droppedRequests = new WeakMap<Exchange['connection'], BegunRequest>();
 
-function drop(exchange: Exchange, closing: Promise<void>): BegunRequest {
-  const dropped = { ready: undefined, reply: closing.then(closed), timing: undefined };
-  // With acks=0, the client misses no response, and keeps its connection.
-  if (exchange.bodyOf(Produce.request)?.acks !== 0) droppedRequests.set(exchange.connection, dropped);
+const closingAt = (due: Promise<void>): BegunRequest => ({
+  ready: undefined,
+  reply: due.then(closed),
+  timing: undefined,
+});
+
+function drop({ connection }: Exchange, closing: Promise<void>): BegunRequest {
+  const dropped = closingAt(closing);
+  droppedRequests.set(connection, dropped);
   return dropped;
 }
 
