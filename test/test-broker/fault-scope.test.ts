@@ -5,6 +5,7 @@ import type { TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreatePartitions, DeleteTopics, Fetch, Metadata, OffsetFetch } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, fetchFrom, produceTo } from '../kit/broker.ts';
+import { fetchResponse } from '../kit/requests.ts';
 import { until } from '../kit/until.ts';
 
 const withOffsets = (): Promise<TestBroker> =>
@@ -99,6 +100,29 @@ test.each([
   started.addFault({ ...filter, error: 'NOT_LEADER_OR_FOLLOWER' });
   await started.produce('orders', 'tea');
   expect(Boolean((await waiting).records?.length)).toBe(isDelivered);
+});
+
+test.each([
+  [{ api: 'Fetch', topic: 'orders', times: 1 }, ErrorCode.NOT_LEADER_OR_FOLLOWER],
+  [{ topic: 'orders', times: 1 }, ErrorCode.NONE],
+  [{ api: 'Fetch', topic: 'bills' }, ErrorCode.NONE],
+])('after a new fault for %j, a delayed fetch of orders gets the error %d', async (filter, errorCode) => {
+  const started = await withOffsets();
+  started.addFault({
+    api: 'Fetch',
+    times: 1,
+    delay: 1,
+    throttle: 7,
+    // The second fault begins right after this one has taken the request, so the length of the delay does not matter.
+    when: () => {
+      queueMicrotask(() => started.addFault({ ...filter, error: 'NOT_LEADER_OR_FOLLOWER' }));
+      return true;
+    },
+  });
+  expect(await fetchResponse(await client(started), 'orders', 0)).toMatchObject({
+    throttleTimeMs: 7,
+    responses: [{ partitions: [{ errorCode }] }],
+  });
 });
 
 test.each([

@@ -37,6 +37,12 @@ export class ActiveFault {
     this.#random = new SeededRandom(rule.seed ?? 1);
   }
 
+  /** False if an idle consumer would use up a fault that is meant for the test's next request. */
+  get reachesEarlierFetches(): boolean {
+    const { api, times, call } = this.rule;
+    return api !== undefined || (times ?? call) === undefined;
+  }
+
   isOn(nodeId: number): boolean {
     return (this.rule.nodeId ?? nodeId) === nodeId;
   }

@@ -31,6 +31,14 @@ export interface FaultsOptions {
   readonly checkNames: (rule: FaultRule) => void;
 }
 
+interface Intercepted {
+  readonly nodeId: number;
+  readonly exchange: Exchange;
+  readonly partitions: readonly TopicPartition[];
+}
+
+const FETCHES: ReadonlySet<string> = new Set(['Fetch', 'ShareFetch']);
+
 /** Applies the faults of a test to the requests of clients and to the files of brokers. */
 export class Faults {
   /** Decides about the requests that no fault changes. It stays after its stop, for its report. */
@@ -141,7 +149,16 @@ export class Faults {
     const turbulence = this.turbulence?.isOn === true ? this.turbulence : undefined;
     if (this.#active.size === 0 && turbulence === undefined) return run();
     const partitions = fetched ?? partitionsIn(exchange.body, this.#options.names);
-    for (const fault of this.#active) {
+    const begun = this.#applyFirst(this.#active, { nodeId, exchange, partitions }, run);
+    if (begun !== undefined) return begun;
+    const rule = turbulence?.ruleFor(exchange, partitions);
+    return rule === undefined ? run() : this.#begin(rule, { nodeId, exchange, partitions }, run);
+  }
+
+  /** Undefined if none of the faults changes the request. */
+  #applyFirst(faults: Iterable<ActiveFault>, request: Intercepted, run: RunRequest): BegunRequest | undefined {
+    const { nodeId, exchange, partitions } = request;
+    for (const fault of faults) {
       // A fault for a topic's leader must not fail the request for a group's offsets, which clients would not retry.
       const visible = fault.rule.api === undefined && groupsIn(exchange.body).length > 0 ? [] : partitions;
       if (!fault.selects(nodeId, exchange, visible)) continue;
@@ -149,10 +166,9 @@ export class Faults {
       if (rule === undefined) continue;
       this.#options.activity.changed();
       this.#shareFetches.changed(exchange, rule);
-      return this.#begin(rule, exchange, run, partitions);
+      return this.#begin(rule, request, run);
     }
-    const rule = turbulence?.ruleFor(exchange, partitions);
-    return rule === undefined ? run() : this.#begin(rule, exchange, run, partitions);
+    return undefined;
   }
 
   /** An error in the function of a test must reach the test, not look like a fault to the client. */
@@ -167,7 +183,7 @@ export class Faults {
     }
   }
 
-  #begin(rule: FaultRule, exchange: Exchange, run: RunRequest, partitions: readonly TopicPartition[]): BegunRequest {
+  #begin(rule: FaultRule, { nodeId, exchange, partitions }: Intercepted, run: RunRequest): BegunRequest {
     const request = { exchange, partitions, names: this.#options.names, ended: () => this.#hold(Infinity) };
     const delayMs = milliseconds(rule.delay ?? 0);
     const { event } = rule;
@@ -183,10 +199,26 @@ export class Faults {
       const error = await this.#options.events.cause(event, kept, selected);
       if (error !== undefined) effect = { ...rule, error };
     };
-    const begun = postponed(due(), kept.frame, run, (_, runKept) =>
-      applyEffect(effect, { ...request, exchange: kept }, runKept),
-    );
+    const earlier = new Set(this.#active);
+    const begun = postponed(due(), kept.frame, run, (_, runKept) => {
+      const rest = partitions.filter((at) => effect.error === undefined || !isAt(effect, at));
+      const runDue = this.#withNewFaults(earlier, { nodeId, exchange: kept, partitions: rest }, runKept);
+      return applyEffect(effect, { ...request, exchange: kept }, runDue);
+    });
     return rule.truncate === undefined ? begun : { ...begun, closing: CLOSED };
+  }
+
+  /** A delayed fetch gets the faults that were added meanwhile, because it would otherwise deliver the test's next record. */
+  #withNewFaults(earlier: ReadonlySet<ActiveFault>, request: Intercepted, run: RunRequest): RunRequest {
+    const { exchange, partitions } = request;
+    if (!FETCHES.has(exchange.api.name) || partitions.length === 0) return run;
+    const added = [...this.#active].filter((fault) => !earlier.has(fault) && fault.reachesEarlierFetches);
+    return (change = (reply) => reply, frame = exchange.frame) => {
+      const changed = { ...request, exchange: Exchange.read(frame, exchange.connection) ?? exchange };
+      const runBoth: RunRequest = (inner = (reply) => reply, other = frame) =>
+        run((reply) => change(inner(reply)), other);
+      return this.#applyFirst(added, changed, runBoth) ?? runBoth();
+    };
   }
 
   /** Resolves after the time, or at `end`. */

@@ -17,9 +17,7 @@ export class LongPolls {
 
   /** Completes the waiting fetches that the fault selects, so that their clients send new ones. */
   endFor(fault: ActiveFault): void {
-    const { api, times, call } = fault.rule;
-    // An idle consumer would use up a fault that is meant for the test's next request.
-    if (api === undefined && (times ?? call) !== undefined) return;
+    if (!fault.reachesEarlierFetches) return;
     for (const [connection, request] of this.#last) if (fault.selects(...request)) connection.endLongPoll?.();
   }
 }
