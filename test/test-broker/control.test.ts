@@ -1,5 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, test } from '@jest/globals';
-import type { TestBroker } from '../../src/testing/index.ts';
+import { silentLogger } from '../../src/base/index.ts';
+import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { controlApp } from '../../src/testing/control/control-app.ts';
 import { broker } from '../kit/broker.ts';
 
@@ -34,6 +38,34 @@ test('a fork is controlled with its id', async () => {
   expect(await post('/records', { topic: 'orders' })).toMatchObject({ records: [{ value: 'coffee' }] });
   expect(await post(`/stop?broker=${id}`)).toEqual({ status: 200 });
   expect(await post(`/records?broker=${id}`, { topic: 'orders' })).toMatchObject({ status: 404 });
+});
+
+test('a stopped fork is freed, and the ids of its faults stay valid', async () => {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  // A broker refers to its logger.
+  const loggers: WeakRef<object>[] = [];
+  const fork = (): Promise<TestBroker> => {
+    const logger = { ...silentLogger };
+    loggers.push(new WeakRef(logger));
+    return startBroker({ logger });
+  };
+  const post = api({ ...(await broker()), fork });
+  // Caches of V8 and of modules can hold the objects of one run.
+  for (let run = 0; run < 3; run++) {
+    const { broker: id } = (await post('/fork')) as { broker: string };
+    const { fault } = (await post('/addFault', { broker: id, delay: 1 })) as { fault: string };
+    await post('/stop', { broker: id });
+    expect(await post('/fault/wait', { fault, count: 0 })).toEqual({ status: 200, count: 0 });
+    expect(await post('/fault/wait', { fault })).toMatchObject({ code: 'failed' });
+    expect(await post('/fault/remove', { fault })).toEqual({ status: 200 });
+  }
+  const areAllKept = (): boolean => loggers.every((logger) => logger.deref() !== undefined);
+  for (let tries = 0; tries < 10 && areAllKept(); tries++) {
+    await sleep(50);
+    collect();
+  }
+  expect([areAllKept(), await post('/warnings')]).toEqual([false, { status: 200 }]);
 });
 
 test('mistakes, and requests that a web page could send, are refused', async () => {

@@ -7,7 +7,7 @@ import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
 import { operations, overviewOf } from './control-operations.ts';
 import { failure, failureOf } from './failures.ts';
 import { openApi } from './open-api.ts';
-import { Brokers, Ids, MAIN_BROKER, type Subject } from './ids.ts';
+import { Brokers, FaultIds, Ids, MAIN_BROKER, type Subject } from './ids.ts';
 import { jsonResponse } from './json-response.ts';
 import type { KnownObjects, Operation } from './operation.ts';
 import { readingParameters, type ReadParameters } from './parameters.ts';
@@ -31,7 +31,7 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
   const known: KnownObjects = {
     brokers,
     snapshots: new Ids('snapshot', options.snapshotIdBase),
-    faults: new Ids('fault'),
+    faults: new FaultIds(),
     waits: new Ids('wait'),
   };
   const app = new Hono();

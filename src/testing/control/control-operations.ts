@@ -79,11 +79,12 @@ const state: Operations = {
   }),
   stop: operation({
     does: 'Stops a fork',
-    run: async (broker, _, { brokers }) => {
+    run: async (broker, _, known) => {
+      const { brokers } = known;
       const fork = [...brokers].find(([id, each]) => each === broker && id !== MAIN_BROKER);
       if (fork === undefined) throw new Error('the broker itself is stopped by a signal, such as Ctrl-C');
       brokers.delete(fork[0]);
-      await broker.stop();
+      await broker.stop().finally(() => known.faults.detach(broker));
     },
   }),
   createTopics: operation({
@@ -146,7 +147,7 @@ const faults: Operations = {
     takes: faultRule,
     gives: { fault: text },
     hasConditions: true,
-    run: (broker, rule, known) => ({ fault: known.faults.add(broker.addFault(rule)) }),
+    run: (broker, rule, known) => ({ fault: known.faults.addOf(broker, broker.addFault(rule)) }),
   }),
   'fault/wait': operation({
     does: 'Waits until the fault has changed `count` requests',

@@ -1,4 +1,4 @@
-import type { TestBroker } from '../api/index.ts';
+import type { Fault, TestBroker } from '../api/index.ts';
 
 /** A request refers to an unknown id. */
 export class UnknownIdError extends Error {
@@ -67,3 +67,34 @@ export class Brokers extends Ids<Subject> {
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 }
+
+/** The faults of all brokers. */
+export class FaultIds extends Ids<Fault> {
+  readonly #idsOf = new WeakMap<Subject, string[]>();
+
+  constructor() {
+    super('fault');
+  }
+
+  /** Returns the new id. */
+  addOf(broker: Subject, fault: Fault): string {
+    const id = this.add(fault);
+    const ids = this.#idsOf.get(broker) ?? [];
+    ids.push(id);
+    this.#idsOf.set(broker, ids);
+    return id;
+  }
+
+  /** Keeps only the counts of a stopped broker's faults, because a fault refers to all data of its broker. */
+  detach(broker: Subject): void {
+    for (const id of this.#idsOf.get(broker) ?? []) this.set(id, endedFault(this.find(id).count));
+  }
+}
+
+const endedFault = (count: number): Fault => ({
+  count,
+  async wait(wanted = 1) {
+    if (wanted > count) throw new Error('the broker of the fault is stopped');
+  },
+  remove() {},
+});

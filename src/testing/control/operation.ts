@@ -1,12 +1,12 @@
-import type { Fault, Snapshot } from '../api/index.ts';
-import type { Brokers, Ids, Subject } from './ids.ts';
+import type { Snapshot } from '../api/index.ts';
+import type { Brokers, FaultIds, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';
 import { about, either, object, text, whole, type ObjectOf, type Properties, type Schema } from './schema.ts';
 
 export interface KnownObjects {
   readonly brokers: Brokers;
   readonly snapshots: Ids<Snapshot>;
-  readonly faults: Ids<Fault>;
+  readonly faults: FaultIds;
   /** The waits that need the answers to their questions. */
   readonly waits: Ids<Continuation>;
 }
