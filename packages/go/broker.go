@@ -137,6 +137,11 @@ func (b *Broker) Restore(ctx context.Context, snapshot Snapshot) error {
 	return b.call(ctx, "restore", object{"snapshot": snapshot.ID}, nil)
 }
 
+// RemoveSnapshot frees the memory of a snapshot, which otherwise stays until the broker stops.
+func (b *Broker) RemoveSnapshot(ctx context.Context, snapshot Snapshot) error {
+	return b.call(ctx, "snapshot/remove", object{"snapshot": snapshot.ID}, nil)
+}
+
 // Fork starts another broker with the state of this one.
 func (b *Broker) Fork(ctx context.Context) (*Broker, error) { return b.ForkAt(ctx, Snapshot{}) }
 

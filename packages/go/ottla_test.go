@@ -79,6 +79,10 @@ func TestSnapshotsForksAndTime(t *testing.T) {
 	check(fork.Close())
 	check(fork.Close())
 	check(broker.Restore(ctx, snapshot))
+	check(broker.RemoveSnapshot(ctx, snapshot))
+	if broker.Restore(ctx, snapshot) == nil {
+		t.Error("a removed snapshot was restored")
+	}
 	equal(t, len(must(broker.Records(ctx, "orders"))), 1)
 	equal(t, must(broker.AdvanceClockAndExpire(ctx, 200*time.Hour)).Ahead, 200*time.Hour)
 	equal(t, len(must(broker.Records(ctx, "orders"))), 0)

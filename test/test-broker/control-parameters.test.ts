@@ -158,9 +158,31 @@ test('random records and matches get a result or a reason', async () => {
   await fc.assert(property);
 });
 
+afterEach(endAll);
+const start = 'start --memory --host 127.0.0.1 --port 0 --no-metrics --no-schema-registry'.split(' ');
+
+test('on a fixed port, the snapshot of an earlier process is refused, and 1 is the first snapshot', async () => {
+  const stopped = await broker();
+  await stopped.stop();
+  const address = `127.0.0.1:${stopped.port}`;
+  const post = (path: string, body: unknown = {}): Promise<Response> =>
+    fetch(`http://${address}/${path}`, {
+      method: 'POST',
+      headers: { ...json, connection: 'close' },
+      body: JSON.stringify(body),
+    });
+  const snapshotOfNewProcess = async (): Promise<unknown> => {
+    await endAll();
+    await printed(ottla([...start, '--control', address]), /Control API/);
+    return (await post('snapshot')).json();
+  };
+  const snapshots = [await snapshotOfNewProcess(), await snapshotOfNewProcess(), { snapshot: '1' }];
+  const statuses: number[] = [];
+  for (const snapshot of snapshots) statuses.push((await post('restore', snapshot)).status);
+  expect(statuses).toEqual([404, 200, 200]);
+});
+
 describe('beyond loopback', () => {
-  afterEach(endAll);
-  const start = 'start --memory --host 127.0.0.1 --port 0 --no-metrics --no-schema-registry'.split(' ');
   const token = 'a-token-of-this-test';
 
   test.each([

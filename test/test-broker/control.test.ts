@@ -68,6 +68,13 @@ test('a stopped fork is freed, and the ids of its faults stay valid', async () =
   expect([areAllKept(), await post('/warnings')]).toEqual([false, { status: 200 }]);
 });
 
+test('a removed snapshot is unknown', async () => {
+  const post = api(await broker());
+  const { snapshot } = (await post('/snapshot')) as { snapshot: string };
+  expect(await post('/snapshot/remove', { snapshot })).toEqual({ status: 200 });
+  expect(await post('/restore', { snapshot })).toMatchObject({ status: 404 });
+});
+
 test('mistakes, and requests that a web page could send, are refused', async () => {
   const post = api(await broker());
   expect(await post('/records')).toEqual({ status: 400, code: 'invalid', error: 'topic is missing' });

@@ -59,6 +59,9 @@ def test_snapshots_forks_and_time(ottla: Broker) -> None:
         assert fork.bootstrap_servers != ottla.bootstrap_servers
         assert (values(fork), values(ottla)) == (["coffee"], [])
     ottla.restore(snapshot)
+    ottla.remove_snapshot(snapshot)
+    with pytest.raises(OttlaError, match="there is no snapshot"):
+        ottla.restore(snapshot)
     assert values(ottla) == ["coffee"]
     assert ottla.advance_clock(timedelta(days=8)).ahead == timedelta(days=8)
     assert values(ottla) == []

@@ -68,6 +68,11 @@ const state: Operations = {
     needs: { snapshot: text },
     run: (broker, { snapshot }, { snapshots }) => broker.restore(snapshots.find(snapshot)),
   }),
+  'snapshot/remove': operation({
+    does: 'Frees the memory of a snapshot',
+    needs: { snapshot: text },
+    run: (_, { snapshot }, { snapshots }) => snapshots.remove(snapshot),
+  }),
   fork: operation({
     does: 'Starts another broker with the same state; send its id as the parameter `broker`',
     takes: { snapshot: text },

@@ -16,6 +16,8 @@ import { Brokers } from './ids.ts';
 const MAX_CONNECTIONS = 100;
 /** Requests such as `waitForRecords` can take long. */
 const TIMEOUT_MS = 600_000;
+/** The ids of snapshots begin at random between this number and its double, so that those of another process are unknown. */
+const SNAPSHOT_IDS = 1_000_000_000;
 
 /**
  * Rejects with the errors of `startBroker`.
@@ -32,8 +34,7 @@ export async function startControlled(
   const { nodes } = kit;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
   const brokers = new Brokers(controlled);
-  // A program that starts brokers on free ports can mix up their snapshots. A script with a fixed port may rely on the id 1.
-  const snapshotIdBase = listener.port === 0 ? systemRandom.below(2 ** 30) : 0;
+  const snapshotIdBase = SNAPSHOT_IDS + systemRandom.below(SNAPSHOT_IDS);
   const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase };
   const http = new HttpListener({
     name: 'the control API',

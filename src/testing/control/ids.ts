@@ -12,7 +12,7 @@ export class Ids<T> extends Map<string, T> {
   readonly #kind: string;
   readonly #base: number;
 
-  /** @param base is added to each id */
+  /** @param base is added to each id. A script can still assume that ids count from 1. */
   constructor(kind: string, base = 0) {
     super();
     this.#kind = kind;
@@ -27,9 +27,18 @@ export class Ids<T> extends Map<string, T> {
   }
 
   find(id: string): T {
-    const found = this.get(id);
+    const found = this.get(this.#keyOf(id));
     if (found === undefined) throw new UnknownIdError(`there is no ${this.#kind} ${id}`);
     return found;
+  }
+
+  /** Does nothing for an unknown id. */
+  remove(id: string): void {
+    this.delete(this.#keyOf(id));
+  }
+
+  #keyOf(id: string): string {
+    return Number(id) < this.#base ? String(this.#base + Number(id)) : id;
   }
 }
 

@@ -178,6 +178,7 @@ class AsyncBroker(ModuleNames):
     reset = _awaitable(Broker.reset)
     snapshot = _awaitable(Broker.snapshot)
     restore = _awaitable(Broker.restore)
+    remove_snapshot = _awaitable(Broker.remove_snapshot)
     create_topics = _awaitable(Broker.create_topics)
     advance_clock = _awaitable(Broker.advance_clock)
     produce = _awaitable(Broker.produce)

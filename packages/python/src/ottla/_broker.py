@@ -180,6 +180,10 @@ class Broker(ModuleNames):
     def restore(self, snapshot: Snapshot) -> None:
         self._control.call("restore", {"snapshot": snapshot.id})
 
+    def remove_snapshot(self, snapshot: Snapshot) -> None:
+        """Frees the memory of a snapshot, which otherwise stays until the broker stops."""
+        self._control.call("snapshot/remove", {"snapshot": snapshot.id})
+
     def fork(self, snapshot: Snapshot | None = None) -> Broker:
         """Starts another broker with the state of this one or of a snapshot."""
         fork = self._control.call("fork", {"snapshot": snapshot and snapshot.id})

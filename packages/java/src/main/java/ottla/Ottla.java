@@ -199,6 +199,11 @@ public final class Ottla implements AutoCloseable {
         control.call("restore", Json.of("snapshot", snapshot.id()));
     }
 
+    /** Frees the memory of a snapshot, which otherwise stays until the broker stops. */
+    public void removeSnapshot(Snapshot snapshot) {
+        control.call("snapshot/remove", Json.of("snapshot", snapshot.id()));
+    }
+
     /** Starts another broker with the same state. */
     public Ottla fork() {
         hasUncheckedReads.set(true);

@@ -87,6 +87,8 @@ class OttlaTest {
             assertEquals(Duration.ofDays(8), fork.advanceClockAndExpire(Duration.ofDays(8)).ahead());
             assertEquals(List.of(), values(fork, "menu"));
         }
+        ottla.removeSnapshot(snapshot);
+        assertThrows(OttlaException.class, () -> ottla.restore(snapshot));
     }
 
     @Test
