@@ -14,7 +14,7 @@ import {
   type TestClusterOptions,
   type TestSecurity,
 } from '../../src/testing/index.ts';
-import { Metadata } from '../../src/wire/messages/index.ts';
+import { DescribeProducers, Metadata } from '../../src/wire/messages/index.ts';
 import { broker, client } from '../kit/broker.ts';
 import { Clients, PATIENT, send } from '../kit/kafkajs-clients.ts';
 
@@ -138,6 +138,18 @@ test('a setting that has no effect is named in a warning', async () => {
     'the config log.dirs has no effect: use the option dataDir',
     'the option port has no effect, because the config listeners has the ports',
   ]);
+});
+
+test('calls of produce share a producer id, also after a reset', async () => {
+  const running = await cluster({ records: {}, topics: ['orders'] });
+  const values = ['tea', 'milk', 'coffee'];
+  await running.produce('orders', 'cola');
+  await running.reset();
+  for (const value of values) await running.produce('orders', value);
+  expect(await running.records('orders')).toMatchObject(values.map((value) => ({ value })));
+  const wire = await client(await running.leader('orders'));
+  const { topics } = await wire.request(DescribeProducers, 0, { topics: [{ name: 'orders', partitionIndexes: [0] }] });
+  expect(topics[0]?.partitions[0]?.activeProducers).toHaveLength(1);
 });
 
 test('a stopped cluster is freed', async () => {

@@ -18,7 +18,8 @@ export async function appendRecords(
   await target.ready();
   await ensureTopic(target, topic);
   const image = target.image();
-  const partitions = image.topics.byName(topic)?.partitions ?? [];
+  const known = image.topics.byName(topic);
+  const partitions = known?.partitions ?? [];
   const addressed = records.map(({ key, value, headers, timestampMs, partition = key === null ? 0 : undefined }) => {
     // Checked before the first batch, so that a refused call appends nothing.
     if (partition !== undefined && partitions[partition] === undefined)
@@ -26,6 +27,12 @@ export async function appendRecords(
     return { topic, partition, key, value, headers, timestampMs };
   });
   // Only a failover repeats a batch. On a single broker, all producer ids and states are those of the application.
-  const producer = new Producer(target.client, { isIdempotent: image.brokers.size > 1 });
-  return (await producer.send(addressed)).map(({ partition, offset }) => ({ partition, offset }));
+  const isIdempotent = image.brokers.size > 1;
+  // Replicas keep the state of each producer id for a day. Concurrent calls share no producer, so that none waits for another.
+  const idle = (known && target.idleProducers?.get(known)) ?? [];
+  if (known !== undefined && isIdempotent) target.idleProducers?.set(known, idle);
+  const producer = idle.pop() ?? new Producer(target.client, { isIdempotent });
+  const places = await producer.send(addressed);
+  idle.push(producer);
+  return places.map(({ partition, offset }) => ({ partition, offset }));
 }

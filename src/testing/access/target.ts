@@ -1,8 +1,8 @@
 import { systemClock, type Clock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { brokerTransport, Client, type Transport } from '../../client/index.ts';
+import { brokerTransport, Client, type Producer, type Transport } from '../../client/index.ts';
 import type { ContentsTarget } from '../../launch/index.ts';
-import type { MetadataImage } from '../../metadata/index.ts';
+import type { MetadataImage, Topic } from '../../metadata/index.ts';
 
 /** Longer than a failover, shorter than the timeouts of clients. */
 const TIMEOUT_MS = 20_000;
@@ -16,6 +16,8 @@ export interface TestTarget {
   readonly schemaRegistry: Broker['schemaRegistry'];
   /** Gets the ids of the topics whose records the test reads. */
   readonly readTopicIds?: Set<string>;
+  /** The producers that have ended their calls. The key is replaced when its topic changes, and at a restore, which undoes sequence numbers. */
+  readonly idleProducers?: WeakMap<Topic, Producer[]>;
   /** The brokers of this process that run and reach the controller. */
   brokers(): readonly Broker[];
   /** The latest metadata. Throws if the target is stopped. */

@@ -1,9 +1,9 @@
 import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { inProcessTransport, type Client } from '../../client/index.ts';
+import { inProcessTransport, type Client, type Producer } from '../../client/index.ts';
 import { formatUrl } from '../../http/index.ts';
 import { TEST_CONTROLLER } from '../../launch/index.ts';
-import { THIS_BROKER, type MetadataImage } from '../../metadata/index.ts';
+import { THIS_BROKER, type MetadataImage, type Topic } from '../../metadata/index.ts';
 import { MemoryStore } from '../../object-store/index.ts';
 import type { HighestIds } from '../../registry/index.ts';
 import { PortForwarder, type Address } from '../../network/index.ts';
@@ -39,6 +39,7 @@ export class Nodes implements TestTarget {
   /** Real time plus all advances. */
   readonly clock = { aheadMs: 0, now: (): number => systemClock.now() + this.clock.aheadMs };
   readonly readTopicIds = new Set<string>();
+  readonly idleProducers = new WeakMap<Topic, Producer[]>();
   /** When a node or the network has last changed its state, and when the clock was last advanced; by `systemClock.elapsed`. */
   changedMs = -Infinity;
   advancedMs = -Infinity;
