@@ -77,3 +77,18 @@ test('the pause for request time is at most one sample', () => {
   const all = rates([{ user: 'ann' }, 1]);
   expect(all.record('request_percentage', { user: 'ann', clientId: 'a' }, 1_000, 0)).toBe(1_000);
 });
+
+test('idle clients expire, so that they do not restart the measurement of an active one', () => {
+  const all = rates([{ 'client-id': null }, 1_000]);
+  const hour = 3_600_000;
+  for (let id = 1; id < 100_000; id++) pause(all, 'ann', `idle-${id}`, 1);
+  pause(all, 'ann', 'active', 10_000, hour);
+  pause(all, 'ann', 'new', 1, hour);
+  expect(pause(all, 'ann', 'active', 5_000, hour)).toBe(5_000);
+});
+
+test('the rate of an active client does not expire', () => {
+  const all = rates([{ user: 'ann' }, 1_000]);
+  const pauses = Array.from({ length: 60 }, (_, second) => pause(all, 'ann', 'a', 2_000, second * 1_000));
+  expect(new Set(pauses.slice(10))).toEqual(new Set([12_000]));
+});

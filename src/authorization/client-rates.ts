@@ -1,11 +1,9 @@
-import { Rate, type QuotaWindows } from '../base/index.ts';
+import type { QuotaWindows } from '../base/index.ts';
 import type { ClientQuotas, QuotaClient } from '../metadata/index.ts';
+import { ExpiringRates } from './expiring-rates.ts';
 
 /** Keys of the quotas that limit a rate per client. */
 export type QuotaKey = 'producer_byte_rate' | 'consumer_byte_rate' | 'request_percentage';
-
-/** Maximum number of rates in memory. When it is reached, all measurements restart. */
-const MAX_RATES = 100_000;
 
 /**
  * Measures the traffic and request time of clients, and compares them with the quotas of users and client ids (KIP-13, KIP-55,
@@ -14,13 +12,14 @@ const MAX_RATES = 100_000;
 export class ClientRates {
   readonly #quotas: () => ClientQuotas;
   readonly #windows: QuotaWindows;
-  readonly #rates = new Map<string, Rate>();
+  readonly #rates: ExpiringRates;
   #checked: ClientQuotas | undefined;
   #areLimited = false;
 
   constructor(quotas: () => ClientQuotas, windows: QuotaWindows) {
     this.#quotas = quotas;
     this.#windows = windows;
+    this.#rates = new ExpiringRates(windows);
   }
 
   /** Whether any user or client id has a quota. */
@@ -41,19 +40,10 @@ export class ClientRates {
   record(key: QuotaKey, client: QuotaClient, value: number, now: number): number {
     const limit = this.#quotas().limitOf(key, client);
     if (limit === undefined) return 0;
-    const rate = this.#rate(`${key} ${limit.sharedBy}`);
+    const rate = this.#rates.of(`${key} ${limit.sharedBy}`, now);
     rate.add(value, now);
     const excessMs = rate.excessMs(limit.value, now);
     return key === 'request_percentage' ? Math.min(excessMs, this.#windows.sampleMs) : excessMs;
-  }
-
-  #rate(id: string): Rate {
-    let rate = this.#rates.get(id);
-    if (rate === undefined) {
-      if (this.#rates.size >= MAX_RATES) this.#rates.clear();
-      this.#rates.set(id, (rate = new Rate(this.#windows)));
-    }
-    return rate;
   }
 
   /** The largest value that a client can use at once after a pause without exceeding its quota. */

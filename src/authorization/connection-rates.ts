@@ -1,6 +1,7 @@
 import { Rate, type QuotaWindows } from '../base/index.ts';
 import type { ClientQuotas } from '../metadata/index.ts';
 import { ConnectionRateQuotas } from './connection-rate-quotas.ts';
+import { ExpiringRates } from './expiring-rates.ts';
 
 /** Limits for new connections per second: `max.connection.creation.rate`. */
 export interface ConnectionRateLimits {
@@ -10,8 +11,6 @@ export interface ConnectionRateLimits {
   readonly isExempt: (listener: string) => boolean;
 }
 
-/** Maximum number of addresses with a rate in memory. When it is reached, the rates of all addresses restart. */
-const MAX_ADDRESSES = 100_000;
 /** Kafka's Acceptor looks for refused connections this often. Closing them earlier would make clients retry faster. */
 const CLOSE_INTERVAL_MS = 500;
 
@@ -22,13 +21,14 @@ export class ConnectionRates {
   readonly #windows: QuotaWindows;
   readonly #ofBroker: Rate;
   readonly #byListener = new Map<string, Rate>();
-  readonly #byAddress = new Map<string, Rate>();
+  readonly #byAddress: ExpiringRates;
 
   constructor(quotas: () => ClientQuotas, limits: () => ConnectionRateLimits, windows: QuotaWindows) {
     this.#addressQuotas = new ConnectionRateQuotas(quotas);
     this.#limits = limits;
     this.#windows = windows;
     this.#ofBroker = new Rate(windows);
+    this.#byAddress = new ExpiringRates(windows);
   }
 
   /**
@@ -53,7 +53,7 @@ export class ConnectionRates {
   refusalOf(listener: string, address: string, now: number): number {
     const limit = this.#addressQuotas.of(address);
     if (limit === undefined) return 0;
-    const rate = this.#address(address);
+    const rate = this.#byAddress.of(address, now);
     rate.add(1, now);
     const excessMs = rate.excessMs(limit, now);
     if (excessMs === 0) return 0;
@@ -70,15 +70,6 @@ export class ConnectionRates {
   #listener(name: string): Rate {
     const rate = this.#byListener.get(name) ?? new Rate(this.#windows);
     this.#byListener.set(name, rate);
-    return rate;
-  }
-
-  #address(address: string): Rate {
-    const known = this.#byAddress.get(address);
-    if (known !== undefined) return known;
-    if (this.#byAddress.size >= MAX_ADDRESSES) this.#byAddress.clear();
-    const rate = new Rate(this.#windows);
-    this.#byAddress.set(address, rate);
     return rate;
   }
 }
