@@ -161,7 +161,8 @@ export class ImageStart {
    */
   started(settings: NodeSettings, broker: Broker | undefined): void {
     const id = settings.config.get('node.id');
-    writeImageState(this.#variables, settings, broker === undefined ? [] : [broker], this.#logger);
+    const brokers = broker === undefined ? [] : [broker];
+    writeImageState(this.#variables, settings, brokers, { fs: diskFileSystem, logger: this.#logger });
     process.stdout.write(
       `For tools that wait for the log of Apache Kafka: [KafkaServer id=${id}] started (kafka.server.KafkaServer); ` +
         'Transitioning from RECOVERY to RUNNING; Kafka Server started\n',

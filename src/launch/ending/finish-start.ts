@@ -1,5 +1,5 @@
 /** The steps that follow every runner: contents, console, ready message and warnings. */
-import { systemClock, type Logger } from '../../base/index.ts';
+import { diskFileSystem, systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { OpenConsole } from '../../console/index.ts';
 import { untilKnown, type MetadataImage } from '../../metadata/index.ts';
@@ -31,7 +31,7 @@ export async function finishStart(
     process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);
     if (container !== undefined && running.hasProblem !== undefined)
-      followController(process.env, running.hasProblem, logger);
+      followController(process.env, running.hasProblem, { fs: diskFileSystem, clock: systemClock, logger });
     return undefined;
   }
   const { single } = running;
@@ -56,7 +56,8 @@ export async function finishStart(
   if (clusterId !== undefined && clusterId !== keptId)
     logger.warn(`the data folder keeps its cluster id ${keptId}; ${clusterId} applies only to new folders`);
   if (single === undefined) {
-    if (plan.options.image !== undefined) writeImageState(process.env, settings, running.brokers, logger);
+    if (plan.options.image !== undefined)
+      writeImageState(process.env, settings, running.brokers, { fs: diskFileSystem, logger });
     return webConsole;
   }
   container?.started(settings, single);
