@@ -7,8 +7,12 @@ import { newFolder } from '../kit/kafka-script.ts';
 
 const source = (name: string): string => readFileSync(new URL(`../../docker/${name}`, import.meta.url), 'utf8');
 
-/** Runs a script with the argument `start`. Unless `files` has another, `node` prints the data folder. */
-function run(name: string, files: Readonly<Record<string, string>>): { status: number | null; out: string } {
+/** Runs a script with the argument `start` and these flags. Unless `files` has another, `node` prints the data folder. */
+function run(
+  name: string,
+  files: Readonly<Record<string, string>>,
+  flags: readonly string[] = [],
+): { status: number | null; out: string } {
   const root = newFolder();
   const all = {
     '/script': source(name),
@@ -27,7 +31,7 @@ function run(name: string, files: Readonly<Record<string, string>>): { status: n
     writeFileSync(root + path, moved, { mode: 0o755 });
   }
   const env = { PATH: `${root}:${process.env['PATH']}`, OTTLA_IMAGE_STATE: `${root}/state` };
-  const { status, stdout } = spawnSync(`${root}/script`, ['start'], { env, cwd: root, encoding: 'utf8' });
+  const { status, stdout } = spawnSync(`${root}/script`, ['start', ...flags], { env, cwd: root, encoding: 'utf8' });
   return { status, out: stdout.replaceAll(root, '').trim() };
 }
 
@@ -51,6 +55,17 @@ function run(name: string, files: Readonly<Record<string, string>>): { status: n
     expect(folder(['/data', '/tmp/kafka-logs'], copy)).toBe('/data used');
     expect(folder([], `${copy}log.dirs=/mnt/k`)).toBe('');
     expect(folder([], 'log.dirs=/data')).toBe('');
+  });
+
+  test.each([
+    [['--properties', 'etc/kafka/server.properties'], 'num.partitions=2'],
+    [['--properties=etc/kafka/server.properties'], 'num.partitions=2'],
+    [['--properties', 'copy.properties'], `${source('server.properties')}num.partitions=2`],
+  ])('give the broker only the lines that were appended to the file in /etc/kafka: %j', (flags, lines) => {
+    const appended = `${source('server.properties')}num.partitions=2\n`;
+    const node = 'shift 2; [ "$1" = --properties ] && shift; cat "${1#--properties=}"';
+    const files = { '/etc/kafka/server.properties': appended, '/copy.properties': appended, '/node': node };
+    expect(run('bin/ottla', files, flags).out).toBe(lines);
   });
 
   test.each([
