@@ -54,7 +54,7 @@ export { bootId, bootTimeMs } from './boot.ts';
 export { holdProcess } from './hold-process.ts';
 export { onHeavyReading } from './heavy-reading.ts';
 export { Histogram } from './histogram.ts';
-export { nodeCrypto, nodeHttp, nodeHttps, nodeZlib } from './lazy-modules.ts';
+export { nodeCrypto, nodeHttp, nodeHttps, nodeThreads, nodeZlib } from './lazy-modules.ts';
 export { KeptPorts } from './kept-ports.ts';
 export { listen, probePort, type Listening } from './listen.ts';
 export { withoutAudit, type AuditDetails, type AuditEvent, type AuditLog } from './audit-log.ts';

@@ -1,4 +1,4 @@
-import { countBefore, isError, nextTurn, sleep, Slots, within, type Timer } from '../base/index.ts';
+import { countBefore, isError, nextTurn, sleep, Slots, within } from '../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../replication/index.ts';
 import type { PartitionLog, TimestampOffset } from '../storage/index.ts';
@@ -11,6 +11,7 @@ import { openAtGap } from './lost-markers.ts';
 import { keyOf } from './metadata/segment-catalog.ts';
 import type { SegmentFinder } from './segment-finder.ts';
 import { SegmentReader } from './segment-reader.ts';
+import { copyOf, UnclaimedReads } from './unclaimed-reads.ts';
 
 const ABORTED_PER_TURN = 4_096;
 
@@ -19,14 +20,9 @@ type Aborted = RemoteRecords['aborted'][number];
 /** Clients repeat a failed Fetch at once. Without this delay, each repetition would be a request to the store. */
 const FAILURE_DELAY_MS = 200;
 
-/** Limits for the results that no request has collected yet. */
-const UNCLAIMED_BYTES = 32 * 2 ** 20;
-const UNCLAIMED_MS = 5000;
-
 const NO_GAP: Gap = [Infinity, Infinity];
 
 const noRecords = (from: number): RemoteRecords => ({ records: Buffer.alloc(0), endOffset: from, aborted: [] });
-const copyOf = (read: RemoteRecords): RemoteRecords => ({ ...read, records: Buffer.from(read.records) });
 
 /** Serves the records that only remote storage has (the reading part of Kafka's RemoteLogManager). */
 export class RemoteReads implements RemoteTier {
@@ -39,14 +35,13 @@ export class RemoteReads implements RemoteTier {
   readonly #searches: Slots;
   /** Reads in progress. A request that is repeated after its timeout waits for the same read. */
   readonly #pending = new Map<string, { readonly result: Promise<RemoteRecords | number>; waiters: number }>();
-  /** Results that arrived between two requests, oldest first. A new read would wait for a slot while its blocks are evicted. */
-  readonly #unclaimed = new Map<string, { readonly read: RemoteRecords; readonly expiry: Timer }>();
-  #unclaimedBytes = 0;
+  readonly #unclaimed: UnclaimedReads;
 
   constructor(context: TieredContext, finder: SegmentFinder) {
     this.#finder = finder;
     this.#context = context;
     this.#reader = new SegmentReader(context);
+    this.#unclaimed = new UnclaimedReads(context.networkClock);
     this.#quota = quotaOf('fetch', context);
     this.#slots = new Slots(() => context.config().get('remote.log.reader.threads'));
     this.#searches = new Slots(() => Math.ceil(context.config().get('remote.log.reader.threads') / 2));
@@ -71,7 +66,7 @@ export class RemoteReads implements RemoteTier {
     const upTo = Math.min(request.upTo, log.localStartOffset);
     const key = [keyOf(log), coverages.of(log).at(from)?.segment.id, from, upTo, maxBytes, needsAborted].join();
     // `minOneBatch` changes with the order of a request's partitions, so it must not cause another read.
-    const read = this.#claim(key) ?? (await this.#join(key, log, { ...request, minOneBatch: true }));
+    const read = this.#unclaimed.claim(key) ?? (await this.#join(key, log, { ...request, minOneBatch: true }));
     if (typeof read === 'number') return read;
     if (read.records.length > maxBytes && !minOneBatch) return noRecords(from);
     this.#quota.add(read.records.length);
@@ -86,7 +81,7 @@ export class RemoteReads implements RemoteTier {
     if (reading === undefined) {
       const result = this.#whenSettled(log, from, () => this.#read(log, request))
         .then((read) => {
-          if (reading?.waiters === 0 && typeof read !== 'number') this.#keep(key, read);
+          if (reading?.waiters === 0 && typeof read !== 'number') this.#unclaimed.keep(key, read);
           return read;
         })
         .finally(() => this.#pending.delete(key));
@@ -98,27 +93,6 @@ export class RemoteReads implements RemoteTier {
     reading.waiters--;
     // The buffer is reused after it was sent, so only the last request gets the original.
     return typeof read === 'number' || reading.waiters === 0 ? read : copyOf(read);
-  }
-
-  #keep(key: string, read: RemoteRecords): void {
-    if (read.records.length > UNCLAIMED_BYTES) return;
-    const expiry = this.#context.networkClock.after(UNCLAIMED_MS, () => this.#claim(key));
-    // The original can be a small part of a large buffer.
-    this.#unclaimed.set(key, { read: copyOf(read), expiry });
-    this.#unclaimedBytes += read.records.length;
-    for (const oldest of this.#unclaimed.keys()) {
-      if (this.#unclaimedBytes <= UNCLAIMED_BYTES) break;
-      this.#claim(oldest);
-    }
-  }
-
-  #claim(key: string): RemoteRecords | undefined {
-    const kept = this.#unclaimed.get(key);
-    if (kept === undefined) return undefined;
-    this.#unclaimed.delete(key);
-    this.#unclaimedBytes -= kept.read.records.length;
-    kept.expiry.cancel();
-    return kept.read;
   }
 
   searchesStore(log: PartitionLog, timestampMs: number): boolean {

@@ -1,7 +1,14 @@
 /** Runs the WebAssembly version of zstd in a worker thread, because it cannot use the thread pool or pause. */
 import type * as Threads from 'node:worker_threads';
-import { resultInSlices, Slots, systemClock, type Clock, type Timer, type Work } from '../../../base/index.ts';
-import { nodeModules } from './module-loader.ts';
+import {
+  nodeThreads,
+  resultInSlices,
+  Slots,
+  systemClock,
+  type Clock,
+  type Timer,
+  type Work,
+} from '../../../base/index.ts';
 
 /** The thread ends after this time without a call, because the memory of WebAssembly never shrinks. */
 const IDLE_MS = 10_000;
@@ -63,7 +70,7 @@ export class ZstdThread {
 
   #start(): Threads.Worker | undefined {
     try {
-      const { Worker } = nodeModules.require('node:worker_threads') as typeof Threads;
+      const { Worker } = nodeThreads();
       // The flags and preloaded modules of a test runner must not apply.
       const worker = new Worker(PROGRAM, { eval: true, workerData: import.meta.url, execArgv: [], env: {} });
       worker.on('message', (reply: Reply) => this.#onReply?.(reply));
