@@ -111,7 +111,7 @@ describe('a data folder in another boot of the machine, as the snapshot of a dis
   /** Starts the folder in its place, deletes its topic, and returns when the deletion of the objects is put off. */
   async function rebooted(store: string, dataDir: string): Promise<TestBroker> {
     const [origin, logger] = [join(dataDir, 'remote-storage-origin'), new RecordingLogger()];
-    writeFileSync(origin, readFileSync(origin, 'utf8').replace(/.*\n$/, 'another boot\n'));
+    writeFileSync(origin, readFileSync(origin, 'utf8').split('\n').with(2, 'another boot').join('\n'));
     const broker = await start(store, { dataDir, logger });
     await deleteOrders(broker);
     await until(() => warnings(logger).includes('wait up to 3 days'));
@@ -337,6 +337,35 @@ test('a cluster without remote segments warns when it claims a second location',
   await start(second, { dataDir, logger });
   await until(() => savedAt(second) > 0);
   expect(warnings(logger)).toContain(`${second} had no _cluster/claim.json`);
+});
+
+describe('a cluster without remote segments does not upload into the empty mount point of its store', () => {
+  async function unmounted(): Promise<{ broker: TestBroker; store: string; disk: string }> {
+    const [store, disk, dataDir, logger] = [newFolder(), newFolder(), newFolder(), new RecordingLogger()];
+    const first = await start(store, { dataDir, topics });
+    await until(() => savedAt(store) > 0);
+    await first.stop();
+    renameSync(store, disk);
+    mkdirSync(store);
+    const broker = await start(store, { dataDir, logger });
+    await append(broker, 'orders', [0, 1, 2]);
+    await broker.clock.advance('10 min');
+    await until(() => warnings(logger).includes('lacks the objects that this cluster has written'));
+    expect(filesIn(store)).toEqual([]);
+    return { broker, store, disk };
+  }
+
+  test.each(['the disk is mounted', 'the operator confirms the folder'])('until %s', async (remedy) => {
+    const { broker, store, disk } = await unmounted();
+    if (remedy === 'the disk is mounted') renameSync(disk, store);
+    else {
+      mkdirSync(join(store, '_cluster'));
+      writeFileSync(join(store, '_cluster/use-this-location'), '');
+    }
+    await broker.clock.advance('10 min');
+    await until(() => objectsOf(store, 'orders').length === 2);
+    expect(await valuesOf(broker, 'orders')).toEqual(valuesAt(0, 1, 2));
+  });
 });
 
 test('clusters whose prefixes start alike do not take each other for their own', async () => {

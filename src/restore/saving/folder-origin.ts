@@ -21,21 +21,26 @@ export class FolderOrigin {
   /** The content of the file in an original; undefined in memory. */
   readonly #own: string | undefined;
   readonly #writes = new Slots(1);
+  readonly #storeFolder: string;
   #recorded: string | undefined;
   #isCopy = false;
   #hasMoved = false;
   #isClosed = false;
 
-  /** @throws FileError */
-  constructor(fs: FileSystem, folder: string, hosts: readonly string[], bootId: string) {
+  /**
+   * @param storeFolder the name of the store if that is a folder
+   * @throws FileError
+   */
+  constructor(fs: FileSystem, folder: string, hosts: readonly string[], bootId: string, storeFolder = '') {
     this.#fs = fs;
+    this.#storeFolder = storeFolder;
     this.#path = join(folder, FILE);
     const { identity: ofFile, createdMs = 0, device } = fs.info(join(folder, MARK)) ?? {};
     this.createdMs = createdMs;
     if (ofFile === undefined) return;
     const identity = [ofFile, ...new Set(hosts.filter((host) => !CHANGING_HOST.test(host)).sort())].join(' ');
     const place = `${bootId} ${device}`;
-    this.#own = `${identity}\n${resolve(folder)}\n${place}\n`;
+    this.#own = `${identity}\n${resolve(folder)}\n${place}\n${storeFolder}\n`;
     if (fs.info(this.#path) === undefined) {
       // The folder is new, or release 0.1.0 has used it in an unknown place.
       this.#hasMoved = true;
@@ -52,6 +57,11 @@ export class FolderOrigin {
   /** Whether the folder last used the store in another boot of the machine, or on another device. */
   get hasMoved(): boolean {
     return this.#hasMoved;
+  }
+
+  /** Whether the store is a folder that had the cluster's claim at its last use. If it is empty now, its disk may not be mounted. */
+  get hasUsedStoreFolder(): boolean {
+    return this.#storeFolder !== '' && this.#recorded?.split('\n')[3] === this.#storeFolder;
   }
 
   /** False for a renamed folder. */

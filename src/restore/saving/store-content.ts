@@ -9,6 +9,7 @@ import { readLastEarlier, readSnapshot } from '../stored-snapshots.ts';
 
 /** The number of partitions whose newest segment is looked for. */
 const SAMPLED_PARTITIONS = 10;
+const SEGMENTS = 'the segments that this cluster has uploaded';
 
 export interface ClusterView {
   readonly remote: RemoteSegments;
@@ -16,6 +17,8 @@ export interface ClusterView {
   readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUp' | 'catchUpAll'>;
   /** Whether a log on this broker starts before its first local segment. */
   readonly hasRemoteRecords: boolean;
+  /** See `FolderOrigin.hasUsedStoreFolder`. */
+  readonly hasUsedStoreFolder: boolean;
 }
 
 export function ofOtherCluster(
@@ -71,7 +74,7 @@ export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>
     if (found.ok) return success(true);
     if (found.kind !== 'absent') return found;
   }
-  const confirmed = keys.length === 0 ? DONE : await checkConfirmed(view, `, such as ${keys[0]}`);
+  const confirmed = keys.length === 0 ? DONE : await checkConfirmed(view, `${SEGMENTS}, such as ${keys[0]}`);
   return confirmed.ok ? success(false) : confirmed;
 }
 
@@ -107,7 +110,7 @@ export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterV
 }
 
 async function checkListing(view: ClusterView, claimedBy: string | undefined): Promise<Outcome> {
-  const { remote, image, metadata, hasRemoteRecords } = view;
+  const { remote, image, metadata, hasRemoteRecords, hasUsedStoreFolder } = view;
   const neighbours = new Set<string>();
   let isUsed = claimedBy !== undefined;
   for await (const page of remote.store.list('')) {
@@ -122,16 +125,17 @@ async function checkListing(view: ClusterView, claimedBy: string | undefined): P
     }
   }
   if (isUsed) return ofOtherCluster(view, claimedBy);
-  return hasRemoteRecords ? checkConfirmed(view, '') : DONE;
+  if (hasRemoteRecords) return checkConfirmed(view, SEGMENTS);
+  return hasUsedStoreFolder ? checkConfirmed(view, 'the objects that this cluster has written') : DONE;
 }
 
-/** For a store that lacks the segments of the cluster. */
-async function checkConfirmed({ remote: { store } }: ClusterView, example: string): Promise<Outcome> {
+/** For a store that lacks objects of the cluster. */
+async function checkConfirmed({ remote: { store } }: ClusterView, lacking: string): Promise<Outcome> {
   const found = await store.head(CONFIRMATION_KEY);
   if (found.ok) return DONE;
   if (found.kind !== 'absent') return found;
   return failure(
     'conflict',
-    `${store.name} lacks the segments that this cluster has uploaded${example}, so nothing is written there: correct the location or mount it. If they are lost, create the empty object ${CONFIRMATION_KEY}`,
+    `${store.name} lacks ${lacking}, so nothing is written there: correct the location or mount it. If they are lost, create the empty object ${CONFIRMATION_KEY}`,
   );
 }

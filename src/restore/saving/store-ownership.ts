@@ -365,10 +365,11 @@ export class StoreOwnership implements Ownership {
   }
 
   async #checkLocation(claim: Claim | undefined, metadataTopicId: string): Promise<Outcome<unknown>> {
-    const { cluster, replicas } = this.#options;
+    const { cluster, replicas, origin } = this.#options;
+    const { hasUsedStoreFolder } = origin;
     const [remote, metadata] = [this.#options.remote(), this.#options.metadata()];
     const hasRemoteRecords = [...replicas.logs()].some((log) => log.logStartOffset < log.localStartOffset);
-    const view: ClusterView = { remote, image: cluster.image(), metadata, hasRemoteRecords };
+    const view: ClusterView = { remote, image: cluster.image(), metadata, hasRemoteRecords, hasUsedStoreFolder };
     if (claim === undefined) return checkContent(view);
     if (claim.clusterId !== view.image.clusterId) return ofOtherCluster(view, claim.clusterId);
     // `__remote_log_metadata` may have been deleted and created again.
