@@ -3,6 +3,7 @@ import { RecordingLogger } from '../../src/base/index.ts';
 import { controlApp } from '../../src/testing/control/control-app.ts';
 import {
   matchers,
+  startCluster,
   type BrokerMatchers,
   type ReceivedRecord,
   type RecordMatch,
@@ -117,24 +118,23 @@ test('hidden records fail each read that must see all records, also if it finds 
   expect(() => started.checkReads()).not.toThrow();
 });
 
-test.each<[string, boolean, (started: TestBroker) => Promise<unknown>]>([
-  ['a timeout', false, (started) => started.clock.advance('2 min')],
-  [
-    'a timeout and another read',
-    true,
-    (started) => started.clock.advance('2 min').then(() => started.records('orders')),
-  ],
-  [
-    'the start of the next producer',
-    true,
-    async (started) => (await new Clients(started).producer({ transactionalId: 'till' })).transaction(),
-  ],
-])('after %s, a read of hidden records is excused: %s', async (_, isExcused, end) => {
+test('a test of a cluster passes if it aborts the earlier transaction as its last step', async () => {
+  const cluster = await startCluster({ logger: new RecordingLogger(), topics: ['orders'] });
+  const open = await (await new Clients(cluster).producer({ transactionalId: 'till' })).transaction();
+  await open.send({ topic: 'orders', messages: [{ value: 'milk' }] });
+  await cluster.clear();
+  await cluster.produce('orders', 'cola');
+  expect(await cluster.records('orders')).toEqual([]);
+  await open.abort();
+  await expect(cluster.stop()).resolves.toBeUndefined();
+}, 30_000);
+
+test('a test passes if it lets the earlier transaction time out', async () => {
   const started = await withHiddenCola();
   await expectNot(started).toHaveRecord('orders', 'cola');
-  await end(started);
-  const [{ status }] = await Promise.allSettled([(async () => started.checkReads())()]);
-  expect(status).toBe(isExcused ? 'fulfilled' : 'rejected');
+  await started.clock.advance('2 min');
+  await started.waitForRecords('orders', 'cola');
+  expect(() => started.checkReads()).not.toThrow();
 });
 
 /** A broker whose application has written a record. */

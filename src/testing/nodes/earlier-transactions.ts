@@ -25,8 +25,8 @@ function hasFinalBatch(log: PartitionLog, offset: number): boolean {
 
 export interface HiddenRecords {
   readonly text: string;
-  /** Those of the transactions that hide the records. */
-  readonly producerIds: readonly number[];
+  /** Returns the producers of those transactions that are still open. */
+  readonly producerIds: () => number[];
 }
 
 /** The transactions that a `clear` or a snapshot leaves open. They hide the records of the next test, which may expect none. */
@@ -47,15 +47,15 @@ export class EarlierTransactions {
 
   /** Undefined unless one of them hides records that were written to the topic since. */
   hiddenIn(topic: string): HiddenRecords | undefined {
-    const blocked = this.#ends
-      .filter((end) => end.topic === topic)
-      .map((end) => ({ ...end, producerIds: this.#hidingProducers(end) }))
-      .filter(({ producerIds }) => producerIds.length > 0);
+    const blocked = this.#ends.filter(
+      (end) => end.topic === topic && this.#blockedLogs(end).some((log) => hasFinalBatch(log, end.offset)),
+    );
     if (blocked.length === 0) return undefined;
     const names = blocked.map(partitionName).join(', ');
     return {
       text: `a transaction from before this test is still open, and hides later records of ${names}: commit or abort it first`,
-      producerIds: blocked.flatMap(({ producerIds }) => producerIds),
+      producerIds: () =>
+        blocked.flatMap((end) => this.#blockedLogs(end).flatMap((log) => producersOpenBefore(log, end.offset))),
     };
   }
 
@@ -66,12 +66,11 @@ export class EarlierTransactions {
     return isFirst;
   }
 
-  #hidingProducers({ topic, topicId, partition, offset }: LogEnd): number[] {
+  #blockedLogs({ topic, topicId, partition, offset }: LogEnd): PartitionLog[] {
     return this.#nodes.brokerNodes.flatMap(({ broker, state }) => {
       const leader = state === 'running' ? broker?.replicas.leader(topic, partition) : undefined;
       if (typeof leader !== 'object' || leader.log.topicId !== topicId) return [];
-      const producerIds = producersOpenBefore(leader.log, offset);
-      return producerIds.length > 0 && hasFinalBatch(leader.log, offset) ? producerIds : [];
+      return producersOpenBefore(leader.log, offset).length > 0 ? [leader.log] : [];
     });
   }
 }

@@ -47,7 +47,7 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
     if (!isSameTest) return void emptyReads.checkName(topic);
     emptyReads.noteRead(topic);
     const hidden = earlierTransactions.hiddenIn(topic);
-    if (hidden === undefined) return emptyReads.noteVisible(topic);
+    if (hidden === undefined) return;
     if (earlierTransactions.takeWarning(topic)) warn(logger, hidden.text);
     if (needsAll) emptyReads.noteHidden(topic, hidden);
   };
@@ -99,11 +99,8 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
         });
         if (watchMs > 0) await activity.watch(check, watchMs, subject);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);
-        noteRead(
-          topic,
-          isSameTest(),
-          found.length === 0 || options.count === 0 || options.exact === true || watchMs > 0,
-        );
+        const needsAll = found.length === 0 || options.count === 0 || options.exact === true || watchMs > 0;
+        noteRead(topic, isSameTest(), needsAll);
         const doubt = found.length === 0 ? await expected.doubt() : undefined;
         if (doubt !== undefined && expectsNone(match, options)) throw new Error(doubt);
         if (isSameTest())

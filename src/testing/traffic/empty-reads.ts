@@ -27,7 +27,7 @@ export class EmptyReads {
   /** Since the last clear or restore: the topics that clients have written, and those that clients or the test have read. */
   readonly #written = new Set<string>();
   readonly #read = new Set<string>();
-  /** Since the last clear or restore: the producers whose transactions a client has ended. A timeout does not count. */
+  /** Since the last clear or restore: the producers whose transactions a client has ended. Their markers may not be written yet. */
   readonly #endedProducers = new Set<number>();
   /** Each error has the stack of its read. */
   readonly #missing = new Map<string, Error>();
@@ -109,11 +109,6 @@ export class EmptyReads {
     this.#checks = uncheckedReads().add(this.check);
   }
 
-  /** Call it after a read from which nothing was hidden. A right test can repeat a read until a transaction has timed out. */
-  noteVisible(topic: string): void {
-    this.#hidden.delete(topic);
-  }
-
   /** Call it before records and topics disappear, because the reads of the next test excuse nothing. */
   endTest(): void {
     this.#judge();
@@ -155,7 +150,7 @@ export class EmptyReads {
     }
     this.#missing.clear();
     const hidden = [...this.#hidden.values()].find(({ producerIds }) =>
-      producerIds.some((id) => !this.#endedProducers.has(id)),
+      producerIds().some((id) => !this.#endedProducers.has(id)),
     );
     this.#mismatch ??= [...this.#byMatch.values()][0] ?? hidden?.error;
     this.#hidden.clear();
