@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { systemClock } from './clock.ts';
 import { SimulatedClock } from './simulated-clock.ts';
-import { awaitInSlices, inSlices, mapInSlices } from './in-slices.ts';
+import { awaitInSlices, inSlices, mapInSlices, pauseIfDue } from './in-slices.ts';
 
 describe('inSlices', () => {
   const seen: string[] = [];
@@ -85,4 +85,21 @@ test.each([1_000, 300])('concurrent computations of %i steps divide the time of 
   const all = numbers(50).map(async () => mapInSlices(clock, numbers(steps), () => (nowMs += 0.01)));
   expect(nowMs).toBeLessThan(25);
   expect((await Promise.all(all)).flat()).toHaveLength(50 * steps);
+});
+
+test.each([
+  { othersMs: 0, steps: 1 },
+  { othersMs: 2, steps: 2 },
+  { othersMs: 10, steps: 4 },
+])('pauseIfDue allows $steps steps of 1 ms after $othersMs ms of other work', async ({ othersMs, steps }) => {
+  const turns: (() => void)[] = [];
+  const clock = new SimulatedClock(undefined, (then) => void turns.push(then));
+  const first = pauseIfDue(clock);
+  clock.advance(othersMs);
+  for (const then of turns.splice(0)) then();
+  await first;
+  let made = 0;
+  do clock.advance(1);
+  while (++made < 100 && pauseIfDue(clock) === undefined);
+  expect(made).toBe(steps);
 });

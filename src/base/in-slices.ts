@@ -13,11 +13,11 @@ const NEGLIGIBLE_MS = 0.2;
 class TurnTime {
   /** The number of computations that wait for their next slice. */
   paused = 0;
+  /** The end of the slice that the callers of `pauseIfDue` share. */
+  pauseDueMs = -Infinity;
   readonly #clock: Clock;
   /** The time of the first slices in this turn. They can add up although none of their computations has to pause. */
   #firstMs = 0;
-  /** The end of the slice that the callers of `pauseIfDue` share in this turn. */
-  #sharedEndMs: number | undefined;
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -29,15 +29,6 @@ class TurnTime {
 
   get firstSliceMs(): number {
     return this.#firstMs < SHARED_MS ? this.sliceMs : Math.min(this.sliceMs, NEGLIGIBLE_MS);
-  }
-
-  get isSharedSliceOver(): boolean {
-    const nowMs = this.#clock.elapsed();
-    if (this.#sharedEndMs === undefined) {
-      this.#sharedEndMs = nowMs + this.sliceMs;
-      this.#clock.endOfTurn(() => (this.#sharedEndMs = undefined));
-    }
-    return nowMs >= this.#sharedEndMs;
   }
 
   countFirstSlice(ms: number): void {
@@ -56,11 +47,17 @@ function turnTimeOf(clock: Clock): TurnTime {
 }
 
 /**
- * For the loops of asynchronous functions: a promise to await when they have together used a slice of this turn. A pause after each
- * step would make them slow on a busy broker, which has few turns.
+ * For the loops of asynchronous functions: a promise to await after each step. They run for as long as other work took during the
+ * last pause, at most for a slice. With one step in each turn, they would be slow on a busy broker, which has few turns.
  */
 export function pauseIfDue(clock: Clock): Promise<void> | undefined {
-  return turnTimeOf(clock).isSharedSliceOver ? nextTurn(clock) : clock.interruption?.();
+  const time = turnTimeOf(clock);
+  const pausedMs = clock.elapsed();
+  if (pausedMs < time.pauseDueMs) return undefined;
+  return nextTurn(clock).then(() => {
+    const resumedMs = clock.elapsed();
+    time.pauseDueMs = resumedMs + Math.min(time.sliceMs, resumedMs - pausedMs);
+  });
 }
 
 /** A computation that may be long. It yields wherever `inSlices` may end a slice. */

@@ -115,14 +115,14 @@ describe('many connections', () => {
     expect(begun()).toEqual([1, 1, 1, 1]);
   });
 
-  test('have 1 ms while the thread pool reads files, and get the turns in order', async () => {
+  test('have 1 ms after a full turn while the thread pool reads files, and continue in order', async () => {
     const among = shared({ needsShortTurns: true });
-    const all = [1, 2, 3].map(() => connected({ requestMs: 1, among }));
+    const all = [1, 2, 3, 4].map(() => connected({ requestMs: 1, among }));
     const begun = (): number[] => all.map((each) => each.begun());
     for (const each of all) await each.receive(frames(10));
-    expect(begun()).toEqual([1, 0, 0]);
-    for (let turn = 0; turn < 6; turn++) await among.endTurn();
-    expect(begun()).toEqual([3, 2, 2]);
+    expect(begun()).toEqual([2, 2, 2, 0]);
+    for (let turn = 0; turn < 8; turn++) await among.endTurn();
+    expect(begun()).toEqual([4, 4, 4, 2]);
   });
 });
 

@@ -2,7 +2,7 @@ import { Queue, type Clock } from '../../base/index.ts';
 
 /** Time that all connections together may use in one turn of the event loop, ms. */
 const TURN_MS = 6;
-/** The same while the thread pool reads files, because each read needs a turn. Fewer requests then share a write. */
+/** The same while they use up each turn and the thread pool reads files, because each read needs a turn. */
 const SHORT_TURN_MS = 1;
 
 /** Limits the time that connections use in a turn of the event loop. */
@@ -12,6 +12,7 @@ export class LoopTurn {
   readonly #waiting = new Queue<() => void>();
   #isScheduled = false;
   #endMs: number | undefined;
+  #isUsedUp = false;
 
   constructor(clock: Pick<Clock, 'elapsed' | 'endOfTurn'>, needsShortTurns = (): boolean => false) {
     this.#clock = clock;
@@ -24,10 +25,10 @@ export class LoopTurn {
    */
   isOver(nowMs: number): boolean {
     if (this.#endMs === undefined) {
-      this.#endMs = nowMs + (this.#needsShortTurns() ? SHORT_TURN_MS : TURN_MS);
+      this.#endMs = nowMs + (this.#isUsedUp && this.#needsShortTurns() ? SHORT_TURN_MS : TURN_MS);
       this.#clock.endOfTurn(() => (this.#endMs = undefined));
     }
-    return nowMs >= this.#endMs;
+    return (this.#isUsedUp = nowMs >= this.#endMs);
   }
 
   /** Calls `resume` in a later turn that has time for it. Calls are in order, so a busy connection cannot starve others. */
