@@ -60,7 +60,8 @@ for (const name of options.only.split(',')) {
   const runs = [];
   for (const checkout of builds.values()) runs.push({ ...(await workload.prepare(checkout)), rounds: [] as Figures[] });
   for (let round = 0; round < Number(options.rounds ?? workload.rounds); round++)
-    for (const run of runs) run.rounds.push(await run.measure());
+    // The build that runs first tends to have the slowest request, so the order alternates.
+    for (const run of round % 2 === 0 ? runs : runs.toReversed()) run.rounds.push(await run.measure());
   for (const run of runs) await run.dispose?.();
   for (const metric of Object.keys(runs[0]?.rounds[0] ?? {})) {
     const [ours = [], ...theirs] = runs.map(({ rounds }) => rounds.map((figures) => figures[metric] ?? NaN));
