@@ -39,7 +39,7 @@ const MAX_BUFFERS = 1024;
 
 const writeback = new Writeback(systemClock);
 
-/** The next read may follow only after this time, because its thread can wait for a processor, ms. */
+/** `isReadingLater` stays true for this time after a read, because the thread of the next one may wait for a processor, ms. */
 const READ_INTERVAL_MS = 20;
 let lastReadLaterMs = -Infinity;
 

@@ -15,8 +15,8 @@ export interface Log<Rec> {
    */
   append(records: readonly Rec[]): number;
   /**
-   * All records from the start to the end of the log, including uncommitted ones. Leaves out unknown record types. The caller
-   * must await a promise before it continues.
+   * All records from the start to the end of the log, including uncommitted ones. Leaves out unknown record types. If an item
+   * is a promise, the caller must await it before it takes the next one.
    */
   read(): Iterable<LogEntry<Rec> | Promise<void>>;
   /** Calls `listener` with the committed offset each time it advances. Returns a function that removes the listener. */

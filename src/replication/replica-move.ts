@@ -16,7 +16,7 @@ import { WritePause } from './write-pause.ts';
 const ROUNDS_PER_PAUSE = 3;
 /** The time between two attempts to begin the copy, or to replace the log. */
 const RETRY_MS = 200;
-/** A busy partition has new records after each chunk, so the copy counts as caught up if it lacks only those of this time. */
+/** The copy counts as caught up if its missing records are at most this old, because a busy partition always has new ones. */
 const MAX_LAG_MS = 100;
 
 /** A replica whose log can be replaced by a copy, whatever its role. */

@@ -371,6 +371,7 @@ export class ReplicaFetcher {
     for (const { records: piece, follows } of piecesOf(records, () => follower.log.logEndOffset)) {
       if (follows !== undefined) {
         yield;
+        // A roll would write the queued batches on the event loop.
         const preparation = follower.log.replicaPreparationFor(piece);
         if (preparation !== undefined) yield preparation;
         // If the follower has changed, a later request fetches the rest.

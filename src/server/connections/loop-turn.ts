@@ -2,7 +2,7 @@ import { Queue, type Clock } from '../../base/index.ts';
 
 /** Time that all connections together may use in one turn of the event loop, ms. */
 const TURN_MS = 6;
-/** The same while they use up each turn and the thread pool reads files, because each read needs a turn. */
+/** The limit while connections use up each turn and the thread pool reads files, because each read needs a turn, ms. */
 const SHORT_TURN_MS = 1;
 
 /** Limits the time that connections use in a turn of the event loop. */
