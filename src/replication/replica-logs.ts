@@ -223,6 +223,7 @@ export class ReplicaLogs {
       const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
+    this.losses.checkUpdate(image);
     const stored = this.losses.forgetResolved(image);
     if (this.#isStarting) this.#options.unsynced?.noteStart();
     const reported = this.#misplaced.length === 0 ? undefined : this.#report(this.#misplaced.splice(0));
@@ -268,8 +269,8 @@ export class ReplicaLogs {
   }
 
   /** Deletes the logs of replicas that are now on other brokers, except those with records that their leader may lack. */
-  deleteReassigned(logs: readonly PartitionLog[]): WaitingWork {
-    const kept = logs.filter((log) => this.losses.mayBeNeeded(log));
+  deleteReassigned(logs: readonly PartitionLog[], image: MetadataImage): WaitingWork {
+    const kept = logs.filter((log) => this.losses.mayBeNeeded(log, image));
     for (const { topic, partition } of kept)
       this.#options.logger.warn(
         'keeping the folder of a reassigned replica that may have records that its leader has lost: it ends in -stray now',

@@ -4,6 +4,7 @@ import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import { lossOfDirectory } from './former-directory.ts';
 import { GapLeaders } from './gap-leaders.ts';
+import { precedesIncompleteLeader, UnawaitedFollowers } from './unawaited-followers.ts';
 import { awaitsComparison, type WithheldReplicas, type WithheldReplicasOptions } from './withheld-replicas.ts';
 
 export interface ReplicaLossesOptions extends WithheldReplicasOptions {
@@ -27,11 +28,14 @@ export class ReplicaLosses {
   readonly incompleteTiered = new WeakSet<PartitionLog>();
   readonly #options: ReplicaLossesOptions;
   readonly #logs: Logs;
+  /** Unset for a test broker. */
+  readonly #unawaited: UnawaitedFollowers | undefined;
   readonly #syncs: Promise<void>[] = [];
 
   constructor(options: ReplicaLossesOptions, logs: Logs) {
     this.#options = options;
     this.#logs = logs;
+    this.#unawaited = options.isTestBroker === true ? undefined : new UnawaitedFollowers(options, logs.withheld);
     this.gapLeaders = new GapLeaders(options, {
       withheld: logs.withheld,
       acceptsLoss: (topic, image) => this.acceptsLoss(topic, image),
@@ -74,6 +78,7 @@ export class ReplicaLosses {
 
   /** Must be called with each state of a partition in which a log follows. */
   checkFollowing(log: PartitionLog, partition: Partition): void {
+    this.#unawaited?.checkFollowing(log, partition);
     if (awaitsComparison(partition) && hasRecords(log))
       this.#options.directories.directoryOf(log)?.compared.add(log, partition.leaderEpoch);
   }
@@ -142,8 +147,11 @@ export class ReplicaLosses {
   }
 
   /** Whether a reassigned replica may have records that its leader has lost. */
-  mayBeNeeded(log: PartitionLog): boolean {
+  mayBeNeeded(log: PartitionLog, { topics }: MetadataImage): boolean {
     if (log.formerSegments !== undefined) return true;
+    const state = this.#unawaited && topics.byId(log.topicId)?.partitions[log.partition];
+    // A broker that was cut off learns of the election and of the reassignment in one update.
+    if (state !== undefined && precedesIncompleteLeader(log, state)) return true;
     // The log may have moved to another directory since its comparison.
     return hasRecords(log) && this.#options.directories.online.some(({ compared }) => compared.mayBeNeeded(log));
   }
@@ -156,6 +164,11 @@ export class ReplicaLosses {
     const directory = log === undefined ? lasting : directories.directoryOf(log);
     const marked = directory?.markLoss(replica, this.#logs.isStarting);
     if (marked !== undefined) this.#syncs.push(marked);
+  }
+
+  /** Must be called after each metadata update, before `forgetResolved` stores the result. */
+  checkUpdate(image: MetadataImage): void {
+    this.#unawaited?.checkUpdate(image, this.#logs.isStarting);
   }
 
   /** The syncs of this update, which must end before `forgetResolved`. */

@@ -224,7 +224,7 @@ export class Replicas {
         yield;
       }
     }
-    yield* this.#logs.deleteReassigned(removed);
+    yield* this.#logs.deleteReassigned(removed, image);
     yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
     for (const [topic, partition] of this.#logs.losses.gapLeaders.endInterims(image)) {

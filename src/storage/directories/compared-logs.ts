@@ -8,7 +8,8 @@ const FILE = 'compared-epoch-checkpoint';
 
 /**
  * The logs that took part in a comparison for an election, each with the leader epoch at that time. They may have records that the
- * elected log has lost. Topics are named by their ids, because an entry outlasts its log. The file is read at its first use.
+ * elected log has lost. A log for which that leader may not have waited has a second entry, with the end offset of those records.
+ * Topics are named by their ids, because an entry outlasts its log. The file is read at its first use.
  */
 export class ComparedLogs {
   readonly #fs: FileSystem;
@@ -25,7 +26,7 @@ export class ComparedLogs {
     this.#path = join(directory, FILE);
   }
 
-  get #epochs(): Map<string, number> {
+  get #entries(): Map<string, number> {
     try {
       return (this.#cached ??= readOffsetCheckpoint(this.#fs, this.#path));
     } catch (error) {
@@ -40,16 +41,26 @@ export class ComparedLogs {
   }
 
   add(log: PartitionLog, leaderEpoch: number): void {
-    if (this.#epochs.get(keyOf(log)) === leaderEpoch) return;
+    this.#set(keyOf(log), leaderEpoch);
+  }
+
+  /** The log counts as needed until its records before this offset have left the disk. */
+  keepBefore(log: PartitionLog, endOffset: number): void {
+    this.#set(endKeyOf(log), Math.max(endOffset, this.#entries.get(endKeyOf(log)) ?? 0));
+  }
+
+  #set(key: string, value: number): void {
+    if (this.#entries.get(key) === value) return;
     // A new file would lack the earlier entries, and all folders are kept anyway.
     if (this.#isUnknown) return;
-    this.#epochs.set(keyOf(log), leaderEpoch);
+    this.#entries.set(key, value);
     this.#changes++;
   }
 
-  /** Whether the log has no committed record from after its last comparison. Such a record shows that the leader no longer waits for lost ones. */
+  /** A committed record from after the last comparison shows that the leader no longer waits for lost ones. */
   mayBeNeeded(log: PartitionLog): boolean {
-    const epoch = this.#epochs.get(keyOf(log));
+    if (log.localStartOffset < (this.#entries.get(endKeyOf(log)) ?? 0)) return true;
+    const epoch = this.#entries.get(keyOf(log));
     return this.#isUnknown || (epoch !== undefined && log.epochOf(log.highWatermark - 1) <= epoch);
   }
 
@@ -61,9 +72,12 @@ export class ComparedLogs {
   *writing(): DiskSteps {
     if (!this.hasChanged) return;
     const changes = this.#changes;
-    yield* writingOffsetCheckpoint(this.#fs, this.#path, partitionOffsets(this.#epochs));
+    yield* writingOffsetCheckpoint(this.#fs, this.#path, partitionOffsets(this.#entries));
     this.#storedChanges = changes;
   }
 }
 
 const keyOf = ({ topicId, partition }: PartitionLog): string => partitionDirectoryName(topicId, partition);
+
+/** No topic id contains a dot. */
+const endKeyOf = ({ topicId, partition }: PartitionLog): string => partitionDirectoryName(`${topicId}.end`, partition);

@@ -8,6 +8,7 @@ import {
   AlterPartitionReassignments,
   AlterReplicaLogDirs,
   AssignReplicasToDirs,
+  DeleteRecords,
   Fetch,
   ShareFetch,
   ShareGroupHeartbeat,
@@ -213,6 +214,121 @@ describe('the leader names the brokers that may have its lost records', () => {
     }));
 });
 
+describe('after new records, a reassignment', () => {
+  type Step = (stage: Stage, follower: Machine) => Promise<void>;
+  const acceptLoss = async (stage: Stage): Promise<void> => {
+    for (const value of ['true', 'false'])
+      await stage.configure('topic', TOPIC, 'unclean.leader.election.enable', value);
+  };
+  const unregister: Step = async ({ client, cluster }, follower) => {
+    await cluster.down(follower);
+    await client.send(1, UnregisterBroker, { brokerId: follower.nodeId });
+  };
+
+  test.each<[string, Step]>([
+    [
+      'the loss was accepted',
+      async (stage) => {
+        await acceptLoss(stage);
+        await stage.produce();
+      },
+    ],
+    [
+      'the loss was accepted while its broker was down',
+      async (stage, follower) => {
+        await stage.cluster.down(follower);
+        await acceptLoss(stage);
+        await stage.start(follower);
+      },
+    ],
+    [
+      'its broker was unregistered during the wait',
+      async (stage, follower) => {
+        await unregister(stage, follower);
+        await stage.produce();
+        await stage.start(follower);
+      },
+    ],
+  ])('keeps the folder of a follower if %s', (_, endWait) =>
+    staged(async (stage, _first, second) => {
+      await electWithGap(stage);
+      await endWait(stage, second);
+      stage.cluster.network.heal();
+      await stage.cluster.untilInSync();
+      await stage.produce();
+      stage.cluster.kill(second, { powerLoss: true });
+      await stage.start(second);
+      await stage.reassign([1, 3]);
+      expect(savedValues(second)).toContain('record 1');
+    }),
+  );
+
+  test('keeps the folder of a follower whose broker was unregistered before the election', () =>
+    staged(async (stage, first, second, third) => {
+      await lose(stage);
+      await stage.start(first, third);
+      await stage.client.send(1, UnregisterBroker, { brokerId: 2 });
+      await stage.produce();
+      await stage.start(second);
+      await stage.cluster.untilInSync();
+      await stage.reassign([1, 3]);
+      expect(savedValues(second)).toContain('record 1');
+    }));
+
+  test('keeps the folder of a follower that was cut off since before the election', () =>
+    staged(async (stage, first, second, third) => {
+      const { cluster } = stage;
+      await stage.create([1, 3, 2]);
+      cluster.network.separate(second.host, [cluster.controller.host, first.host, third.host]);
+      await cluster.time.until('broker 2 is fenced', () => cluster.image.brokers.get(2)?.fenced === true);
+      for (const broker of [third, first]) await cluster.down(broker);
+      inflict('wiped disks', cluster, third.fs);
+      spoil(first, 1);
+      repairDisk(cluster, first.fs, '/a');
+      await stage.start(first, third);
+      await stage.client.send(1, UnregisterBroker, { brokerId: 2 });
+      await stage.produce();
+      await stage.reassign([1, 3]);
+      cluster.network.heal();
+      await cluster.time.sleep(CHECKED_MS);
+      expect(savedValues(second)).toContain('record 1');
+    }));
+
+  test('keeps no folder when the records from before an accepted loss are deleted', () =>
+    staged(async (stage, ...brokers) => {
+      await electWithGap(stage);
+      await acceptLoss(stage);
+      stage.cluster.network.heal();
+      await stage.produce();
+      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 6 }] }];
+      await stage.cluster.untilInSync();
+      await stage.client.send(1, DeleteRecords, { topics, ...TIMEOUT });
+      await stage.reassign([1]);
+      expect(brokers.flatMap(savedValues)).toEqual([]);
+    }));
+
+  test('keeps no folder after a handover and a restart', () =>
+    staged(async (stage, ...brokers) => {
+      await electWithGap(stage);
+      await expectHealed(stage);
+      await stage.stopAll();
+      await stage.start(...brokers);
+      await stage.reassign([2]);
+      expect(brokers.flatMap(savedValues)).toEqual([]);
+    }));
+
+  test('keeps no folder after a power loss of all brokers', () =>
+    staged(async (stage, ...brokers) => {
+      await stage.create();
+      for (const broker of brokers) stage.cluster.kill(broker, { powerLoss: true });
+      await stage.start(...brokers);
+      await stage.expectAllRecords();
+      expect(stage.partition?.completeSinceEpoch).toBeGreaterThan(0);
+      await stage.reassign([stage.partition?.leader ?? -1]);
+      expect(brokers.flatMap(savedValues)).toEqual([]);
+    }));
+});
+
 describe('with a metadata.version before 3.7', () => {
   function withGap(scenario: (stage: Stage, folders: () => string[]) => Promise<void>): Promise<void> {
     const cluster = new SimulatedCluster({ seed: 1, configs: { 'min.insync.replicas': '1', 'log.dirs': '/a' } });
@@ -237,6 +353,16 @@ describe('with a metadata.version before 3.7', () => {
       expect(await stage.reportsDamage(1)).toBe(true);
       for (const name of folders()) first.fs.removeTree(`/a/${name}`);
       expect(await stage.reportsDamage(1)).toBe(false);
+    }));
+
+  test('a reassignment after new records keeps the folder of the follower', () =>
+    withGap(async (stage) => {
+      await stage.cluster.untilInSync();
+      await stage.produce();
+      await stage.reassign([1]);
+      const [, second, third] = stage.cluster.brokers;
+      expect(savedValues(second)).toContain('record 1');
+      expect(savedValues(third)).toEqual([]);
     }));
 
   test('the deletion of the topic removes the folder that marks the loss', () =>

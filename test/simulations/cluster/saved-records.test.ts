@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { FileError, sleep } from '../../../src/base/index.ts';
-import { AlterReplicaLogDirs, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
+import { AlterReplicaLogDirs, DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
 import { CHECKED_MS, formerFiles, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
@@ -191,6 +191,9 @@ test('saved records outlast their replica, and are deleted with their topic', ()
   staged(async (stage, _leader, follower) => {
     await electShorter(stage);
     await follow(stage);
+    // With offsets from before the election, the whole folder would stay too.
+    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 6 }] }];
+    await stage.client.send(1, DeleteRecords, { topics, ...TIMEOUT });
     await stage.reassign([1, 3]);
     expect(savedValues(follower)).toHaveLength(3);
     await stage.deleteTopic();
