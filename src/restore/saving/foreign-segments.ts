@@ -5,7 +5,7 @@ import { Coverage, type MetadataLog } from '../../tiered/index.ts';
 
 export interface SurveyOptions {
   readonly remote: RemoteSegments;
-  readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUpAll'>;
+  readonly metadata: Pick<MetadataLog, 'catalog' | 'catchUp' | 'catchUpAll'>;
   readonly image: () => MetadataImage;
 }
 

@@ -5,13 +5,14 @@ import { NO_LEADER, type Cluster } from '../../metadata/index.ts';
 import { DONE, type Outcome, type StoreFailure } from '../../object-store/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import type { ClaimedStore } from './claimed-store.ts';
-import { HEARTBEAT_KEY, jsonBytes, MAX_HEARTBEAT_MS } from '../cluster-objects.ts';
+import { MAX_HEARTBEAT_MS } from '../cluster-objects.ts';
 import type { ClusterState } from '../cluster-snapshot.ts';
 import { skipDeletedSegments } from './deleted-segments.ts';
 import { surveyForeignSegments, type SurveyOptions } from './foreign-segments.ts';
 import { hasAbsentBroker, isLastToLeave, untilLeaving } from './leaving-brokers.ts';
 import { SnapshotObject } from './snapshot-object.ts';
 import { readClusterState } from './state-reader.ts';
+import { writeHeartbeat } from './write-heartbeat.ts';
 
 /** Limit of one call to the cluster, ms. */
 const CALL_MS = 3_000;
@@ -225,17 +226,9 @@ export class SnapshotWriter {
   }
 
   /** Also without a snapshot, and from each broker if none saves snapshots: a cluster without heartbeats counts as ended. */
-  async #beat(nextInMs: number): Promise<Outcome> {
-    const { store, clock } = this.#options;
-    // A heartbeat would make an older copy of the store look current.
-    const checked = await store.ownership.checkNow();
-    if (!checked.ok) return checked;
-    const writer = store.ownership.incarnationId;
-    // The heartbeats of a replaced process would look like those of another cluster.
-    if (writer === undefined) return DONE;
-    const heartbeat = { at: this.#currentAt, nextInMs, sentAt: clock.now(), writer };
-    const written = await store.put(HEARTBEAT_KEY, jsonBytes(heartbeat));
-    return written.ok ? DONE : written;
+  #beat(nextInMs: number): Promise<Outcome> {
+    const { store, metadata, clock } = this.#options;
+    return writeHeartbeat(store, metadata, () => ({ at: this.#currentAt, nextInMs, sentAt: clock.now() }));
   }
 
   async #save(leaderEpoch: number, takenAt: number): Promise<Outcome> {

@@ -78,12 +78,14 @@ export async function checkSegments(view: ClusterView): Promise<Outcome<boolean>
   return confirmed.ok ? success(false) : confirmed;
 }
 
-/**
- * Fails for an older copy of the store, which has the same claim: it lacks the last upload, and its heartbeat precedes that upload.
- * A store that has only lost an object has a later heartbeat.
- */
-export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterView['metadata']): Promise<Outcome> {
-  const { catalog } = metadata;
+interface Upload {
+  readonly segment: RemoteSegment;
+  /** Of the manifest, which an upload writes last. */
+  readonly key: string;
+  readonly finishedMs: number;
+}
+
+export function lastUpload(catalog: MetadataLog['catalog']): Upload | undefined {
   let last: RemoteSegment | undefined;
   const finishedAt = (segment: RemoteSegment | undefined): number =>
     (segment && catalog.entryOf(segment)?.changedMs) ?? -Infinity;
@@ -91,17 +93,26 @@ export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterV
     const segment = readable.sorted.at(-1);
     if (finishedAt(segment) > finishedAt(last)) last = segment;
   }
+  return last && { segment: last, key: keyOf(last, 'rsm-manifest'), finishedMs: finishedAt(last) };
+}
+
+/**
+ * Fails for an older copy of the store, which has the same claim: it lacks the last upload, and its heartbeat precedes that upload.
+ * A store that has only lost an object has a later heartbeat.
+ */
+export async function checkCurrent({ store }: RemoteSegments, metadata: ClusterView['metadata']): Promise<Outcome> {
+  const { catalog } = metadata;
+  const last = lastUpload(catalog);
   if (last === undefined) return DONE;
-  // An upload writes the manifest last.
-  const key = keyOf(last, 'rsm-manifest');
+  const { segment, key } = last;
   const found = await store.head(key);
   if (found.ok) return DONE;
   if (found.kind !== 'absent') return found;
   const heartbeat = await readHeartbeat(store);
   if (!heartbeat.ok) return heartbeat;
   // Another broker may have deleted the segment.
-  await metadata.catchUp(last);
-  const entry = catalog.entryOf(last);
+  await metadata.catchUp(segment);
+  const entry = catalog.entryOf(segment);
   if (entry?.state !== 'copy finished' || (heartbeat.value?.sentAt ?? Infinity) >= entry.changedMs) return DONE;
   return failure(
     'conflict',

@@ -307,6 +307,30 @@ test('a broker with another location neither uploads nor deletes its local segme
     await stage.expectAllRecords();
   }));
 
+test('an older copy of the store that is swapped in during a heartbeat gets no segments', () =>
+  staged(async (stage) => {
+    const { cluster } = stage;
+    const { store, time } = cluster;
+    await stage.create();
+    await stage.produce();
+    await stage.untilTiered();
+    const older = new Map(store.objects);
+    await stage.produce();
+    await stage.untilTiered();
+    store.fault = ({ name, key }) => {
+      if (name !== 'put' || key !== '_cluster/heartbeat.json') return undefined;
+      store.objects.clear();
+      for (const [olderKey, object] of older) store.objects.set(olderKey, object);
+      return (store.fault = undefined);
+    };
+    await time.until('the store is swapped', () => store.fault === undefined);
+    await stage.produce();
+    await time.sleep(10_000);
+    expect([hasSegments(cluster, 2), cluster.log.join().includes('is an older copy')]).toEqual([true, true]);
+    store.objects.delete('_cluster/heartbeat.json');
+    await stage.untilTiered();
+  }));
+
 const MISHAPS = ['the store fails', 'the response is lost', 'the leader is killed', 'the leader stalls'] as const;
 const COPY_STEPS = ['upload .log', 'put .indexes', 'put .rsm-manifest'];
 const DELETE_STEPS = ['delete .rsm-manifest', 'delete .indexes', 'delete .log', 'abortUploads .log'];
