@@ -1,7 +1,7 @@
 import { success, type ObjectStore, type Outcome } from '../object-store/index.ts';
-import { decodeManifest, isDamage } from './manifest.ts';
+import { checksumOf, decodeManifest, isDamage, type Manifest } from './manifest.ts';
 import { keyOf } from './object-keys.ts';
-import type { RemoteSegment } from './remote-segment.ts';
+import { INDEX_KINDS, type RemoteSegment } from './remote-segment.ts';
 
 interface LostObject {
   readonly kind: 'rsm-manifest' | 'indexes' | 'log';
@@ -10,7 +10,7 @@ interface LostObject {
   readonly hasOtherFormat?: boolean;
 }
 
-/** The first of a segment's objects that is missing or too short, or its damaged manifest. Reads no cache and no records. */
+/** The first of a segment's objects that is missing or too short, or its damaged manifest or indexes. Reads no cache and no records. */
 export async function findLostObject(
   store: ObjectStore,
   segment: RemoteSegment,
@@ -32,7 +32,27 @@ export async function findLostObject(
       ? success({ kind, message: found.message, hasOtherFormat: isUnread })
       : found;
   }
-  return success(undefined);
+  return isUnread ? success(undefined) : findDamagedIndexes(store, keyOf(segment, 'indexes'), manifest, sizes.indexes);
+}
+
+/** Two replicas that repair a segment at the same time can leave the indexes of one with the manifest of the other. */
+async function findDamagedIndexes(
+  store: ObjectStore,
+  key: string,
+  { indexes, checksums }: Manifest,
+  sizeInBytes: number,
+): Promise<Outcome<LostObject | undefined>> {
+  if (checksums === undefined || sizeInBytes === 0) return success(undefined);
+  const bytes = Buffer.allocUnsafe(sizeInBytes);
+  const read = await store.read(key, 0, [bytes]);
+  if (!read.ok) return read;
+  const isIntact = INDEX_KINDS.every((kind, at) => {
+    const { position, size } = indexes[kind];
+    return size === 0 || checksums.indexes[at] === checksumOf(bytes.subarray(position, position + size));
+  });
+  return success(
+    isIntact ? undefined : { kind: 'indexes', message: `${key} in ${store.name} does not fit its manifest` },
+  );
 }
 
 async function checkLength(store: ObjectStore, key: string, bytes: number): Promise<Outcome<unknown>> {

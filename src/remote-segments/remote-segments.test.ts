@@ -4,7 +4,7 @@ import { fc } from '../../test/kit/fast-check.ts';
 import { kindOf, MIB, noise, valueOf } from '../../test/kit/store-checks.ts';
 import { randomUuid, SeededRandom, SimulatedClock } from '../base/index.ts';
 import type { SegmentOptions } from '../config/index.ts';
-import { MemoryStore, sourceOf, type Outcome } from '../object-store/index.ts';
+import { MemoryStore, sourceOf, type ByteSource, type Outcome } from '../object-store/index.ts';
 import { keyOf, RemoteSegments, type RemoteSegment, type SegmentData } from './index.ts';
 import { INDEX_KINDS } from './remote-segment.ts';
 
@@ -326,6 +326,42 @@ test.each(['log', 'indexes', 'rsm-manifest'] as const)(
     }
   },
 );
+
+describe('two replicas with different indexes repair a segment', () => {
+  async function emptied(): Promise<{
+    bucket: Bucket;
+    segment: RemoteSegment;
+    repair: (seed: number) => Promise<Outcome>;
+  }> {
+    const bucket = new Bucket();
+    const segment = await bucket.add(100);
+    bucket.store.objects.clear();
+    const log = sourceOf(contentOf(segment, 0, Infinity));
+    const repair = (seed: number): Promise<Outcome> =>
+      bucket.segments.repair(segment, { log, indexes: { ...indexes, offset: noise(24, seed) } });
+    return { bucket, segment, repair };
+  }
+
+  test('the indexes of one with the manifest of the other need another repair', async () => {
+    const { bucket, segment, repair } = await emptied();
+    valueOf(await repair(4));
+    const first = bucket.object(segment, 'indexes').bytes;
+    bucket.store.objects.clear();
+    valueOf(await repair(5));
+    await bucket.store.put(keyOf(segment, 'indexes'), first);
+    expect(kindOf(await bucket.segments.checkObjects(segment))).toBe('absent');
+    valueOf(await repair(4));
+    expect(valueOf(await bucket.segments.index(segment, 'offset'))).toEqual(noise(24, 4));
+  });
+
+  test('the slower one keeps the indexes of the faster one', async () => {
+    const { bucket, segment, repair } = await emptied();
+    const source = sourceOf(contentOf(segment, 0, Infinity));
+    const log: ByteSource = { size: source.size, read: (...given) => repair(4).then(() => source.read(...given)) };
+    valueOf(await bucket.segments.repair(segment, { log, indexes }));
+    expect(valueOf(await bucket.segments.index(segment, 'offset'))).toEqual(noise(24, 4));
+  });
+});
 
 test("a compressed segment of Aiven's plug-in is checked for its objects, and is not written again", async () => {
   const bucket = new Bucket();

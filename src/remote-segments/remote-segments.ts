@@ -77,7 +77,7 @@ export class RemoteSegments {
    * what was written. Rejects if `data.log` does.
    */
   copy(segment: RemoteSegment, data: SegmentData): Promise<Outcome> {
-    return this.#write(segment, data, ['indexes', 'rsm-manifest']);
+    return this.#write(segment, data, () => Promise.resolve(success(['indexes', 'rsm-manifest'])));
   }
 
   /**
@@ -88,13 +88,18 @@ export class RemoteSegments {
     const lost = await findLostObject(this.store, segment);
     if (!lost.ok) return lost;
     if (lost.value?.hasOtherFormat === true) return failure('absent', lost.value.message);
-    return lost.value === undefined ? DONE : this.#write(segment, data, REWRITTEN[lost.value.kind]);
+    if (lost.value === undefined) return DONE;
+    return this.#write(segment, data, async () => {
+      // Another replica may have repaired the segment during the upload, and deleted it from its disk.
+      const left = await findLostObject(this.store, segment);
+      return left.ok ? success(REWRITTEN[left.value?.kind ?? 'log']) : left;
+    });
   }
 
   async #write(
     segment: RemoteSegment,
     data: SegmentData,
-    afterLog: readonly ('indexes' | 'rsm-manifest')[],
+    afterLog: () => Promise<Outcome<readonly ('indexes' | 'rsm-manifest')[]>>,
   ): Promise<Outcome> {
     assert(data.log.size === segment.sizeInBytes, 'the metadata has the size of the segment');
     const log = new ChecksummedSource({
@@ -103,7 +108,9 @@ export class RemoteSegments {
     });
     const uploaded = await this.store.upload(keyOf(segment, 'log'), log);
     if (!uploaded.ok) return uploaded;
-    for (const kind of afterLog) {
+    const kinds = await afterLog();
+    if (!kinds.ok) return kinds;
+    for (const kind of kinds.value) {
       const bytes =
         kind === 'indexes'
           ? Buffer.concat(INDEX_KINDS.map((each) => data.indexes[each]))
