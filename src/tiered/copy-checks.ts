@@ -16,6 +16,8 @@ export interface DoubtfulCopy {
   readonly log: PartitionLog;
   readonly segment: RemoteSegment;
   readonly failure: StoreFailure;
+  /** When its first check failed, by `clock.elapsed`. */
+  readonly sinceMs: number;
 }
 
 /**
@@ -123,8 +125,9 @@ export class CopyChecks {
       const found = await within(clock, TIMEOUT_MS, remote.checkObjects(segment), late);
       // A failure that repeats may concern only this segment.
       const isNew = !this.#doubtful.has(segment.id);
+      const sinceMs = this.#doubtful.get(segment.id)?.sinceMs ?? this.#context.clock.elapsed();
       if (found.ok) this.#resolve(segment.id);
-      else this.#doubtful.set(segment.id, { log, segment, failure: found });
+      else this.#doubtful.set(segment.id, { log, segment, failure: found, sinceMs });
       if (isNew && !found.ok && (found.kind === 'unreachable' || found.kind === 'slow')) this.#outages++;
       return found.ok;
     });
@@ -137,7 +140,8 @@ export class CopyChecks {
     const found = this.#doubtful.get(segment.id)?.failure;
     if (found === undefined || metadata.catalog.entryOf(segment)?.state !== 'copy finished') return undefined;
     const { topic, partition, startOffset, endOffset, brokerId } = segment;
-    const reason = found.kind === 'absent' ? `must be copied again by broker ${brokerId}` : 'cannot be checked';
+    const reason =
+      found.kind === 'absent' ? `must be copied again by broker ${brokerId} or another replica` : 'cannot be checked';
     const message = `a remote segment ${reason}, so it and later ones stay on the disk: ${found.message}`;
     const key = `${topic}-${partition} ${reason}`;
     if (!this.#reported.has(key)) logger.error(message, { topic, partition, startOffset, endOffset });

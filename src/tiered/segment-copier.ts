@@ -77,8 +77,8 @@ export class SegmentCopier {
   }
 
   /**
-   * Writes the objects of a recorded segment again, under its id, so that the catalog stays valid for every copy of the store. Only the
-   * broker of the first upload does so, also as a follower: other replicas have other segments and indexes.
+   * Writes the objects of a recorded segment again, under its id, so that the catalog stays valid for every copy of the store. Does
+   * nothing unless the log has a segment with the same offsets and size. Replicas usually roll at the same offsets.
    */
   async copyAgain(log: PartitionLog, segment: RemoteSegment): Promise<void> {
     const { metadata, remote } = this.#context;

@@ -51,6 +51,8 @@ const CREATE_TIMEOUT_MS = 30_000;
 const TASKS_PER_TURN = 32;
 /** The start waits this long for empty logs, so that their first clients need no retry, ms. */
 const RESUME_WAIT_MS = 1_000;
+/** In task intervals. For this long, a lost segment is left to the broker of its first upload, so that not all replicas upload it. */
+const REPAIR_WAIT_INTERVALS = 10;
 
 /** Tiered storage on one broker (KIP-405, Kafka's RemoteLogManager): schedules copies and deletions, and serves remote reads. */
 export class TieredStorage {
@@ -273,22 +275,24 @@ export class TieredStorage {
     }
   }
 
-  /** Checks the doubtful copies again, and uploads the lost ones of this broker. */
+  /** Checks the doubtful copies again, and uploads the lost ones. */
   async #repairCopies(): Promise<void> {
-    const { replicas, nodeId } = this.#options;
+    const { replicas, nodeId, clock, config } = this.#options;
+    const waitMs = REPAIR_WAIT_INTERVALS * config().get('remote.log.manager.task.interval.ms');
     const checks = this.#checks;
     checks.keepOf(replicas.logs());
     const stopped = new Set<PartitionLog>();
     for (const copy of checks.doubtful) {
-      const { log, segment } = copy;
-      const isRepairable = (failure: StoreFailure): boolean => failure.kind === 'absent' && segment.brokerId === nodeId;
-      // After a copy that stays doubtful, the later ones of its log get no requests unless this broker can repair them.
-      if (stopped.has(log) && !isRepairable(copy.failure)) continue;
+      const { log, segment, sinceMs } = copy;
+      const isOwn = segment.brokerId === nodeId;
+      // After a copy that stays doubtful, the later ones of its log get no requests unless they are lost uploads of this broker.
+      if (stopped.has(log) && !(isOwn && copy.failure.kind === 'absent')) continue;
       if (!(await this.#mayUseStore())) return;
       const failure = await checks.confirm(copy);
       if (failure === undefined) continue;
-      if (isRepairable(failure)) await this.#task(`copy ${segment.id}`, () => this.#copier.copyAgain(log, segment));
-      if (!isRepairable(failure) || !(await checks.isStored(log, segment))) stopped.add(log);
+      const isDue = failure.kind === 'absent' && (isOwn || clock.elapsed() - sinceMs >= waitMs);
+      if (isDue) await this.#task(`copy ${segment.id}`, () => this.#copier.copyAgain(log, segment));
+      if (!isDue || !(await checks.isStored(log, segment))) stopped.add(log);
     }
   }
 

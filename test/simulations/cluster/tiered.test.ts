@@ -331,6 +331,58 @@ test('an older copy of the store that is swapped in during a heartbeat gets no s
     await stage.untilTiered();
   }));
 
+describe('a store that has lost segments whose records are still on the disks', () => {
+  async function uploaded(stage: Stage): Promise<void> {
+    await stage.create({ 'local.retention.bytes': '-2', 'local.retention.ms': '20000', 'min.insync.replicas': '1' });
+    await stage.produce(4);
+    await stage.cluster.time.until('three segments are uploaded', () => recordedSegments(stage.cluster) === 3);
+    await stage.cluster.time.sleep(2_000);
+  }
+
+  function lose({ store }: SimulatedCluster, suffix: string): void {
+    for (const key of store.objects.keys())
+      if (key.startsWith(TOPIC) && key.endsWith(suffix)) store.objects.delete(key);
+  }
+
+  test.each(['.log', '.indexes', '.rsm-manifest', ''])(
+    'gets "%s" from another replica if the broker of the first upload is gone',
+    (suffix) =>
+      staged(async (stage, one, ...others) => {
+        await uploaded(stage);
+        lose(stage.cluster, suffix);
+        await stage.cluster.down(one);
+        await stage.untilTiered(others);
+        await stage.expectAllRecords(others);
+      }),
+  );
+
+  test('gets each of them once if that broker runs', () =>
+    staged(async (stage) => {
+      await uploaded(stage);
+      const uploads: string[] = [];
+      const { store } = stage.cluster;
+      const lost = [...store.objects.keys()].filter((key) => key.endsWith('.log'));
+      store.fault = ({ name, key }) => void (name === 'upload' && lost.includes(key) && uploads.push(key));
+      lose(stage.cluster, '.log');
+      await stage.untilTiered();
+      expect(uploads).toEqual(lost);
+    }));
+
+  test.each(['denied', 'unreachable', 'slow'] as const)('keeps them there while their check fails as %s', (fail) =>
+    staged(async (stage, ...brokers) => {
+      const { store, time } = stage.cluster;
+      await uploaded(stage);
+      lose(stage.cluster, '.log');
+      store.fault = ({ key }) => (key.endsWith('.log') ? { fail } : undefined);
+      await time.sleep(40_000);
+      expect(brokers.map((broker) => logOf(broker)?.localStartOffset)).toEqual([0, 0, 0]);
+      store.fault = undefined;
+      await stage.untilTiered();
+      await stage.expectAllRecords();
+    }),
+  );
+});
+
 const MISHAPS = ['the store fails', 'the response is lost', 'the leader is killed', 'the leader stalls'] as const;
 const COPY_STEPS = ['upload .log', 'put .indexes', 'put .rsm-manifest'];
 const DELETE_STEPS = ['delete .rsm-manifest', 'delete .indexes', 'delete .log', 'abortUploads .log'];
