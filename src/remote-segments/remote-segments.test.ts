@@ -354,6 +354,15 @@ describe('two replicas with different indexes repair a segment', () => {
     expect(valueOf(await bucket.segments.index(segment, 'offset'))).toEqual(noise(24, 4));
   });
 
+  test('a reader that has cached the former manifest gets the new indexes', async () => {
+    const { bucket, segment, repair } = await emptied();
+    valueOf(await repair(4));
+    valueOf(await bucket.segments.describe(segment));
+    bucket.store.objects.clear();
+    valueOf(await repair(5));
+    expect(valueOf(await bucket.segments.index(segment, 'offset'))).toEqual(noise(24, 5));
+  });
+
   test('the slower one keeps the indexes of the faster one', async () => {
     const { bucket, segment, repair } = await emptied();
     const source = sourceOf(contentOf(segment, 0, Infinity));

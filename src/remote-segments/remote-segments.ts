@@ -142,19 +142,27 @@ export class RemoteSegments {
   /** Callers share the buffer and must not change it. An absent transaction index is empty. */
   index(segment: SegmentName, kind: IndexKind): Promise<Outcome<Buffer>> {
     return this.#indexes.get(`${segment.id}/${kind}`, async () => {
-      const manifest = await this.#manifest(segment);
-      if (!manifest.ok) return manifest;
-      const { indexes, checksums } = manifest.value;
-      const { position, size } = indexes[kind];
-      const bytes = Buffer.allocUnsafeSlow(size);
-      if (size === 0) return success(bytes);
-      const key = keyOf(segment, 'indexes');
-      const read = await this.store.read(key, position, [bytes]);
-      if (!read.ok) return read;
-      if (checksums === undefined || checksums.indexes[INDEX_KINDS.indexOf(kind)] === checksumOf(bytes))
-        return success(bytes);
-      return this.#damaged(key, `is damaged: the checksum of its ${kind} index is wrong`);
+      const index = await this.#readIndex(segment, kind);
+      if (index.ok || index.kind !== 'damaged') return index;
+      // Another broker may have repaired the segment with other indexes since its manifest was cached.
+      this.#manifests.delete(segment.id);
+      return this.#readIndex(segment, kind);
     });
+  }
+
+  async #readIndex(segment: SegmentName, kind: IndexKind): Promise<Outcome<Buffer>> {
+    const manifest = await this.#manifest(segment);
+    if (!manifest.ok) return manifest;
+    const { indexes, checksums } = manifest.value;
+    const { position, size } = indexes[kind];
+    const bytes = Buffer.allocUnsafeSlow(size);
+    if (size === 0) return success(bytes);
+    const key = keyOf(segment, 'indexes');
+    const read = await this.store.read(key, position, [bytes]);
+    if (!read.ok) return read;
+    if (checksums === undefined || checksums.indexes[INDEX_KINDS.indexOf(kind)] === checksumOf(bytes))
+      return success(bytes);
+    return this.#damaged(key, `is damaged: the checksum of its ${kind} index is wrong`);
   }
 
   /** The metadata in a segment's manifest. Fails with `conflict` if the segment belongs to a neighbouring prefix. */
