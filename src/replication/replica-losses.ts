@@ -4,7 +4,7 @@ import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import { lossOfDirectory } from './former-directory.ts';
 import { GapLeaders } from './gap-leaders.ts';
-import { precedesIncompleteLeader, UnawaitedFollowers } from './unawaited-followers.ts';
+import { UnawaitedFollowers } from './unawaited-followers.ts';
 import { awaitsComparison, type WithheldReplicas, type WithheldReplicasOptions } from './withheld-replicas.ts';
 
 export interface ReplicaLossesOptions extends WithheldReplicasOptions {
@@ -149,9 +149,9 @@ export class ReplicaLosses {
   /** Whether a reassigned replica may have records that its leader has lost. */
   mayBeNeeded(log: PartitionLog, { topics }: MetadataImage): boolean {
     if (log.formerSegments !== undefined) return true;
-    const state = this.#unawaited && topics.byId(log.topicId)?.partitions[log.partition];
+    const state = topics.byId(log.topicId)?.partitions[log.partition];
     // A broker that was cut off learns of the election and of the reassignment in one update.
-    if (state !== undefined && precedesIncompleteLeader(log, state)) return true;
+    if (state !== undefined && this.#unawaited?.precedesIncompleteLeader(log, state) === true) return true;
     // The log may have moved to another directory since its comparison.
     return hasRecords(log) && this.#options.directories.online.some(({ compared }) => compared.mayBeNeeded(log));
   }
@@ -164,6 +164,15 @@ export class ReplicaLosses {
     const directory = log === undefined ? lasting : directories.directoryOf(log);
     const marked = directory?.markLoss(replica, this.#logs.isStarting);
     if (marked !== undefined) this.#syncs.push(marked);
+  }
+
+  /** Must be called at the start, and after logs were deleted. `forgetResolved` stores the result. */
+  forgetUnassigned({ topics }: MetadataImage): void {
+    const { directories, nodeId } = this.#options;
+    for (const { compared } of directories.online)
+      compared.keepOnly(
+        (topicId, index) => topics.byId(topicId)?.partitions[index]?.replicas.includes(nodeId) === true,
+      );
   }
 
   /** Must be called after each metadata update, before `forgetResolved` stores the result. */

@@ -225,6 +225,7 @@ export class Replicas {
       }
     }
     yield* this.#logs.deleteReassigned(removed, image);
+    if (!this.#loaded || removed.length + delta.topics.deleted.length > 0) this.#logs.losses.forgetUnassigned(image);
     yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
     for (const [topic, partition] of this.#logs.losses.gapLeaders.endInterims(image)) {

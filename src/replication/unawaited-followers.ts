@@ -9,10 +9,6 @@ interface Joining extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> 
   readonly endOffset: number;
 }
 
-/** Whether all records of the log precede the election of a leader that may lack some of them. */
-export const precedesIncompleteLeader = (log: PartitionLog, { completeSinceEpoch }: Partition): boolean =>
-  completeSinceEpoch > Math.max(0, log.latestEpoch) && log.logEndOffset > log.logStartOffset;
-
 /**
  * Notes the followers for which a leader with a gap may not have waited. No Fetch response shows a gap, so they may have the only copy
  * of its records even in the ISR. A leader waits for a follower while its broker is registered and the topic compares logs.
@@ -22,16 +18,30 @@ export class UnawaitedFollowers {
   readonly #withheld: WithheldReplicas;
   /** The followers that have not been in the ISR since such an election, by topic id and partition. */
   readonly #joining = new Map<string, Joining>();
+  /** The logs that were empty after such an election, with its leader epoch. Their records are copies of the leader's. */
+  readonly #emptyIn = new WeakMap<PartitionLog, number>();
 
   constructor(options: Options, withheld: WithheldReplicas) {
     this.#options = options;
     this.#withheld = withheld;
   }
 
+  /** Whether the log has all its records from before the election of a leader that may lack some of them. */
+  precedesIncompleteLeader(log: PartitionLog, { completeSinceEpoch }: Partition): boolean {
+    const knownEpoch = Math.max(log.latestEpoch, this.#emptyIn.get(log) ?? 0);
+    return completeSinceEpoch > knownEpoch && log.logEndOffset > log.logStartOffset;
+  }
+
   /** Must be called with each state of a partition in which a log follows. */
   checkFollowing(log: PartitionLog, state: Partition): void {
     const { nodeId } = this.#options;
-    if (!precedesIncompleteLeader(log, state) || state.isr.includes(nodeId) || state.addingReplicas.includes(nodeId))
+    if (state.completeSinceEpoch > 0 && log.logEndOffset === log.logStartOffset)
+      this.#emptyIn.set(log, state.completeSinceEpoch);
+    if (
+      !this.precedesIncompleteLeader(log, state) ||
+      state.isr.includes(nodeId) ||
+      state.addingReplicas.includes(nodeId)
+    )
       return;
     const { topic, topicId, partition, logEndOffset: endOffset } = log;
     this.#joining.set(`${topicId}-${partition}`, { topic, topicId, partition, endOffset });

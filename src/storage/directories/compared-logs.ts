@@ -2,14 +2,16 @@ import { join } from 'node:path';
 import { isError, isFileError, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import { partitionOffsets, readOffsetCheckpoint, writingOffsetCheckpoint } from '../checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { partitionDirectoryName } from '../segments/file-names.ts';
+import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 
 const FILE = 'compared-epoch-checkpoint';
+/** Follows the topic id in the key of an end offset. No topic id contains a dot. */
+const END = '.end';
 
 /**
  * The logs that took part in a comparison for an election, each with the leader epoch at that time. They may have records that the
  * elected log has lost. A log for which that leader may not have waited has a second entry, with the end offset of those records.
- * Topics are named by their ids, because an entry outlasts its log. The file is read at its first use.
+ * Topics are named by their ids, because a name can return. An entry stays when its log moves to another directory.
  */
 export class ComparedLogs {
   readonly #fs: FileSystem;
@@ -49,6 +51,16 @@ export class ComparedLogs {
     this.#set(endKeyOf(log), Math.max(endOffset, this.#entries.get(endKeyOf(log)) ?? 0));
   }
 
+  /** Removes the entries of replicas that this broker no longer has, so that they do not apply to a new copy. */
+  keepOnly(isAssigned: (topicId: string, partition: number) => boolean): void {
+    for (const key of this.#entries.keys()) {
+      const name = parsePartitionDirectoryName(key);
+      if (name === undefined || isAssigned(name.topic.replace(END, ''), name.partition)) continue;
+      this.#entries.delete(key);
+      this.#changes++;
+    }
+  }
+
   #set(key: string, value: number): void {
     if (this.#entries.get(key) === value) return;
     // A new file would lack the earlier entries, and all folders are kept anyway.
@@ -79,5 +91,4 @@ export class ComparedLogs {
 
 const keyOf = ({ topicId, partition }: PartitionLog): string => partitionDirectoryName(topicId, partition);
 
-/** No topic id contains a dot. */
-const endKeyOf = ({ topicId, partition }: PartitionLog): string => partitionDirectoryName(`${topicId}.end`, partition);
+const endKeyOf = ({ topicId, partition }: PartitionLog): string => partitionDirectoryName(topicId + END, partition);

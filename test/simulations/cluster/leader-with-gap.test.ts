@@ -307,6 +307,26 @@ describe('after new records, a reassignment', () => {
       expect(brokers.flatMap(savedValues)).toEqual([]);
     }));
 
+  test.each([{ isIdle: false }, { isIdle: true }])('keeps no folder of a later copy, with idle $isIdle', ({ isIdle }) =>
+    staged(async (stage, _first, second) => {
+      await electWithGap(stage);
+      await acceptLoss(stage);
+      stage.cluster.network.heal();
+      await stage.cluster.untilInSync();
+      if (!isIdle) await stage.produce();
+      const strays = (): string[] => second.fs.list('/a').filter((name) => name.endsWith('-stray'));
+      await stage.reassign([1, 3]);
+      const before = strays();
+      expect(before).toHaveLength(1);
+      for (const replicas of [
+        [1, 3, 2],
+        [1, 3],
+      ])
+        await stage.reassign(replicas);
+      expect(strays()).toEqual(before);
+    }),
+  );
+
   test('keeps no folder after a handover and a restart', () =>
     staged(async (stage, ...brokers) => {
       await electWithGap(stage);
