@@ -66,13 +66,20 @@ for (const name of options.only.split(',')) {
   for (const metric of Object.keys(runs[0]?.rounds[0] ?? {})) {
     const [ours = [], ...theirs] = runs.map(({ rounds }) => rounds.map((figures) => figures[metric] ?? NaN));
     const cells = theirs.map(
-      (each) => ` ${spread(each)} | ${each.some(Number.isNaN) ? '' : (median(ours) / median(each)).toFixed(2)} |`,
+      (each) => ` ${spread(each)} | ${each.some(Number.isNaN) ? '' : ratio(ours, each).toFixed(2)} |`,
     );
     console.log(`| ${workload.title} | ${metric} | ${spread(ours)} |${cells.join('')}`);
   }
 }
-console.log(`\nMedians and ranges, Node ${process.versions.node}, load average ${loadavg()[0]?.toFixed(1)}.`);
+console.log(
+  `\nMedians and ranges; a ratio is the median of those of the rounds. Node ${process.versions.node}, load average ${loadavg()[0]?.toFixed(1)}.`,
+);
 process.exit();
+
+/** Compares within each round. The machine has fast and slow phases, and two medians can fall into different ones. */
+function ratio(ours: readonly number[], theirs: readonly number[]): number {
+  return median(ours.map((figure, round) => figure / (theirs[round] ?? NaN)));
+}
 
 function spread(figures: readonly number[]): string {
   if (figures.some(Number.isNaN)) return '';
