@@ -22,7 +22,8 @@ const shared = {
   metafile: true,
   write: false,
 };
-const banner = { js: 'const __url = require("node:url").pathToFileURL(__filename).href;' };
+const FILE_URL = 'require("node:url").pathToFileURL(__filename).href';
+const banner = { js: `const __url = ${FILE_URL};` };
 
 /**
  * Modules that are loaded on demand, and therefore bundled into separate files. In the same file, esbuild would wrap all modules
@@ -84,6 +85,7 @@ const testingApart = {
 const NODE_FUNCTIONS = {
   'node:child_process': ['spawn', 'spawnSync'],
   'node:dns/promises': ['lookup', 'lookupService'],
+  'node:module': ['createRequire'],
 };
 
 /** Loads each of these modules for the first call of a function. The sources cannot do this for commander. */
@@ -123,6 +125,9 @@ const withoutCopies = (bundle) =>
   bundle
     .replaceAll('__toESM(require("node:fs"),1)', 'require("node:fs")')
     .replaceAll('require("node:process")', 'globalThis.process');
+
+/** A script has its `require` already, so a start needs neither `node:module` nor the URL of the file. */
+const withOwnRequire = (bundle) => bundle.replaceAll('createRequire(__url)', 'require').replaceAll('__url', FILE_URL);
 
 /** `import()` first scans a bundle for its exports, which blocks the event loop for longer than to compile and run it. */
 const requiringBundles = (bundle) =>
@@ -179,8 +184,8 @@ async function bundles() {
     entryPoints: ['src/testing/entry.ts'],
   });
   const besideTesting = await buildApart(apart, 'testing', forTesting);
-  const entry = await build({ ...shared, banner, entryPoints: ['src/cli/entry.ts'] });
-  // The command is a script that gets `require`, `__url` and `__import` as parameters: see src/cli/code-cache.ts.
+  const entry = await build({ ...shared, entryPoints: ['src/cli/entry.ts'], plugins: [nodeOnFirstUse] });
+  // The command is a script that gets `require`, `__filename` and `__import` as parameters: see src/cli/code-cache.ts.
   const forProgram = {
     ...shared,
     // Other packages stay external and are loaded on first use.
@@ -200,13 +205,16 @@ async function bundles() {
     external: externalBut('commander', 'jose', 'hono', 'prom-client'),
   });
   const page = await consolePage(root);
-  const body = asAscii(withoutCopies(program.outputFiles[0].text)).replaceAll(/(?<![\w$.])import\(/g, '__import(');
+  const body = asAscii(withOwnRequire(withoutCopies(program.outputFiles[0].text))).replaceAll(
+    /(?<![\w$.])import\(/g,
+    '__import(',
+  );
   return {
     files: {
       'testing/index.cjs': testingEntry.outputFiles[0].text,
       'testing/broker.cjs': broker,
-      'cli/main.js': entry.outputFiles[0].text,
-      'cli/program.cjs': `(function (require, __url, __import) {${body}\n})\n`,
+      'cli/main.js': withOwnRequire(entry.outputFiles[0].text),
+      'cli/program.cjs': `(function (require, __filename, __import) {${body}\n})\n`,
       ...besideTesting.files,
       ...programApart.files,
       ...page.files,

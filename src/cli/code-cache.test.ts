@@ -33,16 +33,16 @@ afterEach(() => rmSync(join(folder, '..'), { recursive: true }));
 
 /** Runs a script through the code cache for the given time. Returns its output. */
 function run(script: string, ms = 0, options: RunOptions = {}): string {
-  const program = `(function (require, __url, __import) { ${script}; setTimeout(() => {}, ${ms}); })`;
+  const program = `(function (require, __filename, __import) { ${script}; setTimeout(() => {}, ${ms}); })`;
   const path = join(folder, SCRIPT);
   if (!existsSync(path) || readFileSync(path, 'utf8') !== program) writeFileSync(path, program);
-  const code = `import(${JSON.stringify(compiled)}).then(({ runCached }) => runCached(...${JSON.stringify([folder, options])}))`;
+  const code = `import(${JSON.stringify(compiled)}).then(({ runCached }) => runCached(${JSON.stringify(folder)}, require, ${JSON.stringify(options)}))`;
   const { stdout, stderr } = spawnSync(process.execPath, ['-e', code], { encoding: 'utf8' });
   return stdout + stderr;
 }
 
 const script = `
-  console.log(require('node:path').basename(__url));
+  console.log(require('node:path').basename(__filename));
   void __import('node:os').then((os) => console.log(typeof os.hostname));`;
 const expected = `${SCRIPT}\nfunction\n`;
 
@@ -60,9 +60,10 @@ test('a script that ends at once writes no cache', () => {
 });
 
 test('V8 accepts a cache although flags change for good after it is written', () => {
-  const code = `import { setFlagsFromString } from 'node:v8';
+  const code = `import { createRequire } from 'node:module';
+    import { setFlagsFromString } from 'node:v8';
     import { runCached } from ${JSON.stringify(compiled)};
-    runCached(${JSON.stringify(folder)}, {
+    runCached(${JSON.stringify(folder)}, createRequire(${JSON.stringify(compiled)}), {
       onSettled: () => (setFlagsFromString('--no-lazy-feedback-allocation'), console.log('settled')),
     });`;
   writeFileSync(join(folder, SCRIPT), `(function () { console.log('runs'); setTimeout(() => {}, 1500); })`);

@@ -1,12 +1,7 @@
-import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { CachedScript, codeCacheName, moduleScript, systemClock } from '../base/index.ts';
 
-/**
- * The compiled command as a function of `require`, `__url` and `__import`. `scripts/build.mjs` builds it from
- * `main.ts`.
- */
+/** The compiled command as a function of `require`, `__filename` and `__import`. `scripts/build.mjs` builds it from `main.ts`. */
 export const SCRIPT = 'program.cjs';
 export const CACHE = codeCacheName('program');
 
@@ -27,8 +22,11 @@ export interface RunOptions {
   readonly onSettled?: () => void;
 }
 
-/** Runs the command in `folder` with V8's code cache. If there is no valid cache, it is written a little later. */
-export function runCached(folder: string, options: RunOptions = {}): void {
+/**
+ * Runs the command in `folder` with V8's code cache. If there is no valid cache, it is written a little later.
+ * @param load the `require` of a module in that folder
+ */
+export function runCached(folder: string, load: NodeJS.Require, options: RunOptions = {}): void {
   const { withTestBroker = false, onLoaded, onSettled } = options;
   const path = join(folder, SCRIPT);
   const brokerPath = join(folder, TEST_BROKER);
@@ -47,13 +45,12 @@ export function runCached(folder: string, options: RunOptions = {}): void {
     });
   const program = command.run() as (
     require: NodeJS.Require,
-    url: string,
+    path: string,
     load: (name: string) => Promise<unknown>,
   ) => void;
   let imported: Promise<unknown> | undefined;
   // In Node 20, a script that was loaded from a cache cannot call `import()` itself.
-  const load = createRequire(path);
-  program(load, pathToFileURL(path).href, async (name) => {
+  program(load, path, async (name) => {
     if (name === TEST_BROKER && testBroker)
       return (imported ??= Promise.resolve().then(() => testBroker.runAsModule()));
     // `import()` would first scan a bundle for its exports, which takes longer than running it.

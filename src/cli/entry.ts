@@ -1,7 +1,6 @@
 #!/usr/bin/env node
 /** The source of `dist/cli/main.js`. Kept small, because Node compiles it before the code cache is available. */
 import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
 import { setFlagsFromString } from 'node:v8';
 import { onHeavyReading, systemClock } from '../base/index.ts';
 import { startClientCommand } from './client-call.ts';
@@ -47,7 +46,7 @@ const needsTestBroker = (): boolean =>
  */
 if (startsBroker()) {
   const isPlain = !needsTestBroker() && !['--brokers', '--image'].some(hasFlag);
-  for (const name of ['net', 'os', 'tty', ...(isPlain ? [] : ['child_process', 'dns/promises'])])
+  for (const name of ['net', 'os', 'tty', ...(isPlain ? [] : ['child_process', 'dns/promises', 'module'])])
     createRequire(import.meta.url)(`node:${name}`);
 }
 
@@ -92,7 +91,7 @@ if (process.argv[2] !== 'start')
 
 if (startScript() || startClientCommand()) keepYoungGenerationSmall();
 else
-  runCached(fileURLToPath(new URL('.', import.meta.url)), {
+  runCached(__dirname, createRequire(import.meta.url), {
     withTestBroker: needsTestBroker(),
     ...(startsBroker() && { onLoaded: setFlagsOfStart }),
     ...(hasFlag('--on-request') && { onSettled: cacheFromFirstCall }),

@@ -1,5 +1,9 @@
-import { encodeMetadataRecord, type MetadataRecord as WrittenRecord } from '../wire/messages/logs/index.ts';
-import * as messages from '../wire/messages/logs/index.ts';
+import {
+  encodeMetadataRecord,
+  metadataMessage,
+  type MetadataRecord as WrittenRecord,
+  type NoOpRecord,
+} from '../wire/messages/logs/index.ts';
 
 type ValueOf<Type extends WrittenRecord['type']> = Extract<WrittenRecord, { type: Type }>['value'];
 
@@ -39,7 +43,7 @@ const ADDED_FIELDS: readonly (readonly [level: number, fields: Readonly<Record<s
  */
 export function encodeRecord(record: MetadataRecord, metadataVersion = CORDONED_DIRECTORIES_LEVEL): Buffer {
   // The message has the type of the value, but the compiler cannot infer that from the look-up.
-  const message = messages[record.type] as typeof messages.NoOpRecord;
+  const message = metadataMessage(record.type) as typeof NoOpRecord;
   let value: object = record.value;
   for (const [level, fields] of ADDED_FIELDS) if (metadataVersion < level) value = { ...value, ...fields };
   return encodeMetadataRecord(message, versionOf(record, metadataVersion), value as Record<string, never>);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
 import { crc32cModuleSource } from '../../../scripts/crc32c-module.ts';
-import { crc32c, javaScriptCrc32c, webAssemblyCrc32c } from './crc32c.ts';
+import { bytewiseCrc32c, crc32c, javaScriptCrc32c, webAssemblyCrc32c } from './crc32c.ts';
 
 const table = Array.from({ length: 256 }, (_, byte) => {
   let crc = byte;
@@ -32,6 +32,7 @@ function noise(bytes: number): Buffer {
 describe.each([
   ['WebAssembly', webAssemblyCrc32c()!],
   ['JavaScript', javaScriptCrc32c()],
+  ['single bytes', bytewiseCrc32c()],
 ])('crc32c in %s', (_name, implementation) => {
   test('returns the check value of CRC-32C', () => {
     expect(implementation(Buffer.from('123456789'), 0, 9)).toBe(0xe3069283);

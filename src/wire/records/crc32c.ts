@@ -24,8 +24,8 @@ interface WebAssemblyInterface {
 }
 
 /** Table `k` contains the crc of each byte followed by `k` zero bytes. */
-function makeTables(): Int32Array {
-  const tables = new Int32Array(TABLES * 256);
+function makeTables(count = TABLES): Int32Array {
+  const tables = new Int32Array(count * 256);
   for (let byte = 0; byte < 256; byte++) {
     let crc = byte;
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ POLYNOMIAL : crc >>> 1;
@@ -36,6 +36,16 @@ function makeTables(): Int32Array {
     tables[i] = tables[previous & 255]! ^ (previous >>> 8);
   }
   return tables;
+}
+
+/** Slow, but ready ten times sooner than the others. */
+export function bytewiseCrc32c(): Crc32c {
+  const table = makeTables(1);
+  return (buffer, from, to) => {
+    let crc = -1;
+    for (let at = from; at < to; at++) crc = table[(crc ^ buffer[at]!) & 255]! ^ (crc >>> 8);
+    return ~crc >>> 0;
+  };
 }
 
 /** Plain JavaScript with 16 bytes per step, for processes without WebAssembly. */
@@ -92,10 +102,20 @@ export function webAssemblyCrc32c(): Crc32c | null {
   };
 }
 
-let implementation: Crc32c | undefined;
+/** A start on a new folder checks about 2 KiB, which does not repay the 2 ms that WebAssembly and its tables take. */
+const BYTEWISE_BYTES = 4096;
+
+let bytewise: Crc32c | undefined;
+let bytewiseBytes = 0;
+
+let implementation: Crc32c = (buffer, from, to) => {
+  bytewiseBytes += to - from;
+  if (bytewiseBytes <= BYTEWISE_BYTES) return (bytewise ??= bytewiseCrc32c())(buffer, from, to);
+  implementation = webAssemblyCrc32c() ?? javaScriptCrc32c();
+  return implementation(buffer, from, to);
+};
 
 /** Returns the CRC-32C (Castagnoli) of buffer[from, to) as an unsigned number. */
 export function crc32c(buffer: Uint8Array, from = 0, to = buffer.length): number {
-  implementation ??= webAssemblyCrc32c() ?? javaScriptCrc32c();
   return implementation(buffer, from, to);
 }

@@ -27,4 +27,4 @@ export {
   type CoordinatorRecordInput,
   type UnknownRecord,
 } from './coordinator-log.ts';
-export { decodeMetadataRecord, encodeMetadataRecord, type MetadataRecord } from './metadata-log.ts';
+export { decodeMetadataRecord, encodeMetadataRecord, metadataMessage, type MetadataRecord } from './metadata-log.ts';

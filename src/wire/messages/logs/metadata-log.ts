@@ -83,6 +83,10 @@ export type MetadataRecord = RecordOf<MetadataMessage>;
 
 const byType = new Map<number, Message>(messages.map((message) => [message.apiKey, message]));
 
+const byName = new Map(messages.map((message) => [message.name, message]));
+
+export const metadataMessage = (type: MetadataRecord['type']): MetadataMessage => byName.get(type) as MetadataMessage;
+
 /** Throws WireError if the record has no such version or the version cannot carry the value. */
 export function encodeMetadataRecord<M extends MetadataMessage>(message: M, version: number, value: Input<M>): Buffer {
   return withWriter((writer) => {
