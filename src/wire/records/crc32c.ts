@@ -38,7 +38,7 @@ function makeTables(count = TABLES): Int32Array {
   return tables;
 }
 
-/** Slow, but ready ten times sooner than the others. */
+/** Slow, but it needs only one table. */
 export function bytewiseCrc32c(): Crc32c {
   const table = makeTables(1);
   return (buffer, from, to) => {
