@@ -1,5 +1,5 @@
 import { success, type ObjectStore, type Outcome } from '../object-store/index.ts';
-import { checksumOf, decodeManifest, isDamage, type Manifest } from './manifest.ts';
+import { decodeManifest, isDamage, isIntactIndex, type Manifest } from './manifest.ts';
 import { keyOf } from './object-keys.ts';
 import { INDEX_KINDS, type RemoteSegment } from './remote-segment.ts';
 
@@ -39,16 +39,16 @@ export async function findLostObject(
 async function findDamagedIndexes(
   store: ObjectStore,
   key: string,
-  { indexes, checksums }: Manifest,
+  manifest: Manifest,
   sizeInBytes: number,
 ): Promise<Outcome<LostObject | undefined>> {
-  if (checksums === undefined || sizeInBytes === 0) return success(undefined);
+  if (manifest.checksums === undefined || sizeInBytes === 0) return success(undefined);
   const bytes = Buffer.allocUnsafe(sizeInBytes);
   const read = await store.read(key, 0, [bytes]);
   if (!read.ok) return read;
-  const isIntact = INDEX_KINDS.every((kind, at) => {
-    const { position, size } = indexes[kind];
-    return size === 0 || checksums.indexes[at] === checksumOf(bytes.subarray(position, position + size));
+  const isIntact = INDEX_KINDS.every((kind) => {
+    const { position, size } = manifest.indexes[kind];
+    return isIntactIndex(manifest, kind, bytes.subarray(position, position + size));
   });
   return success(
     isIntact ? undefined : { kind: 'indexes', message: `${key} in ${store.name} does not fit its manifest` },

@@ -155,3 +155,9 @@ function checksumsOf(json: Fields, metadata: Fields): Manifest['checksums'] {
     throw new Unusable('is damaged: its checksum is wrong');
   return { blocks: blocks as number[], indexes: indexes as number[] };
 }
+
+/** Whether an index has the checksum that its manifest gives. Aiven's plug-in writes no checksums. */
+export function isIntactIndex({ checksums }: Manifest, kind: IndexKind, bytes: Buffer): boolean {
+  if (checksums === undefined || bytes.length === 0) return true;
+  return checksums.indexes[INDEX_KINDS.indexOf(kind)] === checksumOf(bytes);
+}

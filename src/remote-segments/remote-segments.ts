@@ -5,7 +5,15 @@ import { BlockCache } from './block-cache.ts';
 import { ChecksummedSource } from './checksummed-source.ts';
 import { LoadingCache } from './loading-cache.ts';
 import { findLostObject } from './lost-objects.ts';
-import { BLOCK_BYTES, checksumOf, decodeManifest, encodeManifest, OF_NEIGHBOUR, type Manifest } from './manifest.ts';
+import {
+  BLOCK_BYTES,
+  checksumOf,
+  decodeManifest,
+  encodeManifest,
+  isIntactIndex,
+  OF_NEIGHBOUR,
+  type Manifest,
+} from './manifest.ts';
 import { keyOf, offsetInKey, parseKey } from './object-keys.ts';
 import {
   INDEX_KINDS,
@@ -153,15 +161,13 @@ export class RemoteSegments {
   async #readIndex(segment: SegmentName, kind: IndexKind): Promise<Outcome<Buffer>> {
     const manifest = await this.#manifest(segment);
     if (!manifest.ok) return manifest;
-    const { indexes, checksums } = manifest.value;
-    const { position, size } = indexes[kind];
+    const { position, size } = manifest.value.indexes[kind];
     const bytes = Buffer.allocUnsafeSlow(size);
     if (size === 0) return success(bytes);
     const key = keyOf(segment, 'indexes');
     const read = await this.store.read(key, position, [bytes]);
     if (!read.ok) return read;
-    if (checksums === undefined || checksums.indexes[INDEX_KINDS.indexOf(kind)] === checksumOf(bytes))
-      return success(bytes);
+    if (isIntactIndex(manifest.value, kind, bytes)) return success(bytes);
     return this.#damaged(key, `is damaged: the checksum of its ${kind} index is wrong`);
   }
 

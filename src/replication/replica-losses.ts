@@ -4,7 +4,7 @@ import { preparingTruncation } from './current-log.ts';
 import type { PartitionFollower } from './following/follower.ts';
 import { lossOfDirectory } from './former-directory.ts';
 import { GapLeaders } from './gap-leaders.ts';
-import { UnawaitedFollowers } from './unawaited-followers.ts';
+import { hasRecords, UnawaitedFollowers } from './unawaited-followers.ts';
 import { awaitsComparison, type WithheldReplicas, type WithheldReplicasOptions } from './withheld-replicas.ts';
 
 export interface ReplicaLossesOptions extends WithheldReplicasOptions {
@@ -208,7 +208,5 @@ export class ReplicaLosses {
     return writes;
   }
 }
-
-const hasRecords = (log: PartitionLog): boolean => log.logEndOffset > log.logStartOffset;
 
 const firstBaseOffset = (log: PartitionLog): number => log.segmentSizes[0]?.[0] ?? 0;

@@ -9,6 +9,8 @@ interface Joining extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> 
   readonly endOffset: number;
 }
 
+export const hasRecords = (log: PartitionLog): boolean => log.logEndOffset > log.logStartOffset;
+
 /**
  * Notes the followers for which a leader with a gap may not have waited. No Fetch response shows a gap, so they may have the only copy
  * of its records even in the ISR. A leader waits for a follower while its broker is registered and the topic compares logs.
@@ -16,9 +18,9 @@ interface Joining extends Pick<PartitionLog, 'topic' | 'topicId' | 'partition'> 
 export class UnawaitedFollowers {
   readonly #options: Options;
   readonly #withheld: WithheldReplicas;
-  /** The followers that have not been in the ISR since such an election, by topic id and partition. */
+  /** The followers that have not been in the ISR since the election of `completeSinceEpoch`, by topic id and partition. */
   readonly #joining = new Map<string, Joining>();
-  /** The logs that were empty after such an election, with its leader epoch. Their records are copies of the leader's. */
+  /** The logs that were empty after that election, with its epoch. They have only records that they copied from the leader. */
   readonly #emptyIn = new WeakMap<PartitionLog, number>();
 
   constructor(options: Options, withheld: WithheldReplicas) {
@@ -29,14 +31,13 @@ export class UnawaitedFollowers {
   /** Whether the log has all its records from before the election of a leader that may lack some of them. */
   precedesIncompleteLeader(log: PartitionLog, { completeSinceEpoch }: Partition): boolean {
     const knownEpoch = Math.max(log.latestEpoch, this.#emptyIn.get(log) ?? 0);
-    return completeSinceEpoch > knownEpoch && log.logEndOffset > log.logStartOffset;
+    return completeSinceEpoch > knownEpoch && hasRecords(log);
   }
 
   /** Must be called with each state of a partition in which a log follows. */
   checkFollowing(log: PartitionLog, state: Partition): void {
     const { nodeId } = this.#options;
-    if (state.completeSinceEpoch > 0 && log.logEndOffset === log.logStartOffset)
-      this.#emptyIn.set(log, state.completeSinceEpoch);
+    if (state.completeSinceEpoch > 0 && !hasRecords(log)) this.#emptyIn.set(log, state.completeSinceEpoch);
     if (
       !this.precedesIncompleteLeader(log, state) ||
       state.isr.includes(nodeId) ||

@@ -51,7 +51,7 @@ const CREATE_TIMEOUT_MS = 30_000;
 const TASKS_PER_TURN = 32;
 /** The start waits this long for empty logs, so that their first clients need no retry, ms. */
 const RESUME_WAIT_MS = 1_000;
-/** In task intervals. For this long, a lost segment is left to the broker of its first upload, so that not all replicas upload it. */
+/** The task intervals in which only the first uploader repairs a lost segment, so that not all replicas upload it. */
 const REPAIR_WAIT_INTERVALS = 10;
 
 /** Tiered storage on one broker (KIP-405, Kafka's RemoteLogManager): schedules copies and deletions, and serves remote reads. */

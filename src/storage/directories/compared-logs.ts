@@ -11,7 +11,7 @@ const END = '.end';
 /**
  * The logs that took part in a comparison for an election, each with the leader epoch at that time. They may have records that the
  * elected log has lost. A log for which that leader may not have waited has a second entry, with the end offset of those records.
- * Topics are named by their ids, because a name can return. An entry stays when its log moves to another directory.
+ * Topics are named by their ids, because a topic can be recreated. An entry stays when its log moves to another directory.
  */
 export class ComparedLogs {
   readonly #fs: FileSystem;

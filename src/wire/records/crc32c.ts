@@ -102,7 +102,7 @@ export function webAssemblyCrc32c(): Crc32c | null {
   };
 }
 
-/** A start on a new folder checks about 2 KiB, which does not repay the 2 ms that WebAssembly and its tables take. */
+/** A start on a new folder checks fewer bytes than this, so it avoids the 2 ms for loading WebAssembly and filling its tables. */
 const BYTEWISE_BYTES = 4096;
 
 let bytewise: Crc32c | undefined;
