@@ -3,14 +3,19 @@
 import atexit
 import os
 import sys
-from typing import TYPE_CHECKING
+from typing import Protocol
 
 from ._control import OttlaError
+from ._process import Process
 
-if TYPE_CHECKING:
-    from ._broker import Broker
 
-unchecked: set["Broker"] = set()
+class _Broker(Protocol):
+    _process: Process
+
+    def _check_at_end(self) -> None: ...
+
+
+unchecked: set[_Broker] = set()
 """The brokers with a read since their last `check_reads`."""
 
 
