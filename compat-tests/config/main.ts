@@ -9,7 +9,7 @@ import { compiledJava } from '../toolchain.ts';
 import { compareValues } from './values.ts';
 
 /**
- * Sends the requests of scenarios.json to running brokers, and compares their responses with src/config/reference-4.4.json:
+ * Sends the requests of scenarios.json to running brokers, and compares their responses with test/kit/config-reference-4.4.json:
  *   run                Ottla
  *   run apache ottla   also Apache Kafka, which shows whether the file is right
  *   run --write        writes the responses of Apache Kafka to that file
@@ -26,7 +26,7 @@ interface Step {
 
 const here = join(repository, 'compat-tests/config');
 const scenariosFile = join(here, 'scenarios.json');
-const referenceFile = join(repository, 'src/config/reference-4.4.json');
+const referenceFile = join(repository, 'test/kit/config-reference-4.4.json');
 const read = (file: string): Record<string, Scenario> =>
   JSON.parse(readFileSync(file, 'utf8')) as Record<string, Scenario>;
 

@@ -33,10 +33,9 @@ interface Step {
   readonly entries?: readonly unknown[];
 }
 
-const reference = JSON.parse(readFileSync(new URL('./reference-4.4.json', import.meta.url), 'utf8')) as Record<
-  string,
-  Scenario
->;
+const reference = JSON.parse(
+  readFileSync(new URL('../../test/kit/config-reference-4.4.json', import.meta.url), 'utf8'),
+) as Record<string, Scenario>;
 
 /** Configs that the start script of the reference broker adds to server.properties. */
 const launched = new Map([

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { BrokerConfig, standaloneProperties, validateBrokerConfigs, validateTopicConfigs } from '../index.ts';
 
-/** Cases that reference-4.4.json cannot cover: tiered storage, and rules in which Ottla differs from Kafka. */
+/** Cases that reference.test.ts cannot cover: tiered storage, and rules in which Ottla differs from Kafka. */
 const map = (entries: Readonly<Record<string, string>>): Map<string, string> => new Map(Object.entries(entries));
 const broker = BrokerConfig.from(standaloneProperties).config;
 const tiered = BrokerConfig.from(
