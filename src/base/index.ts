@@ -85,4 +85,4 @@ export { TokenBucket } from './token-bucket.ts';
 export { isoTime, localDate, parseTime, timeOfDay } from './time-text.ts';
 export { isSubnet, parseSubnet } from './subnet.ts';
 export { TurnLimit } from './turn-limit.ts';
-export { escapeControls } from './escape-controls.ts';
+export { printable } from './printable.ts';

@@ -11,7 +11,7 @@ test('a text line shows the control characters of a client as escapes', () => {
 });
 
 test('a text line escapes control characters in its message too', () => {
-  expect(textLine(false)('info', 'failed authentication of User:a\nb', {}, now)).toContain('User:a\\u{a}b');
+  expect(textLine(false)('info', 'failed authentication of User:a\nb', {}, now)).toContain('User:a\\nb');
 });
 
 test('the text of an error cannot start a text line', () => {

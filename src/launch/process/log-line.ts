@@ -1,6 +1,6 @@
 import { inspect } from 'node:util';
 import {
-  escapeControls,
+  printable,
   isError,
   isFileError,
   isoTime,
@@ -56,7 +56,7 @@ export function textLine(withColours: boolean): LogLine {
     const stacks = shown.flatMap(([, value]) => (isError(value) && isDefect(value) ? [stackOf(value)] : []));
     const [label, colour] = LABELS[level];
     const time = paint('gray', timeOfDay(now));
-    const line = `${time} ${paint(colour, label)}${escapeControls(message + reasons.join(''))}${paint('gray', facts.join(''))}`;
+    const line = `${time} ${paint(colour, label)}${printable(message + reasons.join(''))}${paint('gray', facts.join(''))}`;
     return `${[line, ...stacks].join('\n')}\n`;
   };
 }
@@ -64,14 +64,14 @@ export function textLine(withColours: boolean): LogLine {
 function plain(value: unknown): string {
   if (typeof value === 'string' && /^[^\s"=\p{C}]+$/u.test(value)) return value;
   // Clients choose parts of the values, and `inspect` keeps line separators and marks that reverse the text.
-  return escapeControls(inspect(value, { breakLength: Infinity, compact: true }));
+  return printable(inspect(value, { breakLength: Infinity, compact: true }));
 }
 
 /** All lines are indented, so that a line break in the error's message cannot start a log line. */
 const stackOf = ({ stack = '' }: Error): string =>
   stack
     .split('\n')
-    .map((line) => `  ${escapeControls(line)}`)
+    .map((line) => `  ${printable(line)}`)
     .join('\n');
 
 function explained(error: Error): string {

@@ -10,5 +10,5 @@ test('the names that a client chooses cannot start a line of the log', () => {
     { isAllowed: false, rule: 'DefaultDeny' },
     { client, operation: 'READ', resource: 'Group:LITERAL:a\x1b[2J', api: 'JoinGroup' },
   );
-  expect(logger.lines[0]?.message).toMatch(/User:jö\\u\{a\}rg .*:a\\u\{1b\}\[2J /);
+  expect(logger.lines[0]?.message).toMatch(/User:jö\\nrg .*:a\\u001b\[2J /);
 });

@@ -1,4 +1,4 @@
-import { escapeControls, type Clock, type Logger } from '../../base/index.ts';
+import { printable, type Clock, type Logger } from '../../base/index.ts';
 import { principalText } from '../../metadata/index.ts';
 import { hostInAcls, type AuthorizableClient, type AuthorizationResult } from '../../authorization/index.ts';
 
@@ -47,6 +47,6 @@ export class AuthorizerLog {
       `Principal = ${principalText(client.principal)} is ${isAllowed ? 'Allowed' : 'Denied'} operation = ${operation} ` +
       `from host = ${hostInAcls(client.clientAddress)} on resource = ${resource} for request = ${api} ` +
       `with resourceRefCount = 1 based on rule ${rule}`;
-    this.#logger[isAllowed ? 'debug' : 'info'](escapeControls(line));
+    this.#logger[isAllowed ? 'debug' : 'info'](printable(line));
   }
 }
