@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import ts from 'typescript';
+import { moduleOf } from '../../scripts/modules.ts';
 import { BASICS_RULES, ownWaitsIn } from './basics-rules.ts';
 import { noFile, noNode, type Check, type Rule } from './rules.ts';
-import { at, isGlobal, isProperty, moduleOf, parse, type Import, type Source } from './sources.ts';
+import { at, isGlobal, isProperty, parse, type Import, type Source } from './sources.ts';
 
 const root = fileURLToPath(new URL('../../src', import.meta.url));
 
@@ -105,7 +106,7 @@ const RULES: readonly Rule[] = [
   {
     name: 'every folder is a module with a layer',
     check: noFile(({ module }) => LAYERS[module] === undefined),
-    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }],
+    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }, { 'tools/index.ts': '' }],
   },
   {
     name: 'a module imports only from lower layers',

@@ -1,18 +1,16 @@
 /** Pages that are written by hand, and list all of something in the source. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
+import { moduleOf } from '../../scripts/modules.ts';
 
 const url = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 const read = (path: string): string => readFileSync(url(path), 'utf8');
 
-const source = readdirSync(url('src'), { recursive: true, encoding: 'utf8' })
+const paths = readdirSync(url('src'), { recursive: true, encoding: 'utf8' })
   .filter((path) => /(?<!\.test|\.check)\.ts$/.test(path))
-  .map((path) => read(`src/${path}`))
-  .join('\n');
-
-const modules = readdirSync(url('src'), { withFileTypes: true }).flatMap((entry) =>
-  entry.isDirectory() ? [entry.name] : [],
-);
+  .map((path) => path.replaceAll('\\', '/'));
+const source = paths.map((path) => read(`src/${path}`)).join('\n');
+const modules = [...new Set(paths.map(moduleOf))];
 
 test.each([
   { page: 'docs/design/architecture.md', what: 'module', names: modules },

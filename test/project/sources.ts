@@ -1,6 +1,7 @@
 /** Parses source files for the house rules. */
 import { posix } from 'node:path';
 import ts from 'typescript';
+import { moduleOf } from '../../scripts/modules.ts';
 
 export interface Source {
   /** Relative to src. */
@@ -40,11 +41,6 @@ function importedName(node: ts.Node): ts.Node | undefined {
   if (ts.isImportDeclaration(node) || ts.isExportDeclaration(node)) return node.moduleSpecifier;
   const isImportCall = ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword;
   return isImportCall ? node.arguments[0] : undefined;
-}
-
-export function moduleOf(path: string): string {
-  const [first = '', rest] = path.split('/', 2);
-  return rest === undefined ? '' : first;
 }
 
 export function at({ path, tree }: Source, node: ts.Node): string {
