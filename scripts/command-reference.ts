@@ -92,7 +92,7 @@ export async function commandLinePage(): Promise<string> {
   const scripts = (await outputOf('kafka-scripts')).split('\n');
   const blocks = [
     '# All commands and flags',
-    'Generated from the command by `npx tsx scripts/command-reference.ts`. Each command prints its part with `--help`, and\n' +
+    'Generated from the command by `npm run docs`. Each command prints its part with `--help`, and\n' +
       '`ottla --version` prints the version. [Commands](../starting/commands.md) and [Producing and consuming](../starting/records.md) have examples.',
     table(
       ['command', 'does'],

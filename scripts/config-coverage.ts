@@ -45,7 +45,7 @@ export function configsPage(): string {
   return [
     '# Every config, and whether it is supported',
     '',
-    'Generated from the definitions by `npx tsx scripts/config-coverage.ts`. Ottla accepts and validates all configs of Apache',
+    'Generated from the definitions by `npm run docs`. Ottla accepts and validates all configs of Apache',
     'Kafka 4.4, with the same types and defaults. A supported config has the same effect as in Kafka. The others are stored and',
     'returned by DescribeConfigs, but have no effect yet; at start, the log lists those that were set under `no effect yet`.',
     'The column "changes" says when a new value applies: at start, per broker without a restart, or at any time for all brokers.',
@@ -66,7 +66,7 @@ export function configsPage(): string {
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   if (!process.argv.includes('--check')) writeFileSync(file, configsPage());
   else if (readFileSync(file, 'utf8') !== configsPage()) {
-    console.error('docs/reference/configs.md is not up to date: npx tsx scripts/config-coverage.ts');
+    console.error('docs/reference/configs.md is not up to date: npm run docs');
     process.exit(1);
   }
 }

@@ -35,7 +35,7 @@ export function protocolPage(): string {
     });
   return `# APIs and versions
 
-Generated from the routes and the message definitions by \`npx tsx scripts/protocol-coverage.ts\`. ApiVersions returns only the
+Generated from the routes and the message definitions by \`npm run docs\`. ApiVersions returns only the
 versions that are served, with one exception: Produce is advertised from version 0 and served from version 3, as in Apache
 Kafka, because librdkafka needs that. The last column has the rights that an authorizer checks for a typical request. A right on the cluster
 replaces the same right on single topics and groups
@@ -59,7 +59,7 @@ ${rows.join('\n')}
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   if (!process.argv.includes('--check')) writeFileSync(file, protocolPage());
   else if (readFileSync(file, 'utf8') !== protocolPage()) {
-    console.error('docs/reference/protocol.md is not up to date: npx tsx scripts/protocol-coverage.ts');
+    console.error('docs/reference/protocol.md is not up to date: npm run docs');
     process.exit(1);
   }
 }

@@ -6,7 +6,7 @@ import { COMMAND } from '../kit/command.ts';
 
 const page = readFileSync(new URL('../../docs/reference/command-line.md', import.meta.url), 'utf8');
 
-test('docs/reference/command-line.md is up to date (npx tsx scripts/command-reference.ts writes it)', async () => {
+test('docs/reference/command-line.md is up to date (npm run docs writes it)', async () => {
   expect(page).toBe(await commandLinePage());
 });
 
