@@ -1,4 +1,4 @@
-import { createServer, isIPv4, type AddressInfo, type Server } from 'node:net';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 
 const LOOPBACK = { v4: '127.0.0.1', v6: '::1' } as const;
 
@@ -23,7 +23,12 @@ export async function listen(
         server.off('error', failed);
         done(server);
       });
-      bind(server, address, on, backlog);
+      server.listen({
+        port: on,
+        exclusive: true,
+        ...(address !== '' && { host: address }),
+        ...(backlog && { backlog }),
+      });
     });
   };
   const first = await open(host === 'localhost' ? LOOPBACK.v4 : host, port);
@@ -37,24 +42,6 @@ export async function listen(
     await new Promise((closed) => first.close(closed));
     throw error;
   }
-}
-
-/** The last step of `Server.listen`. Node keeps it for the libraries that wrap it, but does not document it. */
-interface Bindable {
-  _listen2?(address: string | null, port: number, family: 4 | 6, backlog: number | undefined): void;
-}
-
-/**
- * Skips the first steps of `Server.listen` for the usual addresses. They load the modules `dns`, `cluster` and `child_process`, and
- * compile a regular expression for IPv6, which together takes a tenth of a start.
- */
-function bind(server: Server & Bindable, host: string, port: number, backlog: number | undefined): void {
-  const family =
-    host === '::' || host === LOOPBACK.v6 ? 6 : host === '' || host === LOOPBACK.v4 || isIPv4(host) ? 4 : undefined;
-  const isValidPort = port === (port & 0xffff);
-  if (family !== undefined && isValidPort && server._listen2 !== undefined)
-    server._listen2(host || null, port, family, backlog);
-  else server.listen({ port, exclusive: true, ...(host !== '' && { host }), ...(backlog && { backlog }) });
 }
 
 /** Opens a port and closes it again. Rejects with the system's error. */

@@ -37,7 +37,7 @@ describe('ottla start', () => {
     expect(await second.ended).toBe(0);
   });
 
-  test("loads none of Node's large modules except `net`", async () => {
+  test("loads none of Node's large modules except those for listening", async () => {
     const report = join(folder, 'report.cjs');
     writeFileSync(report, `process.on('exit', () => console.log(process.moduleLoadList.join('\\n')))`);
     const env = { NODE_OPTIONS: `--require ${JSON.stringify(report)}` };
@@ -45,9 +45,7 @@ describe('ottla start', () => {
     await ready(run);
     run.process.kill('SIGTERM');
     await run.ended;
-    expect(
-      run.output().match(/(?<=^NativeModule )(net|dns|cluster|child_process|crypto|zlib|http|tls|perf_hooks)$/gm),
-    ).toEqual(['net']);
+    expect(run.output().match(/(?<=^NativeModule )(net|crypto|zlib|http|tls|perf_hooks)$/gm)).toEqual(['net']);
   });
 
   test('starts a new broker before the controller, and waits for it', async () => {
