@@ -1,5 +1,5 @@
 /** Finds the leaders of a Produce request, prepares their logs, and verifies the partitions with the transaction coordinator. */
-import { awaiting, mapping, type WaitingWork } from '../base/index.ts';
+import { forEachInSlices, type Clock } from '../base/index.ts';
 import type { PartitionLeader, Replicas } from '../replication/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { ProduceRequest } from '../wire/messages/index.ts';
@@ -15,7 +15,7 @@ const FIRST_ABORTABLE = 11;
 const FIRST_ADDING = 12;
 const FIRST_BY_TOPIC_ID = 13;
 
-export type TopicData = ProduceRequest['topicData'][number];
+type TopicData = ProduceRequest['topicData'][number];
 type PartitionData = TopicData['partitionData'][number];
 
 /** The batch for one partition, and the partition's leader or an error code. */
@@ -43,77 +43,60 @@ export interface PreparedWrites {
 export interface PreparationServices {
   readonly replicas: Replicas;
   readonly membership: TransactionMembership;
+  readonly clock: Clock;
 }
 
-/** The leaders of the result are the current ones. */
+/** Returns a promise only if something must be awaited. The leaders of the result are the current ones. */
 export function prepare(
+  services: PreparationServices,
+  request: ProduceRequest,
+  version: number,
+): PreparedWrites | Promise<PreparedWrites> {
+  const opening = openDeferredLogs(services, request, version);
+  return (
+    opening?.then(() => prepareOpenLogs(services, request, version)) ?? prepareOpenLogs(services, request, version)
+  );
+}
+
+/** The look-up of a leader opens a log that the start has deferred. Thousands of them take seconds. */
+function openDeferredLogs(
+  { replicas, clock }: PreparationServices,
+  { topicData }: ProduceRequest,
+  version: number,
+): Promise<void> | undefined {
+  if (replicas.opening === undefined) return undefined;
+  const partitions = topicData.flatMap((data) => data.partitionData.map(({ index }) => ({ data, index })));
+  return forEachInSlices(clock, partitions, ({ data, index }) => {
+    replicas.leader(topicOf(replicas, data, version) ?? '', index);
+  });
+}
+
+function prepareOpenLogs(
   { replicas, membership }: PreparationServices,
   request: ProduceRequest,
   version: number,
 ): PreparedWrites | Promise<PreparedWrites> {
+  const { transactionalId } = request;
   const topics = writesOf(replicas, request, version);
-  const waits = new Prerequisites(request.transactionalId);
-  for (const { topic, writes } of topics) for (const write of writes) waits.add(topic, write);
-  const permit = waits.permit(membership, version);
-  if (!(permit instanceof Promise)) return { topics, permit };
-  return permit.then((known) => ({ topics: writesOf(replicas, request, version), permit: known }));
-}
-
-/** Like `prepare`, with a step for each partition. The leaders of the result may be outdated. */
-export function* preparing(
-  { replicas, membership }: PreparationServices,
-  request: ProduceRequest,
-  version: number,
-): WaitingWork<PreparedWrites> {
-  const waits = new Prerequisites(request.transactionalId);
-  const topics: TopicWrites[] = [];
-  for (const data of withoutRepeats(request.topicData)) {
-    const writes = yield* mapping(data.partitionData, (partition) => {
-      // Between two steps, another topic can get the name.
-      const topic = topicOf(replicas, data, version);
-      const write = writeOf(replicas, topic, partition);
-      waits.add(topic, write);
-      return write;
-    });
-    topics.push({ name: data.name, topicId: data.topicId, topic: topicOf(replicas, data, version), writes });
-  }
-  const permit = waits.permit(membership, version);
-  return { topics, permit: permit instanceof Promise ? yield* awaiting(permit) : permit };
-}
-
-/** What the batches of a request must wait for. */
-class Prerequisites {
-  readonly #transactionalId: string | null;
-  readonly #loading: Promise<unknown>[] = [];
-  readonly #transactional: BatchToWrite[] = [];
-
-  constructor(transactionalId: string | null) {
-    this.#transactionalId = transactionalId;
-  }
-
-  add(topic: string | undefined, { index: partition, records, leader }: Write): void {
-    if (topic === undefined || typeof leader === 'number' || records === null) return;
-    const preparation = leader.preparationFor(records);
-    if (preparation !== undefined) {
-      // `permit` passes a rejection on, possibly in a later turn.
-      preparation.catch(() => undefined);
-      this.#loading.push(preparation);
+  const preparations: Promise<unknown>[] = [];
+  const transactional: BatchToWrite[] = [];
+  for (const { topic, writes } of topics)
+    for (const { index: partition, records, leader } of writes) {
+      if (topic === undefined || typeof leader === 'number' || records === null) continue;
+      const preparation = leader.preparationFor(records);
+      if (preparation !== undefined) preparations.push(preparation);
+      if (transactionalId !== null && isTransactional(records))
+        transactional.push({ topic, partition, records, leader });
     }
-    if (this.#transactionalId !== null && isTransactional(records))
-      this.#transactional.push({ topic, partition, records, leader });
-  }
-
-  /** Returns a promise if the coordinator must answer first, or if a log is still being prepared. */
-  permit(
-    membership: TransactionMembership,
-    version: number,
-  ): WritePermit | undefined | Promise<WritePermit | undefined> {
-    const permit =
-      this.#transactionalId === null || this.#transactional.length === 0
-        ? undefined
-        : permitToWrite(membership, this.#transactionalId, this.#transactional, membershipOf(version));
-    return this.#loading.length === 0 ? permit : Promise.all([permit, ...this.#loading]).then(([known]) => known);
-  }
+  const permit =
+    transactionalId === null || transactional.length === 0
+      ? undefined
+      : permitToWrite(membership, transactionalId, transactional, membershipOf(version));
+  if (preparations.length === 0 && !(permit instanceof Promise)) return { topics, permit };
+  return Promise.all([permit, ...preparations]).then(([known]) => ({
+    topics: writesOf(replicas, request, version),
+    permit: known,
+  }));
 }
 
 function writesOf(replicas: Replicas, { topicData }: ProduceRequest, version: number): TopicWrites[] {
@@ -124,7 +107,7 @@ function writesOf(replicas: Replicas, { topicData }: ProduceRequest, version: nu
   });
 }
 
-export function topicOf(replicas: Replicas, { name, topicId }: TopicData, version: number): string | undefined {
+function topicOf(replicas: Replicas, { name, topicId }: TopicData, version: number): string | undefined {
   return version >= FIRST_BY_TOPIC_ID ? replicas.topicName(topicId) : name;
 }
 

@@ -16,20 +16,13 @@
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */
-import { mapping, type Clock, type WaitingWork } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
-import { frameAt } from '../../wire/records/index.ts';
+import { frameAt, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import { isTransactional, type WritePermit } from '../coordinators/transactional-writes.ts';
 import { withCurrentLeaders, failedPartition, unverifiedPartition, type TopicAnswer } from '../produce-answer.ts';
-import {
-  prepare,
-  preparing,
-  type PreparationServices,
-  type PreparedWrites,
-  type Write,
-} from '../produce-preparation.ts';
+import { prepare, type PreparationServices, type PreparedWrites, type Write } from '../produce-preparation.ts';
 import {
   afterSearches,
   hasNoSearch,
@@ -40,8 +33,6 @@ import {
   type SearchingTopic,
   type TopicResults,
 } from '../produce-waits.ts';
-import { compressionOf, needsSlices } from '../produce-work.ts';
-import { inRequestSlices } from '../request-slices.ts';
 import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 
@@ -56,14 +47,8 @@ const TEMPORARY: ReadonlySet<number> = new Set([
   ErrorCode.KAFKA_STORAGE_ERROR,
 ]);
 
-interface Prepared extends PreparedWrites {
-  /** Set by `appending`. */
-  readonly appended?: readonly SearchingTopic[];
-}
-
 export interface ProduceServices extends PreparationServices {
   readonly image: () => MetadataImage;
-  readonly clock: Clock;
   /** Whether retries and gaps in sequences are treated as in Apache Kafka. */
   readonly isStrict: boolean;
 }
@@ -74,14 +59,10 @@ export function produce(services: ProduceServices): Route {
     {
       advertised: [0, 13],
       pipelined: true,
-      preparation: (request, context): Prepared | Promise<Prepared> =>
-        // The look-up of a leader opens a log that the start has deferred.
-        services.replicas.opening !== undefined || needsSlices(services.replicas, request, context.version)
-          ? inRequestSlices(services.clock, context, appending(services, request, context))
-          : prepare(services, request, context.version),
+      preparation: (request, { version }) => prepare(services, request, version),
     },
     (request, context, prepared) => {
-      const pending = prepared.appended ?? appendAll(services, request, context, prepared);
+      const pending = appendAll(services, request, context, prepared);
       const respond = (results: readonly TopicResults[]) => {
         if (request.acks === 0) return withoutAnswer(results, context);
         const responses = whenAcknowledged(results, request, services.clock);
@@ -97,7 +78,7 @@ function appendAll(
   services: ProduceServices,
   request: ProduceRequest,
   context: RequestContext,
-  { topics, permit }: Prepared,
+  { topics, permit }: PreparedWrites,
 ): SearchingTopic[] {
   const refusal = requestError(request);
   return topics.map(({ name, topicId, topic, writes }) => ({
@@ -109,29 +90,6 @@ function appendAll(
         : { ...failedPartition(write.index, refusal.errorCode), errorMessage: refusal.errorMessage },
     ),
   }));
-}
-
-/** Runs as the preparation of the request, because later requests of the connection wait for that. */
-function* appending(
-  services: ProduceServices,
-  request: ProduceRequest,
-  context: RequestContext,
-): WaitingWork<Prepared> {
-  const { replicas } = services;
-  const { topics, permit } = yield* preparing(services, request, context.version);
-  if (requestError(request) !== undefined) return { topics, permit };
-  const appended: SearchingTopic[] = [];
-  for (const { name, topicId, topic, writes } of topics) {
-    const partitions = yield* mapping(writes, (write) => {
-      // The leadership may have ended since the preparation.
-      const current = typeof write.leader === 'number' ? write.leader : replicas.leader(topic ?? '', write.index);
-      const leader =
-        current === write.leader || typeof current === 'number' ? current : ErrorCode.NOT_LEADER_OR_FOLLOWER;
-      return append(topic, name || topicId, { ...write, leader }, permit, request.acks, context, services);
-    });
-    appended.push({ name, topicId, partitions });
-  }
-  return { topics, permit, appended };
 }
 
 /** @param requested the name or the id of the topic in the request */
@@ -196,4 +154,11 @@ function requestError({
     }
   }
   return undefined;
+}
+
+/** The compression type of the first batch; undefined for an unknown id. */
+function compressionOf(records: Buffer): CompressionType | undefined {
+  const frame = frameAt(records, 0);
+  const hasHeader = frame.kind === 'batch' && frame.magic === 2 && frame.sizeInBytes >= RecordBatch.HEADER_BYTES;
+  return hasHeader ? new RecordBatch(records).knownCompressionType : 'none';
 }
