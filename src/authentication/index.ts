@@ -11,7 +11,6 @@ export { readPasswords, readSaslSettings } from './sasl/sasl-settings.ts';
 export { tokenCredentials, type StoredToken } from './sasl/token-credentials.ts';
 export type { ScramCredentialSource, ScramName, ScramSecret, TokenSecret } from './sasl/scram.ts';
 export { SecuritySettingsError } from './security-settings-error.ts';
-export { deriveKeysLater } from './stores/derived-keys.ts';
 export { clientOptions } from './tls/tls-client.ts';
 export { TlsAcceptor, type Secured } from './tls/tls-acceptor.ts';
 export { readClientTls, readTlsSettings, type TlsSettings } from './tls/tls-settings.ts';

@@ -111,18 +111,15 @@ export async function openControllerListener(options: ControllerListenerOptions)
     }),
     { logger, clock, metrics: undefined, maxReplyBytes: MAX_REPLY_BYTES, maxUnsentBytes: MAX_UNSENT_BYTES },
   );
-  let isServing = false;
   const unsubscribe = controller.publisher.subscribe((delta, image) => {
     if (plans.length > 0) watch.update(image);
-    if (delta.configs.changed.length === 0) return undefined;
+    if (delta.configs.changed.length === 0) return;
     const effective = effectiveConfig(config, image, nodeId);
     accept = acceptLimits(effective);
     listening.limitsChanged();
-    if (!delta.configs.changed.some(({ type, name }) => type === ConfigResourceType.broker && name === String(nodeId)))
-      return undefined;
-    return isServing ? security.reloadLater(effective) : void security.reload(effective);
+    if (delta.configs.changed.some(({ type, name }) => type === ConfigResourceType.broker && name === String(nodeId)))
+      security.reload(effective);
   });
-  isServing = true;
   if (controller.election === undefined) watch.lead(controller);
   const ofController = (): ConnectionRates =>
     new ConnectionRates(

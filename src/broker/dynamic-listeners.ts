@@ -56,7 +56,7 @@ export class DynamicListeners {
   /** Resolves to the reason if a listener cannot use its keys or its SASL configs after these changes. */
   async problemOf(changes: ConfigChanges): Promise<string | undefined> {
     for (const security of this.#securities()) {
-      const problem = await security.problemOf(changes);
+      const problem = security.problemOf(changes);
       if (problem !== undefined) return problem;
     }
     if (!changes.has('listeners')) return undefined;

@@ -74,7 +74,7 @@ export async function joinCluster(
     listening,
     plans,
     security,
-    securityOf: (changed, listener) => openSecurity(changed, [listener], { ...forSecurity, isServing: true }),
+    securityOf: (changed, listener) => openSecurity(changed, [listener], forSecurity),
     openPorts,
     image,
   });

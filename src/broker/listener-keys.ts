@@ -1,6 +1,6 @@
 import type * as Authentication from '../authentication/index.ts';
 import type { TlsAcceptor, TlsSettings } from '../authentication/index.ts';
-import { diskFileSystem, isError, type Clock, type Logger } from '../base/index.ts';
+import { diskFileSystem, isError, type Logger } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';
 
@@ -74,17 +74,9 @@ export class ListenerKeys {
     return this.#acceptors.get(listener)?.settings;
   }
 
-  /** Lets the next read of the listeners' stores decrypt them without blocking the event loop. */
-  async prepare(config: BrokerConfig, clock: Clock, listeners = [...this.#settings.keys()]): Promise<void> {
-    for (const listener of listeners)
-      await this.#authentication.deriveKeysLater(clock, () => this.#read(listener, config));
-  }
-
-  /** Resolves to the reason if a listener cannot use its keys after these changes of the broker's own configs. */
-  async problemOf(changes: ConfigChanges, image: MetadataImage, clock: Clock): Promise<string | undefined> {
+  /** Returns the reason if a listener cannot use its keys after these changes of the broker's own configs. */
+  problemOf(changes: ConfigChanges, image: MetadataImage): string | undefined {
     const next = configAfter(this.#config, changes, image);
-    // `reload` follows, and reads the stores of all listeners.
-    await this.prepare(next, clock);
     for (const [listener, before] of this.#settings) {
       const prefix = `listener.name.${listener.toLowerCase()}.ssl.`;
       if (![...changes.keys()].some((name) => name.startsWith(prefix))) continue;

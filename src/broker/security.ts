@@ -36,8 +36,6 @@ interface Services {
   /** Its audit log gets the failed sign-ins. Undefined if no listener is opened. */
   readonly levels?: Pick<LogLevels, 'audit'>;
   readonly image: () => MetadataImage;
-  /** Set for a listener that is added while others serve clients. */
-  readonly isServing?: boolean;
   /** Replaces the connections to other nodes, which then need no keys and no login. */
   readonly connect?: Connect | undefined;
 }
@@ -52,15 +50,13 @@ export interface Security {
   http(endpoint: HttpEndpoint): HttpSecurity | undefined;
   /** Sends HTTP requests to other brokers. */
   readonly httpRequest: SendHttpRequest;
-  /** Resolves to the reason if the broker cannot apply these changes of its own configs. */
-  problemOf(changes: ConfigChanges): Promise<string | undefined>;
+  /** Returns the reason if the broker cannot apply these changes of its own configs. */
+  problemOf(changes: ConfigChanges): string | undefined;
   /**
    * Reloads keys and certificates for new connections. Called whenever the dynamic configs are set, even to the same values,
    * because the files may have changed.
    */
   reload(config: BrokerConfig): void;
-  /** Like `reload`, for a change that `problemOf` has not prepared. */
-  reloadLater(config: BrokerConfig): Promise<void> | undefined;
 }
 
 const PLAIN: Security = {
@@ -68,9 +64,8 @@ const PLAIN: Security = {
   connect: { brokers: connectTcp, controllers: connectTcp },
   http: () => undefined,
   httpRequest: httpSender(() => ({})),
-  problemOf: () => Promise.resolve(undefined),
+  problemOf: () => undefined,
   reload: () => {},
-  reloadLater: () => undefined,
 };
 
 /**
@@ -98,8 +93,6 @@ export async function openSecurity(
   const authentication = await import('../authentication/index.ts');
   try {
     const keys = new ListenerKeys(authentication, config);
-    const withTls = secured.map(({ name }) => name).filter((name) => hasTls(protocolOf(name)));
-    if (services.isServing === true) await keys.prepare(config, services.clock, withTls);
     const incoming = new IncomingSecurity(authentication, config, keys, services);
     const listeners = new Map(secured.map(({ name }) => [name, incoming.ofListener(name)]));
     // Reads the settings of the HTTP interfaces now, so that invalid configs prevent the start.
@@ -117,9 +110,8 @@ export async function openSecurity(
         brokers: outgoing(readListeners(config).listeners.interBrokerName, 'sasl.mechanism.inter.broker.protocol'),
         controllers: outgoing(controllerListener, 'sasl.mechanism.controller.protocol'),
       },
-      problemOf: (changes) => keys.problemOf(changes, services.image(), services.clock),
+      problemOf: (changes) => keys.problemOf(changes, services.image()),
       reload: (next) => keys.reload(next, services.logger),
-      reloadLater: (next) => keys.prepare(next, services.clock).then(() => keys.reload(next, services.logger)),
     };
   } catch (error) {
     if (!isError(error, 'SecuritySettingsError')) throw error;

@@ -1,5 +1,4 @@
 /** Trust stores, PEM as people save it, and the certificates of outgoing connections. */
-import { createCipheriv, pbkdf2Sync } from 'node:crypto';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
@@ -12,14 +11,14 @@ import {
   SecuritySettingsError,
   type Identity,
 } from '../../src/authentication/index.ts';
-import { integer, objectId, octetString, sequence } from '../../src/authentication/certificates/der-writer.ts';
+import { objectId, sequence } from '../../src/authentication/certificates/der-writer.ts';
 import { DerValue } from '../../src/authentication/stores/der.ts';
 import { readPemCertificates, toPem } from '../../src/authentication/stores/pem.ts';
 import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings } from '../../src/broker/index.ts';
 import { openSecurity } from '../../src/broker/security.ts';
 import { NodeClient } from '../../src/network/index.ts';
-import { ApiVersions, IncrementalAlterConfigs, Metadata } from '../../src/wire/messages/index.ts';
+import { Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
 import { fc } from '../kit/fast-check.ts';
 import { controller } from '../kit/quorum.ts';
@@ -141,45 +140,6 @@ test.each([
   peer.close();
   expect(shown).toEqual(['localhost', renewed.certificatePem]);
 });
-
-/** PBES2 with PBKDF2, SHA-1 and AES-256. */
-function slowlyEncrypted({ key }: Identity, password: string): string {
-  const [salt, iv, iterations] = [Buffer.alloc(8, 1), Buffer.alloc(16, 2), Buffer.from([0x20, 0, 0])];
-  const cipher = createCipheriv('aes-256-cbc', pbkdf2Sync(password, salt, iterations.readUIntBE(0, 3), 32, 'sha1'), iv);
-  const data = Buffer.concat([cipher.update(key.export({ format: 'der', type: 'pkcs8' })), cipher.final()]);
-  const derivation = sequence(objectId('1.2.840.113549.1.5.12'), sequence(octetString(salt), integer(iterations)));
-  const encryption = sequence(objectId('2.16.840.1.101.3.4.1.42'), octetString(iv));
-  const algorithm = sequence(objectId('1.2.840.113549.1.5.13'), sequence(derivation, encryption));
-  return toPem('PRIVATE KEY', sequence(algorithm, octetString(data))).replaceAll(
-    'PRIVATE KEY',
-    'ENCRYPTED PRIVATE KEY',
-  );
-}
-
-test('a broker answers other clients while it decrypts a new key', async () => {
-  const { port } = await broker({ config: LISTENER });
-  const connect = secureConnect({ tls: read(trusting(root)), login: undefined });
-  const open = () => new NodeClient({ host: '127.0.0.1', port, clientId: 'test', connect, clock: systemClock });
-  const [admin, other, options] = [open(), open(), { timeoutMs: 60_000 }];
-  const ping = (client: NodeClient) =>
-    client.send(ApiVersions, { clientSoftwareName: 'test', clientSoftwareVersion: '1' }, options);
-  await Promise.all([admin, other].map(ping));
-  const keys = { ...keysOf({ ...server, keyPem: slowlyEncrypted(server, 'sesame') }), 'ssl.key.password': 'sesame' };
-  const configs = Object.entries(keys).map(([name, value]) => ({
-    name: `listener.name.ssl.${name}`,
-    configOperation: 0,
-    value,
-  }));
-  const resources = [{ resourceType: 4, resourceName: '1', configs }];
-  let [isChanged, answers] = [false, 0];
-  const change = admin
-    .send(IncrementalAlterConfigs, { resources, validateOnly: false }, options)
-    .finally(() => (isChanged = true));
-  for (; !isChanged; answers++) await ping(other);
-  for (const client of [admin, other]) client.close();
-  expect((await change).responses).toMatchObject([{ errorCode: 0 }]);
-  expect(answers).toBeGreaterThan(20);
-}, 60_000);
 
 describe('PEM', () => {
   const encrypted = (type: 'pkcs8' | 'sec1', cipher: string): string =>

@@ -1,9 +1,7 @@
 /** Password-based encryption as in key stores and encrypted private keys (RFC 8018 and RFC 7292). */
-import { createDecipheriv, createHash, getCipherInfo, pbkdf2, pbkdf2Sync, scrypt, scryptSync } from 'node:crypto';
-import { promisify } from 'node:util';
-import type { Work } from '../../base/index.ts';
+import { createDecipheriv, createHash, getCipherInfo, pbkdf2Sync, scryptSync } from 'node:crypto';
 import type { DerValue } from './der.ts';
-import { derivedKey, slicedDerivation } from './derived-keys.ts';
+import { derivedKey } from './derived-keys.ts';
 import { decryptRc2 } from './rc2.ts';
 import { decryptRc4 } from './rc4.ts';
 import { StoreError } from './security-store.ts';
@@ -58,7 +56,7 @@ const PBES1: Readonly<Record<string, readonly [hash: string, cipher: string]>> =
  */
 export function deriveKey(password: string, salt: Buffer, iterations: number, kind: KeyKind): Buffer {
   const parameters = ['pkcs12', password, salt, iterations, kind.purpose, kind.hash, kind.bytes];
-  return derivedKey(parameters, slicedDerivation(derivingKey(password, salt, iterations, kind)));
+  return derivedKey(parameters, () => computeKey(password, salt, iterations, kind));
 }
 
 interface KeyKind {
@@ -67,23 +65,13 @@ interface KeyKind {
   readonly bytes: number;
 }
 
-const HASHES_PER_STEP = 100;
-
-function* hashing(hash: string, input: Buffer, iterations: number): Work<Buffer> {
+function repeatedHash(hash: string, input: Buffer, iterations: number): Buffer {
   let digest = input;
-  for (let i = 1; i <= iterations; i++) {
-    digest = createHash(hash).update(digest).digest();
-    if (i % HASHES_PER_STEP === 0) yield;
-  }
+  for (let i = 0; i < iterations; i++) digest = createHash(hash).update(digest).digest();
   return digest;
 }
 
-function* derivingKey(
-  password: string,
-  salt: Buffer,
-  iterations: number,
-  { purpose, hash, bytes }: KeyKind,
-): Work<Buffer> {
+function computeKey(password: string, salt: Buffer, iterations: number, { purpose, hash, bytes }: KeyKind): Buffer {
   const blockBytes = hash === 'sha384' || hash === 'sha512' ? 128 : 64;
   const filled = (source: Buffer): Buffer =>
     Buffer.alloc(Math.ceil(source.length / blockBytes) * blockBytes, source.length === 0 ? 0 : source);
@@ -91,7 +79,7 @@ function* derivingKey(
   const input = Buffer.concat([filled(salt), filled(text)]);
   const parts: Buffer[] = [];
   for (let made = 0; made < bytes;) {
-    const digest = yield* hashing(hash, Buffer.concat([Buffer.alloc(blockBytes, purpose), input]), iterations);
+    const digest = repeatedHash(hash, Buffer.concat([Buffer.alloc(blockBytes, purpose), input]), iterations);
     parts.push(digest);
     made += digest.length;
     // Each block of the input becomes itself + the repeated digest + 1.
@@ -151,7 +139,7 @@ function decryptPbes1(
 ): Buffer {
   const input = Buffer.concat([Buffer.from(password), parameters.child(0).octets()]);
   const iterations = checkIterations(parameters.child(1).integer());
-  const derived = derivedKey(['pbes1', hash, input, iterations], slicedDerivation(hashing(hash, input, iterations)));
+  const derived = derivedKey(['pbes1', hash, input, iterations], () => repeatedHash(hash, input, iterations));
   return decipher(cipher, derived.subarray(0, 8), derived.subarray(8, 16), data);
 }
 
@@ -169,13 +157,9 @@ function decryptPbes2(parameters: DerValue, data: Buffer, password: string): Buf
 function scryptKey(parameters: DerValue, password: string, keyBytes: number): Buffer {
   const salt = parameters.child(0).octets();
   const [N = 0, r = 0, p = 0] = [1, 2, 3].map((at) => parameters.child(at).integer());
-  return derivedKey(['scrypt', password, salt, keyBytes, N, r, p], {
-    now: () => scryptSync(password, salt, keyBytes, { N, r, p }),
-    later: () =>
-      new Promise((done, fail) =>
-        scrypt(password, salt, keyBytes, { N, r, p }, (error, key) => (error ? fail(error) : done(key))),
-      ),
-  });
+  return derivedKey(['scrypt', password, salt, keyBytes, N, r, p], () =>
+    scryptSync(password, salt, keyBytes, { N, r, p }),
+  );
 }
 
 function pbkdf2Key(parameters: DerValue, password: string, keyBytes: number): Buffer {
@@ -185,10 +169,7 @@ function pbkdf2Key(parameters: DerValue, password: string, keyBytes: number): Bu
   const hash = hmac === undefined ? 'sha1' : HMACS[hmac.child(0).objectId()];
   if (hash === undefined) throw new StoreError('the key derivation is not supported');
   const inputs = [password, salt.octets(), checkIterations(iterations.integer()), keyBytes, hash] as const;
-  return derivedKey(['pbkdf2', ...inputs], {
-    now: () => pbkdf2Sync(...inputs),
-    later: () => promisify(pbkdf2)(...inputs),
-  });
+  return derivedKey(['pbkdf2', ...inputs], () => pbkdf2Sync(...inputs));
 }
 
 function decipher(name: string, key: Buffer, iv: Buffer, data: Buffer): Buffer {

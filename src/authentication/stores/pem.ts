@@ -94,7 +94,7 @@ function privateKeyDer(block: Block, password: string | undefined): Buffer {
   try {
     der = read(isEncrypted ? decrypted(block, password ?? '') : block.der);
   } catch (error) {
-    // OpenSSL 3 has further algorithms, such as Camellia, but lacks the older ones, and blocks the event loop.
+    // OpenSSL 3 has further algorithms, such as Camellia, but lacks the older ones, and its keys are not cached.
     der = isError(error, 'StoreError', 'DerError') && error.message !== WRONG_PASSWORD ? read(block.der) : undefined;
     if (der === undefined) throw error;
   }
