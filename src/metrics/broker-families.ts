@@ -58,10 +58,8 @@ export function brokerFamilies(sources: MetricsSources): readonly Family[] {
   ];
 }
 
-function* space({ directories }: MetricsSources, field: 'freeBytes' | 'totalBytes'): Series {
-  for (const { absolutePath, directory } of directories.describe())
-    if (directory !== undefined) yield [{ path: absolutePath }, directory.space()[field]];
-}
+const space = ({ directories }: MetricsSources, field: 'freeBytes' | 'totalBytes'): Series =>
+  directories.describe().map(({ absolutePath, directory }) => [{ path: absolutePath }, directory?.space()[field]]);
 
 function cleaningFamilies({ cleaner, directories }: MetricsSources): readonly Family[] {
   return [
@@ -86,11 +84,8 @@ const seconds = (ms: number | undefined): number | undefined => (ms === undefine
 
 /** Metrics of each topic and partition. */
 export function topicFamilies({ replicas }: MetricsSources, { perPartition }: { perPartition: boolean }): Family[] {
-  const byTopic = (value: (traffic: TopicTraffic) => number) =>
-    function* (): Series {
-      // Copied in one step, so that a topic that is deleted and created again meanwhile appears only once.
-      for (const [topic, traffic] of [...replicas.topicTraffic]) yield [{ topic }, value(traffic)];
-    };
+  const byTopic = (value: (traffic: TopicTraffic) => number) => (): Series =>
+    [...replicas.topicTraffic].map(([topic, traffic]) => [{ topic }, value(traffic)]);
   const topics = [
     counter(
       'ottla_topic_bytes_in_total',
@@ -124,11 +119,8 @@ export function topicFamilies({ replicas }: MetricsSources, { perPartition }: { 
 function partitionFamilies(replicas: MetricsSources['replicas']): readonly Family[] {
   type Log =
     ReturnType<typeof replicas.leaders> extends Iterable<infer Leader extends { log: unknown }> ? Leader['log'] : never;
-  const byPartition = (value: (log: Log) => number) =>
-    function* (): Series {
-      for (const { log } of [...replicas.leaders()])
-        yield [{ topic: log.topic, partition: String(log.partition) }, value(log)];
-    };
+  const byPartition = (value: (log: Log) => number) => (): Series =>
+    [...replicas.leaders()].map(({ log }) => [{ topic: log.topic, partition: String(log.partition) }, value(log)]);
   return [
     gauge(
       'ottla_partition_log_bytes',

@@ -20,14 +20,14 @@ export interface Family {
   samples(): Iterable<Sample>;
 }
 
-/** Labels and values that are computed while the page is rendered. */
-export type Series = Generator<readonly [labels: Labels, value: number], void, undefined>;
+/** The labels and values of a metric. A series without a value is left out. */
+export type Series = Iterable<readonly [labels: Labels, value: number | undefined]>;
 
-type Values = number | undefined | Iterable<readonly [labels: Labels, value: number]>;
+type Values = number | undefined | Series;
 
 function* samplesOf(values: Values): Generator<Sample, void, undefined> {
   if (typeof values === 'number') yield { labels: {}, value: values };
-  else if (values !== undefined) for (const [labels, value] of values) yield { labels, value };
+  else for (const [labels, value] of values ?? []) if (value !== undefined) yield { labels, value };
 }
 
 /** A monotonic counter; `name` ends in `_total`. */

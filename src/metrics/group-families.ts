@@ -1,18 +1,15 @@
 import { gauge, type Family, type Labels, type Series } from './family.ts';
 import type { GroupFigures, GroupOffset } from './group-lags.ts';
 
-/** The series of each committed offset that has a value. @param label the name of the group's label */
+/** The series of each committed offset. @param label the name of the group's label */
 export function* offsetSeries(
   groups: readonly GroupFigures[],
   label: string,
   valueOf: (offset: GroupOffset) => number | undefined,
 ): Series {
   for (const { groupId, offsets } of groups)
-    for (const offset of offsets) {
-      const value = valueOf(offset);
-      if (value !== undefined)
-        yield [{ [label]: groupId, topic: offset.topic, partition: String(offset.partition) }, value];
-    }
+    for (const offset of offsets)
+      yield [{ [label]: groupId, topic: offset.topic, partition: String(offset.partition) }, valueOf(offset)];
 }
 
 /** Metrics of each group and its committed offsets. `groups` is collected before the page is rendered. */

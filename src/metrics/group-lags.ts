@@ -1,4 +1,4 @@
-import { inSlices, nextTurn, type Clock } from '../base/index.ts';
+import { forEachInSlices, nextTurn, type Clock } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import type { ShardSet } from '../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../groups/index.ts';
@@ -56,19 +56,16 @@ export async function groupLags(sources: LagSources, wanted: Wanted): Promise<Gr
     group.type === 'share' ? { ...group, offsets: shared.get(group.groupId) ?? [] } : group,
   );
   const remote: GroupOffset[] = [];
-  function* localLags(): Generator<void, void, undefined> {
-    for (const { offsets } of groups)
-      for (const each of offsets) {
-        if (each.lag !== undefined) continue;
-        const led = sources.replicas.leader(each.topic, each.partition);
-        if (typeof led === 'number') remote.push(each);
-        // The high watermark of a new leader may be too low, which would hide a lag.
-        else if (!led.isHighWatermarkStale) each.lag = Math.max(0, led.highWatermark - each.committed);
-        yield;
-      }
-  }
   await nextTurn(sources.clock);
-  await inSlices(sources.clock, localLags());
+  await forEachInSlices(sources.clock, groups, ({ offsets }) => {
+    for (const each of offsets) {
+      if (each.lag !== undefined) continue;
+      const led = sources.replicas.leader(each.topic, each.partition);
+      if (typeof led === 'number') remote.push(each);
+      // The high watermark of a new leader may be too low, which would hide a lag.
+      else if (!led.isHighWatermarkStale) each.lag = Math.max(0, led.highWatermark - each.committed);
+    }
+  });
   if (remote.length > 0) await (await import('./remote-lag.ts')).addRemoteLags(remote, sources);
   return groups;
 }

@@ -1,4 +1,4 @@
-import { inSlices } from '../base/index.ts';
+import { forEachInSlices } from '../base/index.ts';
 import { NO_LEADER, type Partition } from '../metadata/index.ts';
 import type { PartitionLeader } from '../replication/index.ts';
 import { gauge, type Family } from './family.ts';
@@ -34,21 +34,16 @@ export async function partitionCounts({
   replicas,
 }: Pick<MetricsSources, 'clock' | 'image' | 'replicas'>): Promise<PartitionCounts> {
   const counts = new PartitionCounts();
-  function* steps(): Generator<void, void, undefined> {
-    for (const { name, partitions } of image().topics) {
-      for (const partition of partitions) {
-        if (partition.leader === NO_LEADER) counts.leaderless.push({ topic: name, partition });
-        if (partition.leader !== partition.replicas[0]) counts.notOnPreferredLeader++;
-      }
-      yield;
+  await forEachInSlices(clock, image().topics, ({ name, partitions }) => {
+    for (const partition of partitions) {
+      if (partition.leader === NO_LEADER) counts.leaderless.push({ topic: name, partition });
+      if (partition.leader !== partition.replicas[0]) counts.notOnPreferredLeader++;
     }
-    for (const leader of [...replicas.leaders()]) {
-      const partition = image().topics.partition(leader.log.topic, leader.log.partition);
-      if (partition !== undefined) addLed(counts, leader, partition);
-      yield;
-    }
-  }
-  await inSlices(clock, steps());
+  });
+  await forEachInSlices(clock, [...replicas.leaders()], (leader) => {
+    const partition = image().topics.partition(leader.log.topic, leader.log.partition);
+    if (partition !== undefined) addLed(counts, leader, partition);
+  });
   return counts;
 }
 

@@ -1,6 +1,6 @@
 import type { Histogram } from '../base/index.ts';
 import { errorName } from '../wire/index.ts';
-import { counter, gauge, histogram, type Family, type Labels } from './family.ts';
+import { counter, gauge, histogram, type Family, type Labels, type Series } from './family.ts';
 import type { ApiFigures, MetricsSources } from './sources.ts';
 
 const MS_PER_SECOND = 1_000;
@@ -28,18 +28,9 @@ export function requestFamilies({
   const byApi = (value: (api: ApiFigures) => number) => () =>
     [...apis()].map((api) => [{ api: api.name }, value(api)] as const);
   return [
-    counter('ottla_requests_total', 'Requests by API and version.', function* () {
-      for (const { name, requests } of apis())
-        for (const [version, count] of requests.entries())
-          if (count > 0) yield [{ api: name, version: String(version) }, count];
-    }),
-    counter(
-      'ottla_request_errors_total',
-      'Error codes in responses by API; a response can contain several.',
-      function* () {
-        for (const { name, errors } of apis())
-          for (const [code, count] of errors) yield [{ api: name, error: errorName(code) }, count];
-      },
+    counter('ottla_requests_total', 'Requests by API and version.', () => requestCounts(apis(), 'api')),
+    counter('ottla_request_errors_total', 'Error codes in responses by API; a response can contain several.', () =>
+      errorCounts(apis(), 'api'),
     ),
     counter(
       'ottla_request_bytes_total',
@@ -84,14 +75,23 @@ export function requestFamilies({
   ];
 }
 
-function* phases(apis: Iterable<ApiFigures>): Generator<readonly [Labels, Histogram], void, undefined> {
-  for (const { name, times } of apis)
-    for (const phase of Object.keys(PHASES) as Phase[]) yield [{ api: name, phase: PHASES[phase] }, times[phase]];
-}
+/** @param label the name of the API's label */
+export const requestCounts = (apis: Iterable<ApiFigures>, label: string): Series =>
+  [...apis].flatMap(({ name, requests }) =>
+    [...requests.entries()]
+      .filter(([, count]) => count > 0)
+      .map(([version, count]) => [{ [label]: name, version: String(version) }, count] as const),
+  );
 
-function* byLabel(
-  label: string,
-  values: Iterable<readonly [string, number]>,
-): Generator<readonly [Labels, number], void, undefined> {
-  for (const [key, value] of values) yield [{ [label]: key }, value];
-}
+export const errorCounts = (apis: Iterable<ApiFigures>, label: string): Series =>
+  [...apis].flatMap(({ name, errors }) =>
+    [...errors].map(([code, count]) => [{ [label]: name, error: errorName(code) }, count] as const),
+  );
+
+const phases = (apis: Iterable<ApiFigures>): (readonly [Labels, Histogram])[] =>
+  [...apis].flatMap(({ name, times }) =>
+    (Object.keys(PHASES) as Phase[]).map((phase) => [{ api: name, phase: PHASES[phase] }, times[phase]] as const),
+  );
+
+const byLabel = (label: string, values: Iterable<readonly [string, number]>): Series =>
+  [...values].map(([key, value]) => [{ [label]: key }, value]);

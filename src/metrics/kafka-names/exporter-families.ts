@@ -25,14 +25,14 @@ export function exporterFamilies(sources: MetricsSources, allGroups: () => reado
         .slice(0, 1)
         .map(({ host, port }) => [{ address: `${host}:${port}`, id: String(nodeId) }, 1] as const),
     ),
-    exporterGauge('kafka_topic_partitions', function* (): Series {
-      if (!isFirstBroker(sources)) return;
-      for (const { name, partitions } of image().topics) yield [{ topic: name }, partitions.length];
-    }),
-    exporterGauge('kafka_consumergroup_members', function* (): Series {
-      for (const { groupId, members } of groups())
-        if (members !== undefined) yield [{ consumergroup: groupId }, members];
-    }),
+    exporterGauge('kafka_topic_partitions', () =>
+      isFirstBroker(sources)
+        ? [...image().topics].map(({ name, partitions }) => [{ topic: name }, partitions.length] as const)
+        : undefined,
+    ),
+    exporterGauge('kafka_consumergroup_members', () =>
+      groups().map(({ groupId, members }) => [{ consumergroup: groupId }, members] as const),
+    ),
     ...ofOffsets('kafka_consumergroup_current_offset', ({ committed }) => committed),
     ...ofOffsets('kafka_consumergroup_lag', ({ lag }) => lag),
   ];

@@ -1,10 +1,10 @@
 /** MBeans of Apache Kafka, under the names that Prometheus' JMX exporter gives them with Strimzi's rules. */
 import { diskTraffic, eventLoopTimes } from '../../base/index.ts';
 import type { TopicTraffic } from '../../replication/index.ts';
-import { errorName } from '../../wire/index.ts';
 import { brokerCounts, reportsForController } from '../cluster-families.ts';
-import { counter, gauge, type Family, type Series } from '../family.ts';
+import { counter, gauge, type Family } from '../family.ts';
 import { knownCount, type PartitionCounts } from '../partition-counts.ts';
+import { errorCounts, requestCounts } from '../request-families.ts';
 import type { MetricsSources } from '../sources.ts';
 
 /** The recent idle share covers at least this time, however often the page is scraped, ms. */
@@ -98,10 +98,10 @@ function controllerFamilies(sources: MetricsSources, counts: () => PartitionCoun
 
 function trafficFamilies({ replicas }: MetricsSources): Family[] {
   const meter = (name: string, field: keyof TopicTraffic): Family =>
-    mbeanMeter(`kafka.server:BrokerTopicMetrics:${name}PerSec`, function* (): Series {
-      yield [{}, replicas.traffic[field]];
-      for (const [topic, traffic] of [...replicas.topicTraffic]) yield [{ topic }, traffic[field]];
-    });
+    mbeanMeter(`kafka.server:BrokerTopicMetrics:${name}PerSec`, () => [
+      [{}, replicas.traffic[field]],
+      ...[...replicas.topicTraffic].map(([topic, traffic]) => [{ topic }, traffic[field]] as const),
+    ]);
   return [
     meter('BytesIn', 'bytesIn'),
     meter('BytesOut', 'bytesOut'),
@@ -115,15 +115,8 @@ function networkFamilies({ apis, connections, network, fetchSessions }: MetricsS
   const byListener = (counts: ReadonlyMap<string, number>) =>
     [...counts].map(([listener, count]) => [{ listener, networkProcessor: '0' }, count] as const);
   return [
-    mbeanMeter('kafka.network:RequestMetrics:RequestsPerSec', function* (): Series {
-      for (const { name, requests } of apis())
-        for (const [version, count] of requests.entries())
-          if (count > 0) yield [{ request: name, version: String(version) }, count];
-    }),
-    mbeanMeter('kafka.network:RequestMetrics:ErrorsPerSec', function* (): Series {
-      for (const { name, errors } of apis())
-        for (const [code, count] of errors) yield [{ request: name, error: errorName(code) }, count];
-    }),
+    mbeanMeter('kafka.network:RequestMetrics:RequestsPerSec', () => requestCounts(apis(), 'request')),
+    mbeanMeter('kafka.network:RequestMetrics:ErrorsPerSec', () => errorCounts(apis(), 'request')),
     mbeanGauge('kafka.server:socket-server-metrics:connection-count', () => byListener(connections())),
     mbeanMeter('kafka.server:socket-server-metrics:connection-creation-total', () => byListener(network.accepted)),
     mbeanGauge('kafka.server:FetchSessionCache:NumIncrementalFetchSessions', fetchSessions),

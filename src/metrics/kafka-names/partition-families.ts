@@ -12,26 +12,17 @@ const labelsOf = ({ topic, partition }: PartitionLog) => ({ topic, partition: St
 
 export function partitionFamilies(sources: MetricsSources, counts: () => PartitionCounts): Family[] {
   const problem = (isPresent: boolean): number | undefined => knownCount(Number(isPresent), sources);
-  const ofLogs = (valueOf: (log: PartitionLog) => number) =>
-    function* (): Series {
-      for (const log of [...sources.replicas.logs()]) yield [labelsOf(log), valueOf(log)];
-    };
-  const ofLeaders = (valueOf: (led: LedPartition) => number | undefined) =>
-    function* (): Series {
-      for (const led of counts().led) {
-        const value = valueOf(led);
-        if (value !== undefined) yield [labelsOf(led.leader.log), value];
-      }
-    };
+  const ofLogs = (valueOf: (log: PartitionLog) => number) => (): Series =>
+    [...sources.replicas.logs()].map((log) => [labelsOf(log), valueOf(log)]);
+  const ofLeaders = (valueOf: (led: LedPartition) => number | undefined) => (): Series =>
+    counts().led.map((led) => [labelsOf(led.leader.log), valueOf(led)]);
   /** The leader reports a partition, and the first broker those without one. */
-  const ofAll = (valueOf: (partition: Partition) => number | undefined) =>
-    function* (): Series {
-      yield* ofLeaders(({ partition }) => valueOf(partition))();
-      for (const { topic, partition } of isFirstBroker(sources) ? counts().leaderless : []) {
-        const value = valueOf(partition);
-        if (value !== undefined) yield [{ topic, partition: String(partition.index) }, value];
-      }
-    };
+  const ofAll = (valueOf: (partition: Partition) => number | undefined) => (): Series => [
+    ...ofLeaders(({ partition }) => valueOf(partition))(),
+    ...(isFirstBroker(sources) ? counts().leaderless : []).map(
+      ({ topic, partition }) => [{ topic, partition: String(partition.index) }, valueOf(partition)] as const,
+    ),
+  ];
   return [
     mbeanGauge(
       'kafka.log:Log:Size',
