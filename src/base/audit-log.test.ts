@@ -59,23 +59,3 @@ test('long texts and lists are cut, with a mark', () => {
   expect(JSON.stringify(lines).length).toBeLessThan(6_000);
   expect(lines[0]?.fields).toMatchObject({ resource: expect.stringMatching(/x…$/), details: { '…': 993 } });
 });
-
-test.each([
-  ['a later change', (audit: AuditLog) => audit.write(CHANGE), [CHANGE.resource]],
-  ['a stop', (audit: AuditLog) => audit.flush(), []],
-])('the lines of a large request are written in slices, and before %s', async (_, interrupt, later) => {
-  const { audit, clock, lines } = open();
-  const resources = Array.from({ length: 100 }, (_, i) => `Topic:${i}`);
-  function* slowly(): Generator<AuditEvent> {
-    for (const resource of resources) {
-      clock.advance(1);
-      yield { ...CHANGE, resource };
-    }
-  }
-  const written = audit.writeAll(slowly());
-  expect(lines.length).toBeLessThan(10);
-  interrupt(audit);
-  expect(lines.map(({ fields }) => fields['resource'])).toEqual([...resources, ...later]);
-  await written;
-  expect(lines).toHaveLength(resources.length + later.length);
-});

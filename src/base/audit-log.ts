@@ -1,5 +1,4 @@
 import type { Clock, Timer } from './clock.ts';
-import { atOnce, inSlices, type Work } from './in-slices.ts';
 import type { Logger } from './logger.ts';
 import { TokenBucket } from './token-bucket.ts';
 
@@ -69,36 +68,13 @@ export class AuditLog {
   readonly #clock: Clock;
   readonly #shares = new Map<Kind, Share>();
   #timer: Timer | undefined;
-  #unfinished: Work | undefined;
 
   constructor(sink: Logger, clock: Clock) {
     this.#sink = sink;
     this.#clock = clock;
   }
 
-  write(event: AuditEvent): void {
-    this.#finish();
-    this.#write(event);
-  }
-
-  /** Writes the events in slices. Returns a promise unless the first slice is enough. */
-  writeAll(events: Iterable<AuditEvent>): Promise<void> | undefined {
-    this.#finish();
-    this.#unfinished = this.#writing(events);
-    return inSlices(this.#clock, this.#unfinished);
-  }
-
-  *#writing(events: Iterable<AuditEvent>): Work {
-    for (const event of events) yield this.#write(event);
-  }
-
-  /** Writes the remaining lines of `writeAll`, so that they precede later events and a shutdown. */
-  #finish(): void {
-    if (this.#unfinished !== undefined) atOnce(this.#unfinished);
-    this.#unfinished = undefined;
-  }
-
-  #write({ kind, action, resource, principal, address, client, result, details }: AuditEvent): void {
+  write({ kind, action, resource, principal, address, client, result, details }: AuditEvent): void {
     const { bytesPerSecond } = BUDGETS[kind];
     const share = this.#shareOf(kind);
     const now = this.#clock.elapsed();
@@ -131,7 +107,6 @@ export class AuditLog {
 
   /** Logs the numbers of the events that were left out so far. */
   flush(): void {
-    this.#finish();
     this.#timer?.cancel();
     this.#timer = undefined;
     for (const { leftOut } of this.#shares.values()) {

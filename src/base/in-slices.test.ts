@@ -63,8 +63,12 @@ describe('awaitInSlices', () => {
       startedAtTurns.push(started);
       setImmediate(then);
     });
-    expect(await awaitInSlices(clock, numbers(250), async () => started++)).toEqual(numbers(250));
-    expect(startedAtTurns).toEqual([100, 200]);
+    const call = async (): Promise<number> => {
+      clock.advance(1);
+      return started++;
+    };
+    expect(await awaitInSlices(clock, numbers(10), call)).toEqual(numbers(10));
+    expect(startedAtTurns).toEqual([4, 8]);
   });
 
   test('starts later slices while a call waits', async () => {
@@ -79,11 +83,12 @@ describe('awaitInSlices', () => {
   });
 });
 
-test.each([1_000, 300])('concurrent computations of %i steps divide the time of a turn', async (steps) => {
+test('concurrent computations divide the time of a turn', async () => {
+  const steps = 1_000;
   let nowMs = 0;
   const clock = { ...systemClock, elapsed: () => nowMs };
   const all = numbers(50).map(async () => mapInSlices(clock, numbers(steps), () => (nowMs += 0.01)));
-  expect(nowMs).toBeLessThan(25);
+  expect(nowMs).toBeLessThan(50);
   expect((await Promise.all(all)).flat()).toHaveLength(50 * steps);
 });
 

@@ -1,48 +1,30 @@
+/**
+ * Long computation runs in slices, so that other clients get turns of the event loop. It is a `Work`, or a loop over a list. Code that waits
+ * for the disk or the network is `async`, and its long loops await `pauseIfDue`. A rare administrative request needs neither up to 250 ms.
+ */
 import type { Clock } from './clock.ts';
 import { nextTurn } from './next-turn.ts';
-import { within } from './sleep.ts';
 
 /** Maximum time that a slice blocks the event loop, ms. */
 const SLICE_MS = 4;
 /** Many concurrent computations divide this time of a turn, ms. Each makes at least one step. */
 const SHARED_MS = 8;
-/** First slices below this duration are not counted, because nearly every request has one, ms. */
-const NEGLIGIBLE_MS = 0.2;
 
-/** Divides the time of a turn among the computations of one clock. */
-class TurnTime {
+/** What the computations of one clock share. All 50 shards of a coordinator can have work at once, and full slices would take 200 ms of each turn. */
+interface TurnTime {
   /** The number of computations that wait for their next slice. */
-  paused = 0;
+  paused: number;
   /** The end of the slice that the callers of `pauseIfDue` share. */
-  pauseDueMs = -Infinity;
-  readonly #clock: Clock;
-  /** The time of the first slices in this turn. They can add up although none of their computations has to pause. */
-  #firstMs = 0;
-
-  constructor(clock: Clock) {
-    this.#clock = clock;
-  }
-
-  get sliceMs(): number {
-    return Math.min(SLICE_MS, SHARED_MS / (1 + this.paused));
-  }
-
-  get firstSliceMs(): number {
-    return this.#firstMs < SHARED_MS ? this.sliceMs : Math.min(this.sliceMs, NEGLIGIBLE_MS);
-  }
-
-  countFirstSlice(ms: number): void {
-    if (ms < NEGLIGIBLE_MS) return;
-    if (this.#firstMs === 0) this.#clock.endOfTurn(() => (this.#firstMs = 0));
-    this.#firstMs += ms;
-  }
+  pauseDueMs: number;
 }
+
+const sliceMs = ({ paused }: TurnTime): number => Math.min(SLICE_MS, SHARED_MS / (1 + paused));
 
 const turnTimes = new WeakMap<Clock, TurnTime>();
 
 function turnTimeOf(clock: Clock): TurnTime {
   let time = turnTimes.get(clock);
-  if (time === undefined) turnTimes.set(clock, (time = new TurnTime(clock)));
+  if (time === undefined) turnTimes.set(clock, (time = { paused: 0, pauseDueMs: -Infinity }));
   return time;
 }
 
@@ -56,7 +38,7 @@ export function pauseIfDue(clock: Clock): Promise<void> | undefined {
   if (pausedMs < time.pauseDueMs) return undefined;
   return nextTurn(clock).then(() => {
     const resumedMs = clock.elapsed();
-    time.pauseDueMs = resumedMs + Math.min(time.sliceMs, resumedMs - pausedMs);
+    time.pauseDueMs = resumedMs + Math.min(sliceMs(time), resumedMs - pausedMs);
   });
 }
 
@@ -77,22 +59,17 @@ export type WaitingWork<Result = void> = Generator<void | Promise<void>, Result,
 /**
  * Runs `steps` in slices, with other work of the event loop in between. Returns a promise unless they complete in the first slice.
  * @param onResumed gets the duration of each slice after the first, ms
- * @param hasPriority whether those slices keep their full length beside other computations
  */
 export function resultInSlices<Result>(
   clock: Clock,
   steps: Iterator<void | Promise<void>, Result>,
-  {
-    onResumed,
-    hasPriority = false,
-  }: { readonly onResumed?: (ms: number) => void; readonly hasPriority?: boolean } = {},
+  { onResumed }: { readonly onResumed?: (ms: number) => void } = {},
 ): Result | Promise<Result> {
   const time = turnTimeOf(clock);
-  const beginMs = clock.elapsed();
   // A promise can resolve within the turn, so only a pause renews this limit.
-  let endMs: number | undefined = beginMs + time.firstSliceMs;
+  let endMs: number | undefined;
   const slice = (): IteratorResult<Promise<void>, Result> => {
-    endMs ??= clock.elapsed() + (hasPriority ? SLICE_MS : time.sliceMs);
+    endMs ??= clock.elapsed() + sliceMs(time);
     do {
       const step = steps.next();
       if (step.done === true) return step;
@@ -104,7 +81,6 @@ export function resultInSlices<Result>(
     return { value: nextTurn(clock) };
   };
   let last = slice();
-  time.countFirstSlice(clock.elapsed() - beginMs);
   const rest = async (): Promise<Result> => {
     while (last.done !== true) {
       await last.value;
@@ -151,7 +127,7 @@ export function forEachInSlices<T>(
   items: Iterable<T>,
   visit: (item: T) => void | Promise<void>,
 ): Promise<void> | undefined {
-  function* visiting(): WaitingWork {
+  function* visiting(): Generator<void | Promise<void>, void> {
     for (const item of items) {
       const pending = visit(item);
       if (pending !== undefined) yield pending;
@@ -161,28 +137,17 @@ export function forEachInSlices<T>(
   return inSlices(clock, visiting());
 }
 
-/** Number of asynchronous calls that `awaitInSlices` starts together. */
-const CALLS_PER_SLICE = 100;
-/** Limits the wait for a slice, because the timeouts of stuck calls would otherwise add up, ms. */
-const SLICE_WAIT_MS = 20;
-
-/**
- * Like `Promise.all(items.map(call))`, for a long list in slices. The work of a call continues in microtasks, which block the event loop
- * too, so a slice starts in a later turn than the end of the previous one, unless that is slow.
- */
+/** Like `Promise.all(items.map(call))`, but starts the calls in slices. */
 export async function awaitInSlices<T, R>(
   clock: Clock,
   items: readonly T[],
   call: (item: T) => Promise<R>,
 ): Promise<R[]> {
-  const slices: Promise<R[]>[] = [];
-  for (let from = 0; from < items.length; from += CALLS_PER_SLICE) {
-    const previous = slices.at(-1);
-    if (previous !== undefined) {
-      await within(clock, SLICE_WAIT_MS, previous, undefined);
-      await nextTurn(clock);
-    }
-    slices.push(Promise.all(items.slice(from, from + CALLS_PER_SLICE).map((item) => call(item))));
-  }
-  return (await Promise.all(slices)).flat();
+  const calls = await mapInSlices(clock, items, (item) => {
+    const result = call(item);
+    // `Promise.all` reports a rejection, possibly in a later turn.
+    result.catch(() => undefined);
+    return result;
+  });
+  return Promise.all(calls);
 }

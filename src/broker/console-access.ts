@@ -3,7 +3,6 @@ import { describeGroupChange, type GroupEvent } from '../groups/index.ts';
 import {
   ClientWatch,
   ownRequests,
-  sharingTurns,
   type Listeners,
   type OwnRequests,
   type Pipeline,
@@ -69,7 +68,7 @@ export function consoleAccess(
 ): ConsoleAccess {
   let watch: ClientWatch | undefined;
   return {
-    request: sharingTurns(ownRequests(pipeline, { listener: listenerForHttp(staticConfig), clock }), clock),
+    request: ownRequests(pipeline, { listener: listenerForHttp(staticConfig), clock, maxBytesAtOnce: 0 }),
     security: (endpoint) => security.http(endpoint),
     activity() {
       watch ??= new ClientWatch(clock);

@@ -1,4 +1,4 @@
-import { inSlices, nextTurn, within } from '../base/index.ts';
+import { nextTurn, within } from '../base/index.ts';
 import { unsupportedConfigs } from '../config/index.ts';
 import {
   type Cluster,
@@ -44,11 +44,7 @@ export async function followMetadata(
     const codecs = coordinators.prepareCodecs(image);
     return (codecs ?? applied) === undefined ? follow() : Promise.all([codecs, applied]).then(follow);
   };
-  const unsubscribe = cluster.subscribe((delta, image) => {
-    const applied = apply(delta, image);
-    const indexed = inSlices(networkClock, image.acls.indexing());
-    return indexed === undefined ? applied : Promise.all([applied, indexed]).then(() => undefined);
-  });
+  const unsubscribe = cluster.subscribe(apply);
   cleanups.add(unsubscribe);
   // An interrupted deletion of a topic would leave stray folders.
   const untilApplied = async (): Promise<void> => {

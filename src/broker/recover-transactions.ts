@@ -1,10 +1,10 @@
-import { inSlices, type Clock, type Logger } from '../base/index.ts';
+import type { Logger } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { PartitionLeader, Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../server/index.ts';
 import {
-  recoveringTransactions,
+  endOpenTransactions,
   type FoundTransaction,
   type MarkerChannel,
   type OpenTransactions,
@@ -31,13 +31,12 @@ interface RecoveredBroker {
   readonly partitionOf: (transactionalId: string) => number;
   readonly markers: MarkerChannel;
   readonly hasRebootedSince: (timeMs: number) => boolean;
-  readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /** Loads the transaction coordinators of the only broker after a crash, and compares them with its logs. Rejects if one is unavailable. */
 export async function recoverTransactions(broker: RecoveredBroker): Promise<void> {
-  const { image, replicas, open, groupShards, transactionShards: shards, partitionOf, markers, clock, logger } = broker;
+  const { image, replicas, open, groupShards, transactionShards: shards, partitionOf, markers, logger } = broker;
   const partitions = image.topics.byName(TRANSACTIONS_TOPIC)?.partitions ?? [];
   for (const { index } of partitions) {
     const leader = replicas.leader(TRANSACTIONS_TOPIC, index);
@@ -56,7 +55,7 @@ export async function recoverTransactions(broker: RecoveredBroker): Promise<void
     const leader = replicas.leader(topic, partition);
     return typeof leader !== 'number' && leader.log.config.flushMessages === 1;
   };
-  const recovering = recoveringTransactions({
+  await endOpenTransactions({
     found: found.flat(),
     open,
     isOffline: (topic, partition) =>
@@ -73,7 +72,6 @@ export async function recoverTransactions(broker: RecoveredBroker): Promise<void
       shards.request(partitionOf(transactionalId), { api: 'removeTransactionalId', request: { transactionalId } }),
     logger,
   });
-  await inSlices(clock, recovering);
 }
 
 export function transactionalProducers(replicas: Replicas): Map<number, PartitionProducer[]> {

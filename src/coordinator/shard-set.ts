@@ -1,4 +1,4 @@
-import { TurnLimit, type Clock, type Logger } from '../base/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
 import type { CompressionType } from '../wire/records/index.ts';
 import type { AnyMachine } from './machine.ts';
 import { PartitionedLog, type CoordinatedPartition, type RecordSerializer } from './partitioned-log.ts';
@@ -7,8 +7,6 @@ import { Shard, type Precondition } from './shard.ts';
 
 /** Delay before a failed shard is reloaded, ms, so that a failed disk does not cause constant reloads. */
 const RELOAD_MS = 1_000;
-/** Number of shards that begin to load in one turn. */
-const LOADS_PER_TURN = 4;
 
 /** A coordinator: its internal topic, state machine and record format. */
 export interface ShardSetOptions<Hard, Soft, Request, Reply, Rec, Event = never> {
@@ -42,13 +40,11 @@ interface Entry<Hard, Soft, Request, Reply, Rec, Event = never> {
 export class ShardSet<Hard, Soft, Request, Reply, Rec, Event = never> {
   readonly topic: string;
   readonly #options: ShardSetOptions<Hard, Soft, Request, Reply, Rec, Event>;
-  readonly #loads: TurnLimit;
   readonly #shards = new Map<number, Entry<Hard, Soft, Request, Reply, Rec, Event>>();
 
   constructor(options: ShardSetOptions<Hard, Soft, Request, Reply, Rec, Event>) {
     this.topic = options.topic;
     this.#options = options;
-    this.#loads = new TurnLimit(options.clock, LOADS_PER_TURN);
   }
 
   elected(partition: number, leader: CoordinatedPartition): void {
@@ -136,7 +132,7 @@ export class ShardSet<Hard, Soft, Request, Reply, Rec, Event = never> {
 
   #load(partition: number, entry: Entry<Hard, Soft, Request, Reply, Rec, Event>): void {
     const { logger, onLoaded } = this.#options;
-    entry.loading = entry.shard.load(this.#loads).then(
+    entry.loading = entry.shard.load().then(
       () => {
         entry.loading = undefined;
         onLoaded?.(partition, entry.leader);

@@ -2,13 +2,11 @@ import {
   asError,
   assert,
   atOnce,
+  forEachInSlices,
   inSlices,
-  resultInSlices,
   type Clock,
   type Logger,
   type Timer,
-  type TurnLimit,
-  type WaitingWork,
   type Work,
 } from '../base/index.ts';
 import type { Log } from './log.ts';
@@ -66,7 +64,7 @@ interface HeldReply<Reply> {
 
 interface QueuedInput<Request> {
   readonly input: Input<Request>;
-  /** The time of arrival, which a `SlicedMachine` uses so that a session does not expire while its heartbeat waits. */
+  /** The time of arrival, so that a session does not expire while its heartbeat waits. */
   readonly moment?: Moment | undefined;
   /** That time on `queueClock`. */
   readonly queuedAt?: number | undefined;
@@ -139,15 +137,12 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
    * Reads the log in slices, and activates the shard. A new leader's log may end after the
    * high watermark: uncommitted records are replayed too, and replies wait until they are committed. Rejects if reading
    * or replaying fails, or with NotCoordinatorError if the shard is closed meanwhile.
-   * @param turns limits the shards that begin to load in one turn
    */
-  async load(turns?: TurnLimit): Promise<void> {
+  async load(): Promise<void> {
     assert(this.#state === 'loading' && this.#soft === undefined, 'a shard is loaded once');
     try {
-      if (turns !== undefined && this.#log.endOffset() > 0) await turns.pass();
-      this.#checkNotClosed();
       this.#committed = this.#log.committedOffset();
-      await inSlices(this.#clock, this.#replayingLog());
+      await this.#replayLog();
       this.#checkNotClosed();
     } catch (cause) {
       this.#state = 'closed';
@@ -162,18 +157,15 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
     this.#step({ kind: 'tick' });
   }
 
-  *#replayingLog(): WaitingWork {
+  #replayLog(): Promise<void> | undefined {
     let next = 0;
-    for (const entry of this.#log.read()) {
-      if ('then' in entry) yield entry;
-      else {
-        assert(entry.at.offset >= next, 'offsets rise while loading');
-        next = entry.at.offset + 1;
-        this.#replay(entry.record, entry.at.offset);
-        yield;
-      }
+    return forEachInSlices(this.#clock, this.#log.read(), (entry) => {
+      if ('then' in entry) return entry.then(() => this.#checkNotClosed());
       this.#checkNotClosed();
-    }
+      assert(entry.at.offset >= next, 'offsets rise while loading');
+      next = entry.at.offset + 1;
+      return this.#replay(entry.record, entry.at.offset);
+    });
   }
 
   get isActive(): boolean {
@@ -226,14 +218,8 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   }
 
   #step(input: Input<Request>, precondition?: Precondition): void {
-    const sliced = 'handling' in this.#machine ? this.#machine : undefined;
-    const queue = sliced?.isUrgent?.(input) === true ? this.#urgentInputs : this.#inputs;
-    queue.push({
-      input,
-      moment: sliced && this.#moment(),
-      queuedAt: sliced && this.#queueClock.elapsed(),
-      precondition,
-    });
+    const queue = this.#machine.isUrgent?.(input) === true ? this.#urgentInputs : this.#inputs;
+    queue.push({ input, moment: this.#moment(), queuedAt: this.#queueClock.elapsed(), precondition });
     this.#work();
   }
 
@@ -241,10 +227,8 @@ export class Shard<Hard, Soft, Request, Reply, Rec, Event = never> {
   #work(): void {
     if (this.#isWorking) return;
     this.#isWorking = true;
-    if (!('handling' in this.#machine)) return atOnce(this.#working());
-    // An urgent input waits for the current one, so all inputs of such a machine have priority.
-    const hasPriority = 'isUrgent' in this.#machine;
-    this.#slices = resultInSlices(this.#clock, this.#working(), { hasPriority }) ?? undefined;
+    if ('handling' in this.#machine) this.#slices = inSlices(this.#clock, this.#working());
+    else atOnce(this.#working());
   }
 
   *#working(): Work {

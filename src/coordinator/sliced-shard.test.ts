@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { mapInSlices, silentLogger, SimulatedClock } from '../base/index.ts';
+import { silentLogger, SimulatedClock } from '../base/index.ts';
 import type { Log } from './log.ts';
 import type { SlicedMachine } from './machine.ts';
 import { NotCoordinatorError } from './shard-errors.ts';
@@ -12,7 +12,7 @@ interface Reply {
 }
 
 /** A request is a number of records. Computing, replaying and encoding one takes 1 ms each. */
-async function start({ failsAt = -1, hasUrgentInputs = false } = {}) {
+async function start({ failsAt = -1 } = {}) {
   const turns: number[] = [];
   const clock: SimulatedClock = new SimulatedClock(0, (then) => {
     turns.push(clock.elapsed());
@@ -30,7 +30,6 @@ async function start({ failsAt = -1, hasUrgentInputs = false } = {}) {
       }
       return { records, replies: [[input.requestId, { recordsBefore: hard.length, arrivalMs: elapsed, queuedMs }]] };
     },
-    ...(hasUrgentInputs && { isUrgent: ({ kind }) => kind === 'tick' }),
     replay(hard, record) {
       clock.advance(1);
       hard.push(record);
@@ -68,17 +67,6 @@ test('a long input, and those that wait for it, take short turns and one append 
   await Promise.all(sizes.map((size) => shard.request(size)));
   expect(appends).toEqual(sizes);
   expect(longestTurnMs()).toBeLessThan(10);
-});
-
-test.each([
-  ['with urgent inputs keeps its full slices', true, 'shard'],
-  ['without urgent inputs gets shorter slices', false, 'others'],
-])('beside many other computations, a machine %s', async (_, hasUrgentInputs, first) => {
-  const { shard, clock } = await start({ hasUrgentInputs });
-  const others = Array.from({ length: 50 }, async () => mapInSlices(clock, Array(100).keys(), () => clock.advance(1)));
-  const ends = [shard.request(100).then(() => 'shard'), Promise.all(others).then(() => 'others')];
-  expect(await Promise.race(ends)).toBe(first);
-  await Promise.all(ends);
 });
 
 test('an input that has waited sees all earlier records, and the time of its arrival', async () => {

@@ -163,14 +163,3 @@ test('DeleteAcls compares the filter for a principal only with the ACLs of that 
   expect(filterResults).toMatchObject(acls.map((each) => ({ matchingAcls: [each] })));
   expect(comparisons).toBeLessThan(3 * acls.length);
 });
-
-test('a read during the indexing of a change sees all of it, and ends the indexing', () => {
-  const controller = new Controller();
-  create(controller, ...['a', 'b', 'c'].map((resourceName) => ({ ...acl, resourceName })));
-  const { acls } = controller.image;
-  const indexing = acls.indexing();
-  expect([indexing.next().done, indexing.next().done]).toEqual([false, false]);
-  expect(names(acls)).toEqual(['a', 'b', 'c']);
-  expect(indexing.next().done).toBe(true);
-  expect(acls.size).toBe(3);
-});

@@ -1,4 +1,3 @@
-import { atOnce, type Work } from '../base/index.ts';
 import type { AccessControlEntryRecord } from '../wire/messages/logs/index.ts';
 import { ImmutableMap } from './immutable-map.ts';
 
@@ -77,8 +76,6 @@ interface Parts {
   readonly prefixLengths: ReadonlyMap<number, ReadonlyMap<number, number>>;
 }
 
-type Change = readonly [id: string, acl: Acl | undefined];
-
 const NOTHING: readonly Acl[] = [];
 const NO_LENGTHS: ReadonlyMap<number, number> = new Map();
 
@@ -92,24 +89,10 @@ export class Acls {
     prefixLengths: new Map(),
   });
 
-  #index: Parts | Work<Parts>;
+  readonly #parts: Parts;
 
-  private constructor(index: Parts | Work<Parts>) {
-    this.#index = index;
-  }
-
-  get #parts(): Parts {
-    if ('next' in this.#index) this.#index = atOnce(this.#index);
-    return this.#index;
-  }
-
-  /** Indexes the last change. Otherwise the first read does that at once, which takes 0.1 s for 10,000 ACLs. */
-  *indexing(): Work {
-    while ('next' in this.#index) {
-      const step = this.#index.next();
-      if (step.done === true) this.#index = step.value;
-      else yield;
-    }
+  private constructor(parts: Parts) {
+    this.#parts = parts;
   }
 
   get size(): number {
@@ -145,55 +128,50 @@ export class Acls {
   }
 
   /** Returns a copy with the changes. `undefined` removes an ACL. An ACL that exists under another id is not added again. */
-  with(changed: Iterable<Change>): Acls {
-    return new Acls(changing(this.#parts, [...changed]));
-  }
-}
-
-function* changing(parts: Parts, changed: readonly Change[]): Work<Parts> {
-  const byId = parts.byId.draft();
-  const ids = parts.ids.draft();
-  const byPrincipal = parts.byPrincipal.draft();
-  const patterns = parts.patterns.draft();
-  const lengths = new Map([...parts.prefixLengths].map(([type, counts]) => [type, new Map(counts)]));
-  const count = ({ resourceType, patternType, resourceName }: Acl, by: 1 | -1): void => {
-    const key = patternKey(resourceType, patternType, resourceName);
-    const left = (patterns.get(key) ?? 0) + by;
-    patterns.set(key, left === 0 ? undefined : left);
-    if (patternType !== AclPattern.prefixed) return;
-    const counts = lengths.get(resourceType) ?? new Map<number, number>();
-    const withLength = (counts.get(resourceName.length) ?? 0) + by;
-    if (withLength === 0) counts.delete(resourceName.length);
-    else counts.set(resourceName.length, withLength);
-    lengths.set(resourceType, counts);
-  };
-  for (const [id, acl] of changed) {
-    yield;
-    const before = byId.get(id);
-    if (before !== undefined) {
-      byId.set(id, undefined);
-      ids.set(aclKey(before), undefined);
-      const key = principalKey(before);
-      const left = (byPrincipal.get(key) ?? NOTHING).filter((each) => each !== before);
-      byPrincipal.set(key, left.length === 0 ? undefined : left);
-      count(before, -1);
+  with(changed: Iterable<readonly [id: string, acl: Acl | undefined]>): Acls {
+    const byId = this.#parts.byId.draft();
+    const ids = this.#parts.ids.draft();
+    const byPrincipal = this.#parts.byPrincipal.draft();
+    const patterns = this.#parts.patterns.draft();
+    const lengths = new Map([...this.#parts.prefixLengths].map(([type, counts]) => [type, new Map(counts)]));
+    const count = ({ resourceType, patternType, resourceName }: Acl, by: 1 | -1): void => {
+      const key = patternKey(resourceType, patternType, resourceName);
+      const left = (patterns.get(key) ?? 0) + by;
+      patterns.set(key, left === 0 ? undefined : left);
+      if (patternType !== AclPattern.prefixed) return;
+      const counts = lengths.get(resourceType) ?? new Map<number, number>();
+      const withLength = (counts.get(resourceName.length) ?? 0) + by;
+      if (withLength === 0) counts.delete(resourceName.length);
+      else counts.set(resourceName.length, withLength);
+      lengths.set(resourceType, counts);
+    };
+    for (const [id, acl] of changed) {
+      const before = byId.get(id);
+      if (before !== undefined) {
+        byId.set(id, undefined);
+        ids.set(aclKey(before), undefined);
+        const key = principalKey(before);
+        const left = (byPrincipal.get(key) ?? NOTHING).filter((each) => each !== before);
+        byPrincipal.set(key, left.length === 0 ? undefined : left);
+        count(before, -1);
+      }
+      if (acl === undefined) continue;
+      const content = aclKey(acl);
+      if (ids.get(content) !== undefined) continue;
+      byId.set(id, acl);
+      ids.set(content, id);
+      const key = principalKey(acl);
+      byPrincipal.set(key, [...(byPrincipal.get(key) ?? NOTHING), acl]);
+      count(acl, 1);
     }
-    if (acl === undefined) continue;
-    const content = aclKey(acl);
-    if (ids.get(content) !== undefined) continue;
-    byId.set(id, acl);
-    ids.set(content, id);
-    const key = principalKey(acl);
-    byPrincipal.set(key, [...(byPrincipal.get(key) ?? NOTHING), acl]);
-    count(acl, 1);
+    return new Acls({
+      byId: byId.toMap(),
+      ids: ids.toMap(),
+      byPrincipal: byPrincipal.toMap(),
+      patterns: patterns.toMap(),
+      prefixLengths: lengths,
+    });
   }
-  return {
-    byId: byId.toMap(),
-    ids: ids.toMap(),
-    byPrincipal: byPrincipal.toMap(),
-    patterns: patterns.toMap(),
-    prefixLengths: lengths,
-  };
 }
 
 const principalKey = ({ resourceType, patternType, resourceName, principal }: Acl): string =>

@@ -8,14 +8,13 @@ import {
   nextTurn,
   readFileIfThere,
   sleep,
-  resultInSlices,
   type Clock,
   type DirectoryLock,
   type FileInfo,
   type FileSystem,
   type Random,
 } from '../base/index.ts';
-import { computingVersion, holds } from './content-version.ts';
+import { holds, versionOf } from './content-version.ts';
 import { FolderFiles, type OpenFile } from './folder-files.ts';
 import {
   absent,
@@ -99,7 +98,7 @@ export class FolderStore implements ObjectStore {
 
   async put(key: string, bytes: Uint8Array, condition?: PutCondition): Promise<Outcome<string>> {
     const written = await this.#write(key, sourceOf(bytes), condition);
-    return written.ok ? success(await resultInSlices(this.#clock, computingVersion(bytes))) : written;
+    return written.ok ? success(versionOf(bytes)) : written;
   }
 
   upload(key: string, source: ByteSource): Promise<Outcome> {
@@ -109,9 +108,7 @@ export class FolderStore implements ObjectStore {
   get(key: string): Promise<Outcome<StoredObject>> {
     return this.#attempt(async () => {
       const bytes = await this.#files.reading(this.#path(key), contentOf);
-      return bytes === undefined
-        ? absent(this.name, key)
-        : success({ bytes, version: await resultInSlices(this.#clock, computingVersion(bytes)) });
+      return bytes === undefined ? absent(this.name, key) : success({ bytes, version: versionOf(bytes) });
     });
   }
 

@@ -3,7 +3,7 @@ import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { isValidTopicName, THIS_BROKER, untilKnown, type Cluster } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
 import { CreateTopics, type CreateTopicsRequest } from '../wire/messages/index.ts';
-import { auditEvents } from './audit/audited.ts';
+import { writeChange } from './audit/audited.ts';
 import { createdTopics } from './audit/topic-changes.ts';
 import { forwardToController, type Forward } from './forwarding/forwarded.ts';
 import { withinMutationQuota } from './forwarding/quota-client.ts';
@@ -63,19 +63,15 @@ export function autoTopics(services: {
     if (client === undefined || client.connection.principal === THIS_BROKER)
       return cluster.request('createTopics', body);
     if (forward === undefined) return cluster.request('createTopics', { ...body, ...withinMutationQuota(client, 0) });
-    return forwardToController(CreateTopics, { forward, clock }, body, {
-      ...client,
-      version: CreateTopics.request.versions[1],
-    });
+    return forwardToController(CreateTopics, forward, body, { ...client, version: CreateTopics.request.versions[1] });
   };
 
   /** Logs only the topics that were created, because clients ask again and again for those that were not. */
   const request: TopicCreation['request'] = async (topics, client) => {
     const response = await send(topics, client);
-    if (client === undefined || audit === undefined) return response;
-    const changes = [...createdTopics.read({ topics }, response, cluster.image())];
-    const created = changes.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
-    await audit.writeAll(auditEvents('AutoCreateTopics', created, client));
+    if (client !== undefined && audit !== undefined)
+      for (const change of createdTopics.read({ topics }, response, cluster.image()))
+        if (change.errorCode === ErrorCode.NONE) writeChange(audit, 'AutoCreateTopics', change, client);
     return response;
   };
 

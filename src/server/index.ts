@@ -23,7 +23,7 @@ export type { ListenerSecurity, Requests } from './connections/listener-security
 export type { AcceptLimits } from './connections/admission.ts';
 export { ListenError, Listeners, type ListenerAddress } from './connections/listener.ts';
 export { ConnectionContext } from './connections/connection-context.ts';
-export { answerFrame, ownRequests, sharingTurns, wholeAnswer, type OwnRequests } from './own-requests.ts';
+export { answerFrame, ownRequests, wholeAnswer, type OwnRequests } from './own-requests.ts';
 export { controllerRoutes } from './controller-routes.ts';
 export type { TopicRights } from './rights/rights.ts';
 export type { BegunRequest } from './begun-request.ts';

@@ -1,7 +1,9 @@
-import { nextTurn, type Clock } from '../base/index.ts';
+import { laterTurn, type Clock } from '../base/index.ts';
 import {
+  decodeMessage,
   encodeRequestFrame,
   isInMemory,
+  readResponseHeader,
   type Chunk,
   type Infer,
   type Input,
@@ -10,9 +12,7 @@ import {
 } from '../wire/index.ts';
 import { THIS_BROKER, type Principal } from '../metadata/index.ts';
 import { ConnectionContext } from './connections/connection-context.ts';
-import { LoopTurn } from './connections/loop-turn.ts';
 import type { Pipeline } from './pipeline.ts';
-import { decodeResponse } from './long-responses.ts';
 
 /** Sends a request and resolves to the response. Rejects if the request cannot be answered. */
 export type OwnRequests = <Q extends Message, P extends Message>(
@@ -21,10 +21,17 @@ export type OwnRequests = <Q extends Message, P extends Message>(
   options?: { readonly version?: number; readonly clientId?: string; readonly principal?: Principal },
 ) => Promise<Infer<P>>;
 
+interface OwnRequestOptions {
+  readonly listener: string;
+  readonly clock: Clock;
+  /** A larger response arrives in a later turn. A series of requests otherwise runs in microtasks, and blocks the event loop. */
+  readonly maxBytesAtOnce?: number;
+}
+
 /** Requests of this process to its own broker: like those of a client, but without a socket and without an interceptor. */
 export function ownRequests(
   pipeline: Pipeline,
-  { listener, ...decoding }: { readonly listener: string; readonly clock: Clock; readonly maxBytesAtOnce?: number },
+  { listener, clock, maxBytesAtOnce = 32 * 1024 }: OwnRequestOptions,
 ): OwnRequests {
   return async ({ request, response }, body, options = {}) => {
     const { principal = THIS_BROKER } = options;
@@ -32,22 +39,9 @@ export function ownRequests(
     const version = options.version ?? pipeline.highestVersion(request.apiKey) ?? request.versions[1];
     const header = { correlationId: 0, clientId: options.clientId ?? 'ottla' };
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);
-    const answer = await answerFrame(pipeline, frame, connection, decoding.clock);
-    return decodeResponse(response, version, answer, decoding);
-  };
-}
-
-/**
- * Limits the requests of a client in this process to a share of each turn, like those of connections. Otherwise its requests and its
- * work on the responses would follow each other in microtasks. Concurrent requests can change their order.
- */
-export function sharingTurns(request: OwnRequests, clock: Clock): OwnRequests {
-  const turn = new LoopTurn(clock);
-  return async (api, body, options) => {
-    while (turn.isOver(clock.elapsed())) await nextTurn(clock);
-    const response = await request(api, body, options);
-    while (turn.isOver(clock.elapsed())) await nextTurn(clock);
-    return response;
+    const answer = await answerFrame(pipeline, frame, connection, clock);
+    if (answer.length > maxBytesAtOnce) await laterTurn(clock);
+    return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
   };
 }
 

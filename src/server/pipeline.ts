@@ -1,7 +1,6 @@
 import { isError, type Clock, type Logger } from '../base/index.ts';
 import {
   type Chunk,
-  type Codec,
   encodeResponseFrame,
   ErrorCode,
   explain,
@@ -18,8 +17,6 @@ import type { RequestMetrics, RequestTiming } from './request-metrics.ts';
 import { returnsRecords, type RequestQuotas } from './request-quotas.ts';
 import type { ChangeReply, Interceptor } from './interceptor.ts';
 import { noReply, type RequestContext, type Route } from './route.ts';
-import { encodingIfLong } from './long-responses.ts';
-import { inRequestSlices } from './request-slices.ts';
 
 const API_VERSIONS = 18;
 
@@ -179,27 +176,10 @@ export class Pipeline {
 
   /** Returns a promise only if something is awaited: for a small request, a promise costs more than all the rest. */
   #answer(ready: ReadyRequest): Reply {
-    const { route, request, prepared, context, header, timing, change, quotas } = ready;
+    const { route, request, prepared, context, header, timing, quotas } = ready;
     const startMs = quotas === undefined ? 0 : this.#clock.elapsed();
     let busyMs = 0;
-    const encode = (given: unknown): Reply => {
-      if (given === noReply) return this.#encode(ready, busyMs, undefined);
-      let reply: object;
-      try {
-        reply = (change === undefined ? given : change(given)) as object;
-        timing?.replied(reply);
-        this.onReply?.(route, reply, context.connection);
-        const encoding = encodingIfLong(route.response, header.apiVersion, reply);
-        if (encoding !== undefined)
-          return Promise.resolve(inRequestSlices(this.#clock, context, encoding)).then(
-            (encoder) => this.#encode(ready, busyMs, reply, encoder),
-            fail,
-          );
-      } catch (error) {
-        return fail(error);
-      }
-      return this.#encode(ready, busyMs, reply);
-    };
+    const encode = (given: unknown): Reply => this.#encode(ready, busyMs, given);
     const fail = (error: unknown): never => {
       timing?.ended(this.#clock.elapsed());
       throw this.#failed(error, route, context, header);
@@ -219,18 +199,19 @@ export class Pipeline {
   /**
    * Counts the request towards the client's quotas, and encodes the response. Pauses the connection of a client above its quota.
    */
-  #encode(
-    ready: ReadyRequest,
-    handlerMs: number,
-    reply: object | undefined,
-    encoder?: Pick<Codec, 'encode'>,
-  ): readonly Chunk[] {
-    const { quotas, route, request, context, forWritesMs, header, timing } = ready;
+  #encode(ready: ReadyRequest, handlerMs: number, result: unknown): readonly Chunk[] {
+    const { quotas, route, request, context, forWritesMs, header, timing, change } = ready;
     const busyMs = handlerMs + context.connection.slicedMs;
     context.connection.slicedMs = 0;
     const encode = (given: object): readonly Chunk[] =>
-      encodeResponseFrame(route.response, header.apiVersion, header.correlationId, given as Input<Message>, encoder);
+      encodeResponseFrame(route.response, header.apiVersion, header.correlationId, given as Input<Message>);
     try {
+      let reply: object | undefined;
+      if (result !== noReply) {
+        reply = (change === undefined ? result : change(result)) as object;
+        timing?.replied(reply);
+        this.onReply?.(route, reply, context.connection);
+      }
       if (quotas === undefined) return reply === undefined ? nothing : encode(reply);
       return quotas.answer({ apiKey: header.apiKey, request, context, forWritesMs, busyMs }, reply, encode);
     } catch (error) {

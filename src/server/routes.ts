@@ -218,7 +218,7 @@ export function routes(services: Services): Route[] {
       alter: (request, context) =>
         forward === undefined
           ? cluster.request('alterConfigs', request)
-          : forwardToController(AlterConfigs, { forward, clock }, request, context),
+          : forwardToController(AlterConfigs, forward, request, context),
     }),
     incrementalAlterConfigs({
       nodeId,
@@ -228,7 +228,7 @@ export function routes(services: Services): Route[] {
       alter: (request, context) =>
         forward === undefined
           ? cluster.request('incrementalAlterConfigs', request)
-          : forwardToController(IncrementalAlterConfigs, { forward, clock }, request, context),
+          : forwardToController(IncrementalAlterConfigs, forward, request, context),
     }),
     listConfigResources({ image }),
     describeClientQuotas({ image }),
@@ -289,7 +289,7 @@ export function routes(services: Services): Route[] {
     saslAuthenticate(),
     apiVersions({ routes: () => list, image, features: SERVED_FEATURES, brokerId: nodeId }),
   ];
-  const list = forward === undefined ? own : own.map((each) => forwarded(each, { forward, clock }));
+  const list = forward === undefined ? own : own.map((each) => forwarded(each, forward));
   const deletesTopics = (): boolean => config().get('delete.topic.enable');
   const guarded =
     authorization?.(list, { image, createsMissing, deletesTopics, forwards: forward !== undefined }) ?? list;

@@ -1,7 +1,6 @@
 /**
  * DescribeTransactions 0 and ListTransactions 0-2 (KIP-664, KIP-994, KIP-1152): descriptions of a shard's transactions.
  */
-import type { Work } from '../base/index.ts';
 import type { RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { Step } from './step.ts';
@@ -41,17 +40,16 @@ export const undescribedTransaction = (transactionalId: string, errorCode: numbe
   topics: [],
 });
 
-export function* listingTransactions(
+export function listTransactions(
   step: Step,
   requestId: RequestId,
   { request }: TransactionRequest<'listTransactions'>,
-): Work {
+): void {
   const { durationFilter, matches } = request;
   const states = new Set(request.stateFilters);
   const producerIds = new Set(request.producerIdFilters);
   const transactionStates = [];
   for (const [transactionalId, { status, producerId, startMs }] of step.hard.byId) {
-    yield;
     const isWanted =
       status !== 'Dead' &&
       (producerIds.size === 0 || producerIds.has(producerId)) &&

@@ -9,7 +9,7 @@ export {
   type PartitionsOfTransaction,
 } from './remote-coordinators.ts';
 export { OpenTransactions, type PartitionProducer } from './open-transactions.ts';
-export { recoveringTransactions } from './recovery.ts';
+export { endOpenTransactions } from './recovery.ts';
 export type { TransactionsSoftState } from './step.ts';
 export {
   raisesEpochs,

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { inSlices, silentLogger, systemClock } from '../base/index.ts';
+import { silentLogger } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { OpenTransactions, type PartitionProducer, type TransactionResult } from './open-transactions.ts';
-import { recoveringTransactions } from './recovery.ts';
+import { endOpenTransactions } from './recovery.ts';
 import type { Position, Transaction, TransactionStatus } from './transaction.ts';
 import { transactionRecordSerializer } from './transaction-record-serializer.ts';
 
@@ -40,7 +40,7 @@ async function actions(
   const producers = new Map([[7, epochs.map((producerEpoch, partition) => ({ ...OPEN, partition, producerEpoch }))]]);
   const open = new OpenTransactions(producers);
   open.replay({ transactionalId: 'billing', transaction });
-  const recovering = recoveringTransactions({
+  await endOpenTransactions({
     open,
     found: [{ transactionalId: 'billing', transaction }],
     isOffline: () => isOffline,
@@ -54,7 +54,6 @@ async function actions(
     remove: () => Promise.resolve(done.push('remove')),
     logger: silentLogger,
   });
-  await inSlices(systemClock, recovering);
   return done;
 }
 

@@ -2,7 +2,7 @@
  * A power loss cuts each log at another point, so partitions and coordinators can disagree about a transaction. Apache Kafka leaves it
  * open, or gives it the result of the producer's next one.
  */
-import { awaiting, type Logger, type WaitingWork, type Work } from '../base/index.ts';
+import type { Logger } from '../base/index.ts';
 import type { RequestId } from '../coordinator/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { MarkerChannel } from './marker-writer.ts';
@@ -31,11 +31,10 @@ export interface RecoveryOptions {
 }
 
 /** Ends the open transactions that no coordinator would end with their own result. Clients and marker writers must wait for it. */
-export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
+export async function endOpenTransactions(options: RecoveryOptions): Promise<void> {
   const { found, open, isOffline, mayHaveLost, remove, logger } = options;
   const byProducer = new Map(found.map((each) => [each.transaction.producerId, each]));
   for (const [producerId, partitions] of open.producers) {
-    yield;
     const stored = byProducer.get(producerId);
     const epoch = stored?.transaction.producerEpoch ?? Infinity;
     // A partition that has a later epoch, or gets one from `end`, would take the batches of a reassigned epoch for duplicates.
@@ -58,14 +57,14 @@ export function* recoveringTransactions(options: RecoveryOptions): WaitingWork {
       const markerEpoch = keepsEpoch ? each.producerEpoch : fencingEpoch(each.producerEpoch);
       // The coordinator's log may be on a missing disk, and return with a commit.
       if (stored === undefined && result === undefined) logger.warn(UNKNOWN_PRODUCER, fieldsOf(each));
-      else if (!(yield* awaiting(end(each, result, markerEpoch, options)))) areAllEnded = false;
+      else if (!(await end(each, result, markerEpoch, options))) areAllEnded = false;
     }
     if (stored === undefined || !isBehind) continue;
     const { transactionalId, transaction } = stored;
     // Only the coordinator can write the markers of offline partitions later.
     const isNeeded = [...transaction.partitions].some(([topic, ids]) => [...ids].some((id) => isOffline(topic, id)));
     const isRemoved = areAllEnded && !isNeeded;
-    if (isRemoved) yield* awaiting(remove(transactionalId));
+    if (isRemoved) await remove(transactionalId);
     const effect = isRemoved ? 'its producer must initialize again' : 'partitions may refuse the epoch of its producer';
     logger.warn(`the logs disagree about a transactional id: ${effect}`, { transactionalId, producerId });
   }
@@ -101,14 +100,13 @@ async function end(
   return hasEnded;
 }
 
-export function* findingTransactions(
+export function findTransactions(
   step: Step,
   requestId: RequestId,
   { request }: TransactionRequest<'findTransactions'>,
-): Work {
+): void {
   const found: FoundTransaction[] = [];
   for (const [transactionalId, transaction] of step.hard.byId) {
-    yield;
     if (request.producerIds.has(transaction.producerId)) found.push({ transactionalId, transaction });
   }
   step.answer(requestId, 'findTransactions', { found });

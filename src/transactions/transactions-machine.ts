@@ -2,10 +2,10 @@ import { never } from '../base/index.ts';
 import type { Outcome, RequestId, SlicedMachine } from '../coordinator/index.ts';
 import { addPartitions, verifyPartitions } from './adding.ts';
 import { runningChecks, nextCheckMs } from './timeouts.ts';
-import { describeTransaction, listingTransactions } from './describing.ts';
+import { describeTransaction, listTransactions } from './describing.ts';
 import { getDecidedTransactions, endTxn, completeTransaction } from './ending.ts';
 import { initProducerId } from './initializing.ts';
-import { findingTransactions, removeTransactionalId } from './recovery.ts';
+import { findTransactions, removeTransactionalId } from './recovery.ts';
 import { Step, type TransactionsSoftState } from './step.ts';
 import {
   isDecided,
@@ -58,10 +58,6 @@ export function transactionsMachine(
       const step = new Step({ config: config(), hard, soft, moment });
       // Timeouts are handled only in ticks: a request in the same step would still see the state before them.
       if (input.kind === 'tick') yield* runningChecks(step);
-      else if (input.request.api === 'listTransactions')
-        yield* listingTransactions(step, input.requestId, input.request);
-      else if (input.request.api === 'findTransactions')
-        yield* findingTransactions(step, input.requestId, input.request);
       else handleRequest(step, input.requestId, input.request);
       return outcome(step);
     },
@@ -79,11 +75,7 @@ export function transactionsMachine(
   };
 }
 
-function handleRequest(
-  step: Step,
-  requestId: RequestId,
-  request: Exclude<TransactionRequest, { api: 'listTransactions' | 'findTransactions' }>,
-): void {
+function handleRequest(step: Step, requestId: RequestId, request: TransactionRequest): void {
   switch (request.api) {
     case 'initProducerId':
       return initProducerId(step, requestId, request);
@@ -95,6 +87,10 @@ function handleRequest(
       return endTxn(step, requestId, request);
     case 'describeTransaction':
       return describeTransaction(step, requestId, request);
+    case 'listTransactions':
+      return listTransactions(step, requestId, request);
+    case 'findTransactions':
+      return findTransactions(step, requestId, request);
     case 'getDecidedTransactions':
       return getDecidedTransactions(step, requestId);
     case 'completeTransaction':

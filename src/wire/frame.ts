@@ -5,7 +5,7 @@
  * (with tagged fields) if the response's version is flexible, else v0, which has only the correlation id. ApiVersions
  * always has v0: its client does not know the broker's versions yet (KIP-511).
  */
-import { codec, type Codec } from './codec.ts';
+import { codec } from './codec.ts';
 import type { Chunk } from './later-bytes.ts';
 import { Reader } from './reader.ts';
 import type { Input, Message } from './schema.ts';
@@ -47,13 +47,12 @@ export function encodeResponseFrame<M extends Message>(
   version: number,
   correlationId: number,
   value: Input<M>,
-  encoder: Pick<Codec<M>, 'encode'> = codec(response, version),
 ): Chunk[] {
   return withWriter((writer) => {
     writer.int32(0);
     writer.int32(correlationId);
     if (hasTaggedHeader(response, version)) writer.uvarint(0);
-    encoder.encode(writer, value);
+    codec(response, version).encode(writer, value);
     writeSize(writer);
     return writer.finishChunks();
   });

@@ -9,7 +9,6 @@ export {
 } from './frame.ts';
 export { defaults } from './plan.ts';
 export { isInMemory, type Chunk, type StreamedBytes } from './later-bytes.ts';
-export { decodingMessage, encodingEntries } from './long-messages.ts';
 export { Reader } from './reader.ts';
 export {
   array,

@@ -2,7 +2,7 @@
  * The interpretive codec: walks the schema for each value. It is the reference for tests of the generated codecs, names
  * the field at which a frame or a value is invalid, and replaces the generated codecs where code generation is forbidden.
  */
-import { isError, type Work } from '../base/index.ts';
+import { isError } from '../base/index.ts';
 import { defaultOf, valuesOf } from './plan.ts';
 import type { Reader } from './reader.ts';
 import type { Field, FieldSpec, Message, Shape } from './schema.ts';
@@ -19,17 +19,6 @@ interface Version {
 export interface UntypedCodec {
   encode(writer: Writer, value: unknown): void;
   decode(reader: Reader): unknown;
-}
-
-/** An array whose elements are encoded already. */
-export class EncodedArray {
-  readonly length: number;
-  readonly chunks: readonly Buffer[];
-
-  constructor(length: number, chunks: readonly Buffer[]) {
-    this.length = length;
-    this.chunks = chunks;
-  }
 }
 
 export function interpret(message: Message, number: number): UntypedCodec {
@@ -109,9 +98,8 @@ function writeValue(writer: Writer, spec: FieldSpec, value: unknown, version: Ve
       return;
     }
     case 'array': {
-      const items = value as unknown[] | EncodedArray | null;
+      const items = value as unknown[] | null;
       writeSize(writer, spec, items, version);
-      if (items instanceof EncodedArray) return items.chunks.forEach((chunk) => writer.raw(chunk));
       const element = (spec.element as Field).spec;
       items?.forEach((item, i) => naming(`[${i}]`, () => writeValue(writer, element, item, version)));
       return;
@@ -143,45 +131,12 @@ function readMarker(reader: Reader, spec: FieldSpec): boolean {
 
 function readStruct(reader: Reader, shape: Shape, version: Version): Values {
   const value: Values = {};
-  for (const [name, field] of Object.entries(shape)) value[name] = readField(reader, name, field, version);
-  if (version.flexible) readTagged(reader, shape, version, value);
-  return value;
-}
-
-/** Decodes a message, with a step for each struct of its own arrays. `codecOf` returns the codec of these structs. */
-export function* readingMessage(
-  reader: Reader,
-  { shape, flexibleSince }: Message,
-  number: number,
-  codecOf: (entry: Shape) => Pick<UntypedCodec, 'decode'>,
-): Work<Values> {
-  const version = { number, flexible: number >= flexibleSince };
-  const value: Values = {};
   for (const [name, field] of Object.entries(shape)) {
-    const entry = field.spec.element?.spec;
-    if (entry?.shape === undefined || !isInPlace(field.spec, version) || isNullable(field.spec, version)) {
-      value[name] = readField(reader, name, field, version);
-      continue;
-    }
-    const [count, codec] = [readSize(reader, field.spec, version), codecOf(entry.shape)];
-    const entries = reader.present(reader.elements(count, 1, valuesOf(entry)));
-    for (let i = 0; i < count; i++) {
-      entries[i] = codec.decode(reader);
-      yield;
-    }
-    value[name] = entries;
+    const onWire = isPresent(field.spec, version) && field.spec.tag === undefined;
+    value[name] = onWire ? naming(`.${name}`, () => readValue(reader, field.spec, version)) : defaultOf(field);
   }
   if (version.flexible) readTagged(reader, shape, version, value);
   return value;
-}
-
-/** Whether the field exists in this version and is not tagged. */
-const isInPlace = (spec: FieldSpec, version: Version): boolean => isPresent(spec, version) && spec.tag === undefined;
-
-function readField(reader: Reader, name: string, field: Field, version: Version): unknown {
-  return isInPlace(field.spec, version)
-    ? naming(`.${name}`, () => readValue(reader, field.spec, version))
-    : defaultOf(field);
 }
 
 function readTagged(reader: Reader, shape: Shape, version: Version, value: Values): void {

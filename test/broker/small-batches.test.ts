@@ -2,8 +2,8 @@
 import { afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { AlterReplicaLogDirs, Fetch, Produce } from '../../src/wire/messages/index.ts';
-import { buildBatch, FIELD, prepareCompression, RecordBatch } from '../../src/wire/records/index.ts';
+import { AlterReplicaLogDirs, Fetch } from '../../src/wire/messages/index.ts';
+import { FIELD, RecordBatch } from '../../src/wire/records/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
 import { until } from '../kit/until.ts';
@@ -92,24 +92,6 @@ test.each(['records', 'partitionLeaderEpoch'] as const)(
     expect(await fetch(offset)).toEqual({ errorCode: ErrorCode.CORRUPT_MESSAGE, bytes: 0 });
   },
 );
-
-test.each([
-  ['has much compressed data', 20_000, 'producer'],
-  ['the broker must compress', 10, 'zstd'],
-])('a small Produce request that %s takes several turns, before the next one', async (_, bytes, codec) => {
-  await start(new MemoryFileSystem());
-  await createTopic(wire, topic, 250, { 'compression.type': codec });
-  await prepareCompression('gzip');
-  const record = { timestampMs: Date.now(), key: null, value: Buffer.alloc(bytes) };
-  const records = buildBatch({ baseOffset: 0, records: [record], compressionType: 'gzip' });
-  const topicData = [{ name: topic, partitionData: Array.from({ length: 250 }, (_, index) => ({ index, records })) }];
-  const most = await mostChecksInTurn(async () => {
-    const first = wire.request(Produce, 9, { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData });
-    expect(await produceTo(wire, topic, BATCH, { partition: 249 })).toMatchObject({ baseOffset: 1 });
-    await first;
-  });
-  expect(most).toBeLessThan(200);
-});
 
 async function move(fs: MemoryFileSystem): Promise<void> {
   const dirs = [{ path: '/other', topics: [{ name: topic, partitions: [0] }] }];

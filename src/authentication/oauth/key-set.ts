@@ -1,13 +1,10 @@
-import { Backoff, decodeTextFile, TurnLimit } from '../../base/index.ts';
+import { Backoff, decodeTextFile } from '../../base/index.ts';
 import type { SaslEnvironment } from '../sasl/mechanism-config.ts';
 import { jsonOf, PROVIDER_TIMEOUT_MS, type Endpoint } from './identity-provider.ts';
 import type { SignatureVerdict, SignatureVerifier } from './jwt.ts';
 
 /** If no key matches a token, the keys are downloaded again, but at most once in this time, ms. */
 const MISSING_KEY_INTERVAL_MS = 10_000;
-
-/** The verification of a signature begins in microtasks, which the time limit of connections does not cover. */
-const TOKENS_PER_TURN = 16;
 
 type Environment = Pick<SaslEnvironment, 'clock' | 'files' | 'logger'>;
 
@@ -28,7 +25,6 @@ export class KeySet {
   #refreshAtMs = -Infinity;
   #missedAtMs = -Infinity;
   readonly #backoff: Backoff;
-  readonly #turns: TurnLimit;
   #isFailing = false;
   #reading: Promise<void> | undefined;
 
@@ -37,7 +33,6 @@ export class KeySet {
     this.#times = times;
     this.#backoff = new Backoff(Math.max(times.backoffMs, 1), times.maxBackoffMs);
     this.#environment = environment;
-    this.#turns = new TurnLimit(environment.clock, TOKENS_PER_TURN);
   }
 
   /** Waits for a download if the keys are outdated or lack that of the token. */
@@ -46,7 +41,6 @@ export class KeySet {
     const reading = isDue ? this.#read() : undefined;
     // While the provider is down, tokens with a known key do not wait for each new attempt.
     if (!this.#isFailing || 'path' in this.#endpoint) await reading;
-    await this.#turns.pass();
     const used = this.#keys;
     const verdict = (await used?.verify(token)) ?? 'no keys';
     if (verdict === 'valid' || verdict === 'unsupported') return verdict;

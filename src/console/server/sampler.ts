@@ -1,4 +1,4 @@
-import { inSlices, isError, mapping, Slots, type Timer, type Work } from '../../base/index.ts';
+import { isError, mapInSlices, Slots, type Clock, type Timer } from '../../base/index.ts';
 import {
   byPartition,
   examineHealth,
@@ -119,7 +119,7 @@ export class Sampler {
     return (this.#taking ??= takeSample(this.#client)
       .then(async (sample) => {
         if (changes !== this.#changes) return sample;
-        await this.#additions.run(async () => inSlices(clock, this.#adding(sample)));
+        await this.#additions.run(() => this.#add(sample));
         if (changes !== this.#changes) return sample;
         this.#freshUntilMs =
           clock.elapsed() + Math.max(FRESH_MS, Math.min(PAUSE_FACTOR * (clock.elapsed() - beganMs), INTERVAL_MS));
@@ -135,12 +135,13 @@ export class Sampler {
       }));
   }
 
-  *#adding(sample: Sample): Work {
+  async #add(sample: Sample): Promise<void> {
+    const { clock } = this.#client;
     this.#last = sample;
     const existing = new Set(groupsIn(sample).map(({ groupId }) => groupId));
     for (const groupId of this.#watches.keys()) if (!existing.has(groupId)) this.#watches.delete(groupId);
     const resets = this.#resets();
-    yield* mapping(groupsIn(sample), (group) => this.watch(group, sample.beganMs));
+    await mapInSlices(clock, groupsIn(sample), (group) => this.watch(group, sample.beganMs));
     const before =
       this.#plotted?.resets === resets && sample.atMs >= this.#plotted.sample.atMs ? this.#plotted.sample : undefined;
     if (before !== undefined && sample.atMs - before.atMs < MIN_RATE_MS) return;
@@ -152,7 +153,7 @@ export class Sampler {
     const lags = listed && (hasAllGroups ? withoutZeros(allLags) : new Map(allLags));
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
-    const consumed = before && hasAllGroups ? yield* consumedBetween(before, sample) : null;
+    const consumed = before && hasAllGroups ? await consumedBetween(before, sample, clock) : null;
     this.#points.push({
       atMs: sample.atMs,
       produced: rates ? sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) : null,
@@ -191,9 +192,9 @@ function producedBetween(before: Sample, now: Sample): Map<string, number | null
   );
 }
 
-function* consumedBetween(before: Sample, now: Sample): Work<number | null> {
+async function consumedBetween(before: Sample, now: Sample, clock: Clock): Promise<number | null> {
   const earlier = new Map(groupsIn(before).map((group) => [group.groupId, group]));
-  const gains = yield* mapping(groupsIn(now), ({ groupId, members, partitions, error }) => {
+  const gains = await mapInSlices(clock, groupsIn(now), ({ groupId, members, partitions, error }) => {
     const old = earlier.get(groupId);
     if ((error ?? old?.error) !== undefined) return null;
     const hasMembers = members.length > 0 && (old?.members.length ?? 0) > 0;

@@ -1,4 +1,4 @@
-import { groupBy, isSubnet, mapping, parseSubnet, randomUuid, type Work } from '../../base/index.ts';
+import { groupBy, isSubnet, parseSubnet, randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreateAclsRequest, DeleteAclsRequest } from '../../wire/messages/index.ts';
 import { matchesAclFilter, type AclFilter } from '../acl-filter.ts';
@@ -16,14 +16,10 @@ type Deleted = Answer<'deleteAcls'>;
 const CLUSTER_NAME = 'kafka-cluster';
 
 /** CreateAcls: an ACL that exists already is not an error and changes nothing (AclControlManager). */
-export function* createAcls(
-  { image, random }: ControllerContext,
-  { creations }: CreateAclsRequest,
-): Work<Decision<Created>> {
+export function createAcls({ image, random }: ControllerContext, { creations }: CreateAclsRequest): Decision<Created> {
   const records: MetadataRecord[] = [];
   const added = new Set<string>();
-  yield* image.acls.indexing();
-  const results = yield* mapping(creations, ({ resourcePatternType: patternType, ...rest }) => {
+  const results = creations.map(({ resourcePatternType: patternType, ...rest }) => {
     const acl: Acl = { patternType, ...rest };
     const problem = problemOf(acl);
     if (problem !== undefined) return refused(ErrorCode.INVALID_REQUEST, problem);
@@ -81,28 +77,25 @@ function problemOf(acl: Acl): string | undefined {
 }
 
 /** DeleteAcls: removes the ACLs that match any of the filters, and returns them by filter. */
-export function* deleteAcls({ image }: ControllerContext, { filters }: DeleteAclsRequest): Work<Decision<Deleted>> {
+export function deleteAcls({ image }: ControllerContext, { filters }: DeleteAclsRequest): Decision<Deleted> {
   const removed = new Set<string>();
-  const searches = filters.map((filter: AclFilter) => ({ filter, matching: [] as (Refusal & Acl)[] }));
+  const searches = filters.map((filter: AclFilter) => ({ filter, matching: [] as Acl[] }));
   // Indexes the filters instead of the ACLs, because most requests have only one.
   const byName = groupBy(searches, ({ filter }) =>
     filter.patternTypeFilter === AclPattern.match ? null : filter.resourceNameFilter,
   );
   const byPrincipal = groupBy(byName.get(null) ?? [], ({ filter }) => filter.principalFilter);
-  yield* image.acls.indexing();
-  for (const [id, acl] of image.acls.entries()) {
-    yield;
+  for (const [id, acl] of image.acls.entries())
     for (const candidates of [byName.get(acl.resourceName), byPrincipal.get(acl.principal), byPrincipal.get(null)])
       for (const { filter, matching } of candidates ?? []) {
         if (!matchesAclFilter(acl, filter)) continue;
         removed.add(id);
-        matching.push({ errorCode: ErrorCode.NONE, errorMessage: null, ...acl });
+        matching.push(acl);
       }
-  }
   const filterResults = searches.map(({ matching }) => ({
     errorCode: ErrorCode.NONE,
     errorMessage: null,
-    matchingAcls: matching,
+    matchingAcls: matching.map((acl) => ({ errorCode: ErrorCode.NONE, errorMessage: null, ...acl })),
   }));
   if (removed.size > MAX_RECORDS_PER_REQUEST) {
     const errorMessage = `one request can delete up to ${MAX_RECORDS_PER_REQUEST} ACLs`;

@@ -1,4 +1,3 @@
-import { mapping, type Work } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterPartitionReassignmentsRequest } from '../../wire/messages/index.ts';
 import type { MetadataRecord } from '../record.ts';
@@ -17,25 +16,24 @@ type Response = Answer<'alterPartitionReassignments'>;
  * AlterPartitionReassignments (KIP-455). For each partition, sets new replicas, or with null cancels the reassignment.
  * New replicas are added first; the old ones are removed when the new ones are in sync.
  */
-export function* alterPartitionReassignments(
+export function alterPartitionReassignments(
   context: ControllerContext,
   request: AlterPartitionReassignmentsRequest,
-): Work<Decision<Response>> {
+): Decision<Response> {
   // For a request without topics, Kafka skips all checks and returns an empty message.
   if (request.topics.length === 0)
     return { records: [], response: { errorCode: ErrorCode.NONE, errorMessage: '', responses: [] } };
   const { allowReplicationFactorChange } = request;
   const records: MetadataRecord[] = [];
-  const responses = [];
-  for (const { name, partitions } of request.topics) {
-    const results = yield* mapping(partitions, ({ partitionIndex, replicas }) => {
+  const responses = request.topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map(({ partitionIndex, replicas }) => {
       const outcome = reassign(context, name, partitionIndex, replicas, allowReplicationFactorChange);
       if (outcome !== undefined && 'errorCode' in outcome) return { partitionIndex, ...outcome };
       if (outcome !== undefined) records.push(outcome);
       return { partitionIndex, errorCode: ErrorCode.NONE, errorMessage: null };
-    });
-    responses.push({ name, partitions: results });
-  }
+    }),
+  }));
   const response = { errorCode: ErrorCode.NONE, errorMessage: null, allowReplicationFactorChange, responses };
   return { records, response };
 }

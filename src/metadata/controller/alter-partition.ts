@@ -1,4 +1,3 @@
-import { mapping, type Work } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterPartitionRequest } from '../../wire/messages/index.ts';
 import type { MetadataRecord } from '../record.ts';
@@ -13,18 +12,17 @@ type RequestedPartition = AlterPartitionRequest['topics'][number]['partitions'][
 type PartitionResult = NonNullable<Response['topics']>[number]['partitions'][number];
 
 /** AlterPartition (KIP-497): a leader reports its new ISR, or that it has recovered from an unclean election. */
-export function* alterPartition(context: ControllerContext, request: AlterPartitionRequest): Work<Decision<Response>> {
+export function alterPartition(context: ControllerContext, request: AlterPartitionRequest): Decision<Response> {
   const { brokerId, brokerEpoch } = request;
   const broker = context.image.brokers.get(brokerId);
   if (broker === undefined || broker.epoch !== brokerEpoch)
     return { records: [], response: { errorCode: ErrorCode.STALE_BROKER_EPOCH, topics: [] } };
   const records: MetadataRecord[] = [];
-  const topics = [];
-  for (const { topicId, partitions } of request.topics) {
+  const topics = request.topics.map(({ topicId, partitions }) => {
     const topic = context.image.topics.byId(topicId);
-    topics.push({
+    return {
       topicId,
-      partitions: yield* mapping(partitions, (wanted): PartitionResult => {
+      partitions: partitions.map((wanted): PartitionResult => {
         if (topic === undefined) return failed(wanted, ErrorCode.UNKNOWN_TOPIC_ID);
         const partition = topic.partitions[wanted.partitionIndex];
         if (partition === undefined) return failed(wanted, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
@@ -37,8 +35,8 @@ export function* alterPartition(context: ControllerContext, request: AlterPartit
         if (after.leader !== brokerId) return failed(wanted, ErrorCode.NEW_LEADER_ELECTED);
         return result(after);
       }),
-    });
-  }
+    };
+  });
   return { records, response: { errorCode: ErrorCode.NONE, topics } };
 }
 

@@ -1,4 +1,3 @@
-import type { Work } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { BrokerHeartbeatRequest, BrokerRegistrationRequest } from '../../wire/messages/index.ts';
 import type { Broker } from '../brokers.ts';
@@ -26,10 +25,10 @@ const UNFENCE = -1;
  * its epoch. If `previousBrokerEpoch` (KIP-966), the epoch at the last clean shutdown, differs from the registered
  * epoch, the broker may have lost records.
  */
-export function* registerBroker(
+export function registerBroker(
   context: ControllerContext,
   request: BrokerRegistrationRequest,
-): Work<Decision<RegistrationResponse>> {
+): Decision<RegistrationResponse> {
   const { image, sessions, elapsedMs } = context;
   const { brokerId, incarnationId } = request;
   const problem = registrationProblem(context, request);
@@ -44,7 +43,7 @@ export function* registerBroker(
   if (!isSameProcess) {
     // An unregistered broker may return with empty disks, but its replicas can still be eligible leaders.
     const isUnclean = request.previousBrokerEpoch !== before?.epoch;
-    if (isUnclean || !before.fenced) records.push(...(yield* removeFromIsrs(context, brokerId, { isUnclean })));
+    if (isUnclean || !before.fenced) records.push(...removeFromIsrs(context, brokerId, { isUnclean }));
   }
   records.push({
     type: 'RegisterBrokerRecord',
@@ -125,10 +124,10 @@ const NOT_SUPPORTED = { minSupportedVersion: 0, maxSupportedVersion: 0 };
  * the leadership away from a broker that requests a shutdown, and allows the shutdown when all active brokers have
  * applied the new leaders.
  */
-export function* brokerHeartbeat(
+export function brokerHeartbeat(
   context: ControllerContext,
   request: BrokerHeartbeatRequest,
-): Work<Decision<HeartbeatResponse>> {
+): Decision<HeartbeatResponse> {
   const { image, sessions, elapsedMs } = context;
   const { brokerId, currentMetadataOffset, wantShutDown } = request;
   const broker = image.brokers.get(brokerId);
@@ -138,10 +137,7 @@ export function* brokerHeartbeat(
   sessions.heartbeat(brokerId, currentMetadataOffset, elapsedMs);
   const isCaughtUp = currentMetadataOffset >= broker.epoch;
   const next = nextState(context, broker, request, isCaughtUp);
-  const records = [
-    ...(yield* recordsFor(context, broker, next)),
-    ...(yield* directoryChanges(context, broker, request)),
-  ];
+  const records = [...recordsFor(context, broker, next), ...directoryChanges(context, broker, request)];
   if (next === 'shutting down') sessions.beginsShutdown(brokerId, lastOffsetOf(records, image.position.offset));
   else if (next !== 'active') sessions.ended(brokerId, { isStopped: next === 'stopped' });
   return {
@@ -176,40 +172,40 @@ function nextState(
   return leadsAny(image, id) && !sessions.isOwn(id) ? 'shutting down' : 'stopped';
 }
 
-function* recordsFor(context: ControllerContext, broker: Broker, next: BrokerState): Work<MetadataRecord[]> {
+function recordsFor(context: ControllerContext, broker: Broker, next: BrokerState): MetadataRecord[] {
   const { id, fenced, inControlledShutdown } = broker;
   if (next === 'active') {
     if (!fenced) return [];
     if (!context.sessions.isOwn(id)) context.report(`broker ${id} is unfenced`);
-    return [change(broker, { fenced: UNFENCE }), ...(yield* electMissingLeaders(context, broker))];
+    return [change(broker, { fenced: UNFENCE }), ...electMissingLeaders(context, broker)];
   }
   if (next === 'shutting down') {
     if (context.sessions.isShuttingDown(id)) return [];
     context.report(`broker ${id} is shutting down; others take over its partitions`);
     const announce = inControlledShutdown ? [] : [change(broker, { inControlledShutdown: 1 })];
-    return [...announce, ...(yield* removeFromIsrs(context, id))];
+    return [...announce, ...removeFromIsrs(context, id)];
   }
   if (fenced) return [];
   if (!context.sessions.isOwn(id)) context.report(`broker ${id} is fenced at its own request`);
-  return yield* fence(context, broker);
+  return fence(context, broker);
 }
 
 /** Fences a broker whose process has ended, and ends its session, so that its next process can register at once. */
-export function* brokerEnded(
+export function brokerEnded(
   context: ControllerContext,
   { brokerId, brokerEpoch }: ControllerApis['brokerEnded']['request'],
-): Work<Decision<Answer<'brokerEnded'>>> {
+): Decision<Answer<'brokerEnded'>> {
   const broker = context.image.brokers.get(brokerId);
   if (broker?.epoch !== brokerEpoch) return { records: [], response: {} };
   context.sessions.ended(brokerId, { isStopped: true });
   if (broker.fenced) return { records: [], response: {} };
   context.report(`broker ${brokerId} is fenced: its process has ended`);
-  return { records: yield* fence(context, broker), response: {} };
+  return { records: fence(context, broker), response: {} };
 }
 
 /** Returns the records that fence a broker and elect other leaders for its partitions. */
-export function* fence(context: ControllerContext, broker: Broker): Work<MetadataRecord[]> {
-  return [...(yield* removeFromIsrs(context, broker.id)), change(broker, { fenced: FENCE })];
+export function fence(context: ControllerContext, broker: Broker): MetadataRecord[] {
+  return [...removeFromIsrs(context, broker.id), change(broker, { fenced: FENCE })];
 }
 
 function leadsAny({ topics }: MetadataImage, brokerId: number): boolean {
@@ -221,16 +217,16 @@ function leadsAny({ topics }: MetadataImage, brokerId: number): boolean {
  * Updates the failed and the cordoned log directories that a broker reports, and elects other leaders for replicas in
  * failed ones.
  */
-function* directoryChanges(
+function directoryChanges(
   context: ControllerContext,
   broker: Broker,
   { offlineLogDirs, cordonedLogDirs }: BrokerHeartbeatRequest,
-): Work<MetadataRecord[]> {
+): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   const failed = broker.directories.filter((id) => offlineLogDirs.includes(id));
   if (failed.length > 0) {
     const logDirs = broker.directories.filter((id) => !failed.includes(id));
-    records.push(...(yield* removeFromIsrs(context, broker.id, { directories: failed })), change(broker, { logDirs }));
+    records.push(...removeFromIsrs(context, broker.id, { directories: failed }), change(broker, { logDirs }));
   }
   if (!context.canCordon) return records;
   const isCordoned = (id: string): boolean => broker.cordonedDirectories.includes(id);
@@ -262,15 +258,14 @@ function change(
 }
 
 /** Removes the broker from leadership and ISR of all its partitions, or only of those in the given directories. */
-export function* removeFromIsrs(
+export function removeFromIsrs(
   context: ControllerContext,
   id: number,
   { isUnclean = false, directories }: { readonly isUnclean?: boolean; readonly directories?: readonly string[] } = {},
-): Work<MetadataRecord[]> {
+): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of context.image.topics) {
     for (const partition of topic.partitions) {
-      yield;
       const { isr, eligibleLeaderReplicas: elr, leader } = partition;
       if (leader !== id && !isr.includes(id) && !(isUnclean && elr.includes(id))) continue;
       if (directories?.includes(directoryOf(partition, id)) === false) continue;
@@ -290,11 +285,10 @@ export function* removeFromIsrs(
  * Elects leaders for partitions without one, now that this broker is available. Includes partitions that have no
  * replica on this broker, because an unclean election may have been allowed meanwhile.
  */
-function* electMissingLeaders(context: ControllerContext, { id }: Broker): Work<MetadataRecord[]> {
+function electMissingLeaders(context: ControllerContext, { id }: Broker): MetadataRecord[] {
   const records: MetadataRecord[] = [];
   for (const topic of context.image.topics) {
     for (const partition of topic.partitions) {
-      yield;
       if (partition.leader !== NO_LEADER) continue;
       const record = changePartition(context, topic, partition, {
         election: electionAllowed(context, topic.name),

@@ -1,4 +1,4 @@
-import { occurrences, type Work } from '../../base/index.ts';
+import { occurrences } from '../../base/index.ts';
 import { inHashMapOrder, javaHashCode } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterClientQuotasRequest } from '../../wire/messages/index.ts';
@@ -34,14 +34,13 @@ const ROUNDING_TOLERANCE = 1e-6;
  * entity that the request contains twice gets an error, although its first changes are applied. The broker that
  * received the request checks IP addresses.
  */
-export function* alterClientQuotas(
+export function alterClientQuotas(
   { image }: ControllerContext,
   { entries, validateOnly }: AlterClientQuotasRequest,
-): Work<Decision<Response>> {
+): Decision<Response> {
   const records: MetadataRecord[] = [];
   const results = new Map<string, Response['entries'][number]>();
   for (const { entity: parts, ops } of entries) {
-    yield;
     const entity: QuotaEntity = new Map(parts.map(({ entityType, entityName }) => [entityType, entityName]));
     const named = inHashMapOrder(entity, ([type]) => javaHashCode(type), parts.length).map(
       ([entityType, entityName]): EntityPart => ({ entityType, entityName }),

@@ -1,4 +1,4 @@
-import { mapping, occurrences, type Work } from '../../base/index.ts';
+import { occurrences } from '../../base/index.ts';
 import { brokerConfigs, topicConfigs, type ConfigDefinition } from '../../config/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterConfigsRequest, IncrementalAlterConfigsRequest } from '../../wire/messages/index.ts';
@@ -33,7 +33,7 @@ export type Changes = ReadonlyMap<string, string | null>;
 export function incrementalAlterConfigs(
   context: ControllerContext,
   request: IncrementalAlterConfigsRequest & ConfigRequestOrigin,
-): Work<Decision<IncrementalResponse>> {
+): Decision<IncrementalResponse> {
   return alter(context, request, (resource) =>
     incrementalChanges(resource, context.image.configs.of(resource.resourceType, resource.resourceName)),
   );
@@ -98,7 +98,7 @@ export function malformedChanges(
 export function alterConfigs(
   context: ControllerContext,
   request: AlterConfigsRequest & ConfigRequestOrigin,
-): Work<Decision<LegacyResponse>> {
+): Decision<LegacyResponse> {
   return alter(context, request, (resource) =>
     replacingChanges(resource, context.image.configs.of(resource.resourceType, resource.resourceName)),
   );
@@ -117,7 +117,7 @@ export function replacingChanges(
   return changes;
 }
 
-function* alter<R extends Resource>(
+function alter<R extends Resource>(
   context: ControllerContext,
   {
     resources,
@@ -125,11 +125,11 @@ function* alter<R extends Resource>(
     isDirect = false,
   }: { readonly resources: readonly R[]; readonly validateOnly: boolean } & ConfigRequestOrigin,
   changesOf: (resource: R) => Changes | Refusal,
-): Work<Decision<{ responses: (Refusal & Resource)[] }>> {
+): Decision<{ responses: (Refusal & Resource)[] }> {
   const records: MetadataRecord[] = [];
   const keyOf = ({ resourceType, resourceName }: Resource): string => `${resourceType}:${resourceName}`;
   const times = occurrences(resources.map(keyOf));
-  const responses = yield* mapping(resources, (resource) => {
+  const responses = resources.map((resource) => {
     const { resourceType, resourceName } = resource;
     const outcome =
       times.get(keyOf(resource)) === 1

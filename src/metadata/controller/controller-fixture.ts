@@ -1,4 +1,4 @@
-import { assert, atOnce, SeededRandom } from '../../base/index.ts';
+import { assert, SeededRandom } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import type { Input } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -74,7 +74,7 @@ export class Controller {
     this.turns = 0;
     for (let input = first; ;) {
       const moment = { now: 0, elapsed: this.elapsedMs };
-      const outcome = atOnce(this.#machine.handling(this.#state, this.#memory, input, moment));
+      const outcome = this.#machine.handle(this.#state, this.#memory, input, moment);
       const { records = [], replies = [], rest, wakeAt = this.#wakeAt } = outcome;
       this.#wakeAt = wakeAt;
       for (const record of records) {

@@ -1,4 +1,4 @@
-import { mapping, occurrences, type Work } from '../../base/index.ts';
+import { occurrences } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreatePartitionsRequest } from '../../wire/messages/index.ts';
 import { partitionRecord } from '../snapshot-records.ts';
@@ -13,10 +13,10 @@ type Response = Answer<'createPartitions'>;
 type RequestedTopic = CreatePartitionsRequest['topics'][number];
 
 /** CreatePartitions: raises the number of partitions of each topic to `count`. */
-export function* createPartitions(
+export function createPartitions(
   context: ControllerContext,
   request: CreatePartitionsRequest & MutationRequest,
-): Work<Decision<Response>> {
+): Decision<Response> {
   const times = occurrences(request.topics.map(({ name }) => name));
   // Repeated topics are refused regardless of the timeout.
   if (request.timeoutMs <= 0 && [...times.values()].includes(1)) {
@@ -41,7 +41,7 @@ export function* createPartitions(
   }));
   for (const topic of distinct) {
     const { name } = topic;
-    const outcome = yield* addPartitions(context, topic, quota);
+    const outcome = addPartitions(context, topic, quota);
     if ('errorCode' in outcome) {
       results.push({ name, ...outcome });
     } else {
@@ -59,11 +59,11 @@ function additionalPartitions({ image }: ControllerContext, topics: readonly Req
   );
 }
 
-function* addPartitions(
+function addPartitions(
   context: ControllerContext,
   { name, count, assignments }: RequestedTopic,
   quota: MutationQuota,
-): Work<MetadataRecord[] | Refusal> {
+): MetadataRecord[] | Refusal {
   const topic = context.image.topics.byName(name);
   if (topic === undefined) return refused(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, null);
   const before = topic.partitions.length;
@@ -87,7 +87,7 @@ function* addPartitions(
       ? placeReplicas(context, additional, replicationFactor)
       : chosenReplicas(context, before, assignments, replicationFactor);
   if ('errorCode' in placed) return placed;
-  return yield* mapping(placed.entries(), ([place, replicas]): MetadataRecord => ({
+  return placed.map((replicas, place) => ({
     type: 'PartitionRecord',
     value: partitionRecord(topic.id, newPartition(context, before + place, replicas)),
   }));

@@ -1,4 +1,4 @@
-import { occurrences, randomUuid, type Work } from '../../base/index.ts';
+import { occurrences, randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreateTopicsRequest } from '../../wire/messages/index.ts';
 import { ConfigResourceType } from '../configs.ts';
@@ -16,10 +16,10 @@ type Response = Answer<'createTopics'>;
 type Result = Response['topics'][number];
 type RequestedTopic = CreateTopicsRequest['topics'][number];
 
-/** Maximum number of partitions, of one or more topics, that are created before other requests are handled. */
-const PARTITIONS_PER_DECISION = 500;
+/** Maximum number of partitions, of one or more topics, that are created in one turn of the event loop. */
+const PARTITIONS_PER_TURN = 500;
 /** The result of each topic describes all its configs. */
-const TOPICS_PER_DECISION = 32;
+const TOPICS_PER_TURN = 32;
 
 /** A CreateTopics request in progress. */
 export interface TopicsBeingCreated {
@@ -38,10 +38,10 @@ type TopicsDecision = Decision<Response> | PartialDecision<TopicsBeingCreated>;
  * CreateTopics: creates each topic completely or not at all. Checks names, then configs, replicas and partitions, in
  * the order of Kafka's ReplicationControlManager.
  */
-export function* createTopics(
+export function createTopics(
   context: ControllerContext,
   request: CreateTopicsRequest & MutationRequest,
-): Work<TopicsDecision> {
+): TopicsDecision {
   const times = occurrences(request.topics.map(({ name }) => name));
   const once = request.topics.filter(({ name }) => times.get(name) === 1);
   // Repeated topics and `__cluster_metadata` are refused regardless of the timeout.
@@ -54,17 +54,16 @@ export function* createTopics(
     .map((name) => failure(name, refused(ErrorCode.INVALID_REQUEST, 'Duplicate topic name.')));
   const quota = context.mutationQuotas.of(request);
   const begun = { validateOnly: request.validateOnly, left: once, created: [], failed: [], duplicates, quota };
-  if (!(yield* isTooLarge(context, once))) return yield* createNextTopics(context, begun);
+  if (!isTooLarge(context, once)) return createNextTopics(context, begun);
   const tooMany = 'Excessively large number of partitions per request.';
   const failed = request.topics.map(({ name }) => failure(name, refused(ErrorCode.POLICY_VIOLATION, tooMany)));
   return { records: [], response: { topics: failed } };
 }
 
 /** Whether the topics have too many partitions, or need too many records. Topics with a name that is refused need no records. */
-function* isTooLarge(context: ControllerContext, topics: readonly RequestedTopic[]): Work<boolean> {
+function isTooLarge(context: ControllerContext, topics: readonly RequestedTopic[]): boolean {
   let [partitions, records] = [0, 0];
   for (const topic of topics) {
-    yield;
     const wanted = partitionsWanted(context, topic);
     partitions += wanted;
     if (nameRefusal(context, topic.name) === undefined) records += 1 + topic.configs.length + wanted;
@@ -73,7 +72,7 @@ function* isTooLarge(context: ControllerContext, topics: readonly RequestedTopic
 }
 
 /** Continues a request in progress. */
-export function* createNextTopics(context: ControllerContext, begun: TopicsBeingCreated): Work<TopicsDecision> {
+export function createNextTopics(context: ControllerContext, begun: TopicsBeingCreated): TopicsDecision {
   const { validateOnly, duplicates, quota } = begun;
   const records: MetadataRecord[] = [];
   const created = [...begun.created];
@@ -81,11 +80,11 @@ export function* createNextTopics(context: ControllerContext, begun: TopicsBeing
   let done = 0;
   for (
     let partitions = 0;
-    done < Math.min(begun.left.length, TOPICS_PER_DECISION) && partitions < PARTITIONS_PER_DECISION;
+    done < Math.min(begun.left.length, TOPICS_PER_TURN) && partitions < PARTITIONS_PER_TURN;
     done++
   ) {
     const topic = begun.left[done] as RequestedTopic;
-    const outcome = yield* createTopic(context, topic, quota);
+    const outcome = createTopic(context, topic, quota);
     if ('errorCode' in outcome) failed.push(failure(topic.name, outcome));
     else {
       created.push(outcome.result);
@@ -114,11 +113,7 @@ interface Created {
   readonly partitions: number;
 }
 
-function* createTopic(
-  context: ControllerContext,
-  topic: RequestedTopic,
-  quota: MutationQuota,
-): Work<Created | Refusal> {
+function createTopic(context: ControllerContext, topic: RequestedTopic, quota: MutationQuota): Created | Refusal {
   const { name } = topic;
   const nameProblem = nameRefusal(context, name);
   if (nameProblem !== undefined) return nameProblem;
@@ -144,10 +139,8 @@ function* createTopic(
       type: 'ConfigRecord',
       value: { resourceType: ConfigResourceType.topic, resourceName: name, name: key, value },
     });
-  for (const [index, replicas] of assignment.entries()) {
-    yield;
+  for (const [index, replicas] of assignment.entries())
     records.push({ type: 'PartitionRecord', value: partitionRecord(topicId, newPartition(context, index, replicas)) });
-  }
   const result: Result = {
     name,
     topicId,

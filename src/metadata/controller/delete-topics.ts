@@ -1,4 +1,4 @@
-import { occurrences, type Work, ZERO_UUID } from '../../base/index.ts';
+import { occurrences, ZERO_UUID } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { DeleteTopicsRequest } from '../../wire/messages/index.ts';
 import type { MetadataRecord } from '../record.ts';
@@ -25,10 +25,10 @@ export const MISSING_TOPIC_ID = {
 };
 
 /** DeleteTopics, by name or by id. Also removes the configs of the topics. */
-export function* deleteTopics(
+export function deleteTopics(
   context: ControllerContext,
   request: DeleteTopicsRequest & MutationRequest,
-): Work<Decision<Response>> {
+): Decision<Response> {
   const { topics } = context.image;
   const byName = request.topicNames.map((name): RequestedTopic => ({ name, topicId: ZERO_UUID }));
   const wanted: readonly RequestedTopic[] = [...request.topics, ...byName];
@@ -55,7 +55,6 @@ export function* deleteTopics(
     deleted.push({ name, topicId: id, errorCode: ErrorCode.NONE });
   };
   for (const one of wanted) {
-    yield;
     const { name, topicId } = one;
     const hasId = topicId !== ZERO_UUID;
     if (name === null && !hasId) {

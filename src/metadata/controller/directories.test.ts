@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { atOnce, SeededRandom, ZERO_UUID } from '../../base/index.ts';
+import { SeededRandom, ZERO_UUID } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { bootstrapRecords } from '../bootstrap.ts';
@@ -43,12 +43,10 @@ class Controller {
     request: ControllerApis[Api]['request'],
   ): ControllerApis[Api]['response'] {
     const input = { kind: 'request', requestId: 1, request: { api, request } as ControllerRequest } as const;
-    const { records = [], replies = [] } = atOnce(
-      this.#machine.handling(this.#state, this.#memory, input, {
-        now: 0,
-        elapsed: 0,
-      }),
-    );
+    const { records = [], replies = [] } = this.#machine.handle(this.#state, this.#memory, input, {
+      now: 0,
+      elapsed: 0,
+    });
     this.#replay(records);
     return replies[0]?.[1] as ControllerApis[Api]['response'];
   }

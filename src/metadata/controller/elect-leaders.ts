@@ -1,4 +1,3 @@
-import { mapping, type Work } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { ElectLeadersRequest } from '../../wire/messages/index.ts';
 import type { MetadataRecord } from '../record.ts';
@@ -16,24 +15,23 @@ const PREFERRED = 0;
 const UNCLEAN = 1;
 
 /** ElectLeaders (KIP-460): for the requested partitions, or with null for all that need an election. */
-export function* electLeaders(context: ControllerContext, request: ElectLeadersRequest): Work<Decision<Response>> {
+export function electLeaders(context: ControllerContext, request: ElectLeadersRequest): Decision<Response> {
   const { electionType, topicPartitions } = request;
   if (topicPartitions?.length === 0)
     return { records: [], response: { errorCode: ErrorCode.NONE, replicaElectionResults: [] } };
   if (electionType !== PREFERRED && electionType !== UNCLEAN) return unknownType(request);
   const election = electionType === UNCLEAN ? 'unclean' : 'preferred';
   const records: MetadataRecord[] = [];
-  const replicaElectionResults = [];
-  for (const { topic, partitions } of topicPartitions ?? everyPartition(context)) {
-    const results = yield* mapping(partitions, (index) => electLeader(context, topic, index, election, records));
-    replicaElectionResults.push({
+  const replicaElectionResults = (topicPartitions ?? everyPartition(context)).map(({ topic, partitions }) => {
+    const results = partitions.map((index) => electLeader(context, topic, index, election, records));
+    return {
       topic,
       partitionResult:
         topicPartitions === null
           ? results.filter(({ errorCode }) => errorCode !== ErrorCode.ELECTION_NOT_NEEDED)
           : results,
-    });
-  }
+    };
+  });
   return { records, response: { errorCode: ErrorCode.NONE, replicaElectionResults } };
 }
 

@@ -1,6 +1,6 @@
-import type { Random, Work } from '../../base/index.ts';
+import type { Random } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import type { SlicedMachine } from '../../coordinator/index.ts';
+import type { Machine } from '../../coordinator/index.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../record.ts';
 import { createAcls, deleteAcls } from './acls.ts';
@@ -56,7 +56,7 @@ export interface ControllerMemory {
 }
 
 /** The events of the machine are messages for the node's log. */
-export type ControllerMachine = SlicedMachine<
+export type ControllerMachine = Machine<
   ControllerState,
   ControllerMemory,
   ControllerInput,
@@ -100,14 +100,14 @@ export function controllerMachine({
       const periodicTasks = new PeriodicTasks(taskIntervals(config), sessions);
       return { sessions, periodicTasks, mutationQuotas: new MutationQuotas() };
     },
-    *handling(state, { sessions, periodicTasks, mutationQuotas }, input, { elapsed: elapsedMs }) {
+    handle(state, { sessions, periodicTasks, mutationQuotas }, input, { elapsed: elapsedMs }) {
       const request = input.kind === 'request' ? input.request : undefined;
       const requestId = input.kind === 'request' ? input.requestId : NO_REQUEST;
       if (request?.api === 'writeNextPart') return writeNextPart(requestId, request.request);
       const now = state.image as MetadataImage;
       if (!configs.isOf(now)) configs = new EffectiveConfigs(config, now);
       const context = new ControllerContext(now, { configs, random, sessions, mutationQuotas, elapsedMs });
-      const decision = request === undefined ? yield* periodicTasks.run(context) : yield* decide(context, request);
+      const decision = request === undefined ? periodicTasks.run(context) : decide(context, request);
       const outcome = writeNextPart(requestId, { decision, written: 0 });
       return { ...outcome, events: context.events, wakeAt: periodicTasks.nextMs(elapsedMs) };
     },
@@ -133,31 +133,31 @@ function taskIntervals(config: BrokerConfig): TaskIntervals {
   };
 }
 
-function* decide(
+function decide(
   context: ControllerContext,
   { api, request }: Exclude<ControllerInput, RemainingRecords>,
-): Work<ControllerDecision> {
+): ControllerDecision {
   switch (api) {
     case 'createTopics':
-      return yield* createTopics(context, request);
+      return createTopics(context, request);
     case 'createNextTopics':
-      return yield* createNextTopics(context, request);
+      return createNextTopics(context, request);
     case 'deleteTopics':
-      return yield* deleteTopics(context, request);
+      return deleteTopics(context, request);
     case 'createPartitions':
-      return yield* createPartitions(context, request);
+      return createPartitions(context, request);
     case 'incrementalAlterConfigs':
-      return yield* incrementalAlterConfigs(context, request);
+      return incrementalAlterConfigs(context, request);
     case 'alterConfigs':
-      return yield* alterConfigs(context, request);
+      return alterConfigs(context, request);
     case 'alterClientQuotas':
-      return yield* alterClientQuotas(context, request);
+      return alterClientQuotas(context, request);
     case 'alterUserScramCredentials':
-      return yield* alterUserScramCredentials(context, request);
+      return alterUserScramCredentials(context, request);
     case 'createAcls':
-      return yield* createAcls(context, request);
+      return createAcls(context, request);
     case 'deleteAcls':
-      return yield* deleteAcls(context, request);
+      return deleteAcls(context, request);
     case 'createDelegationToken':
       return createDelegationToken(context, request);
     case 'renewDelegationToken':
@@ -165,25 +165,25 @@ function* decide(
     case 'expireDelegationToken':
       return expireDelegationToken(context, request);
     case 'alterPartition':
-      return yield* alterPartition(context, request);
+      return alterPartition(context, request);
     case 'electLeaders':
-      return yield* electLeaders(context, request);
+      return electLeaders(context, request);
     case 'alterPartitionReassignments':
-      return yield* alterPartitionReassignments(context, request);
+      return alterPartitionReassignments(context, request);
     case 'updateFeatures':
       return updateFeatures(context, request);
     case 'unregisterBroker':
-      return yield* unregisterBroker(context, request);
+      return unregisterBroker(context, request);
     case 'unregisterController':
       return unregisterController(context, request);
     case 'registerBroker':
-      return yield* registerBroker(context, request);
+      return registerBroker(context, request);
     case 'assignReplicasToDirs':
       return assignReplicasToDirs(context, request);
     case 'brokerHeartbeat':
-      return yield* brokerHeartbeat(context, request);
+      return brokerHeartbeat(context, request);
     case 'brokerEnded':
-      return yield* brokerEnded(context, request);
+      return brokerEnded(context, request);
     case 'allocateProducerIds':
       return allocateProducerIds(context, request);
   }

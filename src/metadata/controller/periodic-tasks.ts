@@ -1,4 +1,3 @@
-import type { Work } from '../../base/index.ts';
 import type { MetadataRecord } from '../record.ts';
 import { NO_LEADER } from '../topics.ts';
 import { fence } from './brokers.ts';
@@ -51,7 +50,7 @@ export class PeriodicTasks {
   }
 
   /** Runs one due task. Fences one broker at a time, so that its elections take the previous ones into account. */
-  *run(context: ControllerContext): Work<Decision<undefined>> {
+  run(context: ControllerContext): Decision<undefined> {
     const { elapsedMs, image } = context;
     const sessionsMs = this.#moreExpiredMs ?? this.#sessions.nextCheckMs;
     if (sessionsMs !== undefined && sessionsMs <= elapsedMs) {
@@ -60,7 +59,7 @@ export class PeriodicTasks {
       const broker = id === undefined ? undefined : image.brokers.get(id);
       if (broker?.fenced === false) {
         context.report(`broker ${broker.id} is fenced: it has sent no heartbeat within broker.session.timeout.ms`);
-        return { records: yield* fence(context, broker), response: undefined };
+        return { records: fence(context, broker), response: undefined };
       }
     }
     const task = TASKS.find((each) => (this.#dueMs.get(each) ?? Infinity) <= elapsedMs);

@@ -1,4 +1,4 @@
-import { nodeCrypto, occurrences, type Work } from '../../base/index.ts';
+import { nodeCrypto, occurrences } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterUserScramCredentialsRequest } from '../../wire/messages/index.ts';
 import { METADATA_VERSION } from '../features.ts';
@@ -26,10 +26,10 @@ const hashes: ReadonlyMap<number, string> = new Map([
  * AlterUserScramCredentials (KIP-554), one change per user, as in Kafka's ScramControlManager. The client sends the
  * salted password; only the two keys derived from it are stored (RFC 5802).
  */
-export function* alterUserScramCredentials(
+export function alterUserScramCredentials(
   { image }: ControllerContext,
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
-): Work<Decision<Response>> {
+): Decision<Response> {
   const isSupported = (image.features.get(METADATA_VERSION) ?? 0) >= SCRAM_LEVEL;
   const times = occurrences([...deletions, ...upsertions].map(({ name }) => name));
   const outcomes = new Map<string, Refusal | MetadataRecord>();
@@ -47,10 +47,7 @@ export function* alterUserScramCredentials(
   };
   for (const deletion of deletions)
     settle(deletion.name, () => remove(deletion, image.scramCredentials.of(deletion.name).has(deletion.mechanism)));
-  for (const upsertion of upsertions) {
-    yield;
-    settle(upsertion.name, () => credentialRecord(upsertion));
-  }
+  for (const upsertion of upsertions) settle(upsertion.name, () => credentialRecord(upsertion));
 
   const records: MetadataRecord[] = [];
   const results = [...outcomes].map(([user, outcome]) => {

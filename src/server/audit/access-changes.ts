@@ -45,20 +45,21 @@ const aclChange = (acl: Acl, errorCode: number | undefined): Change => ({
 });
 
 export const accessChanges: readonly ChangeReader[] = [
-  changesOf(CreateAcls, function* ({ creations }, { results }) {
-    for (const [index, acl] of creations.entries()) {
+  changesOf(CreateAcls, ({ creations }, { results }) =>
+    creations.map((acl, index) => {
       const result = results?.[index];
-      yield aclChange({ patternType: acl.resourcePatternType, ...acl }, result && (result.errorCode ?? ErrorCode.NONE));
-    }
-  }),
+      return aclChange(
+        { ...acl, patternType: acl.resourcePatternType },
+        result && (result.errorCode ?? ErrorCode.NONE),
+      );
+    }),
+  ),
 
-  changesOf(DeleteAcls, function* ({ filters }, { filterResults }) {
-    for (const [index, filter] of filters.entries()) {
+  changesOf(DeleteAcls, ({ filters }, { filterResults }) =>
+    filters.flatMap((filter, index) => {
       const result = filterResults?.[index];
-      if (result !== undefined && failure(result.errorCode) === undefined) {
-        for (const acl of result.matchingAcls ?? []) yield aclChange(acl, acl.errorCode ?? ErrorCode.NONE);
-        continue;
-      }
+      if (result !== undefined && failure(result.errorCode) === undefined)
+        return (result.matchingAcls ?? []).map((acl) => aclChange(acl, acl.errorCode ?? ErrorCode.NONE));
       const asAcl = {
         ...filter,
         resourceType: filter.resourceTypeFilter,
@@ -67,9 +68,9 @@ export const accessChanges: readonly ChangeReader[] = [
         principal: filter.principalFilter,
         host: filter.hostFilter,
       };
-      yield aclChange(asAcl, result?.errorCode);
-    }
-  }),
+      return [aclChange(asAcl, result?.errorCode)];
+    }),
+  ),
 
   changesOf(AlterUserScramCredentials, ({ deletions, upsertions }, { results }) => {
     const codeOf = codesBy(results, ({ user }) => user);

@@ -1,4 +1,4 @@
-import type { AuditEvent, AuditLog, Clock } from '../../base/index.ts';
+import type { AuditLog, Clock } from '../../base/index.ts';
 import { principalText, type MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { OffsetCommit, Produce, type OffsetCommitRequest, type ProduceRequest } from '../../wire/messages/index.ts';
@@ -60,14 +60,17 @@ export function audited(
         const reply = route.handle(request, context, prepared);
         // The broker that forwards a request logs it.
         if (connection.isForwarded || isChange?.(request, connection) === false) return reply;
-        const log = (response: object): Promise<void> | undefined =>
-          audit.writeAll(auditEvents(route.name, read(request, response, image()), context));
+        const log = (response: object): void => {
+          for (const change of read(request, response, image())) writeChange(audit, route.name, change, context);
+        };
         // Handlers leave out fields that have their default.
-        const answered = (response: unknown): unknown =>
-          log({ errorCode: ErrorCode.NONE, ...(response as object) })?.then(() => response) ?? response;
+        const answered = (response: unknown): unknown => {
+          log({ errorCode: ErrorCode.NONE, ...(response as object) });
+          return response;
+        };
         if (!(reply instanceof Promise)) return answered(reply);
-        return reply.then(answered, async (error: unknown) => {
-          await log({});
+        return reply.then(answered, (error: unknown) => {
+          log({});
           throw error;
         });
       },
@@ -76,23 +79,22 @@ export function audited(
 }
 
 /** @param action the name of the API */
-export function* auditEvents(
+export function writeChange(
+  audit: AuditLog,
   action: string,
-  changes: Iterable<Change>,
+  { resource, errorCode, details }: Change,
   { connection, clientId }: RequestContext,
-): Generator<AuditEvent> {
-  for (const { resource, errorCode, details } of changes) {
-    const isUndecided = UNDECIDED.includes(errorCode);
-    const isOk = errorCode === ErrorCode.NONE;
-    yield {
-      kind: !isOk && !isUndecided ? 'refusal' : (KINDS.get(action) ?? 'change'),
-      action,
-      resource,
-      principal: principalText(connection.principal),
-      address: connection.clientAddress,
-      client: clientId ?? undefined,
-      result: isOk ? 'ok' : isUndecided ? 'unknown' : errorName(errorCode as number),
-      details,
-    };
-  }
+): void {
+  const isUndecided = UNDECIDED.includes(errorCode);
+  const isOk = errorCode === ErrorCode.NONE;
+  audit.write({
+    kind: !isOk && !isUndecided ? 'refusal' : (KINDS.get(action) ?? 'change'),
+    action,
+    resource,
+    principal: principalText(connection.principal),
+    address: connection.clientAddress,
+    client: clientId ?? undefined,
+    result: isOk ? 'ok' : isUndecided ? 'unknown' : errorName(errorCode as number),
+    details,
+  });
 }

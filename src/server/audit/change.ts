@@ -14,12 +14,12 @@ export interface Change {
 export interface ChangeReader {
   readonly apiKey: number;
   /** @param response empty if the request got none */
-  readonly read: (request: unknown, response: unknown, image: MetadataImage) => Iterable<Change>;
+  readonly read: (request: unknown, response: unknown, image: MetadataImage) => readonly Change[];
 }
 
 export function changesOf<Q extends Message, P extends Message>(
   { request }: MessagePair<Q, P>,
-  read: (request: Infer<Q>, response: Partial<Input<P>>, image: MetadataImage) => Iterable<Change>,
+  read: (request: Infer<Q>, response: Partial<Input<P>>, image: MetadataImage) => readonly Change[],
 ): ChangeReader {
   return {
     apiKey: request.apiKey,
@@ -55,16 +55,16 @@ interface TopicResult {
  * One change for each topic and result, with the values by partition as its details.
  * @param group makes the group the resource, and the topic a detail
  */
-export function* partitionChanges(
+export function partitionChanges(
   requested: readonly TopicRequest[],
   { errorCode: ofAll, topics = [] }: Result & { readonly topics: readonly TopicResult[] | undefined },
   group?: string,
-): Generator<Change, void, undefined> {
+): Change[] {
   const codes = new Map<string, number>();
   for (const { topic, partitions = [] } of topics)
     for (const { partitionIndex, errorCode = ErrorCode.NONE } of partitions)
       codes.set(`${partitionIndex} ${topic}`, errorCode);
-  for (const { topic, values } of requested) {
+  return requested.flatMap(({ topic, values }) => {
     const byCode = new Map<number | undefined, [string, string | number | null][]>();
     for (const [partition, value] of values) {
       const errorCode = failure(ofAll) ?? codes.get(`${partition} ${topic}`);
@@ -73,8 +73,8 @@ export function* partitionChanges(
       byCode.set(errorCode, details);
     }
     const resource = group === undefined ? `Topic:${topic}` : `Group:${group}`;
-    for (const [errorCode, details] of byCode) yield { resource, errorCode, details };
-  }
+    return [...byCode].map(([errorCode, details]) => ({ resource, errorCode, details }));
+  });
 }
 
 /** The error of a whole response, which replaces those of its parts. */

@@ -5,7 +5,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import { Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { ConnectionContext } from '../connections/connection-context.ts';
 import { GROUPS_TOPIC } from '../internal-topics.ts';
-import { changesOf } from './change.ts';
+import { changesOf, type Change } from './change.ts';
 
 interface TopicName {
   readonly name?: string | undefined;
@@ -26,7 +26,7 @@ export const writesWatchedTopic = (
 ): boolean => topicData.some((topic) => watchedName(topic, image) !== undefined) && principal !== THIS_BROKER;
 
 /** The details have the offset of the batch instead of its content. */
-export const writtenRecords = changesOf(Produce, function* ({ topicData }, { responses }, image) {
+export const writtenRecords = changesOf(Produce, ({ topicData }, { responses }, image) => {
   // With acks=0 there is no response.
   const topics =
     responses ??
@@ -34,14 +34,13 @@ export const writtenRecords = changesOf(Produce, function* ({ topicData }, { res
       ...topic,
       partitionResponses: topic.partitionData.map(({ index }) => ({ index, errorCode: undefined, baseOffset: -1 })),
     }));
-  for (const topic of topics) {
+  return topics.flatMap((topic) => {
     const name = watchedName(topic, image);
-    if (name === undefined) continue;
-    for (const { index = 0, errorCode, baseOffset = -1 } of topic.partitionResponses ?? [])
-      yield {
-        resource: `Topic:${name}`,
-        errorCode: responses && (errorCode ?? ErrorCode.NONE),
-        details: [['partition', index], ...(baseOffset < 0 ? [] : [['offset', baseOffset] as const])],
-      };
-  }
+    if (name === undefined) return [];
+    return (topic.partitionResponses ?? []).map(({ index = 0, errorCode, baseOffset = -1 }): Change => ({
+      resource: `Topic:${name}`,
+      errorCode: responses && (errorCode ?? ErrorCode.NONE),
+      details: [['partition', index], ...(baseOffset < 0 ? [] : [['offset', baseOffset] as const])],
+    }));
+  });
 });

@@ -1,10 +1,10 @@
-import type { Clock } from '../../base/index.ts';
 import type { NotForwarded, Principal } from '../../metadata/index.ts';
 import {
   decodeMessage,
   encodeMessage,
   encodeRequestFrame,
   errorResponse,
+  readResponseHeader,
   type Infer,
   type Input,
   type Message,
@@ -13,7 +13,6 @@ import {
 import { CreateDelegationToken, ExpireDelegationToken, RenewDelegationToken } from '../../wire/messages/index.ts';
 import { mayUseTokens } from '../delegation-tokens.ts';
 import type { RequestContext, Route } from '../route.ts';
-import { decodeResponse } from '../long-responses.ts';
 
 /**
  * Sends a client's request to the active controller, which authorizes the client for it. Resolves to the response. Request and
@@ -23,11 +22,6 @@ export type Forward = (
   request: Buffer,
   client: { readonly principal: Principal; readonly address: string; readonly isByToken: boolean },
 ) => Promise<Buffer | NotForwarded>;
-
-interface Forwarding {
-  readonly forward: Forward;
-  readonly clock: Clock;
-}
 
 /** The APIs that the active controller answers. The handlers that alter configs forward only a part of a request. */
 const OF_CONTROLLER: ReadonlySet<string> = new Set([
@@ -67,7 +61,7 @@ const SIZE_BYTES = 4;
  */
 export async function forwardToController<Q extends Message, P extends Message>(
   { request, response }: MessagePair<Q, P>,
-  { forward, clock }: Forwarding,
+  forward: Forward,
   body: Input<Q>,
   { version, clientId, connection }: RequestContext,
 ): Promise<Infer<P>> {
@@ -78,14 +72,14 @@ export async function forwardToController<Q extends Message, P extends Message>(
     const reply = errorResponse({ request, response }, version, body as object, answer.errorCode);
     return decodeMessage(response, version, encodeMessage(response, version, reply));
   }
-  return decodeResponse(response, version, answer, { clock });
+  return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
 }
 
 /**
  * Returns the route unchanged if this broker answers the API, otherwise a route that forwards its requests to the active
  * controller (KIP-590).
  */
-export function forwarded(route: Route, forwarding: Forwarding): Route {
+export function forwarded(route: Route, forward: Forward): Route {
   if (!OF_CONTROLLER.has(route.name)) return route;
   return {
     ...route,
@@ -93,6 +87,6 @@ export function forwarded(route: Route, forwarding: Forwarding): Route {
     handle: (body, context) =>
       OF_TOKENS.has(route.apiKey) && !mayUseTokens(context.connection)
         ? route.handle(body, context, undefined)
-        : forwardToController(route, forwarding, body as Input<Message>, context),
+        : forwardToController(route, forward, body as Input<Message>, context),
   };
 }

@@ -1,7 +1,7 @@
 /** The HTTP control API of a test broker. Its listener refuses the requests of web pages. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { Hono } from 'hono';
-import { resultInSlices, silentLogger, systemClock, type Logger } from '../../base/index.ts';
+import { silentLogger, systemClock, type Logger } from '../../base/index.ts';
 import { readBody } from '../../http/index.ts';
 import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
 import { operations, overviewOf } from './control-operations.ts';
@@ -10,7 +10,7 @@ import { openApi } from './open-api.ts';
 import { Brokers, FaultIds, Ids, MAIN_BROKER, type Subject } from './ids.ts';
 import { jsonResponse } from './json-response.ts';
 import type { KnownObjects, Operation } from './operation.ts';
-import { readingParameters, type ReadParameters } from './parameters.ts';
+import { readParameters, type ReadParameters } from './parameters.ts';
 
 const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 
@@ -85,10 +85,7 @@ async function readRequest(request: Request, name: string, operation: Operation)
   if (bytes === undefined) return failure('tooLarge', `the body has more than ${MAX_JSON_BYTES} bytes`);
   try {
     const body = bytes.length === 0 ? {} : readJson('the body', bytes);
-    return await resultInSlices(
-      systemClock,
-      readingParameters(name, operation, body, new URL(request.url).searchParams),
-    );
+    return readParameters(name, operation, body, new URL(request.url).searchParams);
   } catch (error) {
     return failure('invalid', (error as Error).message);
   }

@@ -2,13 +2,13 @@
  * Reads the parameters of a request. A misplaced one with a plain meaning is obeyed, an unknown one that could change the verdict or
  * the target is refused, and any other gets a warning.
  */
-import type { Work } from '../../base/index.ts';
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../serde/index.ts';
 import { checkType, isSimilar } from '../input/checks.ts';
+import { check } from '../input/json-types.ts';
 import { operations } from './control-operations.ts';
 import type { Operation, Parameters } from './operation.ts';
 import { formsOf, type Properties, type Schema } from './schema.ts';
-import { validating } from './validation.ts';
+import { validatorOf } from './validation.ts';
 
 /** Names for remarks, and `timeout`, which helper classes send with every request. */
 const HARMLESS = /^([_$]|x-|(comment|description|note|label|reason|test|test_?name|(request|trace)_?id|timeout)$)/i;
@@ -31,12 +31,12 @@ export interface ReadParameters {
   readonly warnings: readonly string[];
 }
 
-export function* readingParameters(
+export function readParameters(
   name: string,
   operation: Operation,
   body: unknown,
   query: URLSearchParams,
-): Work<ReadParameters> {
+): ReadParameters {
   const { request, hasConditions = false, onlyAdds = false, rearrange = (given) => given } = operation;
   const known = new Map(Object.entries(request.properties ?? {}));
   const parameters: Record<string, unknown> = {};
@@ -47,11 +47,11 @@ export function* readingParameters(
     if (schema !== undefined) {
       // Only records need more digits than a double has.
       parameters[key] = numberText(value) === undefined ? value : Number(numberText(value));
-      for (const inner of yield* unknownInList(schema, value)) ignored.push(`${inner} in ${key}`);
+      for (const inner of unknownInList(schema, value)) ignored.push(`${inner} in ${key}`);
     } else if (isRemark(key) || !(hasConditions || couldMatter(key, [...known.keys()]))) ignored.push(key);
     else throw new Error(`${name} has no ${key}, only ${[...known.keys()].join(', ')}`);
   }
-  yield* validating(request, parameters);
+  check('', validatorOf(request), parameters);
   return { parameters, warnings: ignored.map((key) => `${name} ignores ${key}`) };
 }
 
@@ -85,13 +85,10 @@ function queryValue(key: string, text: string, schema: Schema | undefined): unkn
 }
 
 /** The unknown properties of the records or topics in a list. */
-function* unknownInList(schema: Schema, list: unknown): Work<ReadonlySet<string>> {
+function unknownInList(schema: Schema, list: unknown): ReadonlySet<string> {
   const properties = objectIn(schema);
   if (properties === undefined || !Array.isArray(list)) return new Set();
-  const unknown = new Set<string>();
-  for (const each of list) {
-    if (isPlainObject(each)) for (const key of Object.keys(each)) if (!Object.hasOwn(properties, key)) unknown.add(key);
-    yield;
-  }
-  return unknown;
+  return new Set(
+    list.filter(isPlainObject).flatMap((each) => Object.keys(each).filter((key) => !Object.hasOwn(properties, key))),
+  );
 }

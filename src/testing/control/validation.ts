@@ -1,26 +1,9 @@
 import * as v from 'valibot';
-import type { Work } from '../../base/index.ts';
-import { check, JSON_TYPES } from '../input/json-types.ts';
+import { JSON_TYPES } from '../input/json-types.ts';
 import type { Schema } from './schema.ts';
 
-/** Throws for an invalid parameter. Each item of a list is a step. */
-export function* validating(request: Schema, parameters: Readonly<Record<string, unknown>>): Work {
-  const lists = Object.entries(request.properties ?? {}).flatMap(([name, { items }]) => {
-    const list = parameters[name];
-    return items !== undefined && Array.isArray(list) ? [{ name, items, list }] : [];
-  });
-  check('', validatorOf(request), { ...parameters, ...Object.fromEntries(lists.map(({ name }) => [name, []])) });
-  for (const { name, items, list } of lists) {
-    const validator = validatorOf(items);
-    for (const [at, item] of list.entries()) {
-      check(`${name}.${at}`, validator, item);
-      yield;
-    }
-  }
-}
-
 /** The valibot schema that accepts the same values as a schema of the OpenAPI description. */
-function validatorOf(schema: Schema): v.GenericSchema {
+export function validatorOf(schema: Schema): v.GenericSchema {
   const { type, anyOf, items, minimum, enum: values } = schema;
   if (anyOf !== undefined) return v.union(anyOf.map(validatorOf));
   if (type === undefined) return v.unknown();

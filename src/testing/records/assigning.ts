@@ -1,5 +1,5 @@
 /** Gives each match of a list a record of its own. */
-import { awaiting, forEachInSlices, inSlices, systemClock, type WaitingWork } from '../../base/index.ts';
+import { forEachInSlices, systemClock } from '../../base/index.ts';
 import type { Matcher } from './matching.ts';
 import type { ReadRecord } from './received.ts';
 
@@ -52,18 +52,18 @@ export function inAnyOrder(matchers: readonly Matcher[]): Assign {
     assigned[match] = record;
     return true;
   };
-  function* findingCandidates(records: readonly ReadRecord[]): WaitingWork {
-    for (const { compare, candidates } of matches)
-      for (const record of records) {
-        // With one candidate for each match, one is always free.
-        if (candidates.length === matches.length) break;
-        const compared = compare(record);
-        if (('then' in compared ? yield* awaiting(compared) : compared).length === 0) candidates.push(record);
-        yield;
-      }
-  }
   return async (records) => {
-    await inSlices(systemClock, findingCandidates(records));
+    await forEachInSlices(systemClock, matches, ({ compare, candidates }) =>
+      forEachInSlices(systemClock, records, (record) => {
+        // With one candidate for each match, one is always free.
+        if (candidates.length === matches.length) return undefined;
+        const note = (differences: readonly unknown[]): void => {
+          if (differences.length === 0) candidates.push(record);
+        };
+        const compared = compare(record);
+        return 'then' in compared ? compared.then(note) : note(compared);
+      }),
+    );
     while (assigned.length < matches.length) if (!place(assigned.length, new Set())) break;
     return assigned;
   };

@@ -1,4 +1,4 @@
-import { isError, mapInSlices, occurrences, resultInSlices } from '../../../base/index.ts';
+import { isError, mapInSlices, occurrences } from '../../../base/index.ts';
 import { allSucceeded, alterConfigs, describeConfigs, NO_CONTROLLER } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
 import type { BrokerRow, ConfigOwner } from '../../api.ts';
@@ -53,7 +53,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       };
     });
     const topics = sample.topics.filter((topic) => !isInternal(topic));
-    const figures = await resultInSlices(client.clock, figuresOf({ ...sample, topics }, sampler));
+    const figures = figuresOf({ ...sample, topics }, sampler);
     const groups = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group));
     return {
       clusterId: health.clusterId,

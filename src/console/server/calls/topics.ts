@@ -1,4 +1,4 @@
-import { groupBy, isError, mapInSlices, mapping, resultInSlices, within, type Work } from '../../../base/index.ts';
+import { groupBy, isError, mapInSlices, within } from '../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -28,7 +28,7 @@ const INT16_MAX = 2 ** 15 - 1;
 /** A leader that does not answer delays the page of its topic by this time. */
 const SIZES_MS = 2 * FIGURE_MS;
 
-export function* figuresOf(sample: Sample, sampler: Sampler): Work<TopicFigures[]> {
+export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
   const lags = new Map<string, number | null>();
   for (const group of groupsIn(sample)) {
     for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
@@ -36,12 +36,11 @@ export function* figuresOf(sample: Sample, sampler: Sampler): Work<TopicFigures[
       const most = lags.get(topic);
       lags.set(topic, error !== undefined || most === null ? null : Math.max(most ?? 0, lag));
     }
-    yield;
   }
   // A group that is missing or cannot be read may be the one that is furthest behind.
   const isKnown =
     !isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
-  return yield* mapping(sample.topics, ({ name, partitions }) => ({
+  return sample.topics.map(({ name, partitions }) => ({
     name,
     records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
     bytes: sumOf(partitions.map(({ bytes }) => bytes)),
@@ -84,8 +83,7 @@ export const topicCalls: Handlers<
 
   topicsGap: ({ sight }) => sight.topicsGap(),
 
-  topicFigures: async ({ client, sampler }) =>
-    resultInSlices(client.clock, figuresOf(await sampler.current(), sampler)),
+  topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
 
   async topic({ client, sight }, input) {
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));

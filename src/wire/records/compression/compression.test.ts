@@ -278,7 +278,7 @@ function slowClock(): Clock & { pauses: number } {
   return clock;
 }
 
-test.each([codecs[1]!, codecs[2]!, codecs[4]!, codecs[5]!])(
+test.each([codecs[1]!, codecs[2]!, codecs[4]!])(
   '%s needs the event loop for large data, and uses it in slices',
   async (_name, codec) => {
     const [data, clock] = [Buffer.alloc(5_000_000, text), slowClock()];

@@ -1,18 +1,9 @@
 /** Runs the WebAssembly version of zstd in a worker thread, because it cannot use the thread pool or pause. */
 import type * as Threads from 'node:worker_threads';
-import {
-  nodeThreads,
-  resultInSlices,
-  Slots,
-  systemClock,
-  type Clock,
-  type Timer,
-  type Work,
-} from '../../../base/index.ts';
+import { nodeThreads, Slots, systemClock, type Timer } from '../../../base/index.ts';
 
 /** The thread ends after this time without a call, because the memory of WebAssembly never shrinks. */
 const IDLE_MS = 10_000;
-const COPY_STEP_BYTES = 1024 * 1024;
 
 /** A text, because the bundles have no file for it. */
 const PROGRAM = `
@@ -34,15 +25,6 @@ type Call =
 /** The bytes, or the library's error message; undefined if the thread has ended. */
 type Reply = Uint8Array | string | undefined;
 
-function* copying(input: Buffer): Work<Uint8Array<ArrayBuffer>> {
-  const copy = new Uint8Array(input.length);
-  for (let at = 0; at < input.length; at += COPY_STEP_BYTES) {
-    input.copy(copy, at, at, at + COPY_STEP_BYTES);
-    yield;
-  }
-  return copy;
-}
-
 export class ZstdThread {
   readonly #calls = new Slots(1);
   #worker: Threads.Worker | undefined;
@@ -50,10 +32,10 @@ export class ZstdThread {
   #onReply: ((reply: Reply) => void) | undefined;
 
   /** Resolves to undefined if no thread can run, as under Node's permission model. Rejects with the library's error. */
-  call(call: Call, input: Buffer, clock: Clock): Promise<Uint8Array | undefined> {
+  call(call: Call, input: Buffer): Promise<Uint8Array | undefined> {
     return this.#calls.run(async () => {
       // Without this copy, the message would contain all memory of which `input` is a part.
-      const data = await resultInSlices(clock, copying(input));
+      const data = new Uint8Array(input);
       this.#idle?.cancel();
       const worker = (this.#worker ??= this.#start());
       if (worker === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { assert, isError, nodeZlib, type Clock } from '../../../base/index.ts';
+import { assert, isError, nodeZlib } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
 import { decodingError, MAX_SYNC_BYTES, maxBytesToCompressInATurn, type Codec } from './codec.ts';
 import { chunkBytes, isTooLarge } from './gzip.ts';
@@ -45,11 +45,11 @@ const TOO_SMALL = /code -70$/;
 interface Implementation {
   compress(data: Buffer, level: number): Buffer;
   /** Like `compress`, in another thread. */
-  compressInThread(data: Buffer, level: number, clock: Clock): Promise<Buffer>;
+  compressInThread(data: Buffer, level: number): Promise<Buffer>;
   /** Decompresses one complete frame; null if the result exceeds `room` bytes. */
   decompressFrame(frame: Buffer, room: number): Uint8Array | null;
   /** Like `decompressFrame`, in another thread. */
-  decompressFrameInThread(frame: Buffer, room: number, clock: Clock): Promise<Uint8Array | null>;
+  decompressFrameInThread(frame: Buffer, room: number): Promise<Uint8Array | null>;
 }
 
 /** Zstandard by node:zlib if it supports it, otherwise by WebAssembly, which needs `prepare`. */
@@ -71,7 +71,7 @@ export function zstdCodec(modules: ModuleLoader = nodeModules, node?: Partial<No
       loaded = await (loading ??= loadWasm(modules).finally(() => (loading = undefined)));
     },
     compress: (data, level = DEFAULT_LEVEL) => ready().compress(data, level),
-    compressLarge: (data, level = DEFAULT_LEVEL, clock) => ready().compressInThread(data, level, clock),
+    compressLarge: (data, level = DEFAULT_LEVEL) => ready().compressInThread(data, level),
     reusesMemory: false,
     decompress: (data, maxBytes) => {
       const zstd = ready();
@@ -86,13 +86,13 @@ export function zstdCodec(modules: ModuleLoader = nodeModules, node?: Partial<No
     },
     estimatedBytes: (data) =>
       zstdFrames(data).reduce((sum, { contentBytes, maxContentBytes }) => sum + (contentBytes ?? maxContentBytes), 0),
-    decompressLarge: async (data, maxBytes, clock) => {
+    decompressLarge: async (data, maxBytes) => {
       const zstd = ready();
       try {
         const frames = frameByFrame(data, maxBytes);
         let next = frames.next();
         while (next.done !== true)
-          next = frames.next(await zstd.decompressFrameInThread(next.value.frame, next.value.room, clock));
+          next = frames.next(await zstd.decompressFrameInThread(next.value.frame, next.value.room));
         return next.value;
       } catch (error) {
         throw decodingError('zstd', error);
@@ -193,15 +193,15 @@ function wasmZstd(wasm: ZstdWasm): Implementation {
   };
   return {
     compress: (data, level) => asBuffer(wasm.compress(data, level)),
-    async compressInThread(data, level, clock) {
+    async compressInThread(data, level) {
       const isLong = data.length > maxBytesToCompressInATurn('zstd', level);
-      const packed = isLong ? await thread.call({ method: 'compress', option: level }, data, clock) : undefined;
+      const packed = isLong ? await thread.call({ method: 'compress', option: level }, data) : undefined;
       return asBuffer(packed ?? wasm.compress(data, level));
     },
     decompressFrame,
-    async decompressFrameInThread(frame, room, clock) {
+    async decompressFrameInThread(frame, room) {
       if (room <= MAX_SYNC_BYTES) return decompressFrame(frame, room);
-      const call = thread.call({ method: 'decompress', option: { defaultHeapSize: room } }, frame, clock);
+      const call = thread.call({ method: 'decompress', option: { defaultHeapSize: room } }, frame);
       return call.then((content) => content ?? decompressFrame(frame, room), nullIfTooSmall);
     },
   };
