@@ -128,11 +128,17 @@ export class ImagePublisher {
     }
     const rest = this.#pending.findIndex(({ lastOffset }) => lastOffset >= this.#committedOffset);
     const committed = this.#pending.splice(0, rest === -1 ? this.#pending.length : rest);
-    const last = committed.at(-1);
-    if (last === undefined) return;
+    if (committed.length === 0) return;
     const delta = (this.#draft ??= new MetadataDelta(this.#image));
-    for (const { records } of committed) for (const record of this.#filter.pass(records)) delta.add(record);
-    if (this.#filter.isOpen) return;
+    // Changes before an open transaction do not wait for it: during a backlog of large changes, each commit can end within one.
+    let last: MetadataBatch | undefined;
+    for (const batch of committed) {
+      const records = [...this.#filter.pass(batch.records)];
+      for (const record of records) delta.add(record);
+      if (!this.#filter.isOpen) last = batch;
+      else if (records.length > 0) last = undefined;
+    }
+    if (last === undefined) return;
     this.#draft = undefined;
     this.#notifyAll(delta, delta.apply({ offset: last.lastOffset, epoch: last.epoch }), last.timestampMs);
   }

@@ -3,7 +3,6 @@ import {
   type Clock,
   type DiskSteps,
   type FileSystem,
-  laterTurn,
   type Logger,
   type Random,
   runSteps,
@@ -64,7 +63,6 @@ export interface LocalControllerOptions {
 
 /** Keeps a batch of users far below the largest that the log takes. */
 const MAX_RECORDS_PER_BATCH = 1000;
-const LARGE_CHANGE_RECORDS = 1000;
 
 export type ControllerShard = Shard<
   ControllerState,
@@ -248,11 +246,8 @@ export class LocalController {
     if (this.#shard === undefined) throw new NotCoordinatorError('the controller is not available');
     // The controller returns the response of the request's API, but its type is the union of all responses.
     const typed = { api, request } as ControllerRequest;
-    const offsetBefore = this.committedOffset;
     const response = await this.#shard.request(typed);
-    // This turn has built the image. The response and the audit log of a large change take as long again.
-    if (this.committedOffset - offsetBefore > LARGE_CHANGE_RECORDS) await laterTurn(this.#options.clock);
-    // The next request is authorized by the published image, which waits until the broker of this node has indexed the ACLs.
+    // The next request is authorized by the published image, which waits for the broker of this node.
     if (api === 'createAcls' || api === 'deleteAcls') await this.publisher.published(this.committedOffset);
     return response;
   }

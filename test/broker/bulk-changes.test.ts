@@ -1,4 +1,5 @@
 /** The controller writes large changes in several turns of the event loop. They stay atomic and ordered. */
+import { AdvancingClock } from '../../src/base/index.ts';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, ConfigResourceType } from '../../src/metadata/index.ts';
@@ -40,17 +41,15 @@ const filter = {
 };
 
 let running: RunningBroker;
+let clock: AdvancingClock;
 let wire: WireClient;
 /** Called when the broker draws an id, as it does for each new ACL. */
 let onId: () => void;
 
 beforeEach(async () => {
   onId = () => {};
-  let stepsMs = 0;
-  // Each new ACL takes at least 0.3 ms.
-  const clock = { ...systemClock, elapsed: () => systemClock.elapsed() + stepsMs };
+  clock = new AdvancingClock(systemClock);
   const bytes = (size: number): Buffer => {
-    stepsMs += 0.3;
     onId();
     return systemRandom.bytes(size);
   };
@@ -143,6 +142,11 @@ test('during a backlog of changes, a silent broker is fenced and one with heartb
   )();
   const isFenced = (id: number): boolean | undefined => running.broker.image().brokers.get(id)?.fenced;
   expect([isFenced(2), isFenced(3)]).toEqual([false, false]);
+  // Each request takes 300 ms.
+  let ids = 0;
+  onId = () => {
+    if (++ids % COUNT === 0) systemClock.endOfTurn(() => void clock.advance(300));
+  };
   const backlog = admins.map(async (admin, index) => {
     await admin.request(CreateAcls, 3, {
       creations: creations.map((each) => ({ ...each, principal: `User:${index}` })),
