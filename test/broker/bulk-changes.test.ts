@@ -48,7 +48,7 @@ let onId: () => void;
 
 beforeEach(async () => {
   onId = () => {};
-  clock = new AdvancingClock(systemClock);
+  clock = new AdvancingClock();
   const bytes = (size: number): Buffer => {
     onId();
     return systemRandom.bytes(size);
@@ -145,7 +145,7 @@ test('during a backlog of changes, a silent broker is fenced and one with heartb
   // Each request takes 300 ms.
   let ids = 0;
   onId = () => {
-    if (++ids % COUNT === 0) systemClock.endOfTurn(() => void clock.advance(300));
+    if (++ids % COUNT === 0) systemClock.endOfTurn(() => clock.advance(300));
   };
   const backlog = admins.map(async (admin, index) => {
     await admin.request(CreateAcls, 3, {
