@@ -18,7 +18,7 @@ const git = (...args: string[]): string[] =>
 const base = process.argv[2] ?? 'main';
 const changed = changedFiles().filter((path) => existsSync(path));
 const code = changed.filter((path) => /\.tsx?$/.test(path));
-const tests = testsOf(code, git('ls-files', '-z', '--cached', '--others', '--exclude-standard').filter(existsSync));
+const tests = testsOf(changed, git('ls-files', '-z', '--cached', '--others', '--exclude-standard').filter(existsSync));
 console.log(`${changed.length} files differ from ${base}; ${tests.length} test files belong to them`);
 
 /** The lanes run at the same time. ESLint has its own, because it needs the longest. */

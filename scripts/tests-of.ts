@@ -1,10 +1,30 @@
 import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
+import { moduleOf } from './modules.ts';
 
-const HOUSE_RULES = 'test/project/house-rules.test.ts';
+/** These read all sources: the house rules, and the pages that are generated from the code or list its names. */
+const OF_ALL_SOURCES = /^test\/project\/(house-rules|page-lists|.*-page)\.test\.ts$/;
+const OF_PAGES = /^test\/project\/(links|page-lists|.*-page)\.test\.ts$/;
+const SLOW_TESTS = JSON.parse(readFileSync(new URL('../test/slow-tests.json', import.meta.url), 'utf8')) as string[];
+
+/** The folders of test/ for the modules that have none with their name. */
+const TEST_FOLDERS: Readonly<Record<string, string>> = {
+  authentication: 'security',
+  cli: 'commands',
+  coordinator: 'coordinators',
+  groups: 'coordinators',
+  launch: 'commands',
+  metadata: 'cluster',
+  replication: 'cluster',
+  server: 'broker',
+  share: 'coordinators',
+  testing: 'test-broker',
+  transactions: 'coordinators',
+};
 
 /**
- * The test files for changed files: those among them, those that import one directly or have its name, and the house rules.
+ * The test files for changed files: those among them, those that import one directly or have its name, those of its module unless
+ * they are slow, and the checks of the structure and the pages.
  * Jest's `--findRelatedTests` follows all imports, and so selects nearly every test of a whole broker.
  * @param files all files of the project, as git names them
  */
@@ -15,6 +35,10 @@ export function testsOf(
 ): string[] {
   const nameOf = (path: string): string => posix.basename(path).replace(/(\.test)?\.tsx?$/, '');
   const sources = changed.filter((path) => path.startsWith('src/'));
+  const moduleAt = (path: string): string => moduleOf(posix.relative('src', path));
+  const modules = [...new Set(sources.filter((path) => !path.endsWith('.test.ts')).map(moduleAt))];
+  const isOfChangedModule = (test: string): boolean =>
+    modules.some((module) => module === moduleAt(test) || test.startsWith(`test/${TEST_FOLDERS[module] ?? module}/`));
   // Most tests import the entry file of some module.
   const imported = new Set(changed.filter((path) => nameOf(path) !== 'index'));
   const importsOf = (test: string): string[] =>
@@ -24,7 +48,9 @@ export function testsOf(
     .filter(
       (test) =>
         changed.includes(test) ||
-        (test === HOUSE_RULES && sources.length > 0) ||
+        (OF_ALL_SOURCES.test(test) && sources.length > 0) ||
+        (OF_PAGES.test(test) && changed.some((path) => path.endsWith('.md'))) ||
+        (isOfChangedModule(test) && !SLOW_TESTS.some((pattern) => new RegExp(pattern).test(test))) ||
         sources.some((path) => nameOf(path) === nameOf(test)) ||
         importsOf(test).some((path) => imported.has(path)),
     );

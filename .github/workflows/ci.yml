@@ -23,7 +23,7 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci
-      - run: npm test
+      - run: npm run test:all
 
   # Types, linters, stock clients, Apache Kafka, and the installed artifacts.
   everything:

@@ -19,7 +19,7 @@ jobs:
           cache: npm
       - run: npm ci
       # CONTRIBUTING.md describes the variables.
-      - run: npm test
+      - run: npm run test:all
         env:
           OTTLA_SEED: ${{ github.run_number }}
           OTTLA_POWER_LOSS_SEEDS: 1-20

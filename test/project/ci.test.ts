@@ -1,6 +1,8 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { raceBehind } from '../../compat-tests/races.ts';
 import { runSuites } from '../../compat-tests/runner/run-suites.ts';
@@ -64,15 +66,47 @@ test.each(['no record is lost', 'without duplicates', 'in order', 'needs the rig
   (check) => expect(raceBehind('apache', `produces: ${check}`, 'NOT_LEADER_OR_FOLLOWER')).toBeUndefined(),
 );
 
-test('npm run check selects the tests that import a changed file or have its name, and the house rules', () => {
+describe('npm run check selects', () => {
   const texts: Record<string, string> = {
-    'src/a/reading.test.ts': "import { a } from './log.ts';",
-    'src/a/other.test.ts': "import { a } from './index.ts';",
-    'test/a/log.test.ts': '',
-    'test/a/new.test.ts': '',
+    'src/tools/a/beside.test.ts': '',
+    'src/tools/b/importing.test.ts': "import { a } from '../a/log.ts';",
+    'src/tools/b/other.test.ts': "import { a } from '../a/index.ts';",
+    'test/a/whole.test.ts': '',
+    'test/b/log.test.ts': '',
+    'test/test-broker/clock.test.ts': '',
+    'test/test-broker/controllers.test.ts': '',
+    'test/project/configs-page.test.ts': '',
     'test/project/house-rules.test.ts': '',
+    'test/project/links.test.ts': '',
   };
-  const changed = ['src/a/log.ts', 'src/a/index.ts', 'test/a/new.test.ts'];
-  const all = Object.keys(texts);
-  expect(testsOf(changed, all, (path) => texts[path] ?? '')).toEqual(all.filter((path) => !path.includes('other')));
+
+  test.each([
+    ['the tests of a module', 'src/tools/a/index.ts', 'beside whole configs-page house-rules'],
+    ['tests by import and by name', 'src/tools/a/log.ts', 'beside importing whole log configs-page house-rules'],
+    ['no slow test of a module', 'src/testing/kit.ts', 'clock configs-page house-rules'],
+    ['a changed test, also a slow one', 'test/test-broker/controllers.test.ts', 'controllers'],
+    ['the checks of a changed page', 'README.md', 'configs-page links'],
+  ])('%s', (_, changed, names) => {
+    const selected = testsOf([changed], Object.keys(texts), (path) => texts[path] ?? '');
+    expect(selected.map((path) => basename(path, '.test.ts'))).toEqual(names.split(' '));
+  });
+});
+
+describe('the slow tests', () => {
+  const root = fileURLToPath(new URL('../..', import.meta.url));
+
+  test.each([
+    ['are left out by npm test', 'test', [], true],
+    ['run if npm test has arguments', 'test', ['chaos'], false],
+    ['run in npm run test:all', 'test:all', [], false],
+  ])('%s', (_, script, args, areLeftOut) => {
+    const print = `import('./jest.config.js').then((config) => console.log('%j', config.default.testPathIgnorePatterns))`;
+    const env = { ...process.env, npm_lifecycle_event: script };
+    const ignored = execFileSync(process.execPath, ['--eval', print, 'jest', ...args], { cwd: root, env });
+    expect(ignored.includes('test/simulations/')).toBe(areLeftOut);
+  });
+
+  test.each(['.ci/run', '.github/workflows/ci.yml', '.github/workflows/long.yml'])('run in %s', (path) => {
+    expect(readFileSync(join(root, path), 'utf8')).toContain('npm run test:all');
+  });
 });
