@@ -1,21 +1,20 @@
 /**
  * Compares producing and consuming over TLS and over TCP, with Ottla and Apache Kafka, after a warm-up. Prints the throughput and the CPU time of
- * the brokers, and the CPU time of a TLS server in Node that only receives or sends. Needs openssl, and `npm run build` before.
+ * the brokers. Needs openssl, and `npm run build` before.
  *
  *   node --import tsx bench/tls.ts [--rounds 3] [--seconds 10] [--warm-up 20]
  */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Broker, freePort, type BrokerKind } from '../compat-tests/brokers.ts';
-import { certificate } from './cores/tls.ts';
 import type { Figures } from './load/measure.ts';
 import { runLoad } from './load/run.ts';
 import { createTopic } from './load/topic.ts';
 import { median } from './slope.ts';
-import { bareSocket, type BareSocket } from './tls/bare-socket.ts';
 
 const { values: options } = parseArgs({
   options: {
@@ -34,14 +33,14 @@ const folder = mkdtempSync(join(tmpdir(), 'ottla-bench-tls-'));
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 /** File with the private key and its certificate. */
 const pem = join(folder, 'server.pem');
-const { key, cert } = certificate('rsa:2048');
-writeFileSync(pem, Buffer.concat([key, cert]));
+const subject = ['-days', '1', '-subj', '/CN=localhost'];
+execFileSync('openssl', ['req', '-x509', '-nodes', '-newkey', 'rsa:2048', '-keyout', pem, '-out', pem, ...subject], {
+  stdio: 'ignore',
+});
 const results = new Map<string, Figures[]>();
-const bare: BareSocket[] = [];
 for (let round = 0; round < Number(options.rounds); round++) {
   // Every second round runs in reverse order, so that a broker does not always follow the other.
   for (const kind of round % 2 === 0 ? KINDS : [...KINDS].reverse()) await measure(kind);
-  bare.push(await bareSocket(pem, Number(options.seconds)));
 }
 print();
 process.exit();
@@ -98,6 +97,4 @@ function print(): void {
         const cells = [apache.toFixed(2), ottla.toFixed(2), (ottla / apache).toFixed(2)];
         console.log(`| ${load} over ${protocol} | ${metric} | ${cells.join(' | ')} |`);
       }
-  const [receive, send] = [median(bare.map((each) => each.receive)), median(bare.map((each) => each.send))];
-  console.log(`\nBare TLS socket in Node, CPU s/GB: ${receive.toFixed(2)} to receive, ${send.toFixed(2)} to send.`);
 }

@@ -22,7 +22,6 @@ const { values: options } = parseArgs({
   options: {
     system: { type: 'string', multiple: true, default: [] },
     commit: { type: 'string', multiple: true, default: [] },
-    floor: { type: 'boolean', default: false },
     'loop-delay': { type: 'boolean', default: false },
     rounds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
@@ -40,7 +39,6 @@ const byCommand = (name: string, ...command: readonly string[]): System => ({
 const WHERE = ['--port', '{port}', '--data-dir', '{dir}/data'];
 const ottla = (name: string, node: string, main = resolve('dist/cli/main.js')): System =>
   byCommand(name, node, main, 'start', '--host', 'localhost', ...WHERE);
-const floor = ['--import', 'tsx', resolve('bench/floor.ts'), '--port', '{port}', '--dir', '{dir}/data'];
 
 const compared: System[] = [ottla(OURS, process.execPath)];
 if (!options.smoke) {
@@ -52,8 +50,6 @@ for (const system of options.system) {
   const at = system.indexOf('=');
   compared.push(byCommand(system.slice(0, at), ...system.slice(at + 1).split(/ +/)));
 }
-if (options.floor || options.smoke)
-  compared.push({ ...byCommand('floor', process.execPath, ...floor), without: /transaction/ });
 const watched =
   options['loop-delay'] || options.smoke ? [{ name: WATCHED, start: () => MeasuredBroker.start({}) }] : [];
 

@@ -10,8 +10,6 @@ export interface System {
   readonly name: string;
   /** A `MeasuredBroker` reports the delay of its event loop instead of the workload's results. */
   readonly start: () => Promise<Broker | MeasuredBroker>;
-  /** Matches the names of workloads that the system cannot run. */
-  readonly without?: RegExp;
 }
 
 type Add = (workload: string, results: Results) => void;
@@ -29,8 +27,7 @@ export async function measureRounds(
   for (let round = 0; round < rounds; round++)
     // Every second round runs in reverse order, so that a broker does not always follow the same other one.
     for (const system of round % 2 === 0 ? systems : [...systems].reverse()) {
-      const supported = workloads.filter(({ name }) => system.without?.test(name) !== true);
-      await measureSystem(system, supported, passes, (workload, results) => {
+      await measureSystem(system, workloads, passes, (workload, results) => {
         for (const [metric, value] of Object.entries(results)) {
           const row = rows.get(`${workload} ${metric}`) ?? { workload, metric, values: {} };
           rows.set(`${workload} ${metric}`, row);

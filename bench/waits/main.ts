@@ -5,14 +5,8 @@ import { parseArgs } from 'node:util';
 import { repository } from '../../compat-tests/brokers.ts';
 import { releasedOttla } from '../../compat-tests/toolchain.ts';
 import { median } from '../slope.ts';
-import { backlog } from './backlog.ts';
-import { bulkRequests } from './bulk-requests.ts';
-import { monitoring } from './monitoring.ts';
-import { registryRequests } from './registry.ts';
-import { saturated } from './saturated.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';
-import { wideRequests } from './wide-requests.ts';
 import { APACHE, type Figures, type Workload } from './workload.ts';
 
 const WORKLOADS: Readonly<Record<string, Workload>> = {
@@ -21,15 +15,9 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   start: commandStart,
   partitions: manyPartitions,
   recovery: crashRecovery,
-  registry: registryRequests,
   stalls,
   steady,
   large: largeRecords,
-  wide: wideRequests,
-  bulk: bulkRequests,
-  monitoring,
-  backlog,
-  saturated,
 };
 
 const { values: options } = parseArgs({
