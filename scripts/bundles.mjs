@@ -2,14 +2,18 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { build, transform } from 'esbuild';
 import { consolePage } from './console-page.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 const packages = Object.keys({ ...dependencies, ...optionalDependencies });
-const externalBut = (...bundled) => packages.filter((name) => !bundled.includes(name));
+/** Before Node 22, `require` cannot load these packages, so they are always bundled. */
+const ES_MODULES = ['hysnappy', 'jose', 'string-width'];
+const externalBut = (...bundled) => packages.filter((name) => ![...ES_MODULES, ...bundled].includes(name));
+
+const PROLOGUE = '"use strict";const __url = require("node:url").pathToFileURL(__filename).href;';
 
 const shared = {
   absWorkingDir: root,
@@ -18,12 +22,13 @@ const shared = {
   target: 'node20',
   format: 'cjs',
   define: { 'import.meta.url': '__url' },
+  banner: { js: PROLOGUE },
+  // `import()` becomes `require`. Jest does not support it, nor does Node 20 in a script from a code cache.
+  supported: { 'dynamic-import': false },
   logLevel: 'warning',
   metafile: true,
   write: false,
 };
-const FILE_URL = 'require("node:url").pathToFileURL(__filename).href';
-const banner = { js: `const __url = ${FILE_URL};` };
 
 /**
  * Modules that are loaded on demand, and therefore bundled into separate files. In the same file, esbuild would wrap all modules
@@ -81,58 +86,6 @@ const testingApart = {
     onResolve({ filter: /\/testing\/index\.ts$/ }, () => ({ path: '../testing/broker.cjs', external: true })),
 };
 
-/** The functions that the command uses of those modules of Node that most starts do not need. */
-const NODE_FUNCTIONS = {
-  'node:child_process': ['spawn', 'spawnSync'],
-  'node:dns/promises': ['lookup', 'lookupService'],
-  'node:module': ['createRequire'],
-};
-
-/** Loads each of these modules for the first call of a function. The sources cannot do this for commander. */
-const nodeOnFirstUse = {
-  name: 'node-on-first-use',
-  setup: ({ onResolve, onLoad }) => {
-    const namespace = 'on-first-use';
-    onResolve({ filter: /^node:/ }, ({ path, kind, namespace: from }) =>
-      path in NODE_FUNCTIONS && kind !== 'dynamic-import' && from !== namespace ? { path, namespace } : undefined,
-    );
-    onLoad({ filter: /./, namespace }, ({ path }) => ({
-      contents: NODE_FUNCTIONS[path]
-        .map((name) => `export function ${name}(...args) { return require('${path}').${name}(...args); }`)
-        .join('\n'),
-    }));
-  },
-};
-
-/**
- * Removes the prototype of each table of configs. V8 then builds a hash table, instead of a hidden class for each config. In the
- * sources, TypeScript would take `__proto__` for the name of a config.
- */
-const configsAsDictionaries = {
-  name: 'configs-as-dictionaries',
-  setup: ({ onLoad }) =>
-    onLoad({ filter: /[\\/]src[\\/]config[\\/]definitions[\\/]/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8').replaceAll(
-        /^(export )?const \w*(Configs|[Tt]able) = \{/gm,
-        '$& __proto__: null,',
-      ),
-      loader: 'ts',
-    })),
-};
-
-/** esbuild copies all exports for an `import *`, and Node does so with all properties of `process` when commander requires it. */
-const withoutCopies = (bundle) =>
-  bundle
-    .replaceAll('__toESM(require("node:fs"),1)', 'require("node:fs")')
-    .replaceAll('require("node:process")', 'globalThis.process');
-
-/** A script has its `require` already, so a start needs neither `node:module` nor the URL of the file. */
-const withOwnRequire = (bundle) => bundle.replaceAll('createRequire(__url)', 'require').replaceAll('__url', FILE_URL);
-
-/** `import()` first scans a bundle for its exports, which blocks the event loop for longer than to compile and run it. */
-const requiringBundles = (bundle) =>
-  bundle.replaceAll(/\bimport\(("\.[\w./-]+\.cjs")\)/g, 'Promise.resolve().then(()=>require($1))');
-
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
   const built = await Promise.all(
@@ -147,74 +100,69 @@ async function buildApart(modules, folder, options) {
     })),
   );
   return {
-    files: Object.fromEntries(
-      built.map(({ name, outputFiles }) => [`${folder}/${name}.cjs`, requiringBundles(outputFiles[0].text)]),
-    ),
+    files: Object.fromEntries(built.map(({ name, outputFiles }) => [`${folder}/${name}.cjs`, outputFiles[0].text])),
     metafiles: built.map(({ metafile }) => metafile),
   };
 }
 
-/** For the bundles that are read as Latin-1. esbuild leaves other characters in comments and regular expressions. */
-const asAscii = (text) =>
-  text.replaceAll(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
+/** A bundle with a code cache is read as Latin-1. esbuild escapes other characters, except in comments and regular expressions. */
+async function checkAscii(bundle) {
+  const { code } = await transform(bundle, { minifyWhitespace: true, legalComments: 'none' });
+  const found = /[^\0-\x7f].{0,60}/.exec(code);
+  if (found !== null) throw new Error(`write this character as \\uXXXX: ${found[0]}`);
+}
 
 /** Returns the text of each file by its path in dist/, and the metafiles of esbuild. */
 async function bundles() {
   const forTesting = {
     ...shared,
-    banner,
-    // Jest does not support `import()`, so it becomes `require`. Before Node 22, `require` cannot load hysnappy, an ES
-    // module, so it is bundled. The HTTP server is bundled because a separate package would use the fake timers of a
-    // test.
-    supported: { 'dynamic-import': false },
-    external: externalBut('hysnappy', 'jose', 'lossless-json', 'hono', '@hono/node-server'),
+    // A separate package for the HTTP server would use the fake timers of a test.
+    external: externalBut('lossless-json', 'hono', '@hono/node-server'),
     inject: ['src/base/node-globals.ts'],
   };
   const testing = await build({
     ...forTesting,
     entryPoints: ['src/testing/index.ts'],
-    plugins: [loadedApart, configsAsDictionaries],
+    plugins: [loadedApart],
   });
-  const broker = asAscii(testing.outputFiles[0].text);
+  const broker = testing.outputFiles[0].text;
   const testingEntry = await build({
     ...shared,
     // A plain `require`, which the bundlers of users can follow.
-    banner: { js: `${banner.js}\nconst requireBroker = () => require("./broker.cjs");` },
-    define: { ...shared.define, BROKER_BYTES: String(broker.length) },
+    banner: { js: `${PROLOGUE}\nconst requireBroker = () => require("./broker.cjs");` },
+    define: { ...shared.define, BROKER_BYTES: String(Buffer.byteLength(broker)) },
     entryPoints: ['src/testing/entry.ts'],
   });
   const besideTesting = await buildApart(apart, 'testing', forTesting);
-  const entry = await build({ ...shared, entryPoints: ['src/cli/entry.ts'], plugins: [nodeOnFirstUse] });
-  // The command is a script that gets `require`, `__filename` and `__import` as parameters: see src/cli/code-cache.ts.
+  const entry = await build({ ...shared, entryPoints: ['src/cli/entry.ts'] });
   const forProgram = {
     ...shared,
     // Other packages stay external and are loaded on first use.
-    external: externalBut('commander', 'jose'),
+    external: externalBut('commander'),
     minifyWhitespace: true,
     minifySyntax: true,
   };
   const program = await build({
     ...forProgram,
+    // src/cli/code-cache.ts calls this function.
+    banner: { js: `(function (require, __filename) {${PROLOGUE}` },
+    footer: { js: '})' },
     entryPoints: ['src/cli/main.ts'],
-    plugins: [testingApart, loadedApart, nodeOnFirstUse, configsAsDictionaries],
+    plugins: [testingApart, loadedApart],
   });
   // Loading the many files of Hono or prom-client would block the event loop for longer.
   const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', {
     ...forProgram,
-    banner,
-    external: externalBut('commander', 'jose', 'hono', 'prom-client'),
+    external: externalBut('commander', 'hono', 'prom-client'),
   });
+  await Promise.all([broker, program.outputFiles[0].text].map(checkAscii));
   const page = await consolePage(root);
-  const body = asAscii(withOwnRequire(withoutCopies(program.outputFiles[0].text))).replaceAll(
-    /(?<![\w$.])import\(/g,
-    '__import(',
-  );
   return {
     files: {
       'testing/index.cjs': testingEntry.outputFiles[0].text,
       'testing/broker.cjs': broker,
-      'cli/main.js': withOwnRequire(entry.outputFiles[0].text),
-      'cli/program.cjs': `(function (require, __filename, __import) {${body}\n})\n`,
+      'cli/main.js': entry.outputFiles[0].text,
+      'cli/program.cjs': program.outputFiles[0].text,
       ...besideTesting.files,
       ...programApart.files,
       ...page.files,

@@ -18,14 +18,9 @@ import { Script, type Context } from 'node:vm';
 /** The file name of V8's code cache for a script. A cache is valid for one version of Node and one kind of processor. */
 export const codeCacheName = (script: string): string => `${script}-${process.version}-${process.arch}.cache`;
 
-/** Large buffers start 16 bytes into a page, and some AMD processors copy whole pages to such an address five times slower. */
-const SKIPPED_BYTES = 2048;
-
 const COMPARED_BYTES = 64 * 1024;
 /** A copy of the folder can write the cache a little earlier than the bundle. */
 const COPY_MS = 2_000;
-
-const allocate = (bytes: number): Buffer => Buffer.allocUnsafeSlow(SKIPPED_BYTES + bytes).subarray(SKIPPED_BYTES);
 
 function withFile<T>(path: string, use: (file: number, stats: Stats) => T): T {
   const file = openSync(path, 'r');
@@ -59,8 +54,8 @@ function readCacheFile(path: string, bundleModifiedMs: number, memory: Buffer): 
   return withFile(path, (file, { size, mtimeMs }) => {
     if (bundleModifiedMs > mtimeMs + COPY_MS) return undefined;
     const half = Math.floor(size / 2);
-    const cache = readExactly(file, 0, half, half <= memory.length ? memory : allocate(half));
-    const copy = allocate(COMPARED_BYTES);
+    const cache = readExactly(file, 0, half, half <= memory.length ? memory : Buffer.allocUnsafeSlow(half));
+    const copy = Buffer.allocUnsafeSlow(COMPARED_BYTES);
     for (let at = 0; at < half; at += COMPARED_BYTES) {
       const part = cache.subarray(at, at + COMPARED_BYTES);
       if (!part.equals(readExactly(file, half + at, part.length, copy))) return undefined;
@@ -90,8 +85,8 @@ export class CachedScript {
     const { source, memory, modifiedMs } = withFile(path, (file, { size, mtimeMs, ctimeMs }) => {
       // An archive can set a modification time in the future.
       const modifiedMs = Math.min(mtimeMs, ctimeMs);
-      const memory = allocate(2 * size);
-      // The bundles have only ASCII characters, and Latin-1 is the fastest decoding.
+      const memory = Buffer.allocUnsafeSlow(2 * size);
+      // The build checks that the code has only ASCII characters. Latin-1 is the fastest decoding.
       return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory, modifiedMs };
     });
     const cachedData = ignoringFileError(() => readCacheFile(cachePath, modifiedMs, memory));

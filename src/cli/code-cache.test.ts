@@ -33,7 +33,7 @@ afterEach(() => rmSync(join(folder, '..'), { recursive: true }));
 
 /** Runs a script through the code cache for the given time. Returns its output. */
 function run(script: string, ms = 0, options: RunOptions = {}): string {
-  const program = `(function (require, __filename, __import) { ${script}; setTimeout(() => {}, ${ms}); })`;
+  const program = `(function (require, __filename) { ${script}; setTimeout(() => {}, ${ms}); })`;
   const path = join(folder, SCRIPT);
   if (!existsSync(path) || readFileSync(path, 'utf8') !== program) writeFileSync(path, program);
   const code = `import(${JSON.stringify(compiled)}).then(({ runCached }) => runCached(${JSON.stringify(folder)}, require, ${JSON.stringify(options)}))`;
@@ -43,7 +43,7 @@ function run(script: string, ms = 0, options: RunOptions = {}): string {
 
 const script = `
   console.log(require('node:path').basename(__filename));
-  void __import('node:os').then((os) => console.log(typeof os.hostname));`;
+  console.log(typeof require('node:os').hostname);`;
 const expected = `${SCRIPT}\nfunction\n`;
 
 test('a script that runs for a while writes its code cache, and uses it at the next start', () => {
@@ -97,7 +97,7 @@ test('the test broker has a cache of its own, and runs once', () => {
     join(folder, TEST_BROKER),
     `console.log('loaded'); module.exports = { sep: require('node:path').posix.sep };`,
   );
-  const importing = `for (const _ of [1, 2]) __import('${TEST_BROKER}').then(({ sep }) => console.log(sep))`;
+  const importing = `for (const _ of [1, 2]) console.log(require('${TEST_BROKER}').sep)`;
   expect(run(importing, 1_500, { withTestBroker: true })).toBe('loaded\n/\n/\n');
   expect(readdirSync(folder)).toContain(TEST_BROKER_CACHE);
   expect(run(importing, 0, { withTestBroker: true })).toBe('loaded\n/\n/\n');

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { CachedScript, codeCacheName, moduleScript, systemClock } from '../base/index.ts';
 
-/** The compiled command as a function of `require`, `__filename` and `__import`. `scripts/build.mjs` builds it from `main.ts`. */
+/** The compiled command as a function of `require` and `__filename`. `scripts/build.mjs` builds it from `main.ts`. */
 export const SCRIPT = 'program.cjs';
 export const CACHE = codeCacheName('program');
 
-/** The test broker, a CommonJS module without `import()`, as the script imports it. */
+/** The test broker, as the script requires it. */
 export const TEST_BROKER = '../testing/broker.cjs';
 /** `ottla/testing` has another cache of it, because the command changes V8's flags. */
 export const TEST_BROKER_CACHE = codeCacheName('testing');
@@ -43,17 +43,7 @@ export function runCached(folder: string, load: NodeJS.Require, options: RunOpti
       for (const script of unsettled) script.keepCacheLater();
       onSettled?.();
     });
-  const program = command.run() as (
-    require: NodeJS.Require,
-    path: string,
-    load: (name: string) => Promise<unknown>,
-  ) => void;
-  let imported: Promise<unknown> | undefined;
-  // In Node 20, a script that was loaded from a cache cannot call `import()` itself.
-  program(load, path, async (name) => {
-    if (name === TEST_BROKER && testBroker)
-      return (imported ??= Promise.resolve().then(() => testBroker.runAsModule()));
-    // `import()` would first scan a bundle for its exports, which takes longer than running it.
-    return name.endsWith('.cjs') ? (load(name) as unknown) : import(name);
-  });
+  const program = command.run() as (require: (name: string) => unknown, path: string) => void;
+  let exported: unknown;
+  program((name) => (name === TEST_BROKER && testBroker ? (exported ??= testBroker.runAsModule()) : load(name)), path);
 }

@@ -18,10 +18,12 @@ const START_MS = 500;
 
 const nodeMajor = parseInt(process.versions.node, 10);
 
-/** V8's flags during the start, and their default values afterwards. */
+/** V8's flags during the start, and their default values afterwards. They save 5 MiB of an idle broker's memory. */
 const flags = [
   // V8 would double the young generation for objects that only the start allocates, and never shrink it again.
   { start: '--semi-space-growth-factor=1', afterwards: '--semi-space-growth-factor=2' },
+  // `listen` tests each address with a regular expression for IPv6, whose optimization takes a twentieth of a start.
+  { start: '--no-regexp-optimization', afterwards: '--regexp-optimization' },
   // Postpones the baseline compiler. To turn it off and on again would crash a process with `--jitless`.
   {
     start: '--baseline-batch-compilation-threshold=1000000',
@@ -44,11 +46,9 @@ const needsTestBroker = (): boolean =>
  * The modules of Node that a start needs. Node has compiled code for them, which V8 rejects once a flag has changed, so they are
  * loaded first.
  */
-if (startsBroker()) {
-  const isPlain = !needsTestBroker() && !['--brokers', '--image'].some(hasFlag);
-  for (const name of ['net', 'os', 'tty', ...(isPlain ? [] : ['child_process', 'dns/promises', 'module'])])
+if (startsBroker())
+  for (const name of ['net', 'os', 'tty', 'child_process', 'cluster', 'dns', 'dns/promises'])
     createRequire(import.meta.url)(`node:${name}`);
-}
 
 /**
  * Collects the young generation on the event loop's own thread, permanently. Parallel collection waits for helper

@@ -29,7 +29,10 @@ export function codec<M extends Message>(message: M, version: number): Codec<M> 
   return (versions[version] ??= make(message, version)) as Codec<M>;
 }
 
-/** Generating a codec takes longer than interpreting this many small values. */
+/**
+ * Generating a codec takes longer than interpreting this many small values. Together with the first checksums of `crc32c`, this saves
+ * 2 % of a start and 1 MiB.
+ */
 const INTERPRETED_USES = 32;
 const uses = new WeakMap<Message, number>();
 
