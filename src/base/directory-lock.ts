@@ -1,4 +1,14 @@
-import * as fs from 'node:fs';
+import {
+  existsSync,
+  fstatSync,
+  ftruncateSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { systemFileLocks, type FileLocks, type LockedFile } from './file-locks.ts';
 import { FileError, isFileError, type DirectoryLock } from './file-system.ts';
@@ -56,8 +66,8 @@ function lockFile(directory: string, locks: FileLocks): DirectoryLock | undefine
 
 /** Earlier versions of Ottla and Apache Kafka remove the file when they stop, and a lock on a removed file has no effect. */
 function isFileAt(path: string, fd: number): boolean {
-  const named = fs.statSync(path, { bigint: true, throwIfNoEntry: false });
-  const locked = fs.fstatSync(fd, { bigint: true });
+  const named = statSync(path, { bigint: true, throwIfNoEntry: false });
+  const locked = fstatSync(fd, { bigint: true });
   return named?.ino === locked.ino && named.dev === locked.dev;
 }
 
@@ -73,15 +83,15 @@ function claimed(file: LockedFile, left: string, directory: string): DirectoryLo
       if (!isHeld) return;
       isHeld = false;
       // The file is not removed, because another process may have opened it already, and would then lock a file without a name.
-      fs.ftruncateSync(file.fd);
+      ftruncateSync(file.fd);
       file.release();
     },
   };
 }
 
 function replaceContent(fd: number, content: string): void {
-  fs.ftruncateSync(fd);
-  fs.writeSync(fd, content, 0);
+  ftruncateSync(fd);
+  writeSync(fd, content, 0);
 }
 
 /**
@@ -92,17 +102,17 @@ const lockedById = new Set<string>();
 
 function lockById(directory: string): DirectoryLock {
   const path = join(directory, '.lock');
-  const key = fs.realpathSync(directory);
-  const left = fs.existsSync(path) ? fs.readFileSync(path, 'utf8').trim() : '';
+  const key = realpathSync(directory);
+  const left = existsSync(path) ? readFileSync(path, 'utf8').trim() : '';
   if (lockedById.has(key) || isProcessRunning(left)) throw new FileError('ELOCKED', 'lock', directory);
-  fs.writeFileSync(path, `${ownId()}\n`);
+  writeFileSync(path, `${ownId()}\n`);
   lockedById.add(key);
   return {
     warning:
       `${directory} is locked by process id only, which does not keep out Apache Kafka or a broker in another container: ` +
       'use a file system with locks, and Node 22.13 or newer or the package fs-native-extensions',
     release() {
-      if (lockedById.delete(key)) fs.rmSync(path, { force: true });
+      if (lockedById.delete(key)) rmSync(path, { force: true });
     },
   };
 }

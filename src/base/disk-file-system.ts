@@ -1,4 +1,40 @@
-import * as fs from 'node:fs';
+import {
+  close,
+  closeSync,
+  constants,
+  existsSync,
+  fdatasync,
+  fdatasyncSync,
+  fstat,
+  fstatSync,
+  fsync,
+  fsyncSync,
+  ftruncateSync,
+  lstatSync,
+  mkdir,
+  mkdirSync,
+  open,
+  openSync,
+  read,
+  readFileSync,
+  readSync,
+  readdir,
+  readdirSync,
+  rename,
+  renameSync,
+  rmSync,
+  stat,
+  statSync,
+  statfsSync,
+  unlink,
+  utimesSync,
+  write,
+  writeFileSync,
+  writeSync,
+  writevSync,
+  type BigIntStats,
+  type Stats,
+} from 'node:fs';
 import { dirname } from 'node:path';
 import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
@@ -63,7 +99,7 @@ class DiskFile implements File {
   }
 
   size(): number {
-    return attempt('stat', this.path, () => fs.fstatSync(this.#fd).size);
+    return attempt('stat', this.path, () => fstatSync(this.#fd).size);
   }
 
   write(buffers: readonly Uint8Array[], position: number): void {
@@ -81,12 +117,12 @@ class DiskFile implements File {
     const only = buffers[0];
     let written =
       buffers.length === 1 && only !== undefined
-        ? fs.writeSync(this.#fd, only, 0, only.length, position)
-        : fs.writevSync(this.#fd, buffers, position);
+        ? writeSync(this.#fd, only, 0, only.length, position)
+        : writevSync(this.#fd, buffers, position);
     if (written < total) {
       const rest = Buffer.concat(buffers).subarray(written);
       for (let at = 0; at < rest.length;) {
-        const step = fs.writeSync(this.#fd, rest, at, rest.length - at, position + written);
+        const step = writeSync(this.#fd, rest, at, rest.length - at, position + written);
         at += step;
         written += step;
       }
@@ -100,7 +136,7 @@ class DiskFile implements File {
     try {
       for (let at = 0; at < source.length;) {
         at += await attemptLater<number>('write', this.path, (done) =>
-          fs.write(this.#fd, source, at, source.length - at, position + at, done),
+          write(this.#fd, source, at, source.length - at, position + at, done),
         );
       }
     } finally {
@@ -117,7 +153,7 @@ class DiskFile implements File {
   /** Does not change when the file is renamed. */
   get #identity(): string {
     return (this.#knownIdentity ??= attempt('stat', this.path, () =>
-      identityOf(fs.fstatSync(this.#fd, { bigint: true })),
+      identityOf(fstatSync(this.#fd, { bigint: true })),
     ));
   }
 
@@ -125,7 +161,7 @@ class DiskFile implements File {
     return attempt('read', this.path, () => {
       let filled = 0;
       while (filled < target.length) {
-        const step = fs.readSync(this.#fd, target, filled, target.length - filled, position + filled);
+        const step = readSync(this.#fd, target, filled, target.length - filled, position + filled);
         if (step === 0) break;
         filled += step;
       }
@@ -138,7 +174,7 @@ class DiskFile implements File {
     let filled = 0;
     while (filled < target.length) {
       const step = await attemptLater<number>('read', this.path, (done) =>
-        fs.read(this.#fd, target, filled, target.length - filled, position + filled, done),
+        read(this.#fd, target, filled, target.length - filled, position + filled, done),
       );
       if (step === 0) break;
       filled += step;
@@ -150,26 +186,26 @@ class DiskFile implements File {
   truncate(size: number): void {
     // After a truncation to 0, ext4 writes all dirty pages of the file back in its next `close` (auto_da_alloc).
     if (size === 0 && this.size() === 0) return;
-    attempt('truncate', this.path, () => fs.ftruncateSync(this.#fd, size));
+    attempt('truncate', this.path, () => ftruncateSync(this.#fd, size));
   }
 
   sync(): void {
-    attempt('sync', this.path, () => fs.fdatasyncSync(this.#fd));
+    attempt('sync', this.path, () => fdatasyncSync(this.#fd));
   }
 
   syncLater(): Promise<void> {
-    return attemptLater('sync', this.path, (done) => fs.fdatasync(this.#fd, done));
+    return attemptLater('sync', this.path, (done) => fdatasync(this.#fd, done));
   }
 
   close(): void {
     attempt('close', this.path, () => {
-      if (unlinks !== this.#unlinksBefore && fs.fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
-      else fs.closeSync(this.#fd);
+      if (unlinks !== this.#unlinksBefore && fstatSync(this.#fd).nlink === 0) closeLater(this.#fd);
+      else closeSync(this.#fd);
     });
   }
 
   closeLater(): Promise<void> {
-    return attemptLater('close', this.path, (done) => fs.close(this.#fd, done));
+    return attemptLater('close', this.path, (done) => close(this.#fd, done));
   }
 }
 
@@ -185,9 +221,9 @@ const closes = new Slots(2);
  * its bitmaps, and may discard the blocks.
  */
 function closeLater(fd: number): void {
-  if (closing >= MAX_CLOSING) return fs.closeSync(fd);
+  if (closing >= MAX_CLOSING) return closeSync(fd);
   closing++;
-  void closes.run(() => new Promise((done) => fs.close(fd, done))).then(() => closing--);
+  void closes.run(() => new Promise((done) => close(fd, done))).then(() => closing--);
 }
 
 /** Runs `unlink`, which removes or replaces the file at `path`. The thread pool then frees its blocks. */
@@ -195,8 +231,8 @@ function freeingLater(path: string, unlink: () => void): void {
   let fd: number | undefined;
   try {
     // Windows does not replace an open file.
-    if (process.platform !== 'win32' && fs.lstatSync(path, { throwIfNoEntry: false })?.isFile() === true)
-      fd = fs.openSync(path, fs.constants.O_RDONLY);
+    if (process.platform !== 'win32' && lstatSync(path, { throwIfNoEntry: false })?.isFile() === true)
+      fd = openSync(path, constants.O_RDONLY);
   } catch {
     // `unlink` frees the blocks itself.
   }
@@ -214,21 +250,21 @@ function unlinkingLater(call: Promise<void>): Promise<void> {
   return call.finally(countUnlink);
 }
 
-const identityOf = ({ dev, ino }: fs.BigIntStats): string => `${dev}:${ino}`;
+const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}:${ino}`;
 
 const openLater = (path: string, flags: number): Promise<number> =>
-  attemptLater<number>('open', path, (done) => fs.open(path, flags, 0o644, done));
+  attemptLater<number>('open', path, (done) => open(path, flags, 0o644, done));
 
 const removals = new Removals(systemClock);
 
 /** Node's recursive mkdir never returns if a parent refuses new directories, as /proc does. */
 function makeDirectories(path: string): void {
   try {
-    fs.mkdirSync(path);
+    mkdirSync(path);
   } catch (cause) {
     const { code } = cause as NodeJS.ErrnoException;
-    if (code === 'EEXIST' && fs.statSync(path).isDirectory()) return;
-    if (code !== 'ENOENT' || fs.existsSync(dirname(path))) throw cause;
+    if (code === 'EEXIST' && statSync(path).isDirectory()) return;
+    if (code !== 'ENOENT' || existsSync(dirname(path))) throw cause;
     makeDirectories(dirname(path));
     makeDirectories(path);
   }
@@ -241,7 +277,7 @@ const directorySyncs = new Set<Promise<void>>();
 async function openDirectory(path: string): Promise<number> {
   for (;;) {
     try {
-      return fs.openSync(path, fs.constants.O_RDONLY);
+      return openSync(path, constants.O_RDONLY);
     } catch (cause) {
       const { code } = cause as NodeJS.ErrnoException;
       if (code !== 'EMFILE' || directorySyncs.size === 0) throw asFileError('sync', path, cause);
@@ -252,14 +288,14 @@ async function openDirectory(path: string): Promise<number> {
 
 function syncLater(fd: number, path: string): Promise<void> {
   return new Promise((done, failed) =>
-    fs.fsync(fd, (cause) => fs.close(fd, () => (cause === null ? done() : failed(asFileError('sync', path, cause))))),
+    fsync(fd, (cause) => close(fd, () => (cause === null ? done() : failed(asFileError('sync', path, cause))))),
   );
 }
 
 const flagsOf = ({ create, isReadOnly }: OpenOptions = {}): number =>
-  (isReadOnly === true ? fs.constants.O_RDONLY : fs.constants.O_RDWR) | (create === true ? fs.constants.O_CREAT : 0);
+  (isReadOnly === true ? constants.O_RDONLY : constants.O_RDWR) | (create === true ? constants.O_CREAT : 0);
 
-function infoOf(stat: fs.Stats | undefined): FileInfo | undefined {
+function infoOf(stat: Stats | undefined): FileInfo | undefined {
   if (stat === undefined) return undefined;
   // Some file systems have no time of creation, and some give other inode numbers after a mount.
   const identity = String(stat.birthtimeMs || stat.ino);
@@ -280,48 +316,48 @@ export const diskFileSystem: FileSystem = {
   open: (path, options) =>
     new DiskFile(
       path,
-      attempt('open', path, () => fs.openSync(path, flagsOf(options), 0o644)),
+      attempt('open', path, () => openSync(path, flagsOf(options), 0o644)),
     ),
   async openLater(path, options) {
     const fd = await openLater(path, flagsOf(options));
     if (options?.isReadOnly === true) return new DiskFile(path, fd);
     // Keeps the first `writeLater` from calling `fstat` on the event loop. If this call fails, that one is the fallback.
-    const stat = await new Promise<fs.BigIntStats | undefined>((done) =>
-      fs.fstat(fd, { bigint: true }, (_, found) => done(found)),
+    const stat = await new Promise<BigIntStats | undefined>((done) =>
+      fstat(fd, { bigint: true }, (_, found) => done(found)),
     );
     return new DiskFile(path, fd, stat && identityOf(stat));
   },
   readFile(path) {
-    const content = attempt('read', path, () => fs.readFileSync(path));
+    const content = attempt('read', path, () => readFileSync(path));
     countRead(content.length);
     return content;
   },
   replaceFile(path, content) {
     attempt('write', path, () => {
       const temporary = `${path}.tmp`;
-      fs.writeFileSync(temporary, content, { flush: true });
-      fs.renameSync(temporary, path);
+      writeFileSync(temporary, content, { flush: true });
+      renameSync(temporary, path);
     });
     this.syncDirectory(dirname(path));
   },
-  list: (path) => attempt('list', path, () => fs.readdirSync(path).sort()),
-  listLater: async (path) => (await attemptLater<string[]>('list', path, (done) => fs.readdir(path, done))).sort(),
-  info: (path) => infoOf(attempt('stat', path, () => fs.statSync(path, { throwIfNoEntry: false }))),
+  list: (path) => attempt('list', path, () => readdirSync(path).sort()),
+  listLater: async (path) => (await attemptLater<string[]>('list', path, (done) => readdir(path, done))).sort(),
+  info: (path) => infoOf(attempt('stat', path, () => statSync(path, { throwIfNoEntry: false }))),
   infoLater: async (path) =>
-    infoOf(await attemptLater<fs.Stats>('stat', path, (done) => fs.stat(path, done)).catch(unlessCode('ENOENT'))),
+    infoOf(await attemptLater<Stats>('stat', path, (done) => stat(path, done)).catch(unlessCode('ENOENT'))),
   setModified: (path, modifiedMs) =>
-    attempt('set time of', path, () => fs.utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),
+    attempt('set time of', path, () => utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),
   makeDirectory: (path) => void attempt('make directory', path, () => makeDirectories(path)),
   makeDirectoryLater: (path) =>
-    attemptLater('make directory', path, (done) => fs.mkdir(path, done)).catch(unlessCode('EEXIST')),
-  rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => fs.renameSync(from, to))),
-  renameLater: (from, to) => unlinkingLater(attemptLater('rename', from, (done) => fs.rename(from, to, done))),
-  remove: (path) => attempt('remove', path, () => freeingLater(path, () => fs.rmSync(path, { force: true }))),
+    attemptLater('make directory', path, (done) => mkdir(path, done)).catch(unlessCode('EEXIST')),
+  rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => renameSync(from, to))),
+  renameLater: (from, to) => unlinkingLater(attemptLater('rename', from, (done) => rename(from, to, done))),
+  remove: (path) => attempt('remove', path, () => freeingLater(path, () => rmSync(path, { force: true }))),
   removeFileLater: (path) =>
-    unlinkingLater(attemptLater('remove', path, (done) => fs.unlink(path, done))).catch(unlessCode('ENOENT')),
+    unlinkingLater(attemptLater('remove', path, (done) => unlink(path, done))).catch(unlessCode('ENOENT')),
   removeTree(path) {
     countUnlink();
-    attempt('remove', path, () => fs.rmSync(path, { force: true, recursive: true }));
+    attempt('remove', path, () => rmSync(path, { force: true, recursive: true }));
   },
   removeLater: (path) =>
     unlinkingLater(removals.remove(path)).catch((cause: Error) => Promise.reject(asFileError('remove', path, cause))),
@@ -329,17 +365,17 @@ export const diskFileSystem: FileSystem = {
     // Windows cannot sync a directory; its file system journals directory entries.
     if (process.platform === 'win32') return;
     attempt('sync', path, () => {
-      const fd = fs.openSync(path, fs.constants.O_RDONLY);
+      const fd = openSync(path, constants.O_RDONLY);
       try {
-        fs.fsyncSync(fd);
+        fsyncSync(fd);
       } finally {
-        fs.closeSync(fd);
+        closeSync(fd);
       }
     });
   },
   async syncDirectoryLater(path, { opensLater = false } = {}) {
     if (process.platform === 'win32') return;
-    if (opensLater) return syncLater(await openLater(path, fs.constants.O_RDONLY), path);
+    if (opensLater) return syncLater(await openLater(path, constants.O_RDONLY), path);
     const sync = syncLater(await openDirectory(path), path);
     directorySyncs.add(sync);
     try {
@@ -350,7 +386,7 @@ export const diskFileSystem: FileSystem = {
   },
   lock: (directory) => lockDirectory(directory),
   space(path) {
-    const { bavail, blocks, bsize } = attempt('stat', path, () => fs.statfsSync(path));
+    const { bavail, blocks, bsize } = attempt('stat', path, () => statfsSync(path));
     return { freeBytes: bavail * bsize, totalBytes: blocks * bsize };
   },
 };

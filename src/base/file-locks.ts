@@ -1,4 +1,14 @@
-import * as fs from 'node:fs';
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  openSync,
+  readFileSync,
+  readSync,
+  truncateSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
@@ -59,12 +69,12 @@ export function nativeFileLocks(): FileLocks | undefined {
     tryLock(path, isFree) {
       const fd = openOrCreate(path);
       try {
-        if (tryLockNatively(native, fd) && isFree(readAll(fd))) return { fd, release: () => fs.closeSync(fd) };
+        if (tryLockNatively(native, fd) && isFree(readAll(fd))) return { fd, release: () => closeSync(fd) };
       } catch (error) {
-        fs.closeSync(fd);
+        closeSync(fd);
         throw error;
       }
-      fs.closeSync(fd);
+      closeSync(fd);
       return 'held';
     },
   };
@@ -98,12 +108,12 @@ export function sqliteFileLocks(): FileLocks | undefined {
   return {
     tryLock(path, isFree) {
       // Throws the reason if the file cannot be written, because SQLite does not report it.
-      fs.accessSync(fs.existsSync(path) ? path : dirname(path), fs.constants.W_OK);
+      accessSync(existsSync(path) ? path : dirname(path), constants.W_OK);
       let outcome = lockBySqlite(sqlite, path);
       if (outcome === 'not a database') {
         // No process has locked the file, so closing a descriptor of it releases no lock.
-        if (!isFree(fs.readFileSync(path, 'utf8'))) return 'held';
-        fs.truncateSync(path);
+        if (!isFree(readFileSync(path, 'utf8'))) return 'held';
+        truncateSync(path);
         outcome = lockBySqlite(sqlite, path);
       }
       return typeof outcome === 'string' ? 'held' : outcome;
@@ -129,7 +139,7 @@ function lockBySqlite({ DatabaseSync }: Sqlite, path: string): LockedFile | 'hel
     fd,
     release() {
       database.close();
-      fs.closeSync(fd);
+      closeSync(fd);
     },
   };
 }
@@ -148,10 +158,10 @@ function loadSqlite(): Sqlite | undefined {
 }
 
 function openOrCreate(path: string): number {
-  return fs.openSync(path, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o644);
+  return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644);
 }
 
 function readAll(fd: number): string {
-  const content = Buffer.alloc(fs.fstatSync(fd).size);
-  return content.toString('utf8', 0, fs.readSync(fd, content, 0, content.length, 0));
+  const content = Buffer.alloc(fstatSync(fd).size);
+  return content.toString('utf8', 0, readSync(fd, content, 0, content.length, 0));
 }

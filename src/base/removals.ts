@@ -1,4 +1,4 @@
-import * as fs from 'node:fs';
+import { promises } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from './clock.ts';
 import { nodeThreads } from './lazy-modules.ts';
@@ -57,15 +57,15 @@ export class Removals {
 
 async function removeInPool(path: string): Promise<void> {
   try {
-    await fs.promises.unlink(path);
+    await promises.unlink(path);
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return;
-    if ((await fs.promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
-      const paths = (await fs.promises.readdir(path)).map((name) => join(path, name));
+    if ((await promises.lstat(path).catch(() => undefined))?.isDirectory() === true) {
+      const paths = (await promises.readdir(path)).map((name) => join(path, name));
       if (paths.length < PATHS_FOR_THREAD || !(await removeInThread(paths)))
         for (const each of paths) await removeInPool(each);
     }
-    await fs.promises.rm(path, { force: true, recursive: true });
+    await promises.rm(path, { force: true, recursive: true });
   }
 }
 
