@@ -171,6 +171,5 @@ function translated(error: Error): Error {
   if (TLS_FAILURE.test(code)) return new KafkaError(ErrorCode.SASL_AUTHENTICATION_FAILED, 'TLS', message.trim());
   if (reason === 'no common version') return new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, message);
   if (reason === 'timed out') return new KafkaError(ErrorCode.REQUEST_TIMED_OUT, undefined, message);
-  // Node's error has no message if it tried several addresses of a host.
-  return new KafkaError(ErrorCode.NETWORK_EXCEPTION, undefined, message.endsWith(': ') ? message + code : message);
+  return new KafkaError(ErrorCode.NETWORK_EXCEPTION, undefined, message);
 }

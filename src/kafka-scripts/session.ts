@@ -104,8 +104,9 @@ export class Session implements ClientEnvironment {
 
   /** Creates the client of this session. Unless `defaults` says otherwise, it waits for brokers that are still starting. */
   async client(properties: Properties, defaults?: ClientDefaults): Promise<Client> {
-    for (const unused of unusedProperties(properties)) this.warn(`WARN A client property has no effect: ${unused}`);
-    return (this.#client = await createClient(properties, this, { clientId: 'adminclient-1', ...defaults }));
+    const warn = (message: string): void => this.warn(`WARN ${message}`);
+    for (const unused of unusedProperties(properties)) warn(`A client property has no effect: ${unused}`);
+    return (this.#client = await createClient(properties, this, { clientId: 'adminclient-1', ...defaults }, warn));
   }
 
   async close(): Promise<void> {

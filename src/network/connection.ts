@@ -127,7 +127,8 @@ export class Connection {
         closed: (cause) => void this.close('closed', this.#closedError(cause).message, cause),
       });
     } catch (cause) {
-      const why = messageOf(cause);
+      // Node's error has no message if it tried several addresses of a host.
+      const why = messageOf(cause) || (cause as NodeJS.ErrnoException).code;
       throw this.close('no connection', `no connection to ${this.#name}: ${why}`, cause);
     }
     // `close` was called while the connection was being opened.

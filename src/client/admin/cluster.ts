@@ -5,6 +5,7 @@ import {
   DescribeQuorum,
   type DescribeQuorumResponse,
 } from '../../wire/messages/index.ts';
+import { blamesAdvertisedAddress } from '../advertised-addresses.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { asValue, checked, errorIn, isKafkaError, type Outcome } from '../kafka-error.ts';
 import type { SendOptions } from '../lane.ts';
@@ -130,7 +131,8 @@ export async function askEachBroker<T>(
     const ids = brokers.map(({ nodeId }) => nodeId).sort((one, other) => one - other);
     const answers = await Promise.all(ids.map((nodeId) => ask(nodeId, { timeoutMs: deadline.leftMs }))).catch(asValue);
     if (!isKafkaError(answers)) return answers;
-    const mayPass = isRetriable(answers.code) || answers.code === ErrorCode.BROKER_NOT_AVAILABLE;
+    const hasLeft = answers.code === ErrorCode.BROKER_NOT_AVAILABLE && !blamesAdvertisedAddress(answers);
+    const mayPass = isRetriable(answers.code) || hasLeft;
     if (!mayPass || !(await deadline.backOff())) throw answers;
   }
 }

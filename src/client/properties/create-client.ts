@@ -1,6 +1,7 @@
 import { isError, type Clock, type Random } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { connectTcp, type Address, type Connect } from '../../network/index.ts';
+import { checkingAdvertised } from '../advertised-addresses.ts';
 import { Client, type ClientOptions } from '../client.ts';
 import { networkTransport } from '../transport.ts';
 import type { PropertySources } from './client-properties.ts';
@@ -17,21 +18,21 @@ const DEFAULT_PORT = 9092;
  * Creates a client, which connects for its first request. Rejects with ClientPropertiesError.
  * @param properties from `clientProperties`
  * @param defaults for options that the properties do not set
+ * @param warn see `checkingAdvertised`
  */
 export async function createClient(
   properties: Properties,
   environment: ClientEnvironment,
   defaults: Pick<ClientOptions, 'clientId' | 'timeoutMs' | 'failsFast' | 'onDelay'> = {},
+  warn?: (message: string) => void,
 ): Promise<Client> {
   const reachesControllers = properties.has('bootstrap.controllers') && !properties.has('bootstrap.servers');
   const bootstrap = parseBootstrapServers(
     properties.get(reachesControllers ? 'bootstrap.controllers' : 'bootstrap.servers') ?? '',
   );
+  const transport = networkTransport(bootstrap, await connectOf(properties, environment), 'client');
   return new Client({
-    transport: {
-      ...networkTransport(bootstrap, await connectOf(properties, environment), 'client'),
-      reachesControllers,
-    },
+    transport: { ...(reachesControllers ? transport : checkingAdvertised(transport, warn)), reachesControllers },
     clock: environment.clock,
     clientId: properties.get('client.id') ?? defaults.clientId,
     timeoutMs: numberIn(properties, 'default.api.timeout.ms') ?? defaults.timeoutMs,

@@ -1,4 +1,4 @@
-import { HOW_TO_ENABLE_ACLS, isKafkaError } from '../../client/index.ts';
+import { blamesAdvertisedAddress, HOW_TO_ENABLE_ACLS, isKafkaError } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
 const LIST_TOPICS = '`ottla topics` lists the topics';
@@ -17,7 +17,8 @@ const ADVICE: Readonly<Record<number, string>> = {
 };
 
 /** What the user can do about an error. */
-export const adviceFor = (error: unknown): string | undefined => (isKafkaError(error) ? ADVICE[error.code] : undefined);
+export const adviceFor = (error: unknown): string | undefined =>
+  isKafkaError(error) && !blamesAdvertisedAddress(error) ? ADVICE[error.code] : undefined;
 
 /** Like `adviceFor`, but a deletion or another change of a missing topic is no reason to create it. */
 export const adviceForChange = (error: unknown): string | undefined =>

@@ -1,6 +1,7 @@
 import { diskFileSystem, systemClock, systemRandom, type Slots } from '../../base/index.ts';
 import {
   asValue,
+  checkingAdvertised,
   Client,
   connectOf,
   inProcessTransport,
@@ -172,9 +173,11 @@ function transportOf(target: ConsoleTarget, identity: Identity): Transport {
     ? () => Promise.reject(certificateRefusal('other brokers'))
     : connectAs(target, identity);
   if (local === undefined)
-    return networkTransport(parseBootstrapServers(properties.get('bootstrap.servers') ?? ''), connect);
+    return checkingAdvertised(
+      networkTransport(parseBootstrapServers(properties.get('bootstrap.servers') ?? ''), connect),
+    );
   const own = inProcessTransport(local.brokers, principal);
-  const others = networkTransport([], connect);
+  const others = checkingAdvertised(networkTransport([], connect));
   const ownIds = new Set<number>();
   return {
     bootstrap: () => own.bootstrap(),
