@@ -1,6 +1,11 @@
 import { createServer, type AddressInfo, type Server } from 'node:net';
+import { reserveDescriptors } from './descriptor-reserve.ts';
 
-const LOOPBACK = { v4: '127.0.0.1', v6: '::1' } as const;
+/** Hosts that stand for an address of IPv4 and one of IPv6. */
+const DUAL_STACK: ReadonlyMap<string, readonly [string, string]> = new Map([
+  ['localhost', ['127.0.0.1', '::1']],
+  ['0.0.0.0', ['0.0.0.0', '::']],
+]);
 
 export interface Listening {
   readonly port: number;
@@ -9,15 +14,16 @@ export interface Listening {
 
 /**
  * Listens on a host and port. `localhost` means both loopback addresses, because some clients try only one of them. An
- * empty host means all interfaces. Rejects with the system's error.
+ * empty host means all interfaces, and so does `0.0.0.0`, as in Java. Rejects with the system's error.
  * @param createServer called once per address
  */
 export async function listen(
   createServer: () => Server,
   { host, port, backlog }: { readonly host: string; readonly port: number; readonly backlog?: number },
 ): Promise<Listening> {
-  const open = (address: string, on: number): Promise<Server> => {
+  const open = (address: string, on: number, ipv6Only = false): Promise<Server> => {
     const server = createServer();
+    reserveDescriptors(server);
     return new Promise((done, failed) => {
       server.once('error', failed).once('listening', () => {
         server.off('error', failed);
@@ -26,19 +32,22 @@ export async function listen(
       server.listen({
         port: on,
         exclusive: true,
+        ipv6Only,
         ...(address !== '' && { host: address }),
         ...(backlog && { backlog }),
       });
     });
   };
-  const first = await open(host === 'localhost' ? LOOPBACK.v4 : host, port);
+  const [address, ofIpv6] = DUAL_STACK.get(host) ?? [host];
+  const first = await open(address, port);
   const { port: bound } = first.address() as AddressInfo;
-  if (host !== 'localhost') return { port: bound, servers: [first] };
+  if (ofIpv6 === undefined) return { port: bound, servers: [first] };
   try {
-    return { port: bound, servers: [first, await open(LOOPBACK.v6, bound)] };
+    return { port: bound, servers: [first, await open(ofIpv6, bound, true)] };
   } catch (error) {
-    // Without IPv6, the first address is sufficient. If the requested port is in use on the second one, this is an error.
-    if (port === 0 || (error as NodeJS.ErrnoException).code !== 'EADDRINUSE') return { port: bound, servers: [first] };
+    // Without IPv6, the first address is sufficient. Beside 0.0.0.0, another listener may have the same port for IPv6 (KIP-797).
+    const isTaken = host === 'localhost' && port !== 0 && (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
+    if (!isTaken) return { port: bound, servers: [first] };
     await new Promise((closed) => first.close(closed));
     throw error;
   }

@@ -49,7 +49,9 @@ export async function openListeners(
   cleanups.add(() => listening.close());
   const openPorts = new Map(plans.map(({ name, port }) => [name, port]));
   const open = async (which: readonly ListenerPlan[]): Promise<void> => {
-    for (const { name, host, port } of which)
+    // 0.0.0.0 also takes its port for IPv6, unless another listener has that already.
+    const rank = ({ host }: ListenerPlan): number => Number(host === '0.0.0.0');
+    for (const { name, host, port } of [...which].sort((one, other) => rank(one) - rank(other)))
       openPorts.set(name, await listening.open({ name, host, port }, security.get(name)));
   };
   const isEarly = ({ port }: ListenerPlan): boolean => port === 0 || keptPorts !== undefined;

@@ -4,6 +4,7 @@ import { hostname } from 'node:os';
 import {
   assert,
   listen,
+  NEAR_FILE_LIMIT,
   nextTurn,
   nodeHttp,
   systemClock,
@@ -242,6 +243,7 @@ async function bind(
   const listening = await listen(() => createServer({ noDelay: true, pauseOnConnect: true }, accept), address);
   for (const server of listening.servers) {
     server.on('error', (error) => logger.error(`the listener of ${name} failed`, { error }));
+    server.on('drop', (client) => logger.warn(NEAR_FILE_LIMIT, { address: client?.remoteAddress, listener: name }));
     // Do not keep the process alive.
     server.unref();
   }

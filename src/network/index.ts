@@ -8,3 +8,4 @@ export { Peers, type PeersOptions } from './peers.ts';
 export { PortForwarder } from './port-forwarder.ts';
 export { portState } from './port-state.ts';
 export { listenForLines, type LineConnection } from './line-listener.ts';
+export { proxyHeaderProblem } from './proxy-header.ts';

@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { createServer, type Server, type TLSSocket } from 'node:tls';
 import { systemClock, TurnLimit } from '../../base/index.ts';
+import { proxyHeaderProblem } from '../../network/index.ts';
 import { subjectOf } from './distinguished-name.ts';
 import { contextOptions, type TlsSettings } from './tls-settings.ts';
 
@@ -19,6 +20,12 @@ const HANDSHAKES_PER_TURN = 4;
 
 const TOO_LONG = 'the TLS handshake took too long';
 const NO_CERTIFICATE = 'the client has no certificate, and ssl.client.auth is required';
+const CLOSED = 'the client closed the connection during the TLS handshake';
+
+/** The client left without an alert and without being refused, as the health check of a load balancer does. */
+class AbandonedHandshake extends Error {
+  override name = 'AbandonedHandshake';
+}
 
 interface Waiting {
   secured(socket: TLSSocket): void;
@@ -59,16 +66,12 @@ export class TlsAcceptor {
     return new Promise<Secured>((done, failed) => {
       const refuse = (reason: string): void => {
         this.#waiting.delete(peer);
-        failed(new Error(reason));
+        failed(reason === CLOSED ? new AbandonedHandshake(reason) : new Error(reason));
       };
       const whenClosed = (): void =>
-        refuse(
-          this.#settings.clientAuth === 'required'
-            ? 'the client closed the connection during the TLS handshake, or its certificate is not trusted'
-            : 'the client closed the connection during the TLS handshake',
-        );
+        refuse(this.#settings.clientAuth === 'required' ? `${CLOSED}, or its certificate is not trusted` : CLOSED);
       this.#waiting.set(peer, {
-        failed: refuse,
+        failed: (reason) => (reason === CLOSED ? whenClosed() : refuse(reason)),
         secured: (secured) => {
           this.#waiting.delete(peer);
           socket.off('close', whenClosed);
@@ -81,16 +84,21 @@ export class TlsAcceptor {
       });
       socket.once('close', whenClosed);
       socket.on('error', () => {});
-      this.#beginAfterHello(socket, () => refuse(TOO_LONG));
+      this.#beginAfterHello(socket, refuse);
     });
   }
 
   /** Only clients that have sent bytes wait for a turn, so that silent ones delay no others. */
-  #beginAfterHello(socket: Socket, onTimeout: () => void): void {
+  #beginAfterHello(socket: Socket, refuse: (reason: string) => void): void {
+    const onTimeout = (): void => refuse(TOO_LONG);
     socket.setTimeout(this.#handshakeTimeoutMs, onTimeout);
     socket.once('readable', () => {
       socket.setTimeout(0, onTimeout);
       if (socket.readableLength === 0) return void socket.destroy();
+      const hello = socket.read() as Buffer;
+      const problem = proxyHeaderProblem(hello);
+      if (problem !== undefined) return refuse(problem);
+      socket.unshift(hello);
       void this.#turns.pass().then(() => socket.destroyed || this.#server.emit('connection', socket));
     });
   }
@@ -134,6 +142,9 @@ function explain({ code, message }: NodeJS.ErrnoException): string {
       return 'the client does not speak TLS: set security.protocol in the client';
     case 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE':
       return NO_CERTIFICATE;
+    case 'ECONNRESET':
+    case 'EPIPE':
+      return CLOSED;
     case 'ERR_TLS_HANDSHAKE_TIMEOUT':
       return TOO_LONG;
     default:

@@ -1,3 +1,4 @@
+import { proxyHeaderProblem } from '../../network/index.ts';
 import type { BufferPool } from './buffer-pool.ts';
 
 /** The size of a frame is invalid. The connection must close, because the start of the next frame is unknown. */
@@ -35,7 +36,7 @@ function otherProtocol(sizeBytes: number): string | undefined {
   if (isTls(start))
     return 'the client speaks TLS, and this listener does not: set security.protocol=PLAINTEXT in the client';
   if (HTTP_STARTS.has(start.toString('latin1'))) return 'the client speaks HTTP, and this port serves Kafka clients';
-  return undefined;
+  return proxyHeaderProblem(start);
 }
 
 const SIZE_BYTES = 4;

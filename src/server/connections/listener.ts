@@ -1,5 +1,13 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import { isError, listen, type Clock, type KeptPorts, type Listening, type Logger } from '../../base/index.ts';
+import {
+  isError,
+  listen,
+  NEAR_FILE_LIMIT,
+  type Clock,
+  type KeptPorts,
+  type Listening,
+  type Logger,
+} from '../../base/index.ts';
 import { Admission, type AcceptLimits, type AcceptRates, type Admitted } from './admission.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { Connection, type ConnectionLimits } from './connection.ts';
@@ -153,7 +161,11 @@ export class Listeners {
         },
       );
       for (const server of listening.servers)
-        server.on('error', (error) => this.#logger.error(`listener ${name} failed`, { error }));
+        server
+          .on('error', (error) => this.#logger.error(`listener ${name} failed`, { error }))
+          .on('drop', (client) =>
+            this.#logger.warn(NEAR_FILE_LIMIT, { address: client?.remoteAddress, listener: name }),
+          );
       return listening;
     };
     if (keptPorts !== undefined) {
@@ -218,8 +230,9 @@ export class Listeners {
     if (!this.#handshakes.delete(handshake)) return;
     if (isError(secured)) {
       socket.destroy();
-      // Load balancers and port checks connect without sending anything.
-      if (socket.bytesRead === 0) this.#logger.debug(secured.message, { address, listener });
+      // Load balancers and port checks connect without sending anything, or leave during the handshake.
+      if (socket.bytesRead === 0 || secured.name === 'AbandonedHandshake')
+        this.#logger.debug(secured.message, { address, listener });
       else this.#logger.info(`failed authentication: ${secured.message}`, { address, listener });
       context.closed();
       return;
