@@ -1,4 +1,4 @@
-import { basename, dirname, normalize } from 'node:path';
+import { basename, dirname, normalize, parse } from 'node:path';
 import {
   FileError,
   type DirectoryLock,
@@ -81,7 +81,9 @@ export class MemoryFileSystem implements FileSystem {
 
   #find(path: string): MemoryNode | undefined {
     let node: MemoryNode | undefined = this.#root;
-    for (const name of normalize(path).split(/[\\/]/)) {
+    const normal = normalize(path);
+    // All drives of Windows share the root.
+    for (const name of normal.slice(parse(normal).root.length).split(/[\\/]/)) {
       if (name === '' || name === '.') continue;
       node = node instanceof DirectoryNode ? node.entries.get(name) : undefined;
     }

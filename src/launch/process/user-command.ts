@@ -1,11 +1,16 @@
 /** The command of `ottla run`, as a child process. */
 import { spawn, type ChildProcess } from 'node:child_process';
+import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { printError } from './print-error.ts';
 
 /** As in a shell. */
 const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
+
+/** On Windows, `npm` and `mvn` are batch files, which Node neither finds nor runs without a shell and its quoting. */
+const spawner = (): typeof spawn =>
+  process.platform === 'win32' ? (createRequire(import.meta.url)('cross-spawn') as typeof spawn) : spawn;
 
 export class UserCommand {
   /** Resolves to the exit code. */
@@ -18,7 +23,7 @@ export class UserCommand {
   readonly #hasGroup = process.platform !== 'win32' && !isatty(0);
 
   constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv) {
-    this.#child = spawn(program, args, { env, stdio: 'inherit', detached: this.#hasGroup });
+    this.#child = spawner()(program, args, { env, stdio: 'inherit', detached: this.#hasGroup });
     const guard = this.#startGuard();
     this.ended = new Promise((resolve) => {
       this.#child.once('error', ({ code, message }: NodeJS.ErrnoException) => {

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { Backoff, type Clock, type Logger, type Timer } from '../../base/index.ts';
-import { BROKER_OF_CLUSTER, childBroker, type ChildBroker, type StartedMessage } from './supervisor.ts';
+import { BROKER_OF_CLUSTER, childBroker, requestStop, type ChildBroker, type StartedMessage } from './supervisor.ts';
 
 export interface BrokerProcessOptions {
   readonly nodeId: number;
@@ -53,9 +53,10 @@ export class BrokerProcess {
     if (child === undefined) return Promise.resolve();
     return new Promise((resolve) => {
       child.once('exit', () => resolve());
+      if (process.platform === 'win32' && this.forConsole !== undefined) return requestStop(child);
       child.kill('SIGTERM');
       // A suspended process handles SIGTERM only after it continues.
-      child.kill('SIGCONT');
+      if (process.platform !== 'win32') child.kill('SIGCONT');
     });
   }
 

@@ -49,6 +49,9 @@ export function childBroker(child: ChildProcess, nodeId: number, clock: Clock): 
   };
 }
 
+/** Stands in for SIGTERM, which on Windows kills a process. The broker must be ready. */
+export const requestStop = (child: ChildProcess): void => void child.send({ call: 'stop' }, () => {});
+
 /** The end of a broker. */
 export interface Supervisor {
   readonly nodeId: number;
@@ -67,7 +70,8 @@ export function findSupervisor(): Supervisor | undefined {
   return {
     nodeId: Number(nodeId),
     ready({ addresses, openPorts, metricsPort, schemaRegistryPort, forConsole }) {
-      process.on('message', ({ id, call }: { readonly id: number; readonly call: Call }) => {
+      process.on('message', ({ id, call }: { readonly id: number; readonly call: Call | 'stop' }) => {
+        if (call === 'stop') return void process.emit('SIGTERM');
         if (call === 'activity') return send({ id, result: [forConsole.activity()] });
         forConsole.request(apis.get(call.apiKey) as Api, call.body, call.options).then(
           (result) => send({ id, result }),
