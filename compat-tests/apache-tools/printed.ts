@@ -45,18 +45,17 @@ export function printed({ code, output, error }: Outcome, { port }: Named): Prin
     .filter((line) => line !== '' && !/^\s+at |^SLF4J|^\[\d{4}-/.test(line))
     .filter((line) => !ownConfigs.test(line))
     .map((line) => line.replace(changingLine, '$1: <changing>'));
-  return { code, failure, lines: withoutDurations(lines) };
+  return { code, failure, lines: withoutChangingColumns(lines) };
 }
 
-/** Replaces the durations in a table, because they grow. */
-function withoutDurations(lines: readonly string[]): string[] {
-  const at = lines[0]?.split('\t').findIndex((column) => /^(TransactionDurationMs|Duration\(min\))/.test(column)) ?? -1;
-  return lines.map((line, row) =>
-    row === 0 || at < 0
-      ? line
-      : line
-          .split('\t')
-          .map((cell, column) => (column === at ? '<duration>' : cell))
-          .join('\t'),
+/** Durations grow, and the first producer id of Ottla is random. The width of their columns changes too. */
+function withoutChangingColumns(lines: readonly string[]): string[] {
+  const titles = lines[0]?.split('\t') ?? [];
+  const isChanging = titles.map((title) => /^(TransactionDurationMs|Duration\(min\)|ProducerId)/.test(title));
+  return lines.map((line) =>
+    line
+      .split('\t')
+      .map((cell, column) => (isChanging[column] ? '<changing>' : cell))
+      .join('\t'),
   );
 }

@@ -30,6 +30,8 @@ export interface Environment {
   readonly connect?: Connect;
   /** Whether the broker runs with `--memory`. */
   readonly isInMemory?: boolean;
+  /** Whether the node began with a copy of a data folder (`--from`). */
+  readonly isPreloaded?: boolean | undefined;
   /** When the machine booted, ms since the epoch. Earlier writes may be lost in a power loss. Unset for files in memory and for test brokers. */
   readonly bootTimeMs?: (() => number) | undefined;
   /** Differs after a reboot. Unset like `bootTimeMs`. */

@@ -51,7 +51,9 @@ export async function clusterIdToJoin(
 /**
  * Opens the metadata, either with a controller in this process or from the controllers on other nodes. Rejects with their errors.
  */
-export async function openCluster(options: RemoteClusterOptions): Promise<OpenedCluster> {
+export async function openCluster(
+  options: RemoteClusterOptions & { readonly isPreloaded: boolean | undefined },
+): Promise<OpenedCluster> {
   const { config } = options;
   if (!hasRemoteController(config)) {
     refuseCandidateFolder(options.fs, config.get('metadata.log.dir'));

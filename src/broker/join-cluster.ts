@@ -30,7 +30,7 @@ export interface JoinedBroker extends OpenedCluster, OpenedListeners {
 export async function joinCluster(
   context: BrokerContext,
   plans: readonly ListenerPlan[],
-  { fs, connect }: Environment,
+  { fs, connect, isPreloaded }: Environment,
   { newClusterId, controls, schemaRegistry, candidate }: BrokerExtras,
   metricsListener: HttpEndpoint | undefined,
 ): Promise<JoinedBroker> {
@@ -62,6 +62,7 @@ export async function joinCluster(
     previousBrokerEpoch: directories.previousBrokerEpoch,
     endpoints,
     voter: candidate,
+    isPreloaded,
     onFailed: storage.metadataFailed,
   });
   const { cluster, controller } = opened;

@@ -3,6 +3,7 @@ import type { Cluster } from '../metadata/index.ts';
 import { LogDirectories } from '../storage/index.ts';
 import type { BrokerContext } from './context.ts';
 import { LOGGERS } from './loggers.ts';
+import { watchFolder } from './watch-folder.ts';
 
 /** The log directories of a broker, and the failure that ends it. */
 export interface OpenedDirectories {
@@ -24,7 +25,7 @@ export interface OpenedDirectories {
  * @param newClusterId the cluster id for new directories; undefined for a random one
  */
 export function openDirectories(
-  { nodeId, staticConfig, current, clock, random, levels, cleanups }: BrokerContext,
+  { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
   fs: FileSystem,
   newClusterId: string | undefined,
 ): OpenedDirectories {
@@ -56,6 +57,10 @@ export function openDirectories(
       listsAllLogs: cluster?.image().brokers.size !== 1,
     });
   });
+  const { online, metadataPath } = directories;
+  for (const each of online) cleanups.add(watchFolder(fs, networkClock, each.path, (error) => each.fail(error)));
+  if (!online.some(({ path }) => path === metadataPath))
+    cleanups.add(watchFolder(fs, networkClock, metadataPath, metadataFailed));
   return {
     directories,
     failed,

@@ -15,6 +15,7 @@ import { removeExpiredTokens } from './expired-tokens.ts';
 import { replicateInternalTopics } from './internal-replicas.ts';
 import { openSecurity } from './security.ts';
 import type { NodeSettings } from './settings.ts';
+import { watchFolder } from './watch-folder.ts';
 
 const READY_CHECK_MS = 20;
 
@@ -69,6 +70,7 @@ async function start(
   cleanups.add(() => opened.close());
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<Error>((resolve) => (fail = resolve));
+  cleanups.add(watchFolder(fs, clock, folder, fail));
   const { Candidate } = await import('../metadata/candidate/index.ts');
   const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
   const candidate = new Candidate({

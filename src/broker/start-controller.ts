@@ -10,6 +10,7 @@ import { removeExpiredTokens } from './expired-tokens.ts';
 import { replicateInternalTopics } from './internal-replicas.ts';
 import type { ListenerPlan } from './settings.ts';
 import { openControllerListener } from './controller-listener.ts';
+import { watchFolder } from './watch-folder.ts';
 
 /**
  * Starts a controller without a broker (`process.roles=controller`). Resolves when brokers can connect.
@@ -57,6 +58,7 @@ async function start(
   // Storing the epoch at the end marks a clean shutdown, after which the metadata log must be valid to its end.
   let epoch = directories.previousBrokerEpoch;
   cleanups.add(() => directories.close({ brokerEpoch: epoch }));
+  cleanups.add(watchFolder(fs, clock, metadataPath, fail));
   const properties = new Map(config.layers.flatMap((layer) => [...layer.properties]));
   const controller = await LocalController.open({
     fs,
@@ -70,6 +72,7 @@ async function start(
     config: properties,
     featureLimits: featureLimitsOf(properties),
     wasStoppedCleanly: epoch !== undefined,
+    isPreloaded: environment.isPreloaded,
     onFailed: fail,
   });
   epoch = controller.quorum().leaderEpoch;

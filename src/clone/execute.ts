@@ -7,6 +7,7 @@ import { appendRecord, NewBroker, type FolderServices } from '../new-cluster/ind
 import {
   checkMetaProperties,
   defaultLogConfig,
+  ownNamesIn,
   parsePartitionDirectoryName,
   type LogConfig,
   type PartitionLog,
@@ -186,13 +187,8 @@ class CloneWriter {
       ),
     );
     for (const { folder } of [controller, ...brokers]) {
-      for (const name of fs.list(folder))
-        if (
-          name === METADATA_FOLDER ||
-          (parsePartitionDirectoryName(name) !== undefined &&
-            !kept.has(name) &&
-            fs.info(join(folder, name))?.isDirectory === true)
-        )
+      for (const name of ownNamesIn(fs, folder))
+        if (name === METADATA_FOLDER || (parsePartitionDirectoryName(name) !== undefined && !kept.has(name)))
           fs.removeTree(join(folder, name));
       fs.syncDirectory(folder);
     }

@@ -4,6 +4,7 @@ import { byPartition, partitionName, type Client, type CommittedOffset } from '.
 import { placement, type FolderServices } from '../new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../registry/index.ts';
 import type { RegistryClient } from '../serde/index.ts';
+import { diskNameProblem } from '../storage/index.ts';
 import { CloneError } from './clone-error.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
 import type { Copied, TopicProgress } from './folder/progress-file.ts';
@@ -79,6 +80,8 @@ export async function planClone(
   const groups = await readGroups(client, selection.groups, purpose === 'verify', omissions);
   const excludedTopics = [...selection.excludedTopics, ...(registry?.isFallback === false ? [SCHEMAS_TOPIC] : [])];
   const sources = await readTopics(client, { ...selection, excludedTopics }, omissions);
+  const nameProblem = diskNameProblem(folder.fs, folder.path, sources);
+  if (nameProblem !== undefined) throw new CloneError(`${nameProblem}: leave it out with --exclude-topic`);
   const wantsSchemas =
     !sources.some(({ name }) => name === SCHEMAS_TOPIC) && !matcher(selection.excludedTopics)(SCHEMAS_TOPIC);
   const schemas = wantsSchemas && registry !== undefined ? await readSchemas(registry.client) : undefined;

@@ -35,7 +35,7 @@ export {
   testProperties,
 } from './definitions/node-defaults.ts';
 export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
-export { canonicalDouble, splitList } from './definitions/text.ts';
+export { canonicalDouble, oneFolder, splitList } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from './definitions/topics.ts';
 export type { BrokerConfigValues } from './effective/broker-config-values.ts';
 export {

@@ -6,6 +6,7 @@ export {
   clusterFolders,
   CONTROLLER_ID,
   dataFoldersIn,
+  logDirsOf,
   MEMORY_FOLDER,
   newClusterFolders,
   nodeFoldersIn,

@@ -43,6 +43,7 @@ export async function launch(
       clock: systemClock,
       random: systemRandom,
       isInMemory: plan.isInMemory,
+      isPreloaded: plan.isPreloaded,
       ...(!plan.isInMemory && { bootTimeMs, bootId }),
       openFileLimit,
       ...forBroker,

@@ -55,7 +55,7 @@ export { hasCandidateFolder, refuseCandidateFolder } from './candidate-folder.ts
 export { METADATA_FOLDER, metadataEndOffset, refuseMissingLog } from './log-files.ts';
 export { MetadataLogError } from './metadata-log-error.ts';
 export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './principal.ts';
-export { PRODUCER_ID_BLOCK_SIZE, type ProducerIds } from './producer-ids.ts';
+export { PRODUCER_ID_BLOCK_SIZE, producerIdGap, type ProducerIds } from './producer-ids.ts';
 export { ScramMechanism, type ScramCredential, type ScramCredentials } from './scram-credentials.ts';
 export {
   MAX_TOPIC_NAME_LENGTH,

@@ -400,7 +400,7 @@ describe('a restart', () => {
       }
       await cluster.close();
     }
-    expect(starts).toEqual([0, 1000, 2000, 3000, 4000, 5000]);
+    expect(starts.map((start) => start - starts[0]!)).toEqual([0, 1000, 2000, 3000, 4000, 5000]);
   });
 });
 

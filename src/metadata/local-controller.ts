@@ -10,6 +10,7 @@ import {
 } from '../base/index.ts';
 import { BrokerConfig } from '../config/index.ts';
 import { NotCoordinatorError, Shard } from '../coordinator/index.ts';
+import { diskNameRule } from '../storage/index.ts';
 import {
   bootstrapRecords,
   formattedRecords,
@@ -57,6 +58,8 @@ export interface LocalControllerOptions {
   readonly featureLimits?: ReadonlyMap<string, number> | undefined;
   /** Whether the node's previous run ended with a clean stop. If so, the log must be valid to its end. */
   readonly wasStoppedCleanly: boolean;
+  /** See ControllerOptions. */
+  readonly isPreloaded?: boolean | undefined;
   /** Called if a write to the metadata log fails or the log has lost records, after which the node must stop. */
   readonly onFailed?: (error: Error) => void;
 }
@@ -165,6 +168,8 @@ export class LocalController {
         config: BrokerConfig.from(config).config,
         random,
         ownBrokerId: this.#options.ownBrokerId,
+        diskNameRule: diskNameRule(fs, directory),
+        isPreloaded: this.#options.isPreloaded,
       }),
       // The state machine starts from the current image instead of reading all records again.
       log: {

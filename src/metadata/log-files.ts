@@ -48,7 +48,7 @@ export function refuseMissingLog(fs: FileSystem, metadataFolder: string, dataFol
   throw new MetadataLogError(
     `${folder} has partitions, but their metadata log ${directory} is missing or empty: put it back, or correct ` +
       'metadata.log.dir. If other brokers have copies of it, run `ottla controller rebuild`. To start without these ' +
-      'partitions, use an empty folder',
+      'partitions, use an empty folder (--data-dir)',
   );
 }
 

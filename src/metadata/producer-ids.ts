@@ -1,3 +1,5 @@
+import type { Random } from '../base/index.ts';
+
 /** The allocation of producer ids. */
 export interface ProducerIds {
   /** The first id of the next block, -1 before the first allocation. */
@@ -11,3 +13,9 @@ export const NO_PRODUCER_IDS: ProducerIds = { next: -1, brokerId: -1, brokerEpoc
 
 /** Number of ids in a block (Kafka's ProducerIdsBlock). */
 export const PRODUCER_ID_BLOCK_SIZE = 1000;
+
+/**
+ * The number of ids that a new cluster skips. A producer may outlive an earlier cluster at the same address. If another one got its id,
+ * the broker would acknowledge batches as duplicates and drop them. The gap is below 2^40, and ids are exact up to 2^53.
+ */
+export const producerIdGap = (random: Random): number => random.below(2 ** 30) * PRODUCER_ID_BLOCK_SIZE;

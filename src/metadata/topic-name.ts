@@ -26,7 +26,7 @@ export function isValidTopicName(name: string): boolean {
   return topicNameProblem(name) === undefined;
 }
 
-/** Topics with equal keys would have the same metric names, so Kafka refuses the second one. Undefined for most names. */
+/** Equal for names that differ only in case, or in '.' and '_'. Undefined for a name without these and without capitals. */
 export function collisionKey(name: string): string | undefined {
-  return /[._]/.test(name) ? name.replaceAll('.', '_') : undefined;
+  return /[._A-Z]/.test(name) ? name.replaceAll('.', '_').toLowerCase() : undefined;
 }

@@ -95,10 +95,20 @@ export class Topics {
     return this.#byId.values();
   }
 
-  /** The name of another topic that differs from this name only in '.' and '_'. */
+  /** The name of another topic that differs from this name only in '.' and '_'. Both would have the same metric names. */
   collidingWith(name: string): string | undefined {
-    const key = collisionKey(name);
-    return key === undefined ? undefined : this.#colliding.get(key)?.find((other) => other !== name);
+    return this.#similarTo(name).find((other) => other.replaceAll('.', '_') === name.replaceAll('.', '_'));
+  }
+
+  /** The name of another topic that differs from this name only in case. */
+  inOtherCase(name: string): string | undefined {
+    const lower = name.toLowerCase();
+    if (lower !== name && this.byName(lower) !== undefined) return lower;
+    return this.#similarTo(name).find((other) => other.toLowerCase() === lower);
+  }
+
+  #similarTo(name: string): string[] {
+    return (this.#colliding.get(collisionKey(name) ?? name) ?? []).filter((other) => other !== name);
   }
 
   with(changed: Iterable<Topic>, deleted: Iterable<Topic>): Topics {

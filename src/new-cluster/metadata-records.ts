@@ -4,6 +4,7 @@ import {
   ConfigResourceType,
   MIGRATING,
   NO_LEADER,
+  producerIdGap,
   REGISTERED_FEATURES,
   SERVED_FEATURES,
   type MetadataRecord,
@@ -70,10 +71,8 @@ export function* metadataRecords(
       };
   }
   const [brokerId = 0] = directories.keys();
-  yield {
-    type: 'ProducerIdsRecord',
-    value: { brokerId, brokerEpoch: BROKER_EPOCH, nextProducerId: usedProducerIds + SKIPPED.producerIds },
-  };
+  const nextProducerId = usedProducerIds + SKIPPED.producerIds + producerIdGap(random);
+  yield { type: 'ProducerIdsRecord', value: { brokerId, brokerEpoch: BROKER_EPOCH, nextProducerId } };
 }
 
 export const configRecord = (

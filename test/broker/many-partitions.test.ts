@@ -100,10 +100,11 @@ describe('a single broker whose logs take long to open', () => {
 
   test('keeps the commit of a first transaction whose marker a power loss takes', async () => {
     const fs = stopped.copy();
-    await new TransactionalClient((await start(fs)).wire, 'billing', 'v1').init();
+    const first = new TransactionalClient((await start(fs)).wire, 'billing', 'v1');
+    await first.init();
     await stop();
     const producer = new TransactionalClient((await start(fs)).wire, 'billing', 'v1');
-    Object.assign(producer, { producerId: 0, producerEpoch: 0 });
+    Object.assign(producer, { producerId: first.producerId, producerEpoch: 0 });
     // Without pauses, in which the other logs would be opened.
     const begin = async (): Promise<void> => {
       while ((await producer.add('orders')) !== ErrorCode.NONE);

@@ -7,6 +7,7 @@ import {
   RecordingLogger,
   SeededRandom,
   systemClock,
+  systemRandom,
 } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
@@ -133,8 +134,10 @@ async function withBroker<T>(
   clock = systemClock,
 ): Promise<T> {
   const logger = new RecordingLogger();
+  // With this, the first producer id is 0.
+  const random = { ...systemRandom, below: () => 0 };
   const { broker, port } = await startBrokerIn(
-    { fs, clock, logger, bootTimeMs: () => BOOT_TIME_MS },
+    { fs, clock, random, logger, bootTimeMs: () => BOOT_TIME_MS },
     { ...CONFIGS, ...configs },
   );
   try {

@@ -29,7 +29,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
-import { UNFINISHED_RESTORE } from '../../storage/index.ts';
+import { diskNameProblem, UNFINISHED_RESTORE } from '../../storage/index.ts';
 import { shellWord } from '../shell-word.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
@@ -99,6 +99,9 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   const takeOver = execute === true && readOnly !== true ? await prepareTakeover(store, clock, onWait) : undefined;
   const plan = planRestore(await readStoreContents(remote, options.snapshot), options.keepRecords);
   print([...preview(plan, brokers ?? 1, clock.now()), '']);
+  const nameProblem = diskNameProblem(fs, target.folder, plan.topics);
+  if (nameProblem !== undefined)
+    throw new RestoreError(`${nameProblem}: choose a --data-dir on a disk that respects case`);
   if (execute !== true) return print([`Nothing was changed. Add --execute to write ${target.folder}.`]);
   refuseUsedFolder(target.folder);
   const nodes = nodesOf(target, brokers);

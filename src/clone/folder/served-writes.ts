@@ -4,7 +4,7 @@ import { groupRecordSerializer, type GroupRecord } from '../../groups/index.ts';
 import { ConfigResourceType, METADATA_FOLDER, metadataEndOffset, type MetadataRecord } from '../../metadata/index.ts';
 import type { NewFolders } from '../../new-cluster/index.ts';
 import { GROUPS_TOPIC } from '../../server/index.ts';
-import { CHECKPOINT, parsePartitionDirectoryName, readOffsetCheckpoint } from '../../storage/index.ts';
+import { CHECKPOINT, ownNamesIn, parsePartitionDirectoryName, readOffsetCheckpoint } from '../../storage/index.ts';
 import { storedBatches, storedSegments } from '../../storage/inspection/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { decoded } from '../decoded.ts';
@@ -25,7 +25,7 @@ export function servedWrite(
   const partitionsOf = new Map(topics.map(({ name, partitions }) => [name, partitions]));
   for (const { folder } of brokers) {
     const logStartOf = storedLogStarts(fs, folder);
-    for (const name of fs.info(folder) === undefined ? [] : fs.list(folder)) {
+    for (const name of ownNamesIn(fs, folder)) {
       const { topic, partition = 0 } = parsePartitionDirectoryName(name) ?? {};
       if (topic === undefined || name === METADATA_FOLDER) continue;
       const path = join(folder, name);

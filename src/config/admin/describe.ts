@@ -2,6 +2,7 @@ import { brokerConfigs, brokerSynonyms, definitionOf, type BrokerConfigName } fr
 import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigType, Properties } from '../definitions/definition.ts';
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
+import { withCommas } from '../definitions/text.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
 import { streamsAssignorNames } from '../effective/group-config.ts';
@@ -166,7 +167,8 @@ function synonymsOf(config: BrokerConfig, name: string): DescribedSynonym[] {
   const all: DescribedSynonym[] = [];
   for (const { source, properties } of config.layers) {
     for (const each of names) {
-      const text = properties.get(each);
+      const given = properties.get(each);
+      const text = each === 'log.dirs' && given !== undefined ? withCommas(given) : given;
       if (text !== undefined) all.push({ name: each, value: shown(definitionOf(each), text), source });
     }
   }

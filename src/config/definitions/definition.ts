@@ -76,6 +76,7 @@ interface ListOptions<V extends string> extends Options {
   readonly nonEmpty?: true;
   /** Keeps empty and duplicate items, for lists that Kafka does not validate. */
   readonly verbatim?: true;
+  readonly split?: (text: string) => string[];
   readonly check?: (items: readonly string[]) => string | undefined;
 }
 type Default = boolean | number | bigint | string | readonly string[] | null;
@@ -286,7 +287,7 @@ export function list<const V extends string = string>(
 export function list(options: ListOptions<string> & WithDefault<null>): ConfigSpec<readonly string[] | null>;
 export function list(options: Loose<ListOptions<string>>): ConfigSpec<readonly string[] | null> {
   return spec<readonly string[]>('list', options, (text) => {
-    const items = splitList(text);
+    const items = (options.split ?? splitList)(text);
     const value = options.verbatim === true ? items : [...new Set(items)];
     const invalid = options.values && value.find((item) => !options.values?.includes(item));
     const values = options.values?.join(', ');

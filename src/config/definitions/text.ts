@@ -24,3 +24,15 @@ export function splitList(text: string): string[] {
   const trimmed = text.trim();
   return trimmed === '' ? [] : trimmed.split(',').map((item) => item.trim());
 }
+
+/** Stands for a comma within a path, because Kafka's lists have no escapes. No path has this character. */
+const COMMA_IN_PATH = '\0';
+
+/** The value of `log.dirs` for exactly this folder. */
+export const oneFolder = (path: string): string => path.replaceAll(',', COMMA_IN_PATH);
+
+/** Undoes `oneFolder`. */
+export const withCommas = (text: string): string => text.replaceAll(COMMA_IN_PATH, ',');
+
+/** Like `splitList`, for a value that may come from `oneFolder`. */
+export const splitFolders = (text: string): string[] => splitList(text).map(withCommas);

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { StoreLocation } from '../../object-store/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
+import { splitFolders } from '../definitions/text.ts';
 import { PluginConfigs } from './plugin-configs.ts';
 import { AIVEN, s3Options, segmentOptions, WITHOUT_EFFECT, type SegmentOptions } from './plugin-options.ts';
 
@@ -96,8 +97,8 @@ function unusedMetadataOptions(given: Properties): string[] {
 
 /** Without `dir`, LocalTieredStorage uses a temporary folder. This one outlasts a restart. */
 function besideData(given: Properties): string {
-  const [first = ''] = (given.get('log.dirs') ?? given.get('log.dir') ?? 'data').split(',');
-  return `${resolve(first.trim())}-remote`;
+  const [first = ''] = splitFolders(given.get('log.dirs') ?? given.get('log.dir') ?? 'data');
+  return `${resolve(first)}-remote`;
 }
 
 /** Returns the location, or the problem. An address with a problem may contain a secret, and is not repeated. */

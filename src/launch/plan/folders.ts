@@ -1,8 +1,8 @@
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
 import { diskFileSystem, isFileError, makeDurableDirectory, type FileSystem } from '../../base/index.ts';
-import type { BrokerConfig } from '../../config/index.ts';
+import { oneFolder, splitList, type BrokerConfig } from '../../config/index.ts';
 import { agreedVoters, METADATA_FOLDER } from '../../metadata/index.ts';
-import { identityOf, LogDirectoryError } from '../../storage/index.ts';
+import { identityOf, LogDirectoryError, ownNamesIn } from '../../storage/index.ts';
 
 /** The data folders of a cluster on this machine, all inside one folder. */
 export interface ClusterFolders {
@@ -24,7 +24,6 @@ const CONTROLLER = 'controller';
 const brokerFolder = (number: number): string => `broker${number}`;
 const BROKER_FOLDER = /^broker\d+$/;
 const META_PROPERTIES = 'meta.properties';
-const LOCK = '.lock';
 
 /**
  * Finds or creates the folders of a cluster in `folder`. If it contains the data of a single node, they become those of the first
@@ -84,6 +83,20 @@ export function isAccessible(path: string): boolean {
     if (!isFileError(error)) throw error;
     return false;
   }
+}
+
+/**
+ * The value of `log.dirs` for `--data-dir`. That is one folder, also with a comma in its path. It is a list only if its parts are
+ * absolute paths, or are data folders already.
+ */
+export function logDirsOf(dataDir: string): string {
+  const parts = splitList(dataDir);
+  const isFormatted = (path: string): boolean => isAccessible(join(path, META_PROPERTIES));
+  if (parts.length < 2 || isFormatted(dataDir)) return oneFolder(dataDir);
+  // A list may have lost a disk, so one data folder is enough, unless the comma is in the name of an existing folder.
+  const isInName = isAccessible(dataDir.replace(/(,[^/\\]*).*/, '$1'));
+  const isList = parts.every(isFormatted) || (!isInName && (parts.some(isFormatted) || parts.every(isAbsolute)));
+  return isList ? dataDir : oneFolder(dataDir);
 }
 
 /** The number of brokers whose folders are in this folder; 0 if it cannot be read. */
@@ -171,8 +184,8 @@ function adoptSingleNode(fs: FileSystem, folder: string): void {
       fs.rename(metadata, join(controller, METADATA_FOLDER));
       fs.syncDirectory(controller);
     }
-    const stay = new Set([CONTROLLER, brokerFolder(1), LOCK, META_PROPERTIES]);
-    for (const name of fs.list(folder)) if (!stay.has(name)) fs.rename(join(folder, name), join(first, name));
+    for (const name of ownNamesIn(fs, folder))
+      if (name !== META_PROPERTIES) fs.rename(join(folder, name), join(first, name));
     fs.syncDirectory(first);
     fs.rename(join(folder, META_PROPERTIES), join(first, META_PROPERTIES));
     fs.syncDirectory(first);

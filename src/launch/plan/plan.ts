@@ -6,7 +6,7 @@ import {
   type NodeSettings,
   type RegistryListener,
 } from '../../broker/index.ts';
-import { endpointText, type Properties } from '../../config/index.ts';
+import { endpointText, oneFolder, type Properties } from '../../config/index.ts';
 import { CONTROLLER_ID, type ClusterFolders } from './folders.ts';
 
 export interface PlannedNodes {
@@ -100,7 +100,7 @@ function nodeConfigs(
     .set('controller.listener.names', controller.name)
     .set('process.roles', role)
     .set('node.id', String(nodeId))
-    .set('log.dirs', folder);
+    .set('log.dirs', oneFolder(folder));
 }
 
 const read = (configs: Properties): NodeSettings => readNodeSettings(configs, { wildcardHost: 'localhost' });

@@ -119,6 +119,11 @@ function ignoreInGit(folder: string): void {
 }
 
 async function create(folder: string, host: string | undefined): Promise<void> {
+  const existing = FILES.find((name) => diskFileSystem.info(`${folder}/${name}`) !== undefined);
+  if (existing !== undefined) {
+    const message = `--secure would overwrite ${folder}/${existing}: name another folder, or remove the file`;
+    throw new UnusableConfigError([{ name: '--secure', message }]);
+  }
   const { newSecurity } = await import('../../authentication/index.ts');
   const password = systemRandom.bytes(18).toString('base64url');
   const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);

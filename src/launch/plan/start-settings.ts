@@ -25,7 +25,7 @@ import {
   type SettingsOfAnyNode,
 } from '../../broker/index.ts';
 import { adviceOn } from '../process/print-error.ts';
-import { isAccessible, MEMORY_FOLDER } from './folders.ts';
+import { isAccessible, logDirsOf, MEMORY_FOLDER } from './folders.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
 import {
@@ -69,7 +69,7 @@ export function readStartSettings(
   chooseListeners(given, options);
   if (options.memory === true) given.set('log.dirs', MEMORY_FOLDER);
   else if (options.dataDir !== undefined || !(given.has('log.dirs') || given.has('log.dir')))
-    given.set('log.dirs', options.dataDir ?? DEFAULT_DATA_DIR);
+    given.set('log.dirs', logDirsOf(options.dataDir ?? DEFAULT_DATA_DIR));
   const completed = new Map(withVoterRoles(given));
   completed.delete(ZOOKEEPER);
   const wildcardHost = advertisesMachine || options.properties !== undefined ? machine : 'localhost';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { FileError } from '../../base/index.ts';
-import { adviceOn } from './print-error.ts';
+import { adviceOn, failureLines } from './print-error.ts';
 
 test.each<[string, Error]>([
   ['the file system', new FileError('EACCES', 'open', 'data')],
@@ -11,4 +11,9 @@ test.each<[string, Error]>([
   ],
 ])('there is advice on an error of %s', (_what, error) => {
   expect(adviceOn(error)).toMatch(/^permission denied; grant/);
+});
+
+test('a broker on a full disk says which folders may go', () => {
+  const error = new Error('no data', { cause: new FileError('ENOSPC', 'write', 'data/.lock') });
+  expect(failureLines(error)).toMatch(/the disk is full.*\nottla: to make room .*-delete/);
 });

@@ -32,11 +32,23 @@ export function errorLines(error: Error, before = ''): string {
 
 export const printError = (error: Error, before = ''): void => void process.stderr.write(errorLines(error, before));
 
+/** A broker cannot start on a full disk, so it cannot delete anything itself. */
+const MAKING_ROOM =
+  'to make room in the data folder, remove the folders that end in -delete, or the folders TOPIC-0, TOPIC-1, ... of a topic ' +
+  'that you can lose; then start, and delete that topic. Keep all other files, and the folders that begin with _';
+
+const isDiskFull = (error: unknown): boolean =>
+  isFileError(error) ? ['ENOSPC', 'EDQUOT'].includes(error.code) : isError(error) && isDiskFull(error.cause);
+
+/** Like `errorLines`, for an error that ends a node or its start. */
+export const failureLines = (error: Error, before = ''): string =>
+  errorLines(error, before) + (isDiskFull(error) ? `ottla: ${MAKING_ROOM}\n` : '');
+
 /** Exit codes that scripts can rely on. */
 const EXIT = { failed: 1, misused: 2 } as const;
 
 export function exitWith(error: Error): never {
-  printError(error);
+  process.stderr.write(failureLines(error));
   process.exit(isError(error, 'UnusableConfigError') ? EXIT.misused : EXIT.failed);
 }
 

@@ -1,7 +1,7 @@
 import { constants } from 'node:os';
 import { SpareFiles, systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import { printError } from './print-error.ts';
+import { failureLines, printError } from './print-error.ts';
 import { isUnderNohup, onPackageManagerEnded } from './launcher.ts';
 import type { UserCommand } from './user-command.ts';
 
@@ -144,7 +144,8 @@ export class Stopping {
   async #fail(broker: Stoppable, error: Error): Promise<void> {
     this.#hasFailed = true;
     // Printed first, because other brokers may need minutes to take over.
-    printError(error, this.isRequested ? 'the broker did not stop cleanly: ' : 'the broker cannot go on: ');
+    const before = this.isRequested ? 'the broker did not stop cleanly: ' : 'the broker cannot go on: ';
+    process.stderr.write(failureLines(error, before));
     await this.#close(broker).catch(() => {});
     process.exit(EXIT_FAILED);
   }

@@ -1,6 +1,7 @@
 import { asError, within } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import { NotCoordinatorError, Shard } from '../../coordinator/index.ts';
+import { diskNameRule } from '../../storage/index.ts';
 import type { ControllerRequests } from '../cluster.ts';
 import {
   controllerMachine,
@@ -118,12 +119,20 @@ export class Leadership implements ControllerRequests {
   }
 
   async #activate(silentMs: ReadonlyMap<number, number>): Promise<void> {
-    const { properties, random, clock, logger, nodeId, whileLeading, onFailed } = this.#options;
+    const { fs, folder, properties, random, clock, logger, nodeId, whileLeading, onFailed } = this.#options;
     const { metadata } = this.#copy;
     const { image } = metadata.publisher;
     const { config } = BrokerConfig.from(properties);
     const shard = await Shard.load({
-      machine: controllerMachine({ image, leaderEpoch: this.epoch, config, random, ownBrokerId: undefined, silentMs }),
+      machine: controllerMachine({
+        image,
+        leaderEpoch: this.epoch,
+        config,
+        random,
+        ownBrokerId: undefined,
+        silentMs,
+        diskNameRule: diskNameRule(fs, folder),
+      }),
       log: {
         endOffset: () => this.endOffset,
         committedOffset: () => metadata.log.committedOffset,

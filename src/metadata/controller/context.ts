@@ -6,6 +6,7 @@ import {
   type DescribedConfig,
   type TopicConfig,
 } from '../../config/index.ts';
+import type { DiskNameRule } from '../../storage/index.ts';
 import { ConfigResourceType } from '../configs.ts';
 import { ELIGIBLE_LEADER_REPLICAS_VERSION, METADATA_VERSION } from '../features.ts';
 import type { MetadataImage } from '../image.ts';
@@ -65,6 +66,9 @@ export class ControllerContext {
   readonly mutationQuotas: MutationQuotas;
   /** The time by the monotonic clock. */
   readonly elapsedMs: number;
+  readonly diskNameRule: DiskNameRule | undefined;
+  /** Whether another cluster may have continued from the same next producer id. */
+  readonly hasCopiedProducerIds: boolean;
   readonly #events: string[] = [];
 
   constructor(
@@ -75,6 +79,8 @@ export class ControllerContext {
       readonly sessions: BrokerSessions;
       readonly mutationQuotas: MutationQuotas;
       readonly elapsedMs: number;
+      readonly diskNameRule: DiskNameRule | undefined;
+      readonly hasCopiedProducerIds: boolean;
     },
   ) {
     this.image = image;
@@ -83,6 +89,8 @@ export class ControllerContext {
     this.sessions = services.sessions;
     this.mutationQuotas = services.mutationQuotas;
     this.elapsedMs = services.elapsedMs;
+    this.diskNameRule = services.diskNameRule;
+    this.hasCopiedProducerIds = services.hasCopiedProducerIds;
   }
 
   /** Lines for the operator's log. */

@@ -4,7 +4,7 @@ import type { CreateTopicsRequest } from '../../wire/messages/index.ts';
 import { ConfigResourceType } from '../configs.ts';
 import { partitionRecord } from '../snapshot-records.ts';
 import type { MetadataRecord } from '../record.ts';
-import { METADATA_TOPIC, topicNameProblem } from '../topic-name.ts';
+import { isValidTopicName, METADATA_TOPIC, topicNameProblem } from '../topic-name.ts';
 import type { Answer } from './apis.ts';
 import { configRefusal } from './config-rules.ts';
 import { MAX_RECORDS_PER_REQUEST, type ControllerContext, type Decision, type PartialDecision } from './context.ts';
@@ -77,6 +77,7 @@ export function createNextTopics(context: ControllerContext, begun: TopicsBeingC
   const records: MetadataRecord[] = [];
   const created = [...begun.created];
   const failed = [...begun.failed];
+  const spellings = new Map<string, string>();
   let done = 0;
   for (
     let partitions = 0;
@@ -84,10 +85,11 @@ export function createNextTopics(context: ControllerContext, begun: TopicsBeingC
     done++
   ) {
     const topic = begun.left[done] as RequestedTopic;
-    const outcome = createTopic(context, topic, quota);
+    const outcome = diskRefusal(context, topic.name, spellings) ?? createTopic(context, topic, quota);
     if ('errorCode' in outcome) failed.push(failure(topic.name, outcome));
     else {
       created.push(outcome.result);
+      spellings.set(topic.name.toLowerCase(), topic.name);
       if (!validateOnly) records.push(...outcome.records);
     }
     partitions += 'errorCode' in outcome ? 1 : outcome.partitions;
@@ -174,6 +176,17 @@ function nameRefusal({ image }: ControllerContext, name: string): Refusal | unde
   const other = image.topics.collidingWith(name);
   if (other === undefined) return undefined;
   return refused(ErrorCode.INVALID_TOPIC_EXCEPTION, `Topic '${name}' collides with existing topic: ${other}`);
+}
+
+/** @param spellings the new topics that the image lacks so far, by their names in lower case */
+function diskRefusal(
+  { image, diskNameRule }: ControllerContext,
+  name: string,
+  spellings: ReadonlyMap<string, string>,
+): Refusal | undefined {
+  if (!isValidTopicName(name) || image.topics.byName(name) !== undefined) return undefined;
+  const problem = diskNameRule?.(name, spellings.get(name.toLowerCase()) ?? image.topics.inOtherCase(name));
+  return problem === undefined ? undefined : refused(ErrorCode.INVALID_TOPIC_EXCEPTION, `${problem}.`);
 }
 
 function newTopicId({ image, random }: ControllerContext): string {

@@ -1,6 +1,7 @@
 import type { Random } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { Machine } from '../../coordinator/index.ts';
+import type { DiskNameRule } from '../../storage/index.ts';
 import type { MetadataImage } from '../image.ts';
 import type { MetadataRecord } from '../record.ts';
 import { createAcls, deleteAcls } from './acls.ts';
@@ -46,6 +47,10 @@ export interface ControllerOptions {
   readonly ownBrokerId: number | undefined;
   /** See BrokerSessionsOptions. */
   readonly silentMs?: ReadonlyMap<number, number>;
+  /** For the controller's disk, which on one machine is that of the brokers too. */
+  readonly diskNameRule?: DiskNameRule;
+  /** Whether the node began with a copy of a data folder (`--from`). */
+  readonly isPreloaded?: boolean | undefined;
 }
 
 /** The state that the active controller keeps only in memory. */
@@ -89,6 +94,8 @@ export function controllerMachine({
   random,
   ownBrokerId,
   silentMs,
+  diskNameRule,
+  isPreloaded = false,
 }: ControllerOptions): ControllerMachine {
   let configs = new EffectiveConfigs(config, image);
   return {
@@ -106,7 +113,16 @@ export function controllerMachine({
       if (request?.api === 'writeNextPart') return writeNextPart(requestId, request.request);
       const now = state.image as MetadataImage;
       if (!configs.isOf(now)) configs = new EffectiveConfigs(config, now);
-      const context = new ControllerContext(now, { configs, random, sessions, mutationQuotas, elapsedMs });
+      const hasCopiedProducerIds = isPreloaded && now.producerIds.next === image.producerIds.next;
+      const context = new ControllerContext(now, {
+        configs,
+        random,
+        sessions,
+        mutationQuotas,
+        elapsedMs,
+        diskNameRule,
+        hasCopiedProducerIds,
+      });
       const decision = request === undefined ? periodicTasks.run(context) : decide(context, request);
       const outcome = writeNextPart(requestId, { decision, written: 0 });
       return { ...outcome, events: context.events, wakeAt: periodicTasks.nextMs(elapsedMs) };

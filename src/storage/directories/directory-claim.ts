@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import {
   isFileError,
   makeDurableDirectory,
@@ -27,6 +28,7 @@ export function claimDirectory(
   let lock: DirectoryLock | undefined;
   try {
     if (fs.info(path) === undefined) makeDurableDirectory(fs, path);
+    else refuseForeignLock(fs, path);
     lock = fs.lock(path);
     if (lock.warning !== undefined) logger.warn(lock.warning);
     return { meta: checkMetaProperties(fs, random, path, expected), release: lock.release.bind(lock) };
@@ -34,6 +36,14 @@ export function claimDirectory(
     lock?.release();
     throw asLogDirectoryError(path, error);
   }
+}
+
+/** A broker overwrites `.lock` with its process id. Apache Kafka leaves the file empty, and a power loss can leave zeros. */
+function refuseForeignLock(fs: FileSystem, directory: string): void {
+  const path = join(directory, '.lock');
+  if (fs.info(join(directory, 'meta.properties')) !== undefined || !fs.info(path)?.size) return;
+  if (/^(\d+ \d*( locked)?\n|\0*)$/.test(fs.readFile(path).toString('latin1'))) return;
+  throw new LogDirectoryError(directory, `${path} belongs to another program: choose another folder with --data-dir`);
 }
 
 /** Converts file system errors to a LogDirectoryError; returns other errors unchanged. */

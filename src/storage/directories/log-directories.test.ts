@@ -240,7 +240,7 @@ test('an incomplete start after a crash does not count as a clean shutdown', asy
   // The process is killed here, which releases its lock.
   const killed = new Disks();
   killed.fs.makeDirectory('/a/orders-0');
-  copy(disks.fs, '/a/orders-0', '/a/orders-0');
+  killed.fs.replaceFile('/a/orders-0/00000000000000000000.log', '');
   for (const name of disks.fs.list('/a').filter((each) => disks.fs.info(`/a/${each}`)?.isDirectory !== true))
     killed.fs.replaceFile(`/a/${name}`, disks.fs.readFile(`/a/${name}`));
   killed.open({ paths: ['/a'] }).close();

@@ -23,6 +23,7 @@ import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
 import { DirectoryRetention } from './directory-retention.ts';
+import { FolderNames } from './folder-names.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
 import { SavedRecords } from './saved-records.ts';
@@ -84,6 +85,7 @@ export class LogDirectory {
   readonly #clock: Clock;
   readonly #random: Random;
   readonly #claim: DirectoryClaim;
+  readonly #names: FolderNames;
   readonly #opener: LogOpener;
   readonly #parent: ParentFolder;
   readonly #logs = new Map<string, PartitionLog>();
@@ -153,6 +155,7 @@ export class LogDirectory {
       folders,
     );
     this.found = this.unopened.all();
+    this.#names = new FolderNames(fs, path, this.found);
     this.isEmpty = this.found.length === 0;
     this.wasCleanShutdown = shutdown !== undefined || this.isEmpty;
     this.previousBrokerEpoch = shutdown?.brokerEpoch;
@@ -265,6 +268,9 @@ export class LogDirectory {
     const open = this.#logs.get(name);
     if (open !== undefined) return open;
     const found = this.unopened.get(options.topic, options.partition);
+    const hasLog = (other: string): boolean => this.#logs.has(other) || this.unopened.has(other);
+    const taken = found === undefined ? this.#trying(() => this.#names.reserve(name, hasLog)) : undefined;
+    if (taken !== undefined) throw taken;
     const log = this.#trying(() => this.#opener.openChecked(options, { cleanShutdown: this.wasCleanShutdown, found }));
     this.#listedSegments.delete(name);
     this.#logs.set(name, log);

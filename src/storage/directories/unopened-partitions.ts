@@ -10,6 +10,7 @@ import {
 import { readTopicId, topicIdPath, topicIdText } from '../segments/partition-metadata.ts';
 import type { DeletedFolders } from './deleted-folders.ts';
 import { OpeningProgress, type OpeningProgressOptions } from './opening-progress.ts';
+import { hasLogFiles } from './own-files.ts';
 
 export const METADATA_PARTITION = `${CLUSTER_METADATA_TOPIC}-0`;
 
@@ -56,6 +57,7 @@ export class UnopenedPartitions {
     const directory = fileIn(path, folder);
     if (fs.info(directory)?.isDirectory !== true) return;
     const found = extended(partition, { topicId: readTopicId(fs, directory) });
+    if (future === undefined && found.topicId === undefined && !hasLogFiles(fs, directory)) return;
     const name = partitionDirectoryName(found.topic, found.partition);
     if (future === undefined) this.#partitions.set(name, found);
     else this.#futures.set(name, { ...found, folder });

@@ -6,6 +6,7 @@ import { controllerStoreConfigs, mergeProperties, REMOTE_STORAGE, type Propertie
 import {
   checkPreloadedFolder,
   CONFIGS_OF_ONE_NODE,
+  logDirsOf,
   MAX_BROKERS,
   MAX_CONTROLLERS,
   MEMORY_FOLDER,
@@ -62,7 +63,7 @@ export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions>
     'use the option dataDir',
   );
   return settingsOf(options, (given) => {
-    const configs = mergeProperties(testDefaults(options), given).set('log.dirs', dataDir);
+    const configs = mergeProperties(testDefaults(options), given).set('log.dirs', logDirsOf(dataDir));
     return singleNode(readNodeSettings(configs, { wildcardHost: 'localhost' }));
   });
 }

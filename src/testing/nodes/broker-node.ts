@@ -232,6 +232,7 @@ export class BrokerNode {
       clock: process.clock,
       random: systemRandom,
       logger: kit.logger,
+      isPreloaded: kit.isPreloaded,
       ...(kit.logLevel && { logLevel: kit.logLevel }),
       ...(network && { connect: network.connectFrom(process) }),
     };

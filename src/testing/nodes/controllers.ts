@@ -26,12 +26,12 @@ export class Controllers {
   #previousSize = 0;
 
   constructor(only: NodeSettings, options: Omit<ControllerNodeOptions, 'open'>) {
-    const { candidates, newClusterId } = (this.#kit = options.kit);
+    const { candidates, newClusterId, isPreloaded } = (this.#kit = options.kit);
     if (candidates === undefined) {
       this.nodes = [
         new ControllerNode(only, {
           ...options,
-          open: (environment) => startController(only.config, [], environment, { newClusterId }),
+          open: (environment) => startController(only.config, [], { ...environment, isPreloaded }, { newClusterId }),
         }),
       ];
       return;

@@ -9,10 +9,7 @@ import {
 } from '../../base/index.ts';
 import type { NodeSettings } from '../../broker/index.ts';
 import type { Plan } from '../../launch/index.ts';
-
-/** Names of partition folders (`orders-0`, also while they are moved or deleted), checkpoints and markers. Excludes the lock. */
-const BELONGS_TO_NODE =
-  /-\d+(\.[\w-]+)?$|\.[\da-f]{32}-\w+$|^[a-z-]+-checkpoint$|^bootstrap\.checkpoint$|^meta\.properties$|^\.kafka_/;
+import { ownNamesIn } from '../../storage/index.ts';
 
 export interface SavedDisk {
   /** Never modified: nodes get copies. */
@@ -69,17 +66,17 @@ export class NodeDisk {
     }
     const { files } = this;
     for (const [index, path] of this.#folders.entries()) {
-      for (const name of ownNamesIn({ files, path })) files.removeTree(`${path}/${name}`);
+      for (const name of savedNamesIn({ files, path })) files.removeTree(`${path}/${name}`);
       copyLogDirectory({ files: saved.files, path: saved.folders[index] ?? path }, { files, path });
     }
   }
 }
 
-function ownNamesIn({ files, path }: Place): readonly string[] {
-  return files.info(path) === undefined ? [] : files.list(path).filter((name) => BELONGS_TO_NODE.test(name));
-}
+/** With `remote-storage-origin`, a fork would count as a copied cluster, which must not write to its remote storage. */
+const savedNamesIn = ({ files, path }: Place): string[] =>
+  ownNamesIn(files, path).filter((name) => name !== 'remote-storage-origin');
 
 function copyLogDirectory(from: Place, to: Place): void {
   to.files.makeDirectory(to.path);
-  for (const name of ownNamesIn(from)) copyTree(inside(from, name), inside(to, name));
+  for (const name of savedNamesIn(from)) copyTree(inside(from, name), inside(to, name));
 }

@@ -1,4 +1,5 @@
 import { boolean, className, double, int, list, long, string } from '../definition.ts';
+import { splitFolders } from '../text.ts';
 
 /** Logs on disk: directories, segments, retention, flushing, compaction, and the defaults of topic configs. */
 export const logConfigs = {
@@ -10,6 +11,7 @@ export const logConfigs = {
   }),
   'log.dirs': list({
     default: null,
+    split: splitFolders,
     nonEmpty: true,
     supported: true,
     doc: 'The log directories; log.dir applies if this is not set.',
