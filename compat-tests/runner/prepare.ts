@@ -33,6 +33,8 @@ const LANES: readonly Steps[] = [
     'the serializers of confluent-kafka': toolchain.confluentRegistryPython,
     '@confluentinc/schemaregistry': toolchain.confluentSchemaRegistry,
     '@platformatic/kafka': toolchain.platformaticKafka,
+    'Node for Windows': toolchain.windowsNode,
+    'Node for ARM64': toolchain.arm64Node,
   },
 ];
 

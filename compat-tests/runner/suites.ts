@@ -14,6 +14,7 @@ const LONGEST = [
 /** The options of the long forms. */
 const LONG: Readonly<Record<string, readonly string[]>> = {
   'apache-tests': ['admin', 'requests', 'groups', 'rights'],
+  arm64: ['--long'],
   behaviours: ['--long'],
   clone: ['--long'],
   cluster: ['--all'],
@@ -34,6 +35,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   streams: ['--long'],
   tiered: ['--long'],
   turbulence: ['--long'],
+  windows: ['--long'],
 };
 
 /** These run only with `--all`, `--long`, or by name. */
