@@ -17,6 +17,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { MARK_EXTERNAL } from './bundles.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const tsc = `${root}node_modules/typescript-native/bin/tsc`;
@@ -46,6 +47,7 @@ const exported = Object.keys(createRequire(import.meta.url)(`${fresh}/testing/in
 writeFileSync(
   `${fresh}/testing/index.js`,
   `import { createRequire } from 'node:module';
+if (!import.meta.url?.includes('/testing/index.js')) throw new Error(${MARK_EXTERNAL});
 export const { ${exported.join(', ')} } = createRequire(import.meta.url)('./index.cjs');
 `,
 );

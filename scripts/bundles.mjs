@@ -15,6 +15,17 @@ const externalBut = (...bundled) => packages.filter((name) => ![...ES_MODULES, .
 
 const PROLOGUE = '"use strict";const __url = require("node:url").pathToFileURL(__filename).href;';
 
+/** For a user whose bundler has moved the test kit away from its other files, as a string of JavaScript. */
+export const MARK_EXTERNAL = JSON.stringify(
+  'ottla/testing loads files of its package, so mark it as external in your bundler (esbuild: --external:ottla)',
+);
+
+/** In a user's CommonJS bundle, a broker works without the schema registry, the console and some codecs. */
+const TESTING_PROLOGUE = `"use strict";
+if (typeof __filename !== "string") throw new Error(${MARK_EXTERNAL});
+if (!/testing.index\\.cjs$/.test(__filename)) process.emitWarning(${MARK_EXTERNAL});
+${PROLOGUE}`;
+
 const shared = {
   absWorkingDir: root,
   bundle: true,
@@ -129,7 +140,7 @@ async function bundles() {
   const testingEntry = await build({
     ...shared,
     // A plain `require`, which the bundlers of users can follow.
-    banner: { js: `${PROLOGUE}\nconst requireBroker = () => require("./broker.cjs");` },
+    banner: { js: `${TESTING_PROLOGUE}\nconst requireBroker = () => require("./broker.cjs");` },
     define: { ...shared.define, BROKER_BYTES: String(Buffer.byteLength(broker)) },
     entryPoints: ['src/testing/entry.ts'],
   });

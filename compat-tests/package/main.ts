@@ -1,4 +1,5 @@
 /** Installs the packed package into sample projects and runs their tests, with several Node versions. */
+import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import {
   existsSync,
@@ -14,6 +15,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
+import { build } from 'esbuild';
 import { Broker, PORT, repository } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
 import { downloadVariables } from '../extra-certificates.ts';
@@ -86,6 +88,25 @@ function checkLinks(): void {
   if (dead.length > 0) throw new Error(dead.map(({ page, target }) => `${target} in ${page}`).join(', '));
 }
 
+/** Bundles a test with each kind of import into each format. */
+async function checkBundles(): Promise<void> {
+  for (const load of [
+    "import { startBroker } from 'ottla/testing'",
+    "const { startBroker } = require('ottla/testing')",
+  ])
+    for (const format of ['cjs', 'esm'] as const) {
+      const outfile = join(projects, format === 'cjs' ? 'bundle.cjs' : 'bundle.mjs');
+      const stdin = { contents: `${load}; startBroker().then((broker) => broker.stop());`, resolveDir: projects };
+      const runBundle = async (external: string[]): Promise<string> => {
+        await build({ stdin, outfile, format, external, bundle: true, platform: 'node', logLevel: 'error' });
+        return (await run(process.execPath, [outfile])).stderr;
+      };
+      assert.match(await runBundle([]).catch(String), /(Error|Warning): .*--external:ottla/);
+      // esbuild cannot turn the `require` of any external package into an import.
+      if (format === 'cjs' || load.startsWith('import')) assert.equal(await runBundle(['ottla']), '');
+    }
+}
+
 /** A start replaces a code cache that V8 rejects, about a second later. */
 async function checkCodeCache(node: string): Promise<void> {
   const folder = join(projects, 'node_modules/ottla/dist/cli');
@@ -137,6 +158,7 @@ function nodesFor<T>({ short, isForNewestNode }: Sample, nodes: readonly T[]): r
 try {
   await install();
   await tally.check('the package contains the licences of all bundled packages', checkLicences);
+  await tally.check('in an esbuild bundle, the test kit says what to mark as external, and then works', checkBundles);
   await tally.check('the manual in the package has no dead links', checkLinks);
   const nodes = await Promise.all(NODE_VERSIONS.map(async (version) => ({ version, node: await nodeBinary(version) })));
   for (const { version, node } of options.long ? nodes : nodes.slice(-1))
