@@ -200,6 +200,8 @@ export function differencesPage(): string {
     'And Node cannot limit the receive buffer of a socket, so megabytes of a throttled producer wait there: at a quota of 100 kB/s, longer than',
     "librdkafka's timeout. Set `enable.idempotence=true`.",
     '',
+    'The producer ids of a new cluster begin at a random number instead of 0, so that a producer of an earlier cluster shares its id with no other.',
+    '',
     'A Fetch does not wait for `fetch.min.bytes` if a partition has more records than it may return, or after DeleteRecords has passed its offset.',
     'Apache Kafka does not wait if the offset is in an older segment.',
     '',

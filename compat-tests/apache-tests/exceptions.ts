@@ -27,6 +27,10 @@ export const leftOut: readonly { readonly why: string; readonly tests: readonly 
     tests: ['PlaintextAdminIntegrationTest#testDescribeAndAlterConfigs'],
   },
   {
+    why: 'they expect that the first producer id is 0',
+    tests: ['PlaintextAdminIntegrationTest#test(List|Describe)Transactions'],
+  },
+  {
     why: 'they read metrics or write metadata inside the JVM of the test',
     tests: [
       'ConfigCommandIntegrationTest#testUpdateBrokerConfigNotAffectedByInvalidConfig',
