@@ -14,8 +14,12 @@ export const NO_PRODUCER_IDS: ProducerIds = { next: -1, brokerId: -1, brokerEpoc
 /** Number of ids in a block (Kafka's ProducerIdsBlock). */
 export const PRODUCER_ID_BLOCK_SIZE = 1000;
 
+const MAX_GAP_BLOCKS = 2 ** 30;
+/** Above each `producerIdGap`. It is below 2^40, and ids are exact up to 2^53. */
+export const MAX_PRODUCER_ID_GAP = MAX_GAP_BLOCKS * PRODUCER_ID_BLOCK_SIZE;
+
 /**
  * The number of ids that a new cluster skips. A producer may outlive an earlier cluster at the same address. If another one got its id,
- * the broker would acknowledge batches as duplicates and drop them. The gap is below 2^40, and ids are exact up to 2^53.
+ * the broker would acknowledge batches as duplicates and drop them.
  */
-export const producerIdGap = (random: Random): number => random.below(2 ** 30) * PRODUCER_ID_BLOCK_SIZE;
+export const producerIdGap = (random: Random): number => random.below(MAX_GAP_BLOCKS) * PRODUCER_ID_BLOCK_SIZE;

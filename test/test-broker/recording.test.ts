@@ -61,25 +61,29 @@ test('requests and answers are recorded, printed, saved and replayed', async () 
   }
 });
 
-test('a replay ignores the time of transaction markers', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'ottla-recording-'));
-  const file = join(folder, 'requests.jsonl');
-  try {
-    const started = await broker({ topics: ['orders'] });
-    const producer = new TransactionalClient(await client(started), 'shop');
-    await producer.init();
-    await producer.send('orders', ['coffee']);
-    await producer.end(true);
-    await fetchFrom(await client(started), 'orders', 0);
-    started.saveRequests(file);
-    const other = await broker({ topics: ['orders'] });
-    await other.clock.advance(1);
-    const differences = await replay(file, other.bootstrapServers);
-    expect(differences.filter(({ api }) => api === 'Fetch')).toEqual([]);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
+test.each(['v1', 'v2'] as const)(
+  'a replay of a transaction (%s) ignores its producer id and the time of its marker',
+  async (protocol) => {
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-recording-'));
+    const file = join(folder, 'requests.jsonl');
+    try {
+      const started = await broker({ topics: ['orders'] });
+      const producer = new TransactionalClient(await client(started), 'shop', protocol);
+      await producer.init();
+      if (protocol === 'v1') await producer.add('orders');
+      await producer.send('orders', ['coffee']);
+      await producer.end(true);
+      await fetchFrom(await client(started), 'orders', 0);
+      started.saveRequests(file);
+      const other = await broker({ topics: ['orders'] });
+      await other.clock.advance(1);
+      const differences = await replay(file, other.bootstrapServers);
+      expect(differences.filter(({ api }) => api === 'Fetch')).toEqual([]);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  },
+);
 
 test('a rebalance of two members is replayed without differences', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-recording-'));

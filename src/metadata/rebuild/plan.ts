@@ -3,7 +3,7 @@ import { identityOf } from '../../storage/index.ts';
 import { hasCandidateFolder } from '../candidate-folder.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
-import { PRODUCER_ID_BLOCK_SIZE } from '../producer-ids.ts';
+import { MAX_PRODUCER_ID_GAP, PRODUCER_ID_BLOCK_SIZE } from '../producer-ids.ts';
 import type { SnapshotId } from '../snapshot.ts';
 import { contains, readCopy, type DataFolder, type MetadataCopy } from './copy.ts';
 
@@ -68,7 +68,8 @@ export function planRebuild(options: RebuildOptions): RebuildPlan {
       endOffset: highest(({ endOffset }) => endOffset) + SKIPPED.offsets,
       epoch: highest(({ epoch }) => epoch) + SKIPPED.epochs,
     },
-    nextProducerId: highest(({ image }) => image.producerIds.next) + SKIPPED.producerIds,
+    // If no copy knows a block, the lost log may have had the first one.
+    nextProducerId: (highest(({ image }) => image.producerIds.next) || MAX_PRODUCER_ID_GAP) + SKIPPED.producerIds,
     skippedEpochs: SKIPPED.epochs,
   };
 }

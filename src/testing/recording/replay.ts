@@ -2,13 +2,13 @@
 import { systemClock } from '../../base/index.ts';
 import { connectTcp, type Address, type Link } from '../../network/index.ts';
 import { encodeRequestFrame } from '../../wire/index.ts';
-import { batchesOf } from '../../wire/records/index.ts';
+import { batchesOf, scanBatches } from '../../wire/records/index.ts';
 import { Exchange } from '../traffic/exchange.ts';
 import { answerBody, plain, type RecordedFrames } from './recorder.ts';
 import type { ReplayDifference } from '../api/index.ts';
 
 /** Values that each broker generates. Later requests contain them, so they are replaced by those of the other broker. */
-const GENERATED = new Set(['memberId', 'leader', 'topicId', 'producerId', 'sessionId']);
+const GENERATED = new Set(['memberId', 'leader', 'topicId', 'producerId', 'v3AndBelowProducerId', 'sessionId']);
 /** Values that differ between brokers or over time. They are not compared. */
 const IGNORED = new Set([
   ...GENERATED,
@@ -17,7 +17,12 @@ const IGNORED = new Set([
   ...['errorMessage', 'logDir', 'usableBytes', 'totalBytes', 'leaderId', 'leaderEpoch', 'replicaNodes', 'isrNodes'],
 ]);
 
+/** By `keyOf`. */
 type Values = Map<unknown, unknown>;
+
+/** A producer and a fetch session can have the same number. */
+const keyOf = (name: string, value: unknown): unknown =>
+  /producerId$/i.test(name) ? `producer ${String(value)}` : value;
 
 /** The precision of recorded times, ms. */
 const CLOCK_STEP_MS = 1;
@@ -65,7 +70,7 @@ export async function replay(frames: readonly RecordedFrames[], to: Address): Pr
         const expected = answerBody(api.apiKey, version, answer);
         const actual = received && answerBody(api.apiKey, version, received);
         learn(expected, actual, translated);
-        for (const each of differences(expected, actual, ''))
+        for (const each of differences(translate(expected, translated), actual, ''))
           found.push({ request: i + 1, api: api.name, version, ...each });
       });
       sent.push({ connection, answeredMs: atMs + tookMs, done });
@@ -136,7 +141,17 @@ function translate(value: unknown, values: Values, name = ''): unknown {
   if (Array.isArray(value)) return value.map((item) => translate(item, values, name));
   if (isStruct(value))
     return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, translate(each, values, key)]));
-  return GENERATED.has(name) && values.has(value) ? values.get(value) : value;
+  if (name === 'records' && value instanceof Uint8Array) return translateBatches(Buffer.from(value), values);
+  return GENERATED.has(name) ? (values.get(keyOf(name, value)) ?? value) : value;
+}
+
+/** Changes the producer ids in place. A damaged batch stays damaged. */
+function translateBatches(records: Buffer, values: Values): Buffer {
+  for (const batch of scanBatches(records).batches) {
+    const producerId = values.get(keyOf('producerId', batch.producerId));
+    if (typeof producerId === 'number' && batch.producerId >= 0 && batch.isValid()) batch.setProducerId(producerId);
+  }
+  return records;
 }
 
 /** Maps the generated values in a recorded answer to those of this broker. */
@@ -144,7 +159,7 @@ function learn(expected: unknown, actual: unknown, values: Values): void {
   if (!isStruct(expected) || !isStruct(actual)) return;
   for (const [name, value] of Object.entries(expected)) {
     const other = actual[name];
-    if (GENERATED.has(name) && value !== other && value !== '') values.set(value, other);
+    if (GENERATED.has(name) && value !== other && value !== '') values.set(keyOf(name, value), other);
     learn(value, other, values);
   }
 }

@@ -204,6 +204,12 @@ export class RecordBatch {
     this.buffer.writeInt32BE(leaderEpoch, this.at + FIELD.partitionLeaderEpoch);
   }
 
+  /** Updates the crc too. Needs the complete batch. */
+  setProducerId(producerId: number): void {
+    writeInt64(this.buffer, producerId, this.at + FIELD.producerId);
+    this.buffer.writeUInt32BE(this.#computedCrc(), this.at + FIELD.crc);
+  }
+
   /** Sets timestamp type and greatest timestamp, and updates the crc if they changed. Needs the complete batch. */
   setMaxTimestamp(timestampType: TimestampType, timestampMs: number): void {
     if (this.timestampType === timestampType && this.maxTimestamp === timestampMs) return;
