@@ -68,6 +68,8 @@ function differingLines(command: Command, theirs: Printed, ours: Printed): strin
   const wrong = [...notAccepted('apache', theirs.lines, ours.lines), ...notAccepted('ottla', ours.lines, theirs.lines)];
   const [their, our] = [theirs.lines.join(' | '), ours.lines.join(' | ')];
   if (wrong.length > 0 || accepted(command).length > 0 || their === our) return wrong;
+  // Its order is that of a hash table of producer ids.
+  if (command.args.includes('find-hanging')) return [];
   return [`the order differs: apache ${their}, ottla ${our}`];
 }
 

@@ -161,7 +161,8 @@ const transactions: Case[] = [
     abort --topic ledger~ --partition 0 --start-offset 0
     find-hanging --topic ledger~
     forceTerminateTransaction --transactionalId open~`,
-    { ignored: /(?<=\t)14\d\d *\t$/gm },
+    // The original prints hanging transactions in the order of a hash table of producer ids, which are random.
+    { ignored: /(?<=\t)14\d\d *\t$/gm, isUnordered: true },
   ),
   ...cases('transactions describe --transactional-id', 'open', { ignored: /\d+ *(?=\tledger-0 *\t$)/gm }),
   ...cases('transactions describe --transactional-id', 'open~', { ignored: /(?<=open.. *\t)\d+ */g }),
