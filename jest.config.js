@@ -35,6 +35,6 @@ export default {
   },
   transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES.join('|')})/)`],
   coverageProvider: 'v8',
-  collectCoverageFrom: ['src/**/*.ts', '!src/**/*.check.ts', '!src/**/*-fixture.ts'],
+  collectCoverageFrom: ['src/**/*.ts', '!src/**/*-fixture.ts'],
   coverageReporters: ['text-summary', 'lcov'],
 };

@@ -23,7 +23,7 @@ import {
   networkTransport,
   parseBootstrapServers,
 } from '../src/client/index.ts';
-import { connectTcp } from '../src/network/index.ts';
+import { connectTcp } from '../src/adapters/network/index.ts';
 
 const { values } = parseArgs({
   options: {

@@ -13,7 +13,7 @@ import { parseArgs, promisify } from 'node:util';
 import { Broker, reference, repository } from '../compat-tests/brokers.ts';
 import { systemClock } from '../src/base/index.ts';
 import { allSucceeded, Client, createTopics, networkTransport, parseBootstrapServers } from '../src/client/index.ts';
-import { connectTcp } from '../src/network/index.ts';
+import { connectTcp } from '../src/adapters/network/index.ts';
 
 const { values } = parseArgs({
   options: {

@@ -46,26 +46,26 @@ const shared = {
  * that they share with the broker into functions, which would turn top-level constants into variables.
  */
 const apart = {
-  registry: { entry: 'src/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
+  registry: { entry: 'src/services/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
   // The registry starts this one as a child process.
-  'schema-process': { entry: 'src/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
-  authentication: { entry: 'src/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
+  'schema-process': { entry: 'src/services/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
+  authentication: { entry: 'src/security/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   candidate: { entry: 'src/metadata/candidate/index.ts', imported: /\/candidate\/index\.ts$/ },
-  'metrics-page': { entry: 'src/metrics/broker-page.ts', imported: /\/broker-page\.ts$/ },
-  'process-metrics': { entry: 'src/metrics/process-metrics.ts', imported: /\/process-metrics\.ts$/ },
-  lag: { entry: 'src/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
+  'metrics-page': { entry: 'src/services/metrics/broker-page.ts', imported: /\/broker-page\.ts$/ },
+  'process-metrics': { entry: 'src/services/metrics/process-metrics.ts', imported: /\/process-metrics\.ts$/ },
+  lag: { entry: 'src/services/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
-  tiered: { entry: 'src/tiered/index.ts', imported: /\/tiered\/index\.ts$/ },
-  saving: { entry: 'src/restore/saving/index.ts', imported: /\/saving\/index\.ts$/ },
+  tiered: { entry: 'src/remote/tiered/index.ts', imported: /\/tiered\/index\.ts$/ },
+  saving: { entry: 'src/remote/restore/saving/index.ts', imported: /\/saving\/index\.ts$/ },
   'share-groups': { entry: 'src/groups/share/share-kind.ts', imported: /\/share-kind\.ts$/ },
   'streams-groups': { entry: 'src/groups/streams/streams-kind.ts', imported: /\/streams-kind\.ts$/ },
   // Only the ES modules of the AWS SDK let esbuild drop the commands that are not used.
-  s3: { entry: 'src/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
-  'etcd-store': { entry: 'src/quorum-store/etcd-store.ts', imported: /\/etcd-store\.ts$/ },
-  'managed-etcd': { entry: 'src/managed-etcd/index.ts', imported: /\/managed-etcd\/index\.ts$/ },
-  codecs: { entry: 'src/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
-  console: { entry: 'src/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
+  s3: { entry: 'src/adapters/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
+  'etcd-store': { entry: 'src/adapters/quorum-store/etcd-store.ts', imported: /\/etcd-store\.ts$/ },
+  'managed-etcd': { entry: 'src/adapters/managed-etcd/index.ts', imported: /\/managed-etcd\/index\.ts$/ },
+  codecs: { entry: 'src/tools/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
+  console: { entry: 'src/tools/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };
 
 /** The same for modules that the test broker does not need. */
@@ -76,8 +76,8 @@ const apartForCommand = {
   clone: { entry: 'src/cli/clone/run-clone.ts', imported: /\/run-clone\.ts$/ },
   fill: { entry: 'src/testing/contents/fill.ts', imported: /\/fill\.ts$/ },
   contents: { entry: 'src/testing/contents/index.ts', imported: /\/contents\/index\.ts$/ },
-  commands: { entry: 'src/commands/index.ts', imported: /\/commands\/index\.ts$/ },
-  'kafka-scripts': { entry: 'src/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
+  commands: { entry: 'src/tools/commands/index.ts', imported: /\/commands\/index\.ts$/ },
+  'kafka-scripts': { entry: 'src/tools/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
 };
 
 const loadedApart = {

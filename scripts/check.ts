@@ -27,7 +27,7 @@ const lanes: readonly (readonly Step[])[] = [
   [
     ['format', 'prettier/bin/prettier.cjs --check --ignore-unknown', changed],
     ['types', 'typescript-native/bin/tsc -p tsconfig.json'],
-    ['types of the console', 'typescript-native/bin/tsc -p src/console/page'],
+    ['types of the console', 'typescript-native/bin/tsc -p src/tools/console/page'],
     ['tests', 'jest/bin/jest.js --runTestsByPath', tests],
   ],
 ];

@@ -1,7 +1,7 @@
 /** Finds out which rights the guard of an API checks, by passing a sample request and response through it. */
 import { silentLogger, systemClock } from '../src/base/index.ts';
 import { ANONYMOUS, ConfigResourceType, type MetadataImage } from '../src/metadata/index.ts';
-import type { Authorizer } from '../src/authorization/index.ts';
+import type { Authorizer } from '../src/security/authorization/index.ts';
 import { authorized, UNGUARDED } from '../src/server/rights/index.ts';
 import type { RequestContext, Route } from '../src/server/route.ts';
 import type { Field, Shape } from '../src/wire/index.ts';

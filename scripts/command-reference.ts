@@ -9,7 +9,7 @@ import { Command, Help, type Option } from 'commander';
 import { addOtherCommands } from '../src/cli/other-commands.ts';
 import { runCommand } from '../src/cli/run-command.ts';
 import { startCommand } from '../src/cli/start-command.ts';
-import { runScript } from '../src/kafka-scripts/index.ts';
+import { runScript } from '../src/tools/kafka-scripts/index.ts';
 
 const help = new Help();
 

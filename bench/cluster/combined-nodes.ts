@@ -9,7 +9,7 @@ import { ClusterNode } from '../../compat-tests/cluster/cluster.ts';
 import { javaCommand } from '../../compat-tests/program.ts';
 import { kafkaClassPath } from '../../compat-tests/toolchain.ts';
 import { systemClock, systemProcesses } from '../../src/base/index.ts';
-import { connectTcp, NodeClient, unlessUnavailable } from '../../src/network/index.ts';
+import { connectTcp, NodeClient, unlessUnavailable } from '../../src/adapters/network/index.ts';
 import { ErrorCode, errorName, type Infer, type Input, type Message, type MessagePair } from '../../src/wire/index.ts';
 import { CreateTopics, DescribeQuorum, Metadata, Produce } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';

@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { adminChecks } from '../../test/client/admin-checks.ts';
 import { recordChecks } from '../../test/client/record-checks.ts';
 import { brokerConfig, Stage } from '../../test/client/stage.ts';

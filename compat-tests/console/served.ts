@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { repository } from '../brokers.ts';
 import { killAtExit } from '../children.ts';
 

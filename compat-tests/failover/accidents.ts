@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { diskFileSystem, randomUuid, systemClock, systemRandom } from '../../src/base/index.ts';
 import { connectOf } from '../../src/client/index.ts';
-import { NodeClient } from '../../src/network/index.ts';
+import { NodeClient } from '../../src/adapters/network/index.ts';
 import { errorName, ManageEtcd, TunnelEtcd } from '../../src/wire/index.ts';
 import { until } from '../../test/kit/until.ts';
 import { untilProgress } from '../cluster/checks.ts';

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { systemClock } from '../../src/base/index.ts';
-import { EtcdGateway } from '../../src/quorum-store/index.ts';
+import { EtcdGateway } from '../../src/adapters/quorum-store/index.ts';
 import { until } from '../../test/kit/until.ts';
 import { freePort } from '../brokers.ts';
 import { Program } from '../program.ts';

@@ -1,7 +1,7 @@
 /** Cases for kafka-dump-log, on the files that a broker has left after all other cases. */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { encodeEvent, eventsOfCopy } from '../../src/tiered/index.ts';
+import { encodeEvent, eventsOfCopy } from '../../src/remote/tiered/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
 import type { Case } from './case.ts';
 

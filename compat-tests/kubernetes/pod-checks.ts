@@ -1,6 +1,6 @@
 /** The life of a release. */
 import assert from 'node:assert/strict';
-import { issueCertificate } from '../../src/authentication/certificates/certificate.ts';
+import { issueCertificate } from '../../src/security/authentication/certificates/certificate.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { sh, type Checks } from '../image/compose-checks.ts';
 import { renderUpgrade } from './api-server.ts';

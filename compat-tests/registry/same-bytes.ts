@@ -8,8 +8,8 @@ import {
   parseBootstrapServers,
   readRanges,
 } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
-import { httpTransport, RegistryClient, Serde } from '../../src/serde/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
+import { httpTransport, RegistryClient, Serde } from '../../src/tools/serde/index.ts';
 
 /** The magic byte, the schema id and the index of the first message. */
 const PROTOBUF_HEADER_BYTES = 6;

@@ -1,6 +1,6 @@
 /** Generates malformed frames, and valid frames with unusual values, from the schemas of all APIs. */
 import { SeededRandom } from '../../src/base/index.ts';
-import { arbitraryMessage, versionsOf } from '../../src/wire/arbitrary-message.check.ts';
+import { arbitraryMessage, versionsOf } from '../../src/wire/arbitrary-message-fixture.ts';
 import { encodeRequestFrame, type Message } from '../../src/wire/index.ts';
 import { apis } from '../../src/wire/messages/index.ts';
 

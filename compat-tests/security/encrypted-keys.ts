@@ -1,7 +1,7 @@
 import { strictEqual } from 'node:assert';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { readClientTls } from '../../src/authentication/index.ts';
+import { readClientTls } from '../../src/security/authentication/index.ts';
 import { diskFileSystem } from '../../src/base/index.ts';
 import type { Tally } from '../tally.ts';
 import { PASSWORD } from './stores.ts';

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
 import { diskFileSystem } from '../../src/base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
-import { readTlsSettings } from '../../src/authentication/index.ts';
+import { readTlsSettings } from '../../src/security/authentication/index.ts';
 import { answersApiVersions, Broker, freePort, type BrokerKind } from '../brokers.ts';
 import { Tally } from '../tally.ts';
 import { compiledJava, confluentRegistryPython } from '../toolchain.ts';

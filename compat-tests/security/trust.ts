@@ -4,7 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { readClientTls, secureConnect, TlsAcceptor, type TlsSettings } from '../../src/authentication/index.ts';
+import {
+  readClientTls,
+  secureConnect,
+  TlsAcceptor,
+  type TlsSettings,
+} from '../../src/security/authentication/index.ts';
 import { diskFileSystem } from '../../src/base/index.ts';
 import type { Tally } from '../tally.ts';
 import { PASSWORD } from './stores.ts';

@@ -1,7 +1,13 @@
-/** The S3 store of `src/object-store`, in this process. */
+/** The S3 store of `src/adapters/object-store`, in this process. */
 import assert from 'node:assert/strict';
 import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.ts';
-import { openStore, sourceOf, type ObjectStore, type Outcome, type S3Location } from '../../src/object-store/index.ts';
+import {
+  openStore,
+  sourceOf,
+  type ObjectStore,
+  type Outcome,
+  type S3Location,
+} from '../../src/adapters/object-store/index.ts';
 import { kindOf, MIB, noise, storeChecks, valueOf } from '../../test/kit/store-checks.ts';
 import { BUCKET, KEYS } from './minio.ts';
 import type { Check, Stage } from './stage.ts';

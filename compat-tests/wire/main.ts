@@ -12,7 +12,7 @@ import { driftOf } from '../../scripts/message-drift.ts';
 import { readDefinitions } from '../../scripts/message-definitions.ts';
 import { leftOut } from '../../scripts/message-notes.ts';
 import { SeededRandom, ZERO_UUID } from '../../src/base/index.ts';
-import { arbitraryMessage, everyMessage, versionsOf } from '../../src/wire/arbitrary-message.check.ts';
+import { arbitraryMessage, everyMessage, versionsOf } from '../../src/wire/arbitrary-message-fixture.ts';
 import { decodeMessage, encodeMessage, type Input, type Message } from '../../src/wire/index.ts';
 import { apis } from '../../src/wire/messages/index.ts';
 import { planFor } from '../../src/wire/plan.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { bytesKept } from './collected-heap.check.ts';
+import { bytesKept } from './collected-heap-fixture.ts';
 import { every, SimulatedClock, systemClock } from './index.ts';
 import { oncePerTurn, withAnyDelay } from './clock.ts';
 

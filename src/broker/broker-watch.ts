@@ -11,9 +11,9 @@
  */
 import { Backoff, isError, sleep, type Clock } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { formatAddress, isLoopback } from '../http/index.ts';
+import { formatAddress, isLoopback } from '../adapters/http/index.ts';
 import type { ControllerRequests, Endpoint, MetadataImage } from '../metadata/index.ts';
-import { portState, type Address, type Connect } from '../network/index.ts';
+import { portState, type Address, type Connect } from '../adapters/network/index.ts';
 import { readImitation, type ConnectionContext } from '../server/index.ts';
 
 /** The first and the longest pause between attempts to find an open port, and to find it closed. */

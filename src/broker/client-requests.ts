@@ -1,6 +1,6 @@
 import type { Clock, Random } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { ClientRates, readAuthorizerSettings } from '../authorization/index.ts';
+import { ClientRates, readAuthorizerSettings } from '../security/authorization/index.ts';
 import {
   autoTopics,
   ClientTelemetry,

@@ -2,7 +2,7 @@
 import { LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from '../metadata/index.ts';
-import { readAuthorizerSettings } from '../authorization/index.ts';
+import { readAuthorizerSettings } from '../security/authorization/index.ts';
 import { authorizationOf, type TopicRights } from '../server/index.ts';
 import type { Environment } from './broker.ts';
 import { Cleanups } from './cleanups.ts';

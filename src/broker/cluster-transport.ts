@@ -1,6 +1,6 @@
 import { networkTransport, type Transport } from '../client/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
-import type { Connect } from '../network/index.ts';
+import type { Connect } from '../adapters/network/index.ts';
 import type { Address } from './broker.ts';
 
 /** Reaches the brokers on the listener that they use for each other. */

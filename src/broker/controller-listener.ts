@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type ServedController } from '../metadata/index.ts';
-import { canonicalHostName, connectTcp, type Connect } from '../network/index.ts';
+import { canonicalHostName, connectTcp, type Connect } from '../adapters/network/index.ts';
 import {
   answerFrame,
   BufferPool,
@@ -12,7 +12,7 @@ import {
   Pipeline,
   type Route,
 } from '../server/index.ts';
-import { ConnectionRates, readAuthorizerSettings } from '../authorization/index.ts';
+import { ConnectionRates, readAuthorizerSettings } from '../security/authorization/index.ts';
 import { BrokerWatch } from './broker-watch.ts';
 import { acceptLimits, connectionLimits, effectiveConfig, quotaWindows } from './effective-configs.ts';
 import { openSecurity, type Security } from './security.ts';

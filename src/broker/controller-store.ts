@@ -15,8 +15,8 @@ import {
   type EtcdSettings,
   type Voter,
 } from '../config/index.ts';
-import { lookUpName, type Connect } from '../network/index.ts';
-import { openEtcd, type QuorumStore } from '../quorum-store/index.ts';
+import { lookUpName, type Connect } from '../adapters/network/index.ts';
+import { openEtcd, type QuorumStore } from '../adapters/quorum-store/index.ts';
 import { etcdRoutes, type Route } from '../server/index.ts';
 import { UnusableConfigError } from './settings.ts';
 
@@ -56,7 +56,7 @@ export const etcdFolderOf = (config: BrokerConfig): string => join(config.get('m
 
 async function openManaged(services: ControllerStoreServices): Promise<ControllerStore> {
   const { config } = services;
-  const { ManagedEtcd } = await import('../managed-etcd/index.ts');
+  const { ManagedEtcd } = await import('../adapters/managed-etcd/index.ts');
   try {
     const etcd = await ManagedEtcd.open({ ...services, nodeId: config.get('node.id'), folder: etcdFolderOf(config) });
     return { store: etcd.store, routes: etcdRoutes(etcd), close: () => etcd.close() };

@@ -18,7 +18,7 @@ import {
   type MetadataDelta,
   type MetadataImage,
 } from '../metadata/index.ts';
-import type { Peers } from '../network/index.ts';
+import type { Peers } from '../adapters/network/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import {
   configPrefixOf,

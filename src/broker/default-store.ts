@@ -1,4 +1,4 @@
-import { readAuthorizerSettings } from '../authorization/index.ts';
+import { readAuthorizerSettings } from '../security/authorization/index.ts';
 import { holdProcess } from '../base/index.ts';
 import { agreedVoters, emptyImage, hasCandidateFolder, hasQuorumState, metadataEndOffset } from '../metadata/index.ts';
 import { etcdRoutes } from '../server/index.ts';
@@ -34,7 +34,7 @@ export async function managesEtcdByDefault(settings: VoterSettings, environment:
   const wasVoter = agreedVoters(fs, folder).length > 0 || hasCandidateFolder(fs, folder) || hasQuorumState(fs, folder);
   if (wasVoter || metadataEndOffset(fs, folder) > 0) return false;
   if (mayLackRights(settings)) return false;
-  const { undecidedServices, votersRunEtcd } = await import('../managed-etcd/index.ts');
+  const { undecidedServices, votersRunEtcd } = await import('../adapters/managed-etcd/index.ts');
   const security = await openSecurity(config, controllerListeners, { ...environment, image: () => emptyImage('') });
   const self = { nodeId: config.get('node.id'), voters };
   const listening = await openVoterListener(settings, security, etcdRoutes(undecidedServices(self)), environment);

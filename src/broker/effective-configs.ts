@@ -10,7 +10,7 @@ import {
   type MembershipConfig,
   SHARE_STATE_TOPIC,
 } from '../server/index.ts';
-import { SCHEMAS_TOPIC } from '../registry/index.ts';
+import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import type { LogCleanerConfig, LogConfig, TieringConfig } from '../storage/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';

@@ -1,6 +1,6 @@
-import type { HttpSignIn } from '../authentication/index.ts';
+import type { HttpSignIn } from '../security/authentication/index.ts';
 import type { Clock, LogLevels, Timer } from '../base/index.ts';
-import type { HttpSecurity } from '../http/index.ts';
+import type { HttpSecurity } from '../adapters/http/index.ts';
 import { failedAuthentication } from '../server/index.ts';
 
 /** Refuses a client after a delay that begins with its request, so that the response time does not reveal the reason. */

@@ -15,7 +15,7 @@ import {
   type Partition,
   type Topic,
 } from '../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../registry/index.ts';
+import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
 import { configPrefixOf, GROUPS_TOPIC, SHARE_STATE_TOPIC, topicToCreate, TRANSACTIONS_TOPIC } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
@@ -138,7 +138,7 @@ async function targetOf(name: string, config: BrokerConfig): Promise<Target | un
     if (config.isNodeDefault(factor)) properties.set(factor, String(USUAL_FACTOR));
   const create =
     name === REMOTE_METADATA_TOPIC
-      ? (await import('../tiered/index.ts')).metadataTopicOf
+      ? (await import('../remote/tiered/index.ts')).metadataTopicOf
       : (from: BrokerConfig) => topicToCreate(name, from);
   const configured = create(config);
   const grown = create(BrokerConfig.from(properties).config);

@@ -1,7 +1,7 @@
 import type { Clock } from '../base/index.ts';
-import type { HttpEndpoint } from '../http/index.ts';
+import type { HttpEndpoint } from '../adapters/http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
-import type { Connect } from '../network/index.ts';
+import type { Connect } from '../adapters/network/index.ts';
 import type { BrokerExtras, Environment } from './broker.ts';
 import { clusterIdToJoin, hasRemoteController, openCluster, type OpenedCluster } from './cluster.ts';
 import type { BrokerContext } from './context.ts';

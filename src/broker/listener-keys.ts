@@ -1,5 +1,5 @@
-import type * as Authentication from '../authentication/index.ts';
-import type { TlsAcceptor, TlsSettings } from '../authentication/index.ts';
+import type * as Authentication from '../security/authentication/index.ts';
+import type { TlsAcceptor, TlsSettings } from '../security/authentication/index.ts';
 import { diskFileSystem, isError, type Logger } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../metadata/index.ts';

@@ -15,8 +15,8 @@ import {
   type HealthSources,
   type MetricsSettings,
   type MetricsSources,
-} from '../metrics/index.ts';
-import type { SnapshotWriter } from '../restore/saving/index.ts';
+} from '../services/metrics/index.ts';
+import type { SnapshotWriter } from '../remote/restore/saving/index.ts';
 import { RequestMetrics } from '../server/index.ts';
 import type { LogCleaner } from '../storage/index.ts';
 import type { BrokerExtras } from './broker.ts';

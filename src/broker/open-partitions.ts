@@ -1,7 +1,7 @@
 import { every, type Clock } from '../base/index.ts';
 import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster } from '../metadata/index.ts';
-import type { Connect } from '../network/index.ts';
+import type { Connect } from '../adapters/network/index.ts';
 import { IsrChanges, Replicas, type ReplicationThrottles, type UnsyncedWrites } from '../replication/index.ts';
 import { producerIdSource, type BufferPool, type ProducerIdSource } from '../server/index.ts';
 import type { LogDirectories } from '../storage/index.ts';

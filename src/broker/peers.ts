@@ -1,6 +1,6 @@
 import type { Clock } from '../base/index.ts';
 import type { Cluster } from '../metadata/index.ts';
-import { Peers, type Connect } from '../network/index.ts';
+import { Peers, type Connect } from '../adapters/network/index.ts';
 
 /** Creates clients of the other brokers. Requests with different client ids have connections of their own. */
 export type CreatePeers = (clientId: string) => Peers;

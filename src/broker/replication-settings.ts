@@ -2,7 +2,7 @@
 import type { Clock } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import type { ControllerRequests } from '../metadata/index.ts';
-import type { Connect } from '../network/index.ts';
+import type { Connect } from '../adapters/network/index.ts';
 import { ReplicationThrottles, type FollowingSettings } from '../replication/index.ts';
 
 export function followingSettings(

@@ -1,11 +1,11 @@
-import type * as Authentication from '../authentication/index.ts';
+import type * as Authentication from '../security/authentication/index.ts';
 import type {
   HttpSignIn,
   SaslSettings,
   ScramCredentialSource,
   ScramName,
   TlsAcceptor,
-} from '../authentication/index.ts';
+} from '../security/authentication/index.ts';
 import {
   diskFileSystem,
   isError,
@@ -16,9 +16,9 @@ import {
   type Random,
 } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
-import { httpSender, type HttpEndpoint, type HttpSecurity, type SendHttpRequest } from '../http/index.ts';
+import { httpSender, type HttpEndpoint, type HttpSecurity, type SendHttpRequest } from '../adapters/http/index.ts';
 import { ScramMechanism, tokenHmac, type MetadataImage } from '../metadata/index.ts';
-import { connectTcp, type Connect } from '../network/index.ts';
+import { connectTcp, type Connect } from '../adapters/network/index.ts';
 import { SignIn, type ListenerSecurity } from '../server/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { slowRefusals } from './http-users.ts';
@@ -90,7 +90,7 @@ export async function openSecurity(
   const isPlain = secured.length === 0 && isControllerPlain && securedHttp.length === 0;
   if (!isPlain || config.get('authorizer.class.name')) refusePrincipalBuilders(config, plans);
   if (isPlain) return PLAIN;
-  const authentication = await import('../authentication/index.ts');
+  const authentication = await import('../security/authentication/index.ts');
   try {
     const keys = new ListenerKeys(authentication, config);
     const incoming = new IncomingSecurity(authentication, config, keys, services);

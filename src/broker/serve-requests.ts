@@ -1,4 +1,4 @@
-import { ConnectionRates } from '../authorization/index.ts';
+import { ConnectionRates } from '../security/authorization/index.ts';
 import { assert } from '../base/index.ts';
 import type { BrokerAccess } from '../client/index.ts';
 import { readListeners } from '../config/index.ts';

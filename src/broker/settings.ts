@@ -22,12 +22,12 @@ import {
   type Properties,
   type RemoteStorageSettings,
 } from '../config/index.ts';
-import type { HttpEndpoint } from '../http/index.ts';
+import type { HttpEndpoint } from '../adapters/http/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { persisterNotes } from './share-settings.ts';
-import { isMetricsConfig, readMetricsSettings, type MetricsSettings } from '../metrics/index.ts';
-import { isAuthorizerConfig, readAuthorizerSettings } from '../authorization/index.ts';
-import { isRegistryConfig, readRegistrySettings } from '../registry/index.ts';
+import { isMetricsConfig, readMetricsSettings, type MetricsSettings } from '../services/metrics/index.ts';
+import { isAuthorizerConfig, readAuthorizerSettings } from '../security/authorization/index.ts';
+import { isRegistryConfig, readRegistrySettings } from '../services/registry/index.ts';
 import { defaultsOf, isImitationConfig, readImitation } from '../server/index.ts';
 
 /** A listener to open, and its advertised address. */

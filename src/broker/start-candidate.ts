@@ -1,8 +1,8 @@
 import { assert, holdProcess, LogLevels, makeDurableDirectory, sleep, type DirectoryLock } from '../base/index.ts';
 import type { BrokerConfig, Voter } from '../config/index.ts';
 import { emptyImage, MetadataLogError } from '../metadata/index.ts';
-import type { Connect } from '../network/index.ts';
-import type { QuorumStore } from '../quorum-store/index.ts';
+import type { Connect } from '../adapters/network/index.ts';
+import type { QuorumStore } from '../adapters/quorum-store/index.ts';
 import { answerFrame, featureLimitsOf, route } from '../server/index.ts';
 import { asLogDirectoryError, checkMetaProperties, identityOf } from '../storage/index.ts';
 import { DescribeCandidate } from '../wire/index.ts';

@@ -3,12 +3,12 @@ import { hostname } from 'node:os';
 import { bootId, diskFileSystem, type FileSystem } from '../base/index.ts';
 import { readListeners, topicConfig } from '../config/index.ts';
 import { ConfigResourceType, type Cluster, type MetadataImage } from '../metadata/index.ts';
-import type { Connect } from '../network/index.ts';
-import type { RemoteSegments } from '../remote-segments/index.ts';
+import type { Connect } from '../adapters/network/index.ts';
+import type { RemoteSegments } from '../remote/remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC, type Replicas } from '../replication/index.ts';
-import type { ClaimedStore, SnapshotWriter, SnapshotWriterOptions } from '../restore/saving/index.ts';
+import type { ClaimedStore, SnapshotWriter, SnapshotWriterOptions } from '../remote/restore/saving/index.ts';
 import type { BufferPool } from '../server/index.ts';
-import type { TieredStorage } from '../tiered/index.ts';
+import type { TieredStorage } from '../remote/tiered/index.ts';
 import type { BrokerExtras } from './broker.ts';
 import type { BrokerContext } from './context.ts';
 import { LOGGERS } from './loggers.ts';
@@ -54,7 +54,7 @@ export async function openTieredStorage(
 ): Promise<OpenedTiers | undefined> {
   if (remoteStorage === undefined) return undefined;
   const { metadataTopicOf, openRemoteStorage, openStore, SOLE_OWNER, TieredStorage } =
-    await import('../tiered/index.ts');
+    await import('../remote/tiered/index.ts');
   const metadataTopic = metadataTopicOf(staticConfig);
   if ('message' in metadataTopic) throw new UnusableConfigError([metadataTopic]);
   const interBrokerListener = readListeners(staticConfig).listeners.interBrokerName;
@@ -67,7 +67,8 @@ export async function openTieredStorage(
       .image()
       .brokers.get(nodeId)
       ?.endpoints.map(({ host }) => host) ?? [];
-  const saving = remoteStorage.location.kind === 'memory' ? undefined : await import('../restore/saving/index.ts');
+  const saving =
+    remoteStorage.location.kind === 'memory' ? undefined : await import('../remote/restore/saving/index.ts');
   const claimed: ClaimedStore | undefined = saving?.claimedStore(
     store,
     new saving.StoreOwnership({
@@ -111,7 +112,7 @@ export async function startSnapshots(
   { cluster, access }: { readonly cluster: Cluster } & Pick<SnapshotWriterOptions, 'access'>,
 ): Promise<SnapshotWriter | undefined> {
   if (claimed === undefined) return undefined;
-  const { SnapshotWriter } = await import('../restore/saving/index.ts');
+  const { SnapshotWriter } = await import('../remote/restore/saving/index.ts');
   return new SnapshotWriter({
     store: claimed,
     remote,

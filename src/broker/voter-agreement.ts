@@ -12,7 +12,7 @@
  */
 import { holdProcess, isError, randomUuid, sleep, type Clock, type Logger } from '../base/index.ts';
 import type { Voter } from '../config/index.ts';
-import { formatAddress } from '../http/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
 import {
   agreedVoters,
   emptyImage,
@@ -21,8 +21,8 @@ import {
   refuseForVoter,
   storeAgreedVoters,
 } from '../metadata/index.ts';
-import { NodeClient, type Connect } from '../network/index.ts';
-import { ConnectionRates } from '../authorization/index.ts';
+import { NodeClient, type Connect } from '../adapters/network/index.ts';
+import { ConnectionRates } from '../security/authorization/index.ts';
 import { BufferPool, Listeners, Pipeline, route, voterRoutes, type Route } from '../server/index.ts';
 import { DescribeCandidate, DescribeVoter, type Infer } from '../wire/index.ts';
 import { ApiVersions, BrokerRegistration, Vote } from '../wire/messages/index.ts';

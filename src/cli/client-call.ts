@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module';
-import type * as Commands from '../commands/index.ts';
+import type * as Commands from '../tools/commands/index.ts';
 import { configureUsageErrors } from './misuse.ts';
 
 /** A command that is missing here works too, but starts later. */

@@ -1,6 +1,6 @@
 import { InvalidArgumentError, Option } from 'commander';
 import { isServiceVariable } from '../config/index.ts';
-import { parseOrigin } from '../http/index.ts';
+import { parseOrigin } from '../adapters/http/index.ts';
 import { DEFAULT_CONSOLE_PORT } from '../launch/index.ts';
 
 export function parsePort(text: string): number {

@@ -1,5 +1,5 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { parseHttpAddress, type HttpAddress } from '../http/index.ts';
+import { parseHttpAddress, type HttpAddress } from '../adapters/http/index.ts';
 import type { ControlEndpoint } from '../launch/index.ts';
 
 const LOCAL = new Set(['localhost', '127.0.0.1', '::1']);

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { isError } from '../base/index.ts';
-import { formatAddress, type HttpAddress } from '../http/index.ts';
+import { formatAddress, type HttpAddress } from '../adapters/http/index.ts';
 import { printError } from '../launch/index.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { allowOption, checkKinds } from './finding-options.ts';

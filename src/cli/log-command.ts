@@ -11,7 +11,7 @@ import {
   systemClock,
   systemRandom,
 } from '../base/index.ts';
-import { SCHEMAS_TOPIC } from '../registry/index.ts';
+import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
 import { LogDirectoryError, UNFINISHED_CLONE, UNFINISHED_RESTORE, wasStoppedCleanly } from '../storage/index.ts';
 import {
   bytesToVerify,

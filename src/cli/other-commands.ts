@@ -9,7 +9,7 @@ import { traceCommand } from './trace-command.ts';
 
 /** Adds all commands but `start` and `run`. */
 export async function addOtherCommands(program: Command): Promise<void> {
-  const commands = await import('../commands/index.ts');
+  const commands = await import('../tools/commands/index.ts');
   program
     .addCommand(logCommand())
     .addCommand(controllerCommand())

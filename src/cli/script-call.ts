@@ -1,6 +1,6 @@
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
-import type * as Scripts from '../kafka-scripts/index.ts';
+import type * as Scripts from '../tools/kafka-scripts/index.ts';
 
 /** `require` starts faster than `import`, and health checks run the scripts every few seconds. */
 const scripts = (): typeof Scripts => createRequire(import.meta.url)('./kafka-scripts.cjs') as typeof Scripts;

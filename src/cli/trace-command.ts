@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { parseHttpAddress } from '../http/index.ts';
+import { parseHttpAddress } from '../adapters/http/index.ts';
 import { printError } from '../launch/index.ts';
 
 /** Exit codes: 3 if the answers differ. */

@@ -1,6 +1,6 @@
 /** Explains the most common mistake with Kafka: the bootstrap server answers, but advertises addresses that do not work from here. */
 import { isError, within } from '../base/index.ts';
-import { NodeUnavailableError } from '../network/index.ts';
+import { NodeUnavailableError } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { Metadata } from '../wire/messages/index.ts';
 import { KafkaError } from './kafka-error.ts';

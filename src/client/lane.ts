@@ -1,5 +1,5 @@
 import { isError, within, type Clock } from '../base/index.ts';
-import type { NodeUnavailableError } from '../network/index.ts';
+import type { NodeUnavailableError } from '../adapters/network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../wire/index.ts';
 import type { Deadline } from './deadline.ts';
 import { KafkaError } from './kafka-error.ts';

@@ -1,6 +1,6 @@
 import { isError, type Clock } from '../base/index.ts';
 import type { Principal } from '../metadata/index.ts';
-import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../network/index.ts';
+import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../adapters/network/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../wire/index.ts';
 import { ApiVersions } from '../wire/messages/index.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { bytesKept } from '../base/collected-heap.check.ts';
+import { bytesKept } from '../base/collected-heap-fixture.ts';
 import { SeededRandom } from '../base/index.ts';
 import { deadline, Deadlines } from './deadlines.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { GROUP, SimulatedGroups, subscription } from './simulated-groups.check.ts';
+import { GROUP, SimulatedGroups, subscription } from './simulated-groups-fixture.ts';
 
 describe('listing groups', () => {
   test('filters by state and type, ignoring case', () => {

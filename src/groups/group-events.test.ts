@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { RecordingLogger } from '../base/index.ts';
 import { logGroupEvent } from './group-events.ts';
-import { GROUP, joinedAs, MINUTE, SimulatedGroups, subscription } from './simulated-groups.check.ts';
+import { GROUP, joinedAs, MINUTE, SimulatedGroups, subscription } from './simulated-groups-fixture.ts';
 
 /** The state changes since the last call, one line each. */
 function changes(groups: SimulatedGroups): string[] {

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { ZERO_UUID } from '../base/index.ts';
 import { groupRecordSerializer } from './group-record-serializer.ts';
 import type { GroupRecord } from './group-records.ts';
-import { NO_PRODUCER, subscription } from './simulated-groups.check.ts';
+import { NO_PRODUCER, subscription } from './simulated-groups-fixture.ts';
 
 const toRecord = (record: GroupRecord) => groupRecordSerializer.toRecord(record);
 const fromRecord = (key: Buffer, value: Buffer | null, origin = NO_PRODUCER) =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { decodeMessage, encodeMessage } from '../wire/index.ts';
 import { ConsumerProtocolAssignment, ConsumerProtocolSubscription } from '../wire/messages/index.ts';
-import { GROUP, SimulatedGroups, type Joined } from './simulated-groups.check.ts';
+import { GROUP, SimulatedGroups, type Joined } from './simulated-groups-fixture.ts';
 
 const versioned = (message: Buffer): Buffer => Buffer.concat([Buffer.from([0, 1]), message]);
 const assignment = (partitions: number[]): Buffer =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { assert, SeededRandom, ZERO_UUID } from '../base/index.ts';
 import type { GroupReply } from './group-requests.ts';
-import { type SentRequest, SimulatedGroups, subscription } from './simulated-groups.check.ts';
+import { type SentRequest, SimulatedGroups, subscription } from './simulated-groups-fixture.ts';
 
 const SEEDS = 250;
 const STEPS = 120;

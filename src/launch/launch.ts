@@ -1,5 +1,5 @@
 import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../base/index.ts';
-import { useLightHttpClasses } from '../http/index.ts';
+import { useLightHttpClasses } from '../adapters/http/index.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
 import type { LaunchOptions } from './plan/start-options.ts';

@@ -2,9 +2,9 @@
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { diskFileSystem, systemRandom } from '../base/index.ts';
-import { formatAddress } from '../http/index.ts';
-import { metricsConfigs } from '../metrics/index.ts';
-import { registryConfigs } from '../registry/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
+import { metricsConfigs } from '../services/metrics/index.ts';
+import { registryConfigs } from '../services/registry/index.ts';
 import { clientVariables } from './ending/client-variables.ts';
 import { clientAddresses } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';

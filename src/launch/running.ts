@@ -2,8 +2,8 @@
 import type { Logger, LoggerLevel } from '../base/index.ts';
 import type { Broker, Controller, Environment } from '../broker/index.ts';
 import type { BrokerAccess, NewTopic, Transport } from '../client/index.ts';
-import type { ConsoleTarget } from '../console/index.ts';
-import type { HttpEndpoint, HttpSecurity } from '../http/index.ts';
+import type { ConsoleTarget } from '../tools/console/index.ts';
+import type { HttpEndpoint, HttpSecurity } from '../adapters/http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
 import type { ControlEndpoint, FindingFlags } from './plan/start-options.ts';

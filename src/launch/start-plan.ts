@@ -11,7 +11,7 @@ import {
 } from '../base/index.ts';
 import { UnusableConfigError } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
-import { canonicalHostName } from '../network/index.ts';
+import { canonicalHostName } from '../adapters/network/index.ts';
 import { clusterFolderNotes, type ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { fc } from '../../test/kit/fast-check.ts';
-import { bytesKept } from '../base/collected-heap.check.ts';
+import { bytesKept } from '../base/collected-heap-fixture.ts';
 import { ImmutableMap } from './immutable-map.ts';
 
 test('behaves like a Map, and earlier states do not change', () => {

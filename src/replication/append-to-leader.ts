@@ -1,6 +1,6 @@
 import type { Clock } from '../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../metadata/index.ts';
-import { unlessUnavailable, type Peers } from '../network/index.ts';
+import { unlessUnavailable, type Peers } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { Produce } from '../wire/messages/index.ts';
 import type { PartitionLeader } from './leader.ts';

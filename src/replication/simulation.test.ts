@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { SESSION_MS, SimulatedPartition } from './simulated-partition.check.ts';
+import { SESSION_MS, SimulatedPartition } from './simulated-partition-fixture.ts';
 
 const SEEDS = Number(process.env['OTTLA_REPLICATION_SEEDS'] ?? 4);
 const STEPS = 300;

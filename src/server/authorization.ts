@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '../base/index.ts';
 import type { Acls } from '../metadata/index.ts';
-import { Authorizer, type AuthorizerSettings } from '../authorization/index.ts';
+import { Authorizer, type AuthorizerSettings } from '../security/authorization/index.ts';
 import { authorized, topicRights, type AuthorizationServices } from './rights/index.ts';
 import type { TopicRights } from './rights/rights.ts';
 import type { Route } from './route.ts';

@@ -1,4 +1,4 @@
-import type { EtcdServices } from '../managed-etcd/index.ts';
+import type { EtcdServices } from '../adapters/managed-etcd/index.ts';
 import { ManageEtcd, TunnelEtcd } from '../wire/index.ts';
 import { route, type Route } from './route.ts';
 

@@ -1,6 +1,6 @@
 import type { Clock } from '../base/index.ts';
 import { THIS_BROKER } from '../metadata/index.ts';
-import type { ClientRates } from '../authorization/index.ts';
+import type { ClientRates } from '../security/authorization/index.ts';
 import { ErrorCode, type Chunk, type Input } from '../wire/index.ts';
 import type { FetchRequest, FetchResponse, ProduceRequest } from '../wire/messages/index.ts';
 import { replicaIdOf, type FetchSessions } from './fetch/fetch-sessions.ts';

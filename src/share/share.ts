@@ -1,6 +1,6 @@
 import type { Clock, Logger } from '../base/index.ts';
 import { SHARE_VERSION, type MetadataDelta, type MetadataImage } from '../metadata/index.ts';
-import type { Peers } from '../network/index.ts';
+import type { Peers } from '../adapters/network/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import type { ShareAcknowledgeRequest, ShareFetchRequest } from '../wire/messages/index.ts';
 import { writeDeadLetters, type DeadLetterRules } from './dead-letters.ts';

@@ -38,22 +38,22 @@ export type {
   VerificationGuard,
 } from './segments/log-types.ts';
 export { PartitionLog } from './partition-log.ts';
-export type { PiecewiseRead } from './piecewise-read.ts';
+export type { PiecewiseRead } from './reading/piecewise-read.ts';
 export { isSameTopicId } from './segments/partition-metadata.ts';
-export { distrustSegments, hasDeletedSegment, isInPageCache, isSameRead, type ReadPlan } from './read-plan.ts';
-export { TopicIdMismatchError } from './loading.ts';
+export { distrustSegments, hasDeletedSegment, isInPageCache, isSameRead, type ReadPlan } from './reading/read-plan.ts';
+export { TopicIdMismatchError } from './recovery/loading.ts';
 export { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
-export { decodeEpochs, encodeEpochs } from './checkpoint-file.ts';
+export { decodeEpochs, encodeEpochs } from './recovery/checkpoint-file.ts';
 export type { EpochStart } from './leader-epochs.ts';
 export type { ClosedSegment, LogPrefix, SegmentIndexFiles } from './log-tiers.ts';
 export { OffsetIndex } from './segments/offset-index.ts';
 export { SegmentScan } from './segments/segment-scan.ts';
 export { TimeIndex } from './segments/time-index.ts';
 export { TransactionIndex } from './segments/transaction-index.ts';
-export { firstRecord } from './timestamp-search.ts';
+export { firstRecord } from './reading/timestamp-search.ts';
 export type { ProducerEntry } from './producers/producer-entry.ts';
 export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer-snapshot.ts';
 export { refuseUnfinished, UNFINISHED_CLONE, UNFINISHED_RESTORE } from './directories/unfinished-commands.ts';
-export { readOffsetCheckpoint } from './checkpoint-file.ts';
+export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';

@@ -6,9 +6,9 @@ import { append, LogFixture, read, values } from './log-fixture.ts';
 import { OpenSegments } from './segments/open-segments.ts';
 import { PageCache } from './segments/page-cache.ts';
 import type { PartitionLog } from './partition-log.ts';
-import { floorSegment, isInPageCache, type ReadPlan } from './read-plan.ts';
+import { floorSegment, isInPageCache, type ReadPlan } from './reading/read-plan.ts';
 import type { Segment } from './segments/segment.ts';
-import { WatchedFileSystem } from './segments/watched-file-system.ts';
+import { WatchedFileSystem } from './segments/watched-file-system-fixture.ts';
 
 const SEGMENTS = 2000;
 

@@ -2,7 +2,7 @@ import type { DiskSteps, Random, Syncable, Timer } from '../base/index.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import { keepAsFormer, keepingEndAsFormer } from './segments/keep-as-former.ts';
 import type { LogConfig } from './segments/log-config.ts';
-import { rollJitterMs } from './rolling.ts';
+import { rollJitterMs } from './writing/rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
 import { Segment } from './segments/segment.ts';
 

@@ -1,29 +1,29 @@
-import { FormerSegments } from './former-segments.ts';
-import { SegmentList } from './segment-list.ts';
+import { FormerSegments } from './damage/former-segments.ts';
+import { SegmentList } from './damage/segment-list.ts';
 import { CLUSTER_METADATA_TOPIC } from './segments/file-names.ts';
 import { Trials, type Scan, type Trial } from './segments/trials.ts';
 import { FileError, isError, OrderedSteps, type DiskSteps, type Work } from '../base/index.ts';
-import { CleanClose } from './clean-close.ts';
+import { CleanClose } from './recovery/clean-close.ts';
 import {
   endOfListable,
   findAborted,
   firstOpenAfter,
   segmentsWithMarkers,
   transactionsOf,
-} from './aborted-transactions.ts';
-import { DiskFailure } from './disk-failure.ts';
-import { EpochCheckpoint } from './epoch-checkpoint.ts';
+} from './reading/aborted-transactions.ts';
+import { DiskFailure } from './damage/disk-failure.ts';
+import { EpochCheckpoint } from './recovery/epoch-checkpoint.ts';
 import { LogCompaction } from './compaction/log-compaction.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
-import { LogFlusher } from './log-flusher.ts';
-import { LogReader } from './log-reader.ts';
+import { LogFlusher } from './writing/log-flusher.ts';
+import { LogReader } from './reading/log-reader.ts';
 import { LogSegments } from './log-segments.ts';
-import { LogWriter } from './log-writer.ts';
+import { LogWriter } from './writing/log-writer.ts';
 import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
-import { floorSegment, type ReadView } from './read-plan.ts';
-import { loadLog, type LoadedLog } from './loading.ts';
-import { rebuildingTransactions } from './replay.ts';
+import { floorSegment, type ReadView } from './reading/read-plan.ts';
+import { loadLog, type LoadedLog } from './recovery/loading.ts';
+import { rebuildingTransactions } from './recovery/replay.ts';
 import { FolderEntries } from './segments/folder-entries.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';

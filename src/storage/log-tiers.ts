@@ -3,14 +3,14 @@ import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import { ProducerStates } from './producers/producer-state.ts';
-import { assertWholeEnd } from './read-plan.ts';
-import { producerStateAt } from './replay.ts';
-import { retentionTimestamp } from './retention.ts';
+import { assertWholeEnd } from './reading/read-plan.ts';
+import { producerStateAt } from './recovery/replay.ts';
+import { retentionTimestamp } from './writing/retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 import { SUFFIX } from './segments/file-names.ts';
 import type { Segment } from './segments/segment.ts';
-import { deleteCopied, deleteLocalBefore, nextLocalStart } from './deleting.ts';
-import { startAfter } from './truncating.ts';
+import { deleteCopied, deleteLocalBefore, nextLocalStart } from './writing/deleting.ts';
+import { startAfter } from './writing/truncating.ts';
 
 /** A segment that no longer grows. */
 export interface ClosedSegment {

@@ -1,15 +1,15 @@
-import type { FormerSegments } from './former-segments.ts';
-import { isPlannable, preparePlan } from './read-preparation.ts';
+import type { FormerSegments } from './damage/former-segments.ts';
+import { isPlannable, preparePlan } from './reading/read-preparation.ts';
 import { type DiskSteps, type Syncable, type WaitingWork, type Work } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
-import { append, roll, replicaRollPreparation, rollPreparation, rulesFor } from './appending.ts';
+import { append, roll, replicaRollPreparation, rollPreparation, rulesFor } from './writing/appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
-import { deleteOldSegments, preparingRetention, raiseLogStart } from './deleting.ts';
+import { deleteOldSegments, preparingRetention, raiseLogStart } from './writing/deleting.ts';
 import { LogState } from './log-state.ts';
 import { LogTiers } from './log-tiers.ts';
-import { findOriginal, type ReadRemote } from './original-batch.ts';
+import { findOriginal, type ReadRemote } from './writing/original-batch.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type {
   AbortedTransaction,
@@ -24,11 +24,11 @@ import type {
 } from './segments/log-types.ts';
 import type { ProducerEntry } from './producers/producer-entry.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
-import { batchesBetween, loadingBatches } from './batch-scan.ts';
-import type { ReadPlan } from './read-plan.ts';
-import { countExpired, logStartAfterRetention, segmentsPastRetention } from './retention.ts';
-import { maxSegmentMs } from './rolling.ts';
-import { findMaxTimestamp, findTimestamp } from './timestamp-search.ts';
+import { batchesBetween, loadingBatches } from './reading/batch-scan.ts';
+import type { ReadPlan } from './reading/read-plan.ts';
+import { countExpired, logStartAfterRetention, segmentsPastRetention } from './writing/retention.ts';
+import { maxSegmentMs } from './writing/rolling.ts';
+import { findMaxTimestamp, findTimestamp } from './reading/timestamp-search.ts';
 import {
   divergenceFrom,
   restartAsCopyOf,
@@ -36,7 +36,7 @@ import {
   truncateFullyAndStartAt,
   truncateTo,
   truncationPreparation,
-} from './truncating.ts';
+} from './writing/truncating.ts';
 import { preparationFor } from './validation/validate.ts';
 
 /**

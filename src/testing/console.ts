@@ -5,7 +5,7 @@ import {
   type ConsoleControl,
   type ConsoleTarget,
   type RequestRow,
-} from '../console/index.ts';
+} from '../tools/console/index.ts';
 import { errorName, isErrorCode } from '../wire/index.ts';
 import type { TestBroker } from './api/index.ts';
 import type { Kit } from './kit.ts';

@@ -1,5 +1,5 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
-import { parseHttpAddress } from '../http/index.ts';
+import { parseHttpAddress } from '../adapters/http/index.ts';
 import type { ReplayDifference, TestBroker, TestBrokerOptions, TestCluster, TestClusterOptions } from './api/index.ts';
 import { brokerSettings, clusterSettings } from './input/options.ts';
 import { Kit } from './kit.ts';

@@ -1,5 +1,5 @@
 import { messageOf } from '../base/index.ts';
-import type { OpenConsole } from '../console/index.ts';
+import type { OpenConsole } from '../tools/console/index.ts';
 import { missingApis } from '../server/index.ts';
 import { letDeadLettersEnd, settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';

@@ -1,5 +1,5 @@
 import { randomUuid, systemRandom } from '../base/index.ts';
-import { formatAddress } from '../http/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
 import { createTopics, TOPIC_PROPERTIES } from './access/topics.ts';
 import type { Snapshot, TestBroker } from './api/index.ts';
 import { openTestConsole } from './console.ts';

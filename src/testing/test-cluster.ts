@@ -1,4 +1,4 @@
-import { formatAddress } from '../http/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
 import { spreadMetadata } from './access/settling.ts';
 import type {
   ClusterBroker,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ID, partitionsOf, SimulatedTransactions, type Known } from './simulated-transactions.check.ts';
+import { ID, partitionsOf, SimulatedTransactions, type Known } from './simulated-transactions-fixture.ts';
 
 function verify(transactions: SimulatedTransactions, producer: Known, partitions: string) {
   return transactions.request('verifyPartitions', {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ID, MINUTE, SimulatedTransactions } from './simulated-transactions.check.ts';
+import { ID, MINUTE, SimulatedTransactions } from './simulated-transactions-fixture.ts';
 
 function list(
   transactions: SimulatedTransactions,

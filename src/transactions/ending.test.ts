@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ID, partitionsOf, SimulatedTransactions, type Known } from './simulated-transactions.check.ts';
+import { ID, partitionsOf, SimulatedTransactions, type Known } from './simulated-transactions-fixture.ts';
 
 const INVALID_TXN_STATE = 48;
 const CONCURRENT = 51;

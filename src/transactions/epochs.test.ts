@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { ID, MINUTE, SimulatedTransactions, type Known } from './simulated-transactions.check.ts';
+import { ID, MINUTE, SimulatedTransactions, type Known } from './simulated-transactions-fixture.ts';
 
 const NONE = 0;
 const INVALID_TXN_STATE = 48;

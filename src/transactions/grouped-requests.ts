@@ -1,4 +1,4 @@
-import type { NodeClient, Peers } from '../network/index.ts';
+import type { NodeClient, Peers } from '../adapters/network/index.ts';
 
 export interface GroupedRequestsOptions<Item, Answer> {
   /** The clients of other brokers, for these requests only. */

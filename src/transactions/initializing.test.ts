@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { HOUR, ID, MINUTE, SimulatedTransactions } from './simulated-transactions.check.ts';
+import { HOUR, ID, MINUTE, SimulatedTransactions } from './simulated-transactions-fixture.ts';
 
 const NONE = { errorCode: 0 };
 const FENCED = { errorCode: 90, producerId: -1, producerEpoch: -1 };

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { RecordingLogger, SimulatedClock, TurnLimit } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { writeMarkers, type MarkerOutcome, type TransactionMarker } from './marker-writer.ts';
-import { partitionsOf } from './simulated-transactions.check.ts';
+import { partitionsOf } from './simulated-transactions-fixture.ts';
 import type { DecidedTransaction, TransactionReply, TransactionRequest } from './transaction-requests.ts';
 
 /** A simulated shard and marker channel with scripted responses. */

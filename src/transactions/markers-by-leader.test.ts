@@ -1,11 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
 import type { MetadataImage } from '../metadata/index.ts';
-import { NodeUnavailableError, type NodeClient } from '../network/index.ts';
+import { NodeUnavailableError, type NodeClient } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { WriteTxnMarkersRequest } from '../wire/messages/index.ts';
 import type { TransactionMarker } from './marker-writer.ts';
 import { MarkersByLeader } from './markers-by-leader.ts';
-import { partitionsOf } from './simulated-transactions.check.ts';
+import { partitionsOf } from './simulated-transactions-fixture.ts';
 
 /** This is broker 1. Broker 2 records its requests and answers them with `errorCode`. */
 class Fixture {

@@ -1,6 +1,6 @@
 import { isError } from '../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../metadata/index.ts';
-import type { Peers } from '../network/index.ts';
+import type { Peers } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { WriteTxnMarkers, type WriteTxnMarkersResponse } from '../wire/messages/index.ts';
 import { GroupedRequests } from './grouped-requests.ts';

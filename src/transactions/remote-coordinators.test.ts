@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { NodeUnavailableError, type NodeClient, type UnavailableReason } from '../network/index.ts';
+import { NodeUnavailableError, type NodeClient, type UnavailableReason } from '../adapters/network/index.ts';
 import { encodeRequestFrame, ErrorCode } from '../wire/index.ts';
 import { AddPartitionsToTxn, type AddPartitionsToTxnRequest } from '../wire/messages/index.ts';
 import { RemoteCoordinators } from './remote-coordinators.ts';
-import { partitionsOf } from './simulated-transactions.check.ts';
+import { partitionsOf } from './simulated-transactions-fixture.ts';
 
 const PARTITIONS = {
   transactionalId: 'app',

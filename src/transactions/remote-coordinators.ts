@@ -1,5 +1,5 @@
 import { isError } from '../base/index.ts';
-import type { NodeUnavailableError, Peers } from '../network/index.ts';
+import type { NodeUnavailableError, Peers } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { AddPartitionsToTxn, type AddPartitionsToTxnResponse } from '../wire/messages/index.ts';
 import { GroupedRequests } from './grouped-requests.ts';

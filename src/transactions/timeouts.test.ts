@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { HOUR, MINUTE, SimulatedTransactions } from './simulated-transactions.check.ts';
+import { HOUR, MINUTE, SimulatedTransactions } from './simulated-transactions-fixture.ts';
 
 const DAY = 24 * HOUR;
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../base/index.ts';
-import { arbitraryMessage, everyMessage, versionsOf } from './arbitrary-message.check.ts';
+import { arbitraryMessage, everyMessage, versionsOf } from './arbitrary-message-fixture.ts';
 import { codec, codecIfFrequent, generate } from './codec.ts';
 import { interpret, type UntypedCodec } from './interpret.ts';
 import { ListOffsetsResponse, MetadataResponse, ProduceRequest, ProduceResponse } from './messages/index.ts';

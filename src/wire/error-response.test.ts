@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '../base/index.ts';
 import { errorCounter } from '../server/error-counts.ts';
-import { arbitraryMessage, versionsOf } from './arbitrary-message.check.ts';
+import { arbitraryMessage, versionsOf } from './arbitrary-message-fixture.ts';
 import { decodeMessage, encodeMessage, entryErrors, ErrorCode, errorResponse } from './index.ts';
 import { apis, ListOffsets, OffsetFetch } from './messages/index.ts';
 

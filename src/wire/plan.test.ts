@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '../base/index.ts';
-import { arbitraryMessage, everyMessage, versionsOf } from './arbitrary-message.check.ts';
+import { arbitraryMessage, everyMessage, versionsOf } from './arbitrary-message-fixture.ts';
 import { CreateTopicsRequest, MetadataRequest, ProduceResponse } from './messages/index.ts';
 import { defaults, planFor } from './plan.ts';
 import { encodeMessage } from './whole-message.ts';

@@ -1,6 +1,6 @@
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { controller, member } from '../kit/quorum.ts';
 
 /** A port that was free a moment ago. */

@@ -10,7 +10,7 @@ import {
   setPasswords,
 } from '../../src/client/index.ts';
 import { ANONYMOUS, type Principal } from '../../src/metadata/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';

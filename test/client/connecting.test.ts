@@ -4,7 +4,7 @@ import { createConnection, createServer, type AddressInfo, type Socket } from 'n
 import { expect, test } from '@jest/globals';
 import { diskFileSystem, SimulatedClock, systemRandom } from '../../src/base/index.ts';
 import { connectOf, createClient } from '../../src/client/properties/create-client.ts';
-import { connectTcp, NodeClient } from '../../src/network/index.ts';
+import { connectTcp, NodeClient } from '../../src/adapters/network/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
 import { until } from '../kit/until.ts';

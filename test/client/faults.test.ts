@@ -12,7 +12,7 @@ import {
   partitionsOf,
   Producer,
 } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { broker } from '../kit/broker.ts';

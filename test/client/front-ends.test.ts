@@ -1,8 +1,8 @@
 /** The rules of client/admin, through each front end that offers the operation. */
 import { afterEach, expect, test } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
-import type { AllCalls } from '../../src/console/api.ts';
-import { openConsole } from '../../src/console/index.ts';
+import type { AllCalls } from '../../src/tools/console/api.ts';
+import { openConsole } from '../../src/tools/console/index.ts';
 import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { broker, client } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';

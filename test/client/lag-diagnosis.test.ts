@@ -15,7 +15,7 @@ import {
   Producer,
   Transactions,
 } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { until } from '../kit/until.ts';

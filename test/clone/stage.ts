@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, expect } from '@jest/globals';
 import { CommanderError } from 'commander';
 import { cloneCommand } from '../../src/cli/clone/clone-command.ts';
-import * as commands from '../../src/commands/index.ts';
+import * as commands from '../../src/tools/commands/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { onTerminal, type Ran, type Surroundings } from '../kit/client-command.ts';
 

@@ -3,7 +3,7 @@ import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { RecordingLogger, systemClock } from '../../src/base/index.ts';
-import { connectTcp, type Connect } from '../../src/network/index.ts';
+import { connectTcp, type Connect } from '../../src/adapters/network/index.ts';
 import { ConnectionContext } from '../../src/server/index.ts';
 import { encodeRequestFrame, ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, DescribeCluster, FindCoordinator, InitProducerId } from '../../src/wire/messages/index.ts';

@@ -4,7 +4,7 @@ import { SimulatedClock } from '../../src/base/index.ts';
 import { BrokerWatch } from '../../src/broker/broker-watch.ts';
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
 import type { ControllerRequests, MetadataImage } from '../../src/metadata/index.ts';
-import { connectTcp, type Connect } from '../../src/network/index.ts';
+import { connectTcp, type Connect } from '../../src/adapters/network/index.ts';
 import { ConnectionContext } from '../../src/server/connections/connection-context.ts';
 import { controller, member } from '../kit/quorum.ts';
 import { until } from '../kit/until.ts';

@@ -4,7 +4,7 @@ import { MemoryFileSystem, RecordingLogger, SeededRandom, systemClock, systemRan
 import type { Controller } from '../../src/broker/index.ts';
 import { metadataEndOffset } from '../../src/metadata/index.ts';
 import { executeRebuild, planRebuild } from '../../src/metadata/rebuild/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { InitProducerId } from '../../src/wire/messages/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { AdvancingClock } from '../../src/base/index.ts';
-import { connectTcp, type Connect, type Link } from '../../src/network/index.ts';
+import { connectTcp, type Connect, type Link } from '../../src/adapters/network/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, Metadata, WriteTxnMarkers } from '../../src/wire/messages/index.ts';
 import { client } from '../kit/broker.ts';

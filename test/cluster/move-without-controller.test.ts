@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { AdvancingClock } from '../../src/base/index.ts';
-import { connectTcp, type Connect, type Link } from '../../src/network/index.ts';
+import { connectTcp, type Connect, type Link } from '../../src/adapters/network/index.ts';
 import { AlterReplicaLogDirs, DescribeLogDirs } from '../../src/wire/messages/index.ts';
 import { client, createTopic } from '../kit/broker.ts';
 import { controller, member } from '../kit/quorum.ts';

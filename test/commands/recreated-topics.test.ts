@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor, type Ran } from '../kit/client-command.ts';

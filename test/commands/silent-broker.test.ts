@@ -2,8 +2,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers } from '../../src/client/index.ts';
-import { clientProgram } from '../../src/commands/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
+import { clientProgram } from '../../src/tools/commands/index.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { commandsFor, onTerminal } from '../kit/client-command.ts';
 import { scriptsFor } from '../kit/kafka-script.ts';

@@ -4,7 +4,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { SimulatedClock } from '../../src/base/index.ts';
 import { findNeighbours, type Neighbour } from '../../src/launch/container/zookeeper-neighbours.ts';
-import type { Connect } from '../../src/network/index.ts';
+import type { Connect } from '../../src/adapters/network/index.ts';
 import { endAll, ottla } from '../kit/command.ts';
 import { fc } from '../kit/fast-check.ts';
 import { session, sized, zooKeeper } from '../kit/zookeeper.ts';

@@ -11,8 +11,8 @@ import {
   systemRandom,
   type RunningProcess,
 } from '../../src/base/index.ts';
-import { kafkaServerStop } from '../../src/kafka-scripts/server/stop.ts';
-import { Session } from '../../src/kafka-scripts/session.ts';
+import { kafkaServerStop } from '../../src/tools/kafka-scripts/server/stop.ts';
+import { Session } from '../../src/tools/kafka-scripts/session.ts';
 import { onTerminal } from '../kit/client-command.ts';
 import { COMMAND } from '../kit/command.ts';
 import { fileWith, newFolder, scriptsFor } from '../kit/kafka-script.ts';

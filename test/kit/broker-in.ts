@@ -1,6 +1,6 @@
 import { MemoryFileSystem, silentLogger, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings, startBroker, type Broker, type Environment } from '../../src/broker/index.ts';
-import type { ObjectStore } from '../../src/object-store/index.ts';
+import type { ObjectStore } from '../../src/adapters/object-store/index.ts';
 
 export interface RunningBroker {
   readonly broker: Broker;

@@ -7,7 +7,7 @@ import {
   type QuorumStore,
   type Version,
   type Write,
-} from '../../src/quorum-store/index.ts';
+} from '../../src/adapters/quorum-store/index.ts';
 import { noise } from './store-checks.ts';
 
 export const LIMIT_MS = 30_000;

@@ -12,7 +12,7 @@ import {
 import { Controller } from '../../src/metadata/controller/controller-fixture.ts';
 import { emptyImage } from '../../src/metadata/index.ts';
 import { ImagePublisher } from '../../src/metadata/image-publisher.ts';
-import type { Connect, LinkEvents } from '../../src/network/index.ts';
+import type { Connect, LinkEvents } from '../../src/adapters/network/index.ts';
 import { IsrChanges, PartitionLeader, Replicas, ReplicationThrottles } from '../../src/replication/index.ts';
 import { BufferPool, FetchSessions, Pipeline, type Route } from '../../src/server/index.ts';
 import { ConnectionContext } from '../../src/server/connections/connection-context.ts';

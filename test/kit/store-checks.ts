@@ -1,7 +1,7 @@
 /** What every object store must do. Jest runs these checks in memory and in a folder, the suite `tiered` with MinIO. */
 import assert from 'node:assert/strict';
 import { createCipheriv } from 'node:crypto';
-import { listAll, sourceOf, type ObjectStore, type Outcome } from '../../src/object-store/index.ts';
+import { listAll, sourceOf, type ObjectStore, type Outcome } from '../../src/adapters/object-store/index.ts';
 
 export const MIB = 2 ** 20;
 

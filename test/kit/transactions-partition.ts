@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { type MemoryFileSystem, SeededRandom, silentLogger, type SimulatedClock } from '../../src/base/index.ts';
 import { defaultLogConfig, PartitionLog } from '../../src/storage/index.ts';
-import { MINUTE, type SimulatedTransactions } from '../../src/transactions/simulated-transactions.check.ts';
+import { MINUTE, type SimulatedTransactions } from '../../src/transactions/simulated-transactions-fixture.ts';
 import { buildBatch, controlRecordKey, endTransactionMarker, recordsOf } from '../../src/wire/records/index.ts';
 
 const NONE = 0;

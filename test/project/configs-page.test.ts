@@ -18,7 +18,7 @@ test('docs/reference/configs.md is up to date', () => {
 /** Names of configs that code outside of their definitions reads. */
 const used = new Set(
   readdirSync(fileURLToPath(new URL('../../src', import.meta.url)), { recursive: true, encoding: 'utf8' })
-    .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('.check.ts'))
+    .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('-fixture.ts'))
     .filter(
       (path) =>
         !path.startsWith('config/') ||

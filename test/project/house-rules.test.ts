@@ -182,9 +182,9 @@ const RULES: readonly Rule[] = [
 
 const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
 const sources = paths
-  .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('.check.ts'))
+  .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('-fixture.ts'))
   // The console's page runs in a browser.
-  .filter((path) => !path.startsWith('console/page/'))
+  .filter((path) => !path.startsWith('tools/console/page/'))
   .map((path) => parse(path, readFileSync(join(root, path), 'utf8')));
 
 test('the sources are found', () => {

@@ -5,8 +5,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from '@jest/globals';
 import { unknownVariables } from '../../src/cli/unknown-variables.ts';
 import { controllerStoreConfigs, REMOTE_STORAGE } from '../../src/config/index.ts';
-import { metricsConfigs } from '../../src/metrics/index.ts';
-import { registryConfigs } from '../../src/registry/index.ts';
+import { metricsConfigs } from '../../src/services/metrics/index.ts';
+import { registryConfigs } from '../../src/services/registry/index.ts';
 import { imitationConfigs } from '../../src/server/index.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));

@@ -7,7 +7,7 @@ const url = (path: string): URL => new URL(`../../${path}`, import.meta.url);
 const read = (path: string): string => readFileSync(url(path), 'utf8');
 
 const paths = readdirSync(url('src'), { recursive: true, encoding: 'utf8' })
-  .filter((path) => /(?<!\.test|\.check)\.ts$/.test(path))
+  .filter((path) => /(?<!\.test|-fixture)\.ts$/.test(path))
   .map((path) => path.replaceAll('\\', '/'));
 const source = paths.map((path) => read(`src/${path}`)).join('\n');
 const modules = [...new Set(paths.map(moduleOf))];

@@ -3,8 +3,8 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { createServer, type Server } from 'node:http';
 import { silentLogger, systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport } from '../../src/client/index.ts';
-import { connectTcp } from '../../src/network/index.ts';
-import { GroupMember } from '../../src/registry/election/member.ts';
+import { connectTcp } from '../../src/adapters/network/index.ts';
+import { GroupMember } from '../../src/services/registry/election/member.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { until } from '../kit/until.ts';
 

@@ -1,6 +1,6 @@
 /** Each change and each failed sign-in is one line of the audit log. */
 import { describe, expect, test } from '@jest/globals';
-import { STANDARD_AUTHORIZER } from '../../src/authorization/index.ts';
+import { STANDARD_AUTHORIZER } from '../../src/security/authorization/index.ts';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { startCluster, type TestBrokerOptions } from '../../src/testing/index.ts';
 import { encodeRequestFrame } from '../../src/wire/index.ts';

@@ -10,14 +10,14 @@ import {
   secureConnect,
   SecuritySettingsError,
   type Identity,
-} from '../../src/authentication/index.ts';
-import { objectId, sequence } from '../../src/authentication/certificates/der-writer.ts';
-import { DerValue } from '../../src/authentication/stores/der.ts';
-import { readPemCertificates, toPem } from '../../src/authentication/stores/pem.ts';
+} from '../../src/security/authentication/index.ts';
+import { objectId, sequence } from '../../src/security/authentication/certificates/der-writer.ts';
+import { DerValue } from '../../src/security/authentication/stores/der.ts';
+import { readPemCertificates, toPem } from '../../src/security/authentication/stores/pem.ts';
 import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings } from '../../src/broker/index.ts';
 import { openSecurity } from '../../src/broker/security.ts';
-import { NodeClient } from '../../src/network/index.ts';
+import { NodeClient } from '../../src/adapters/network/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
 import { fc } from '../kit/fast-check.ts';

@@ -1,6 +1,6 @@
 /** Ottla's own client signs in with each mechanism, configured by a client properties file. */
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { readClientLogin } from '../../src/authentication/index.ts';
+import { readClientLogin } from '../../src/security/authentication/index.ts';
 import { MemoryFileSystem, SimulatedClock, systemClock, systemRandom } from '../../src/base/index.ts';
 import {
   alterUsers,

@@ -1,8 +1,13 @@
 import { expect, test } from '@jest/globals';
-import { issueCertificate, readLogin, readTlsSettings, secureConnect } from '../../src/authentication/index.ts';
+import {
+  issueCertificate,
+  readLogin,
+  readTlsSettings,
+  secureConnect,
+} from '../../src/security/authentication/index.ts';
 import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
-import { NodeClient } from '../../src/network/index.ts';
+import { NodeClient } from '../../src/adapters/network/index.ts';
 import { CreateTopics, IncrementalAlterConfigs, ListGroups } from '../../src/wire/messages/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { batchOf, broker, client, produceTo } from '../kit/broker.ts';

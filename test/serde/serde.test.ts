@@ -1,6 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import avsc from 'avsc';
-import { checkedTime, exactJson, httpTransport, parseExactJson, RegistryClient, Serde } from '../../src/serde/index.ts';
+import {
+  checkedTime,
+  exactJson,
+  httpTransport,
+  parseExactJson,
+  RegistryClient,
+  Serde,
+} from '../../src/tools/serde/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { fc } from '../kit/fast-check.ts';
 

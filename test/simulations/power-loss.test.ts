@@ -1,7 +1,7 @@
 /**
  * Simulates power failures before some of the file changes of a scenario, and another one during the following start. Each seed
  * selects other operations, so that `STRIDE` consecutive seeds cover all of them. `OTTLA_POWER_LOSS_SEEDS=1-2000` sets the range
- * of seeds. `src/storage/power-loss.test.ts` does the same with random operations on one log.
+ * of seeds. `src/storage/recovery/power-loss.test.ts` does the same with random operations on one log.
  */
 import { expect, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';

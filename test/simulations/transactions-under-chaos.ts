@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { MemoryFileSystem, SeededRandom, SimulatedClock, ZERO_UUID } from '../../src/base/index.ts';
-import { SimulatedGroups } from '../../src/groups/simulated-groups.check.ts';
-import { MINUTE, SimulatedTransactions } from '../../src/transactions/simulated-transactions.check.ts';
+import { SimulatedGroups } from '../../src/groups/simulated-groups-fixture.ts';
+import { MINUTE, SimulatedTransactions } from '../../src/transactions/simulated-transactions-fixture.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
 import { type Marker, SimulatedPartition } from '../kit/transactions-partition.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, expect } from '@jest/globals';
 import { AdvancingClock, MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { MemoryStore } from '../../src/object-store/index.ts';
+import { MemoryStore } from '../../src/adapters/object-store/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { IncrementalAlterConfigs, ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf, buildBatch, recordsOf, type BatchInput } from '../../src/wire/records/index.ts';

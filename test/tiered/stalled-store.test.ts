@@ -1,6 +1,6 @@
 /** Reads that do not need the stalled part of the store go on. */
 import { expect, test } from '@jest/globals';
-import type { StoreFault } from '../../src/object-store/index.ts';
+import type { StoreFault } from '../../src/adapters/object-store/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { Fetch, ListOffsets, type FetchResponse } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { SeededRandom } from '../../src/base/index.ts';
 import { PartitionLog } from '../../src/storage/index.ts';
-import { decodeEvent } from '../../src/tiered/index.ts';
+import { decodeEvent } from '../../src/remote/tiered/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import {
   AddPartitionsToTxn,

@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander';
-import type * as Commands from '../../commands/index.ts';
+import type * as Commands from '../../tools/commands/index.ts';
 import { DEFAULT_DATA_DIR } from '../../launch/index.ts';
 import { parseBrokerCount } from '../start-command.ts';
 import type { CloneOptions } from './run-clone.ts';

@@ -15,10 +15,10 @@ import {
   type CloneSource,
   type Selection,
   type TransferOptions,
-} from '../../clone/index.ts';
-import type * as Commands from '../../commands/index.ts';
+} from '../../tools/clone/index.ts';
+import type * as Commands from '../../tools/commands/index.ts';
 import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile } from '../../launch/index.ts';
-import type { NewFolders } from '../../new-cluster/index.ts';
+import type { NewFolders } from '../../remote/new-cluster/index.ts';
 import { shellWord } from '../shell-word.ts';
 
 export interface CloneOptions {

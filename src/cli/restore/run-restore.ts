@@ -8,8 +8,8 @@ import {
 } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import { readRemoteStorage, resolveVariables, type Properties } from '../../config/index.ts';
-import { openStore, withRetries } from '../../object-store/index.ts';
-import { RemoteSegments } from '../../remote-segments/index.ts';
+import { openStore, withRetries } from '../../adapters/object-store/index.ts';
+import { RemoteSegments } from '../../remote/remote-segments/index.ts';
 import {
   executeRestore,
   planRestore,
@@ -18,7 +18,7 @@ import {
   readStoreContents,
   RestoreError,
   type RestoreTarget,
-} from '../../restore/index.ts';
+} from '../../remote/restore/index.ts';
 import {
   clusterFolders,
   CONTROLLER_ID,

@@ -1,6 +1,6 @@
 import { isError, type Clock, type Random } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
-import { connectTcp, type Address, type Connect } from '../../network/index.ts';
+import { connectTcp, type Address, type Connect } from '../../adapters/network/index.ts';
 import { checkingAdvertised } from '../advertised-addresses.ts';
 import { Client, type ClientOptions } from '../client.ts';
 import { networkTransport } from '../transport.ts';
@@ -60,7 +60,7 @@ export async function connectOf(properties: Properties, environment: ClientEnvir
   const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
   const protocol = choiceIn(properties, 'security.protocol', protocols) ?? 'PLAINTEXT';
   if (protocol === 'PLAINTEXT') return connectTcp;
-  const authentication = await import('../../authentication/index.ts');
+  const authentication = await import('../../security/authentication/index.ts');
   try {
     const tls = protocol.endsWith('SSL') ? authentication.readClientTls(properties, environment.fs) : undefined;
     const trustsAnyServer = booleanIn(properties, 'enable.ssl.certificate.verification') === false;

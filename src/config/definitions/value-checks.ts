@@ -2,7 +2,7 @@
  * Validators for values that a range or a list of allowed values cannot describe. Each returns an error message or
  * undefined.
  */
-import { javaPatternProblem } from '../../regex/index.ts';
+import { javaPatternProblem } from '../../adapters/regex/index.ts';
 
 /** `*`, or partition:broker pairs (Kafka's ThrottledReplicaListValidator). */
 export function throttledReplicas(items: readonly string[]): string | undefined {

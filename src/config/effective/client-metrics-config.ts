@@ -1,5 +1,5 @@
 import { assert } from '../../base/index.ts';
-import { compileJavaPattern, type JavaPattern } from '../../regex/index.ts';
+import { compileJavaPattern, type JavaPattern } from '../../adapters/regex/index.ts';
 import { clientMetricsTable } from '../definitions/client-metrics.ts';
 import type { ConfigSpec, ConfigValue, Properties } from '../definitions/definition.ts';
 

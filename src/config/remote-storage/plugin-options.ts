@@ -1,5 +1,5 @@
 /** The options of Aiven's plug-in, as of its release 1.1.1, except those that name the location. */
-import type { S3Location } from '../../object-store/index.ts';
+import type { S3Location } from '../../adapters/object-store/index.ts';
 import type { PluginConfigs } from './plugin-configs.ts';
 
 export const AIVEN = 'io.aiven.kafka.tieredstorage';

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { StoreLocation } from '../../object-store/index.ts';
+import type { StoreLocation } from '../../adapters/object-store/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
 import { splitFolders } from '../definitions/text.ts';
 import { PluginConfigs } from './plugin-configs.ts';

@@ -1,6 +1,6 @@
 import { resolve, sep } from 'node:path';
 import { isError, isFileError, type FileSystem } from '../../base/index.ts';
-import { compileJavaPattern, unlessTimeout } from '../../regex/index.ts';
+import { compileJavaPattern, unlessTimeout } from '../../adapters/regex/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
 import { splitList } from '../definitions/text.ts';
 import { readPropertiesFile } from './properties-file.ts';

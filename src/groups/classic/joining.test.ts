@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { GROUP, joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { GROUP, joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 describe('joining a group', () => {
   test('a new member gets its member id first, and joins with it (KIP-394)', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { GROUP, joinedAs, SimulatedGroups } from '../simulated-groups.check.ts';
+import { GROUP, joinedAs, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 describe('leaving a group', () => {
   test('triggers a rebalance', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 describe('the first rebalance of an empty group', () => {
   test('waits for the initial delay only, if no other member joins', () => {

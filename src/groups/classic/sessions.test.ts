@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { HOUR, joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { HOUR, joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 describe('a session', () => {
   test('continues while heartbeats arrive within its timeout', () => {

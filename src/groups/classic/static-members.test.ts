@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { joinedAs, MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 const INSTANCES = ['one', 'two'];
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { joinedAs, MINUTE, SimulatedGroups, type Joined } from '../simulated-groups.check.ts';
+import { joinedAs, MINUTE, SimulatedGroups, type Joined } from '../simulated-groups-fixture.ts';
 
 function twoJoinedMembers(config = {}, rebalanceTimeoutMs = MINUTE): [SimulatedGroups, Joined, Joined] {
   const groups = new SimulatedGroups(config);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { GROUP, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { GROUP, MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 function withOrders(partitions = 4, config: ConstructorParameters<typeof SimulatedGroups>[0] = {}): SimulatedGroups {
   const groups = new SimulatedGroups(config);

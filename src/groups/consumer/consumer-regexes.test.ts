@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 function withTopics(...names: string[]): SimulatedGroups {
   const groups = new SimulatedGroups();

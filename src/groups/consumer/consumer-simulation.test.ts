@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { assert, SeededRandom } from '../../base/index.ts';
 import { encodeMessage } from '../../wire/index.ts';
 import { ConsumerProtocolSubscription } from '../../wire/messages/index.ts';
-import { GROUP, SimulatedGroups, type HeartbeatOptions } from '../simulated-groups.check.ts';
+import { GROUP, SimulatedGroups, type HeartbeatOptions } from '../simulated-groups-fixture.ts';
 
 const SEEDS = 25;
 const STEPS = 90;

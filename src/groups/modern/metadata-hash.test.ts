@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { metadataHash } from './metadata-hash.ts';
-import { SimulatedTopics } from '../simulated-topics.check.ts';
+import { SimulatedTopics } from '../simulated-topics-fixture.ts';
 
 test('topics that do not exist are ignored', () => {
   const topics = new SimulatedTopics();

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { GROUP, HOUR, joinedAs, MINUTE, SimulatedGroups, type Joined } from '../simulated-groups.check.ts';
+import { GROUP, HOUR, joinedAs, MINUTE, SimulatedGroups, type Joined } from '../simulated-groups-fixture.ts';
 
 const RETENTION = { offsetsRetentionMs: 24 * HOUR, offsetsRetentionCheckIntervalMs: 10 * MINUTE };
 const DAY = 24 * HOUR;

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ZERO_UUID } from '../../base/index.ts';
-import { GROUP, joinedAs, SimulatedGroups } from '../simulated-groups.check.ts';
+import { GROUP, joinedAs, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 const FIRST = 'Q4bYpg-uRrSeOaX9kpTiAQ';
 const SECOND = 'cAbYpg-uRrSeOaX9kpTiAQ';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ZERO_UUID } from '../../base/index.ts';
-import { GROUP, HOUR, SimulatedGroups } from '../simulated-groups.check.ts';
+import { GROUP, HOUR, SimulatedGroups } from '../simulated-groups-fixture.ts';
 
 const UNSTABLE_OFFSET_COMMIT = 88;
 

@@ -4,7 +4,7 @@ import { defaults, ErrorCode } from '../../wire/index.ts';
 import { StreamsGroupHeartbeatRequest } from '../../wire/messages/index.ts';
 import type { GroupApis, GroupsConfig } from '../group-requests.ts';
 import { loadKindOfApi } from '../kinds.ts';
-import { GROUP, HOUR, MINUTE, SimulatedGroups } from '../simulated-groups.check.ts';
+import { GROUP, HOUR, MINUTE, SimulatedGroups } from '../simulated-groups-fixture.ts';
 import { assignSticky } from './sticky-assignor.ts';
 import { stateOf, type StreamsGroup } from './streams-group.ts';
 import { assignmentOf, listAssignment, NO_TASKS, tasksIn, type Assignment, type Task } from './tasks.ts';

@@ -9,8 +9,8 @@ import {
   type NodeSettings,
 } from '../../broker/index.ts';
 import { controllerStoreConfigs, mergeProperties, type Properties } from '../../config/index.ts';
-import { formatAddress } from '../../http/index.ts';
-import { connectTcp } from '../../network/index.ts';
+import { formatAddress } from '../../adapters/http/index.ts';
+import { connectTcp } from '../../adapters/network/index.ts';
 import { hasOwnCluster } from '../plan/dynamic-quorum.ts';
 import { propertiesText } from '../plan/properties-text.ts';
 import type { LaunchOptions, StartOptions } from '../plan/start-options.ts';

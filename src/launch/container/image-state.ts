@@ -1,6 +1,6 @@
 import { every, isFileError, type Clock, type FileSystem, type Logger } from '../../base/index.ts';
 import { SECURITY_PROTOCOL_ID, type Broker, type NodeSettings } from '../../broker/index.ts';
-import { formatAddress } from '../../http/index.ts';
+import { formatAddress } from '../../adapters/http/index.ts';
 import type { Variables } from './variables.ts';
 
 const CHECK_MS = 1_000;

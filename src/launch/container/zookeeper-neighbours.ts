@@ -5,7 +5,7 @@
  */
 import { sleep, type Clock } from '../../base/index.ts';
 import { splitList } from '../../config/index.ts';
-import type { Address, Connect } from '../../network/index.ts';
+import type { Address, Connect } from '../../adapters/network/index.ts';
 
 /** ZooKeeper's shortest session with the default tick. */
 const SESSION_MS = 4_000;

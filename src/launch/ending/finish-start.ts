@@ -1,7 +1,7 @@
 /** The steps that follow every runner: contents, console, ready message and warnings. */
 import { diskFileSystem, systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
-import type { OpenConsole } from '../../console/index.ts';
+import type { OpenConsole } from '../../tools/console/index.ts';
 import { untilKnown, type MetadataImage } from '../../metadata/index.ts';
 import { CRASHED_LEADER_WAIT_MS, isWithheldWithoutLeader } from '../../replication/index.ts';
 import { unreachable } from '../../server/index.ts';

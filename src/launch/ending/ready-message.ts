@@ -1,7 +1,7 @@
 /** The lines that `ottla start` prints when clients can connect. Scripts and the packages for tests read them. */
 import type { Broker, NodeSettings } from '../../broker/index.ts';
 import { listenerProtocol, type RemoteStorageSettings } from '../../config/index.ts';
-import { formatAddress, formatUrl } from '../../http/index.ts';
+import { formatAddress, formatUrl } from '../../adapters/http/index.ts';
 import { imitationConfigs, missingApis } from '../../server/index.ts';
 import { listenerNames, type SecureFolder } from '../plan/secure-folder.ts';
 import type { RunningBrokers } from '../running.ts';

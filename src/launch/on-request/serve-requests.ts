@@ -4,7 +4,7 @@
  */
 import { inspect } from 'node:util';
 import { nodeCrypto, systemClock, systemRandom, within, type Timer } from '../../base/index.ts';
-import { listenForLines, type LineConnection } from '../../network/index.ts';
+import { listenForLines, type LineConnection } from '../../adapters/network/index.ts';
 import { openLog } from '../process/open-log.ts';
 import { Stopping } from '../process/stopping.ts';
 import { runRequested, type Requested } from './run-requested.ts';

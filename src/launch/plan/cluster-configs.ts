@@ -6,8 +6,8 @@ import {
   REMOTE_STORAGE,
   type Properties,
 } from '../../config/index.ts';
-import { metricsConfigs } from '../../metrics/index.ts';
-import { registryConfigs } from '../../registry/index.ts';
+import { metricsConfigs } from '../../services/metrics/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import { MEMORY_FOLDER } from './folders.ts';
 import { clusterLayout, type ClusterLayout } from './layout.ts';
 import { brokerOfCluster } from './plan.ts';

@@ -9,7 +9,7 @@ import {
   type Properties,
   type SecurityProtocol,
 } from '../../config/index.ts';
-import { readAuthorizerSettings } from '../../authorization/index.ts';
+import { readAuthorizerSettings } from '../../security/authorization/index.ts';
 import type { StartOptions } from './start-options.ts';
 import { clientListeners, type ClusterListener } from './listeners.ts';
 

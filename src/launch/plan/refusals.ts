@@ -7,8 +7,8 @@ import {
   type ConfigProblem,
   type Properties,
 } from '../../config/index.ts';
-import { metricsConfigs } from '../../metrics/index.ts';
-import { registryConfigs } from '../../registry/index.ts';
+import { metricsConfigs } from '../../services/metrics/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
 import type { ClusterListener } from './listeners.ts';

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { STANDARD_AUTHORIZER } from '../../authorization/index.ts';
+import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
 import { diskFileSystem, systemClock, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
 import { listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
@@ -82,7 +82,7 @@ export async function openSecureFolder(path: string, host: string | undefined): 
   const read = readPropertiesFile(diskFileSystem.readFile(file));
   if (read === undefined) throw new UnusableConfigError([{ name: '--secure', message: `${file} is not a text file` }]);
   const properties = new Map(read.properties);
-  const { readJaas } = await import('../../authentication/index.ts');
+  const { readJaas } = await import('../../security/authentication/index.ts');
   const jaas = readJaas(properties.get(PLAIN) ?? '');
   const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);
   return {
@@ -124,7 +124,7 @@ async function create(folder: string, host: string | undefined): Promise<void> {
     const message = `--secure would overwrite ${folder}/${existing}: name another folder, or remove the file`;
     throw new UnusableConfigError([{ name: '--secure', message }]);
   }
-  const { newSecurity } = await import('../../authentication/index.ts');
+  const { newSecurity } = await import('../../security/authentication/index.ts');
   const password = systemRandom.bytes(18).toString('base64url');
   const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);
   const hosts = [...new Set(['localhost', '127.0.0.1', '::1', hostname(), ...(isName ? [host] : [])])];

@@ -1,6 +1,6 @@
 /** The parsed flags of `ottla start`, and their defaults. */
 import type { Properties } from '../../config/index.ts';
-import type { HttpAddress } from '../../http/index.ts';
+import type { HttpAddress } from '../../adapters/http/index.ts';
 import type { LogOptions } from '../process/open-log.ts';
 
 export const DEFAULT_PORT = 9092;

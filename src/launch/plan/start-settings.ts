@@ -14,9 +14,9 @@ import {
   type ConfigProblem,
   type Properties,
 } from '../../config/index.ts';
-import { withPort } from '../../http/index.ts';
-import { metricsConfigs } from '../../metrics/index.ts';
-import { registryConfigs } from '../../registry/index.ts';
+import { withPort } from '../../adapters/http/index.ts';
+import { metricsConfigs } from '../../services/metrics/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   readSettingsOfAnyNode,

@@ -1,8 +1,8 @@
 import type { NodeSettings } from '../../broker/index.ts';
 import { endpointText, isSecretConfig } from '../../config/index.ts';
-import { withPort } from '../../http/index.ts';
-import { metricsConfigs } from '../../metrics/index.ts';
-import { registryConfigs } from '../../registry/index.ts';
+import { withPort } from '../../adapters/http/index.ts';
+import { metricsConfigs } from '../../services/metrics/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import type { ClusterConfigs } from '../plan/cluster-configs.ts';
 import type { LaunchOptions } from '../plan/start-options.ts';
 

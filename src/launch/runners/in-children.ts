@@ -6,7 +6,7 @@ import {
   startController,
   type ClusterRegistry,
 } from '../../broker/index.ts';
-import { ownTarget } from '../../console/index.ts';
+import { ownTarget } from '../../tools/console/index.ts';
 import { THIS_BROKER } from '../../metadata/index.ts';
 import type { ClusterConfigs } from '../plan/cluster-configs.ts';
 import { voterAt, withPortsOf } from '../plan/plan.ts';

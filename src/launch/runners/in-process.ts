@@ -7,7 +7,7 @@ import {
   type Broker,
 } from '../../broker/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import { ownTarget } from '../../console/index.ts';
+import { ownTarget } from '../../tools/console/index.ts';
 import { exitWith } from '../process/print-error.ts';
 import type { ContentsTarget, Host, Running } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';

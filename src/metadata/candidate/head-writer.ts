@@ -1,5 +1,5 @@
 import { sleep, type Clock } from '../../base/index.ts';
-import type { KeyRange, QuorumStore, Version } from '../../quorum-store/index.ts';
+import type { KeyRange, QuorumStore, Version } from '../../adapters/quorum-store/index.ts';
 import { encodeValue, HEAD, type Head, type Piece } from './head.ts';
 import { TimeLimit } from './time-limit.ts';
 

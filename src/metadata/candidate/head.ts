@@ -9,7 +9,7 @@
  * | `snapshot/<name>/<piece>` | a snapshot in the format of its file |
  */
 import * as v from 'valibot';
-import type { KeyRange, Write } from '../../quorum-store/index.ts';
+import type { KeyRange, Write } from '../../adapters/quorum-store/index.ts';
 
 export const HEAD = 'head';
 export const NO_LEADER_ID = -1;

@@ -1,7 +1,7 @@
 import type { Clock, FileSystem, Logger, Random } from '../../base/index.ts';
 import type { Properties, Voter } from '../../config/index.ts';
-import type { Connect } from '../../network/index.ts';
-import type { QuorumStore } from '../../quorum-store/index.ts';
+import type { Connect } from '../../adapters/network/index.ts';
+import type { QuorumStore } from '../../adapters/quorum-store/index.ts';
 
 export interface CandidateOptions {
   readonly fs: FileSystem;

@@ -1,7 +1,7 @@
 import { Backoff, isError, sleep, type Clock } from '../../base/index.ts';
 import type { Voter } from '../../config/index.ts';
-import { formatAddress } from '../../http/index.ts';
-import { NodeClient, type NodeUnavailableError } from '../../network/index.ts';
+import { formatAddress } from '../../adapters/http/index.ts';
+import { NodeClient, type NodeUnavailableError } from '../../adapters/network/index.ts';
 import { AnnounceCandidate, DescribeCandidate, ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import type { CandidateOptions } from './options.ts';
 

@@ -1,5 +1,5 @@
 import type { Clock } from '../../base/index.ts';
-import type { Entry, KeyRange, QuorumStore, Unavailable, Version } from '../../quorum-store/index.ts';
+import type { Entry, KeyRange, QuorumStore, Unavailable, Version } from '../../adapters/quorum-store/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import {
   appendsBetween,

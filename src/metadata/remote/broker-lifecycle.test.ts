@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { RecordingLogger, SeededRandom, SimulatedClock } from '../../base/index.ts';
-import { NodeUnavailableError } from '../../network/index.ts';
+import { NodeUnavailableError } from '../../adapters/network/index.ts';
 import { ErrorCode, type Infer, type Message, type MessagePair } from '../../wire/index.ts';
 import type { Broker } from '../brokers.ts';
 import { emptyImage } from '../image.ts';

@@ -1,5 +1,5 @@
 import { isError, randomUuid, type Clock, type Logger, type Random, type Timer } from '../../base/index.ts';
-import type { NodeUnavailableError } from '../../network/index.ts';
+import type { NodeUnavailableError } from '../../adapters/network/index.ts';
 import { ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import { BrokerHeartbeat, BrokerRegistration } from '../../wire/messages/index.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';

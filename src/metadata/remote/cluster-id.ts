@@ -1,6 +1,6 @@
 import { isError, sleep, type Clock, type Logger } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import { NodeClient, type Connect } from '../../network/index.ts';
+import { NodeClient, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { DescribeCluster } from '../../wire/messages/index.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimulatedClock } from '../../base/index.ts';
-import type { Connect } from '../../network/index.ts';
+import type { Connect } from '../../adapters/network/index.ts';
 import { decodeMessage, encodeResponseFrame, ErrorCode, Reader, readRequestHeader } from '../../wire/index.ts';
 import { ApiVersions, DefaultPrincipalData, Envelope, UnregisterBroker } from '../../wire/messages/index.ts';
 import { ControllerChannel } from './controller-channel.ts';

@@ -1,5 +1,5 @@
 import { isError, Sequence, sleep, type Clock } from '../../base/index.ts';
-import { NodeClient, NodeUnavailableError, type Connect } from '../../network/index.ts';
+import { NodeClient, NodeUnavailableError, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
 import type { ActiveController } from './quorum-leader.ts';
 

@@ -1,5 +1,5 @@
 import { assert, isError } from '../../base/index.ts';
-import type { NodeUnavailableError } from '../../network/index.ts';
+import type { NodeUnavailableError } from '../../adapters/network/index.ts';
 import { encodeMessage, ErrorCode, errorName } from '../../wire/index.ts';
 import { DefaultPrincipalData, Envelope } from '../../wire/messages/index.ts';
 import type { Principal } from '../principal.ts';

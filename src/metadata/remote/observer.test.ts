@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, RecordingLogger, SeededRandom, SimulatedClock } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
-import type { Connect } from '../../network/index.ts';
+import type { Connect } from '../../adapters/network/index.ts';
 import {
   decodeMessage,
   encodeResponseFrame,

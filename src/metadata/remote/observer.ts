@@ -1,6 +1,6 @@
 import { asError, Backoff, isError, sleep, type Clock, type Logger } from '../../base/index.ts';
-import { formatAddress } from '../../http/index.ts';
-import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../../network/index.ts';
+import { formatAddress } from '../../adapters/http/index.ts';
+import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import { Fetch, FetchSnapshot } from '../../wire/messages/index.ts';
 import type { MetadataStore } from '../metadata-store.ts';

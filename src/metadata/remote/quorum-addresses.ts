@@ -1,5 +1,5 @@
 import type { BrokerConfig } from '../../config/index.ts';
-import type { Address } from '../../network/index.ts';
+import type { Address } from '../../adapters/network/index.ts';
 
 /** The addresses of controllers in the configs. */
 export interface QuorumAddresses {

@@ -1,4 +1,4 @@
-import type { Address } from '../../network/index.ts';
+import type { Address } from '../../adapters/network/index.ts';
 
 /** The active controller: the leader of the metadata quorum. */
 export interface ActiveController extends Address {

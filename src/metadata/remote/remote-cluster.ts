@@ -1,6 +1,6 @@
 import { every, within, type Clock, type FileSystem, type Logger, type Random } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import { NodeUnavailableError, type Connect } from '../../network/index.ts';
+import { NodeUnavailableError, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, type Message, type MessagePair } from '../../wire/index.ts';
 import * as messages from '../../wire/messages/index.ts';
 import type { Endpoint } from '../brokers.ts';

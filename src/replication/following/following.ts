@@ -1,7 +1,7 @@
 import type { Clock, Logger } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
 import type { ControllerRequests, MetadataImage } from '../../metadata/index.ts';
-import { NodeClient, Peers, type Address, type Connect } from '../../network/index.ts';
+import { NodeClient, Peers, type Address, type Connect } from '../../adapters/network/index.ts';
 import type { RemoteTier } from '../remote-tier.ts';
 import type { ReplicationThrottle } from '../replication-throttle.ts';
 import { PartitionFollower, type FollowerOptions } from './follower.ts';

@@ -1,5 +1,5 @@
 import { awaiting, inSlices, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
-import type { NodeClient } from '../../network/index.ts';
+import type { NodeClient } from '../../adapters/network/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ListOffsets, type ListOffsetsRequest } from '../../wire/messages/index.ts';
 import { preparingRestart, preparingTruncation } from '../current-log.ts';

@@ -1,5 +1,5 @@
 import { groupBy } from '../../base/index.ts';
-import { unlessUnavailable, type NodeClient } from '../../network/index.ts';
+import { unlessUnavailable, type NodeClient } from '../../adapters/network/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Fetch, ListOffsets } from '../../wire/messages/index.ts';
 

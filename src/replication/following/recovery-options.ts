@@ -1,5 +1,5 @@
 import type { Logger } from '../../base/index.ts';
-import type { Peers } from '../../network/index.ts';
+import type { Peers } from '../../adapters/network/index.ts';
 import type { LogDirectories } from '../../storage/index.ts';
 import type { WithheldReplica } from '../withheld-replicas.ts';
 import type { ElectionContext } from './elect-replica.ts';

@@ -1,5 +1,5 @@
 /** Lets a follower start after the records that its leader has only in remote storage (Kafka's TierStateMachine). */
-import type { NodeClient } from '../../network/index.ts';
+import type { NodeClient } from '../../adapters/network/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { OffsetForLeaderEpoch } from '../../wire/messages/index.ts';
 import type { RemoteStart, RemoteTier } from '../remote-tier.ts';

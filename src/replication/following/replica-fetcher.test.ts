@@ -1,6 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, SeededRandom, silentLogger, SimulatedClock } from '../../base/index.ts';
-import { NodeUnavailableError, type NodeClient } from '../../network/index.ts';
+import { NodeUnavailableError, type NodeClient } from '../../adapters/network/index.ts';
 import { defaultLogConfig, defaultTiering, PartitionLog } from '../../storage/index.ts';
 import { encodeRequestFrame, ErrorCode, type Input } from '../../wire/index.ts';
 import {

@@ -1,5 +1,5 @@
 import { inSlices, isError, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
-import type { NodeClient, NodeUnavailableError } from '../../network/index.ts';
+import type { NodeClient, NodeUnavailableError } from '../../adapters/network/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';

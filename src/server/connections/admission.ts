@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock, Logger } from '../../base/index.ts';
-import { Hosts, type ConnectionRateLimits, type ConnectionRates } from '../../authorization/index.ts';
+import { Hosts, type ConnectionRateLimits, type ConnectionRates } from '../../security/authorization/index.ts';
 import type { Connection } from './connection.ts';
 import { ConnectionContext } from './connection-context.ts';
 import type { ConnectionMetrics } from './connection-metrics.ts';

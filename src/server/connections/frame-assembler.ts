@@ -1,4 +1,4 @@
-import { proxyHeaderProblem } from '../../network/index.ts';
+import { proxyHeaderProblem } from '../../adapters/network/index.ts';
 import type { BufferPool } from './buffer-pool.ts';
 
 /** The size of a frame is invalid. The connection must close, because the start of the next frame is unknown. */

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Secured } from '../../authentication/index.ts';
+import type { Secured } from '../../security/authentication/index.ts';
 import type { ConnectionContext } from './connection-context.ts';
 import type { Pipeline } from '../pipeline.ts';
 

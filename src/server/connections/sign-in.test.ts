@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimulatedClock, silentLogger } from '../../base/index.ts';
-import type { SaslExchange } from '../../authentication/index.ts';
+import type { SaslExchange } from '../../security/authentication/index.ts';
 import {
   decodeMessage,
   encodeRequestFrame,

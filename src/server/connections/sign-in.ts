@@ -1,5 +1,11 @@
 import { assert, isError, type AuditLog, type Clock, type Logger } from '../../base/index.ts';
-import type { SaslExchange, SaslSettings, SaslStep, SignedIn, SignInRefused } from '../../authentication/index.ts';
+import type {
+  SaslExchange,
+  SaslSettings,
+  SaslStep,
+  SignedIn,
+  SignInRefused,
+} from '../../security/authentication/index.ts';
 import { principalText, type Principal } from '../../metadata/index.ts';
 import {
   decodeMessage,

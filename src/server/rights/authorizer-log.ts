@@ -1,6 +1,6 @@
 import { printable, type Clock, type Logger } from '../../base/index.ts';
 import { principalText } from '../../metadata/index.ts';
-import { hostInAcls, type AuthorizableClient, type AuthorizationResult } from '../../authorization/index.ts';
+import { hostInAcls, type AuthorizableClient, type AuthorizationResult } from '../../security/authorization/index.ts';
 
 /** Limit of logged decisions per second, because a client that retries without pause could fill the disk. */
 const MAX_PER_SECOND = 100;

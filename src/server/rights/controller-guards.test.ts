@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { silentLogger, SimulatedClock } from '../../base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource, Acls, emptyImage } from '../../metadata/index.ts';
-import { Authorizer } from '../../authorization/index.ts';
+import { Authorizer } from '../../security/authorization/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
 import { etcdRoutes } from '../etcd-routes.ts';

@@ -1,6 +1,6 @@
 import { assert, type Clock, type Logger } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import type { Authorizer } from '../../authorization/index.ts';
+import type { Authorizer } from '../../security/authorization/index.ts';
 import type { Route } from '../route.ts';
 import { AuthorizerLog } from './authorizer-log.ts';
 import { clusterGuards } from './cluster-guards.ts';

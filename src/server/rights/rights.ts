@@ -1,5 +1,5 @@
 import { AclOperation, AclResource, ANONYMOUS, THIS_BROKER } from '../../metadata/index.ts';
-import { constantName, type AuthorizableClient, type Authorizer } from '../../authorization/index.ts';
+import { constantName, type AuthorizableClient, type Authorizer } from '../../security/authorization/index.ts';
 import type { AuthorizerLog } from './authorizer-log.ts';
 
 /** The name of the only resource of type Cluster. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { Authorizer } from '../../authorization/index.ts';
+import { Authorizer } from '../../security/authorization/index.ts';
 import { silentLogger, SimulatedClock } from '../../base/index.ts';
 import { Acls, emptyImage } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';

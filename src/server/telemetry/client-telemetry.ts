@@ -1,7 +1,7 @@
 import { randomUuid, ZERO_UUID, type Clock, type Logger, type Random } from '../../base/index.ts';
 import { clientMetricsConfig, type ClientMetricsConfig } from '../../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
-import { unlessTimeout } from '../../regex/index.ts';
+import { unlessTimeout } from '../../adapters/regex/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
   COMPRESSION_TYPES,

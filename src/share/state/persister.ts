@@ -1,6 +1,6 @@
 import { extended } from '../../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../../metadata/index.ts';
-import { unlessUnavailable, type NodeClient, type Peers } from '../../network/index.ts';
+import { unlessUnavailable, type NodeClient, type Peers } from '../../adapters/network/index.ts';
 import { GroupedRequests } from '../../transactions/index.ts';
 import { ErrorCode, type MessagePair } from '../../wire/index.ts';
 import { failure } from '../failure.ts';

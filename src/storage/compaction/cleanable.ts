@@ -1,6 +1,6 @@
 import type { LogConfig } from '../segments/log-config.ts';
-import { floorSegment } from '../read-plan.ts';
-import { retentionTimestamp } from '../retention.ts';
+import { floorSegment } from '../reading/read-plan.ts';
+import { retentionTimestamp } from '../writing/retention.ts';
 import type { Segment } from '../segments/segment.ts';
 
 /** The properties of a log that determine what can be compacted. */

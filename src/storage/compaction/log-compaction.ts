@@ -3,9 +3,9 @@ import { assert, type DiskSteps, type File, type Syncable } from '../../base/ind
 import type { CleanableLog } from './cleanable.ts';
 import { SUFFIX } from '../segments/file-names.ts';
 import type { GapBounds } from '../segments/gaps.ts';
-import { assertWholeEnd, floorSegment } from '../read-plan.ts';
+import { assertWholeEnd, floorSegment } from '../reading/read-plan.ts';
 import type { LogConfig } from '../segments/log-config.ts';
-import type { RetainedLog } from '../retention.ts';
+import type { RetainedLog } from '../writing/retention.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
 import type { SegmentContext } from '../segments/segment-context.ts';

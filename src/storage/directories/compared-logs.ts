@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { isError, isFileError, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
-import { partitionOffsets, readOffsetCheckpoint, writingOffsetCheckpoint } from '../checkpoint-file.ts';
+import { partitionOffsets, readOffsetCheckpoint, writingOffsetCheckpoint } from '../recovery/checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 

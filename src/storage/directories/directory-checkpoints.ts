@@ -6,7 +6,7 @@ import {
   writingOffsetCheckpoint,
   type CheckpointError,
   type PartitionOffset,
-} from '../checkpoint-file.ts';
+} from '../recovery/checkpoint-file.ts';
 import type { IncompleteLogs } from './incomplete-logs.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import type { PartitionLog } from '../partition-log.ts';

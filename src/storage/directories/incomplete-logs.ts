@@ -6,7 +6,7 @@ import {
   readOffsetCheckpoint,
   writingOffsetCheckpoint,
   type CheckpointError,
-} from '../checkpoint-file.ts';
+} from '../recovery/checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
 

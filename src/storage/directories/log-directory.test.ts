@@ -5,7 +5,7 @@ import { defaultLogConfig } from '../segments/log-config.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type LogDirectoryOptions } from './log-directory.ts';
 import { append, LogFixture, values } from '../log-fixture.ts';
-import { TopicIdMismatchError } from '../loading.ts';
+import { TopicIdMismatchError } from '../recovery/loading.ts';
 
 const PATH = '/data';
 const TOPIC_ID = 'bxZwbVyLRUKHW5hxiyyxkQ';

@@ -1,9 +1,9 @@
 import { basename, join, sep } from 'node:path';
 import { isError, runStepsLater } from '../../base/index.ts';
-import { cutOffsetIn, cuttingOff } from '../cutting-off.ts';
-import { OnlyCopyGuard } from '../only-copy.ts';
+import { cutOffsetIn, cuttingOff } from '../recovery/cutting-off.ts';
+import { OnlyCopyGuard } from '../damage/only-copy.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { listedIn, NOTHING_LISTED } from '../segment-list.ts';
+import { listedIn, NOTHING_LISTED } from '../damage/segment-list.ts';
 import type { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import { offsetOfFileName, partitionDirectoryName, SUFFIX, type PartitionName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';

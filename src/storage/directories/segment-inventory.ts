@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
-import { offsetsIn } from '../checkpoint-file.ts';
+import { offsetsIn } from '../recovery/checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { listedIn } from '../segment-list.ts';
+import { listedIn } from '../damage/segment-list.ts';
 import { fileIn, fileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
 import { CHECKPOINT } from './directory-checkpoints.ts';

@@ -1,11 +1,11 @@
 import { dirname, join, relative } from 'node:path';
 import { silentLogger, type FileSystem } from '../../base/index.ts';
-import { offsetsIn } from '../checkpoint-file.ts';
+import { offsetsIn } from '../recovery/checkpoint-file.ts';
 import { readCleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import type { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
-import { listedIn } from '../segment-list.ts';
+import { listedIn } from '../damage/segment-list.ts';
 import { fileName, parsePartitionDirectoryName, SUFFIX, type PartitionName } from '../segments/file-names.ts';
 import type { Finding } from './finding.ts';
 import { missingMarkers, type MissingMarkers } from './missing-markers.ts';

@@ -7,7 +7,7 @@ import { readFileIfThere, type FileSystem } from '../../base/index.ts';
 import { markerBatch, type RecordBatch } from '../../wire/records/index.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
-import { listedIn } from '../segment-list.ts';
+import { listedIn } from '../damage/segment-list.ts';
 import { fileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { TransactionIndex, type AbortedEntry } from '../segments/transaction-index.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';

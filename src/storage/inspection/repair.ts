@@ -10,14 +10,14 @@ import {
   type Logger,
   type Random,
 } from '../../base/index.ts';
-import { offsetsIn, partitionOffsets, writingOffsetCheckpoint } from '../checkpoint-file.ts';
+import { offsetsIn, partitionOffsets, writingOffsetCheckpoint } from '../recovery/checkpoint-file.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { IncompleteLogs } from '../directories/incomplete-logs.ts';
 import { LogDirectoryError } from '../directories/log-directory-error.ts';
 import { partitionsOf } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
-import { finishInterruptedSwap } from '../interrupted-swap.ts';
-import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../misnumbered-batch.ts';
+import { finishInterruptedSwap } from '../recovery/interrupted-swap.ts';
+import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../damage/misnumbered-batch.ts';
 import { offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';

@@ -1,7 +1,12 @@
 import { basename, join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
-import { offsetsIn, readOffsetCheckpoint, readSegmentCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
+import {
+  offsetsIn,
+  readOffsetCheckpoint,
+  readSegmentCheckpoint,
+  type CheckpointError,
+} from '../recovery/checkpoint-file.ts';
 import {
   areGaplessOffsetsOutdated,
   readCleanShutdown,
@@ -12,9 +17,9 @@ import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
-import { hasInterruptedSwap } from '../interrupted-swap.ts';
-import { findMisnumberedBatch } from '../misnumbered-batch.ts';
-import { SEGMENT_LIST, segmentWithLostAborts } from '../segment-list.ts';
+import { hasInterruptedSwap } from '../recovery/interrupted-swap.ts';
+import { findMisnumberedBatch } from '../damage/misnumbered-batch.ts';
+import { SEGMENT_LIST, segmentWithLostAborts } from '../damage/segment-list.ts';
 import { kindOfGap } from '../segments/gaps.ts';
 import { CLUSTER_METADATA_TOPIC, offsetOfFormerName, SUFFIX } from '../segments/file-names.ts';
 import { missingOffsets } from '../segments/lost-end.ts';

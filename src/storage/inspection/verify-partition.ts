@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { isError, type FileSystem } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
-import { readEpochCheckpoint, type CheckpointError } from '../checkpoint-file.ts';
+import { readEpochCheckpoint, type CheckpointError } from '../recovery/checkpoint-file.ts';
 import { fileName, offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { ProducerStates, type CompletedTransaction } from '../producers/producer-state.ts';
-import { EPOCH_CHECKPOINT } from '../epoch-checkpoint.ts';
+import { EPOCH_CHECKPOINT } from '../recovery/epoch-checkpoint.ts';
 import { TransactionIndex, type AbortedEntry } from '../segments/transaction-index.ts';
 import type { Gap, Report } from './finding.ts';
 import { verifySegment } from './verify-segment.ts';

@@ -1,5 +1,5 @@
-import { registryConfigs } from '../../registry/index.ts';
-import { STANDARD_AUTHORIZER } from '../../authorization/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
+import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
 import type { Contents, TestSecurity } from '../api/index.ts';
 
 /** Turns on the schema registry for schemas and the authorizer for ACLs, unless the configs already have them. */

@@ -1,6 +1,6 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
 import { systemClock, systemRandom } from '../../base/index.ts';
-import { HttpListener } from '../../http/index.ts';
+import { HttpListener } from '../../adapters/http/index.ts';
 import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { consoleTarget } from '../console.ts';

@@ -1,5 +1,5 @@
 import { milliseconds, FileError, systemClock, type FaultHook, type Logger } from '../../base/index.ts';
-import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
+import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import type { Fault, FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';

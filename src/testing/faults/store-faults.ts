@@ -1,5 +1,5 @@
 import { milliseconds } from '../../base/index.ts';
-import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
+import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { FaultRule } from '../api/index.ts';
 
 const WRITES: ReadonlySet<StoreOperation['name']> = new Set(['put', 'upload']);

@@ -1,6 +1,6 @@
 /** `wrong-encoding`: the subjects `TOPIC-key` and `TOPIC-value` say what a topic holds. */
 import { isError, messageOf, systemClock, within } from '../../base/index.ts';
-import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import {
   hasSchemaId,
   schemaHeaderOf,
@@ -9,7 +9,7 @@ import {
   type Encoder,
   type Part,
   type RegistryClient,
-} from '../../serde/index.ts';
+} from '../../tools/serde/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { registryOf } from '../records/registry-access.ts';

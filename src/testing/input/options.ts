@@ -18,7 +18,7 @@ import {
   testDefaults,
   type PlannedNodes,
 } from '../../launch/index.ts';
-import { registryConfigs } from '../../registry/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
 import { checkContents, contentsProperties, readContents } from '../contents/contents-input.ts';
 import { usersOf } from '../contents/fill.ts';

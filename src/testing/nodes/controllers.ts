@@ -7,7 +7,7 @@ import {
   type NodeSettings,
 } from '../../broker/index.ts';
 import { fenceEarlierBrokers } from '../../launch/index.ts';
-import { MemoryQuorum, type QuorumBackup } from '../../quorum-store/index.ts';
+import { MemoryQuorum, type QuorumBackup } from '../../adapters/quorum-store/index.ts';
 import { settle } from '../access/settling.ts';
 import { ControllerNode, type ControllerNodeOptions } from './controller-node.ts';
 import { allPartitions } from './logs.ts';

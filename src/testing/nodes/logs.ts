@@ -2,7 +2,7 @@
 import type { Broker } from '../../broker/index.ts';
 import type { TopicPartition } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
 import { isInternalTopic } from '../../server/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';

@@ -1,6 +1,6 @@
 import { Sequence, systemClock } from '../../base/index.ts';
 import { THIS_BROKER } from '../../metadata/index.ts';
-import { Frames, type Address, type Connect, type Link, type LinkEvents } from '../../network/index.ts';
+import { Frames, type Address, type Connect, type Link, type LinkEvents } from '../../adapters/network/index.ts';
 import { ConnectionContext } from '../../server/index.ts';
 import type { NodeProcess } from './node-process.ts';
 

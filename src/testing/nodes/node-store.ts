@@ -1,5 +1,5 @@
 import type { PausableClock } from '../../base/index.ts';
-import type { MemoryQuorum, QuorumStore } from '../../quorum-store/index.ts';
+import type { MemoryQuorum, QuorumStore } from '../../adapters/quorum-store/index.ts';
 
 /** A controller's connection to the store in memory. An ended process sends nothing, and a paused one gets its responses later. */
 export function storeOfProcess(

@@ -1,13 +1,13 @@
 import { assert, holdProcess, Sequence, systemClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import { inProcessTransport, type Client, type Producer } from '../../client/index.ts';
-import { formatUrl } from '../../http/index.ts';
+import { formatUrl } from '../../adapters/http/index.ts';
 import { TEST_CONTROLLER } from '../../launch/index.ts';
 import { THIS_BROKER, type MetadataImage, type Topic } from '../../metadata/index.ts';
-import { MemoryStore } from '../../object-store/index.ts';
-import type { HighestIds } from '../../registry/index.ts';
-import { PortForwarder, type Address } from '../../network/index.ts';
-import type { QuorumBackup } from '../../quorum-store/index.ts';
+import { MemoryStore } from '../../adapters/object-store/index.ts';
+import type { HighestIds } from '../../services/registry/index.ts';
+import { PortForwarder, type Address } from '../../adapters/network/index.ts';
+import type { QuorumBackup } from '../../adapters/quorum-store/index.ts';
 import { ListenError } from '../../server/index.ts';
 import { helperClient, type TestTarget } from '../access/target.ts';
 import { BrokerNode, type BrokerHooks } from './broker-node.ts';

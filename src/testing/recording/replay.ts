@@ -1,6 +1,6 @@
 /** Sends recorded requests to another broker and compares its answers. */
 import { systemClock } from '../../base/index.ts';
-import { connectTcp, type Address, type Link } from '../../network/index.ts';
+import { connectTcp, type Address, type Link } from '../../adapters/network/index.ts';
 import { encodeRequestFrame } from '../../wire/index.ts';
 import { batchesOf, scanBatches } from '../../wire/records/index.ts';
 import { Exchange } from '../traffic/exchange.ts';

@@ -2,7 +2,14 @@
 import { types } from 'node:util';
 import { withoutByteOrderMark } from '../../base/index.ts';
 import { parseTime } from '../../base/index.ts';
-import { exactJson, isPlainObject, isSameNumber, numberText, parseExactJson, type Decoded } from '../../serde/index.ts';
+import {
+  exactJson,
+  isPlainObject,
+  isSameNumber,
+  numberText,
+  parseExactJson,
+  type Decoded,
+} from '../../tools/serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
 import { isOmitted, withDefaults } from './omitted-fields.ts';
 import { isAsymmetric, isWithoutJson, kindOf } from './record-input.ts';

@@ -1,8 +1,8 @@
 /** Decodes stored records, and converts them to the form that tests get. */
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
-import { SCHEMAS_TOPIC } from '../../registry/index.ts';
-import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../serde/index.ts';
+import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../tools/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';

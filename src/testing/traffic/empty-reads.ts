@@ -1,6 +1,6 @@
 import type { Logger } from '../../base/index.ts';
 import { topicNameProblem, type MetadataImage } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../registry/index.ts';
+import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { EndTxn, InitProducerId, WriteTxnMarkers } from '../../wire/messages/index.ts';
 import { partitionsIn } from '../faults/partitions.ts';

@@ -2,7 +2,7 @@ import type { Clock, FaultHook } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import type { StoreFault, StoreOperation } from '../../object-store/index.ts';
+import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults } from '../faults/faults.ts';

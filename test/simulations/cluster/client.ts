@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { isError } from '../../../src/base/index.ts';
 import type { MetadataImage, Partition } from '../../../src/metadata/index.ts';
-import { Peers } from '../../../src/network/index.ts';
+import { Peers } from '../../../src/adapters/network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../../src/wire/index.ts';
 import {
   AlterPartitionReassignments,

@@ -8,7 +8,7 @@ import {
   type Controller,
 } from '../../../src/broker/index.ts';
 import { directoryOf, isOnline, type MetadataImage, type Partition } from '../../../src/metadata/index.ts';
-import { MemoryStore } from '../../../src/object-store/index.ts';
+import { MemoryStore } from '../../../src/adapters/object-store/index.ts';
 import { lostSegments } from '../../../src/storage/directories/segment-inventory.ts';
 import { Disks } from './disks.ts';
 import { SimulatedNetwork } from './network.ts';

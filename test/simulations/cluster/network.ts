@@ -1,5 +1,5 @@
 import { sleep, type Clock, type Random } from '../../../src/base/index.ts';
-import type { Connect, Link, LinkEvents } from '../../../src/network/index.ts';
+import type { Connect, Link, LinkEvents } from '../../../src/adapters/network/index.ts';
 import type { Process } from './process.ts';
 
 /** Accepts a connection, and returns the handler of its events. */

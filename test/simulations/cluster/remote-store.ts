@@ -1,4 +1,4 @@
-import { failure, type ObjectStore, type Outcome } from '../../../src/object-store/index.ts';
+import { failure, type ObjectStore, type Outcome } from '../../../src/adapters/object-store/index.ts';
 import type { PartitionLog } from '../../../src/storage/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';

@@ -3,9 +3,9 @@
  * the committed records that the accident leaves: none is beyond its retention. Every run ends with a restore.
  */
 import assert from 'node:assert/strict';
-import { RemoteSegments } from '../../../src/remote-segments/index.ts';
+import { RemoteSegments } from '../../../src/remote/remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../../src/replication/index.ts';
-import { executeRestore, planRestore, prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
+import { executeRestore, planRestore, prepareTakeover, readStoreContents } from '../../../src/remote/restore/index.ts';
 import { ErrorCode } from '../../../src/wire/index.ts';
 import { DeleteTopics, Fetch, IncrementalAlterConfigs } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC, type ReadRecord } from './client.ts';

@@ -1,9 +1,9 @@
 /** What the store shows after a whole cluster has stopped or crashed. Heartbeats have their default interval. */
 import assert from 'node:assert/strict';
 import { describe, expect, test } from '@jest/globals';
-import { RemoteSegments } from '../../../src/remote-segments/index.ts';
+import { RemoteSegments } from '../../../src/remote/remote-segments/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../../../src/replication/index.ts';
-import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
+import { prepareTakeover, readStoreContents } from '../../../src/remote/restore/index.ts';
 import { CreateTopics } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, type Machine, type SimulatedCluster } from './cluster.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { dirname } from 'node:path';
 import { describe, expect, jest, test } from '@jest/globals';
-import { MemoryStore, type StoreOperation } from '../../../src/object-store/index.ts';
-import { RemoteSegments } from '../../../src/remote-segments/index.ts';
-import { prepareTakeover, readStoreContents } from '../../../src/restore/index.ts';
+import { MemoryStore, type StoreOperation } from '../../../src/adapters/object-store/index.ts';
+import { RemoteSegments } from '../../../src/remote/remote-segments/index.ts';
+import { prepareTakeover, readStoreContents } from '../../../src/remote/restore/index.ts';
 import { AlterPartitionReassignments, DeleteRecords } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from './client.ts';
 import { simulate, SimulatedCluster, type Machine } from './cluster.ts';

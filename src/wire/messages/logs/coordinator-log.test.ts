@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../../../base/index.ts';
-import { arbitraryMessage, everyMessage, versionsOf } from '../../arbitrary-message.check.ts';
+import { arbitraryMessage, everyMessage, versionsOf } from '../../arbitrary-message-fixture.ts';
 import { WireError } from '../../wire-error.ts';
 import type { ConsumerOffsetsRecord, ShareGroupStateRecord, TransactionStateRecord } from './coordinator-logs.ts';
 import { consumerOffsetsLog, shareGroupStateLog, transactionStateLog } from './coordinator-logs.ts';

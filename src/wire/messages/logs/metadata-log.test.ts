@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { SeededRandom } from '../../../base/index.ts';
-import { arbitraryMessage, everyMessage, versionsOf } from '../../arbitrary-message.check.ts';
+import { arbitraryMessage, everyMessage, versionsOf } from '../../arbitrary-message-fixture.ts';
 import { WireError } from '../../wire-error.ts';
 import { decodeMetadataRecord, encodeMetadataRecord } from './metadata-log.ts';
 import { NoOpRecord, TopicRecord } from './index.ts';

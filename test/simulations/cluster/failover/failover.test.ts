@@ -1,7 +1,7 @@
 /** Three candidates on a store in memory, with simulated time. */
 import { describe, expect, test } from '@jest/globals';
 import { executeRebuild, planRebuild } from '../../../../src/metadata/rebuild/index.ts';
-import { NodeClient } from '../../../../src/network/index.ts';
+import { NodeClient } from '../../../../src/adapters/network/index.ts';
 import { ErrorCode } from '../../../../src/wire/index.ts';
 import { CreateTopics, DescribeCluster, DescribeQuorum, Fetch } from '../../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from '../client.ts';

@@ -1,0 +1,12 @@
+export { SOLE_OWNER, type Ownership } from './context.ts';
+export { Coverage, divergesFrom, newestSegments, type Gap, type Span } from './coverage.ts';
+export { continueAfter } from './log-resumption.ts';
+export { hasTransactionIndexes, openAtGap } from './lost-markers.ts';
+export type { MetadataLog } from './metadata/metadata-log.ts';
+export { metadataPartitionOf, metadataTopicOf, type MetadataTopic } from './metadata/metadata-topic.ts';
+export { compareSegments } from './metadata/readable-segments.ts';
+export { decodeEvent, encodeEvent, eventsOfCopy, type SegmentEvent } from './metadata/records.ts';
+export { expiredSpans } from './remote-retention.ts';
+export { TieredStorage, type TieredFigures, type TopicFigures } from './tiered-storage.ts';
+export { openStore } from '../../adapters/object-store/index.ts';
+export { openRemoteStorage } from '../remote-segments/index.ts';

@@ -1,0 +1,136 @@
+import { join } from 'node:path';
+import { isFileError, makeDurableDirectory, type DirectoryLock, type FileSystem } from '../../../base/index.ts';
+import { metadataEndOffset } from '../../../metadata/index.ts';
+import type { FolderServices, NewFolders } from '../../../remote/new-cluster/index.ts';
+import { UNFINISHED_CLONE } from '../../../storage/index.ts';
+import { CloneError } from '../clone-error.ts';
+import { PROGRESS_FILE, readProgress, writeProgress, type CloneProgress } from './progress-file.ts';
+import { servedWrite } from './served-writes.ts';
+
+/** Names the folders of the nodes inside a data folder. @param brokers undefined for a single node */
+export type Layout = (brokers: number | undefined) => NewFolders;
+
+/** The data folder of a clone. No broker and no other run can use it while it is open. */
+export class CloneFolder {
+  readonly fs: FileSystem;
+  readonly path: string;
+  /** Undefined for a single node. */
+  readonly brokers: number | undefined;
+  readonly nodes: NewFolders;
+  /** That of the last run. */
+  readonly earlier: CloneProgress | undefined;
+  readonly #locks = new Map<string, DirectoryLock>();
+
+  /**
+   * Changes nothing but lock files. Throws CloneError if the folder has other content or has served writes, and FileError.
+   * @param brokers by default as in the last run
+   */
+  constructor({ fs, clock }: FolderServices, path: string, brokers: number | undefined, layout: Layout) {
+    this.fs = fs;
+    this.path = path;
+    if (fs.info(join(path, PROGRESS_FILE)) === undefined) this.#refuseContent();
+    else this.#lock(path);
+    try {
+      this.earlier = readProgress(fs, path);
+      this.brokers = brokers ?? this.earlier?.brokers;
+      this.nodes = layout(this.brokers);
+      if (this.earlier !== undefined) this.#check(this.earlier, clock.now());
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  get isFinished(): boolean {
+    return this.earlier?.finished !== undefined && !this.isMarkedUnfinished;
+  }
+
+  get isMarkedUnfinished(): boolean {
+    return this.fs.info(join(this.path, UNFINISHED_CLONE)) !== undefined;
+  }
+
+  /** From now on, no broker starts from the folder. */
+  markUnfinished(progress: CloneProgress): void {
+    const { fs } = this;
+    for (const folder of this.#folders) {
+      makeDurableDirectory(fs, folder);
+      this.#lock(folder);
+      if (folder === this.path && this.earlier === undefined) this.#refuseContent();
+      fs.replaceFile(join(folder, UNFINISHED_CLONE), 'Run the same `ottla clone --execute` again.\n');
+      // Before the folders of the nodes exist, so that the next run recognizes them.
+      if (folder === this.path && this.earlier === undefined) this.save(progress);
+    }
+    this.save({ ...progress, finished: undefined });
+  }
+
+  markFinished(progress: CloneProgress): void {
+    this.save(progress);
+    for (const folder of this.#folders.reverse()) {
+      this.fs.remove(join(folder, UNFINISHED_CLONE));
+      this.fs.syncDirectory(folder);
+    }
+  }
+
+  save(progress: CloneProgress): void {
+    writeProgress(this.fs, this.path, progress);
+  }
+
+  /** Runs `open`, which locks a folder itself. */
+  handOver<T>(folder: string, open: () => T): T {
+    this.#locks.get(folder)?.release();
+    this.#locks.delete(folder);
+    return open();
+  }
+
+  /** Locks the folders again after `handOver`. */
+  takeBack(): void {
+    for (const folder of this.#folders) this.#lock(folder);
+  }
+
+  close(): void {
+    for (const lock of this.#locks.values()) lock.release();
+    this.#locks.clear();
+  }
+
+  /** The data folder comes first. */
+  get #folders(): string[] {
+    return [...new Set([this.path, ...[this.nodes.controller, ...this.nodes.brokers].map(({ folder }) => folder)])];
+  }
+
+  #check(earlier: CloneProgress, now: number): void {
+    const { fs, path } = this;
+    if (this.brokers !== earlier.brokers) {
+      const flag = earlier.brokers === undefined ? 'without --brokers' : `with --brokers ${earlier.brokers}`;
+      throw new CloneError(`${path} was cloned ${flag}: do the same again, or choose another --data-dir`);
+    }
+    for (const folder of this.#folders) if (fs.info(folder) !== undefined) this.#lock(folder);
+    const wasStartable = !this.isMarkedUnfinished && metadataEndOffset(fs, this.nodes.controller.folder) > 0;
+    if (earlier.finished === undefined && wasStartable)
+      throw new CloneError(
+        `${join(path, UNFINISHED_CLONE)} was removed, so Ottla may have served writes from ${path}: choose another --data-dir`,
+      );
+    const write = servedWrite(fs, this.nodes, earlier, now);
+    if (write !== undefined)
+      throw new CloneError(
+        `Ottla has served writes from ${path}, so it is no longer a clone: ${write}. Choose another --data-dir`,
+      );
+  }
+
+  /** The root of a new volume has a folder `lost+found`. A run that was killed at once leaves only files of its own. */
+  #refuseContent(): void {
+    const { fs, path } = this;
+    const isForeign = (name: string): boolean =>
+      name === PROGRESS_FILE || !(name === 'lost+found' || name.startsWith('.lock') || name.includes('ottla-clone.'));
+    if (fs.info(path) !== undefined && fs.list(path).some(isForeign))
+      throw new CloneError(`${path} is not empty, and is not a clone: choose another --data-dir`);
+  }
+
+  #lock(folder: string): void {
+    try {
+      if (!this.#locks.has(folder)) this.#locks.set(folder, this.fs.lock(folder));
+    } catch (error) {
+      if (!isFileError(error) || error.code !== 'ELOCKED') throw error;
+      throw new CloneError(`${folder} is in use by a broker or by another clone: stop that one first`);
+    }
+  }
+}

@@ -1,0 +1,107 @@
+/** What a cluster has besides topics and groups. */
+import {
+  allSucceeded,
+  askEachBroker,
+  asValue,
+  describeAcls,
+  describeConfigs,
+  describeQuotas,
+  describeUsers,
+  isKafkaError,
+  listConfigResources,
+  type Client,
+  type ConfigEntry,
+  type KafkaError,
+  type Quota,
+} from '../../../client/index.ts';
+import { brokerConfigs, configSource } from '../../../config/index.ts';
+import { AclOperation, AclResource, type Acl } from '../../../metadata/index.ts';
+import { ErrorCode } from '../../../wire/index.ts';
+import type { Omissions } from '../omissions.ts';
+
+export interface Settings {
+  readonly acls: readonly Acl[];
+  readonly quotas: readonly Quota[];
+  /** How long the source keeps committed offsets, if that is longer than Ottla's default. */
+  readonly offsetsRetentionMs: number | undefined;
+}
+
+const OFFSETS_RETENTION = 'offsets.retention.minutes';
+export const DEFAULT_OFFSETS_RETENTION_MS = Number(brokerConfigs.get(OFFSETS_RETENTION)?.defaultValue) * 60_000;
+/** The configs of brokers that applications notice. */
+const NOTICED =
+  /^(auto\.create\.topics\.enable|delete\.topic\.enable|num\.partitions|message\.max\.bytes|log\.retention\.\w+|offsets\.retention\.minutes|transaction\.max\.timeout\.ms|group\.[\w.]*(timeout\.ms|max\.size))$/;
+const QUOTAS = /^((producer|consumer)_byte_rate|request_percentage|controller_mutation_rate|connection_creation_rate)$/;
+const QUOTA_ENTITIES = ['user', 'client-id', 'ip'];
+
+export async function readSettings(client: Client, omissions: Omissions): Promise<Settings> {
+  const unlessRefused = async <T>(what: string, asked: Promise<T[]>): Promise<T[]> => {
+    const result: T[] | KafkaError = await asked.catch(asValue);
+    if (!isKafkaError(result)) return result;
+    if (result.code === ErrorCode.UNSUPPORTED_VERSION)
+      omissions.miss(`${what}, because the source has no request for them`);
+    else if (result.code !== ErrorCode.SECURITY_DISABLED) omissions.deny(result, what);
+    return [];
+  };
+  const acls = await unlessRefused('ACLs', describeAcls(client));
+  // Both need Describe on the cluster.
+  if (omissions.denied.has('ACLs'))
+    omissions.denied.set('any topics and groups that the source hides from this user', []);
+  const quotas = await unlessRefused('quotas', describeQuotas(client));
+  const configs = await unlessRefused(`the configs of the brokers, such as ${OFFSETS_RETENTION}`, configsOf(client));
+  await nameUncopied(client, configs, omissions);
+  const retentionMs = Number(configs.find(({ name }) => name === OFFSETS_RETENTION)?.value) * 60_000;
+  return {
+    acls: acls.filter((acl) => isKnownAcl(acl, omissions)),
+    quotas: quotas.map((quota) => knownQuotas(quota, omissions)),
+    offsetsRetentionMs: retentionMs > DEFAULT_OFFSETS_RETENTION_MS ? retentionMs : undefined,
+  };
+}
+
+/** Those of the first broker. `askEachBroker` repeats the question if a broker fails meanwhile. */
+async function configsOf(client: Client): Promise<ConfigEntry[]> {
+  const [configs = []] = await askEachBroker(client, async (nodeId) => {
+    const [result] = allSucceeded(await describeConfigs(client, [{ type: 'broker', name: String(nodeId) }]));
+    return result?.configs;
+  });
+  return [...configs];
+}
+
+async function nameUncopied(client: Client, configs: readonly ConfigEntry[], omissions: Omissions): Promise<void> {
+  for (const { name, value, configSource: source } of configs)
+    if (NOTICED.test(name) && source !== configSource.default && value !== brokerConfigs.get(name)?.defaultValue)
+      omissions.miss('configs of the brokers; give them to `ottla start --config`', `${name}=${value}`);
+  // These requests only add names to what is never copied, so their failures do not matter.
+  const users = await describeUsers(client).catch(asValue);
+  for (const { user } of isKafkaError(users) ? [] : users) omissions.miss('passwords; create these users again', user);
+  const groups = await listConfigResources(client, 'group').catch(asValue);
+  if (isKafkaError(groups) || groups.length === 0) return;
+  const described = await describeConfigs(
+    client,
+    groups.map((name) => ({ type: 'group', name })),
+  ).catch(asValue);
+  for (const { name, configs: all } of isKafkaError(described) ? [] : described)
+    if (all.some((each) => each.configSource === configSource.group)) omissions.miss('configs of groups', name);
+}
+
+function isKnownAcl({ resourceType, operation, principal, resourceName }: Acl, omissions: Omissions): boolean {
+  const isKnown =
+    Object.values<number>(AclResource).includes(resourceType) &&
+    Object.values<number>(AclOperation).includes(operation);
+  if (!isKnown)
+    omissions.miss(
+      'ACLs with a resource type or an operation that Ottla does not know',
+      `${principal} on ${resourceName}`,
+    );
+  return isKnown;
+}
+
+function knownQuotas({ entity, values }: Quota, omissions: Omissions): Quota {
+  const isKnownEntity = Object.keys(entity).every((type) => QUOTA_ENTITIES.includes(type));
+  const known = Object.entries(values).filter(([name]) => {
+    if (isKnownEntity && QUOTAS.test(name)) return true;
+    omissions.miss('quotas that Ottla does not know', `${name} of ${JSON.stringify(entity)}`);
+    return false;
+  });
+  return { entity, values: Object.fromEntries(known) };
+}

@@ -1,0 +1,86 @@
+import type { ConfigEntry } from '../../../client/index.ts';
+import { clusterProperties, configSource, topicConfigs } from '../../../config/index.ts';
+import type { Omissions } from '../omissions.ts';
+
+const LONG_MAX = '9223372036854775807';
+const MIN_ISR = 'min.insync.replicas';
+const OF_TIERS = /^(remote\.|local\.retention\.)/;
+/** They name brokers of the source. */
+const OF_REASSIGNMENT = /\.replication\.throttled\.replicas$/;
+/** Apache Kafka 4 has two configs in its place (KIP-937). */
+const TIMESTAMP_DIFFERENCE = 'message.timestamp.difference.max.ms';
+const TIMESTAMP_LIMITS = ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms'];
+/** The values with which each config deletes nothing. */
+const KEEPING: Readonly<Record<string, string>> = {
+  'retention.ms': '-1',
+  'retention.bytes': '-1',
+  'min.compaction.lag.ms': LONG_MAX,
+  'max.compaction.lag.ms': LONG_MAX,
+};
+
+interface ClonedTopic {
+  readonly name: string;
+  /** In the new cluster. */
+  readonly replicas: number;
+  readonly brokers: number;
+  readonly keepsRecords: boolean;
+}
+
+/**
+ * The configs of a topic in the new cluster: its own, and those that it inherits from the source's brokers if Ottla has another
+ * default.
+ * @param entries undefined if they are unknown. The topic then keeps all records.
+ */
+export function clonedConfigs(
+  entries: readonly ConfigEntry[] | undefined,
+  { name: topic, replicas, brokers, keepsRecords }: ClonedTopic,
+  omissions: Omissions,
+): Record<string, string> {
+  const configs: Record<string, string> = {};
+  const defaults = clusterProperties(brokers);
+  const known = new Set<string>();
+  for (const { name, value, configSource: source } of withCurrentNames(entries ?? [])) {
+    const isOwn = source === configSource.topic;
+    const definition = topicConfigs.get(name);
+    if (value === null || OF_REASSIGNMENT.test(name)) continue;
+    if (name === 'remote.storage.enable' && value === 'true')
+      omissions.miss('tiered storage is off, and all records are in the folder', topic);
+    if (OF_TIERS.test(name)) continue;
+    const parsed = definition?.parse(name === MIN_ISR ? String(Math.min(Number(value), replicas)) : value);
+    if (parsed === undefined || !('text' in parsed)) {
+      if (source !== configSource.default)
+        omissions.miss(`${name}=${value}, which Ottla does not ${parsed === undefined ? 'know' : 'accept'}`, topic);
+      continue;
+    }
+    known.add(name);
+    if (isOwn && name === MIN_ISR && parsed.text !== value)
+      omissions.miss(`${name} is lowered to ${parsed.text}`, topic);
+    if (isOwn || parsed.text !== (defaults.get(name) ?? definition?.defaultValue)) configs[name] = parsed.text;
+  }
+  // A default must not delete what an unknown retention keeps.
+  for (const name of ['retention.ms', 'retention.bytes'])
+    if (keepsRecords || !known.has(name) || !known.has('cleanup.policy')) configs[name] = '-1';
+  return keepsRecords && isCompacted(configs) ? { ...configs, ...KEEPING } : configs;
+}
+
+export const isCompacted = (configs: Readonly<Record<string, string>>): boolean =>
+  configs['cleanup.policy']?.includes('compact') === true;
+
+/** Whether retention deletes segments of a topic with these configs. */
+export const hasRetention = (configs: Readonly<Record<string, string>>): boolean =>
+  configs['cleanup.policy']?.includes('delete') !== false &&
+  (numberOf(configs, 'retention.ms') >= 0 || numberOf(configs, 'retention.bytes') >= 0);
+
+/** The value of a numeric config in the new cluster. */
+export const numberOf = (configs: Readonly<Record<string, string>>, name: string): number =>
+  Math.min(Number(configs[name] ?? topicConfigs.get(name)?.defaultValue), Number.MAX_SAFE_INTEGER);
+
+/** Apache Kafka 3.6 to 3.9 has both kinds of limits, and uses the old one unless a new one is set. */
+function withCurrentNames(entries: readonly ConfigEntry[]): ConfigEntry[] {
+  const old = entries.find(({ name }) => name === TIMESTAMP_DIFFERENCE);
+  if (old === undefined) return [...entries];
+  const limits = TIMESTAMP_LIMITS.map(
+    (name) => entries.find((each) => each.name === name && each.value !== LONG_MAX) ?? { ...old, name },
+  );
+  return [...entries.filter((each) => each !== old && !TIMESTAMP_LIMITS.includes(each.name)), ...limits];
+}

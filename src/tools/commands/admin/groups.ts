@@ -1,0 +1,210 @@
+import { Command, InvalidArgumentError } from 'commander';
+import {
+  allGroupLags,
+  deleteGroups,
+  deleteOffsets,
+  deleteShareOffsets,
+  describeGroups,
+  durationText,
+  groupToReset,
+  hiddenOffsetsWarning,
+  partitionName,
+  partitionsOf,
+  planOffsetReset,
+  resetObstacle,
+  resetOffsets,
+  type Client,
+  type GroupLag,
+  type ResetStrategy,
+  type TopicPartition,
+} from '../../../client/index.ts';
+import { counted } from '../output/text.ts';
+import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
+import { duration, listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
+import { emptyListNote } from './empty-list.ts';
+import { watchGroup } from './lag-watching.ts';
+
+const TOPIC_FLAG = '-t, --topic <topic>';
+const TOPIC_HELP = 'a topic, or some of its partitions as orders:0,1; can be repeated';
+
+export function groupsCommand(define: Define): Command {
+  const groups = new Command('groups').description('show groups of all kinds and their lag, reset their offsets');
+  define(defaultCommand(groups, 'list'), list).description('list the groups with their lag');
+  define(groups.command('describe <group>'), describe)
+    .description('show the members, the lag of each partition, and why the group lags')
+    .option(
+      '--watch <duration>',
+      'time for the trend and for stuck members (default: 10s if a group with members is behind, but 0s with --json)',
+      duration,
+    );
+  define(groups.command('reset <group>'), reset)
+    .description('preview or set the offsets of a group without members')
+    .option('--to <position>', 'earliest, latest or an offset', position)
+    .option('--to-time <time>', 'such as 2026-03-01T12:00:00Z, or 2h for two hours ago')
+    .option(
+      '--shift-by <count>',
+      'negative to read records again',
+      wholeNumber(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+    )
+    .option(TOPIC_FLAG, `${TOPIC_HELP} (default: all with a committed offset)`, repeated(selection))
+    .option('--execute', 'commit the offsets');
+  define(groups.command('delete <group...>'), remove).description('delete groups without members');
+  define(groups.command('delete-offsets <group>'), removeOffsets)
+    .description('delete the offsets of topics that the group no longer reads')
+    .requiredOption(TOPIC_FLAG, TOPIC_HELP, repeated(selection));
+  return groups;
+}
+
+/** Names each lag that is unknown, and sets the exit code. */
+function reportUnknown({ output }: Session, { groupId, error, partitions }: GroupLag): void {
+  for (const each of error === undefined ? partitions : [{ error }])
+    if (each.error !== undefined) output.fail(`the lag of group ${groupId} is unknown: ${each.error.message}`);
+}
+
+async function list(session: Session): Promise<void> {
+  const { groups, error } = await allGroupLags(await session.client());
+  if (error !== undefined) session.output.fail(error.message);
+  for (const group of groups) reportUnknown(session, group);
+  const rows = groups.map(({ groupId, type, state, coordinator, members, total }) => ({
+    group: groupId,
+    type,
+    state,
+    members: coordinator === undefined ? null : members.length,
+    lag: total.lag ?? null,
+  }));
+  await session.output.list(
+    rows,
+    (row) => row,
+    error === undefined ? await emptyListNote(session, rows, 'Group', 'There are no groups.') : 'No group was found.',
+  );
+}
+
+async function describe(session: Session, groupId: string, { watch }: { readonly watch?: number }): Promise<void> {
+  const { group, diagnosis } = await watchGroup(session, groupId, watch);
+  const { type, state, assignor, members } = group;
+  const coordinator = group.coordinator?.nodeId;
+  const lag = group.total.lag ?? null;
+  reportUnknown(session, group);
+  const partitions = group.partitions.map(({ topic, partition, committed, end = null, lag = null, member }) => ({
+    topic,
+    partition,
+    committed: committed?.offset ?? null,
+    end,
+    lag,
+    member: member?.memberId ?? null,
+  }));
+  await session.output.result(
+    { group: groupId, type, state, assignor, coordinator, lag, members, partitions, diagnosis },
+    { Group: groupId, Type: type, State: state, Assignor: assignor, Coordinator: coordinator, Lag: lag },
+    members.map((each) => ({
+      member: each.memberId,
+      instance: each.instanceId,
+      client: each.clientId,
+      host: each.clientHost,
+      partitions: each.assignment.length,
+      ...(each.activeTasks && {
+        process: each.processId,
+        active: each.activeTasks.join(' '),
+        standby: each.standbyTasks?.join(' '),
+      }),
+    })),
+    partitions.map((each, at) => {
+      const behindMs = diagnosis.partitions[at]?.behindMs ?? null;
+      return { ...each, behind: behindMs === null ? null : durationText(behindMs) };
+    }),
+    [diagnosis.summary, ...diagnosis.causes.map(({ text }) => `- ${text}`), ...diagnosis.unchecked].join('\n'),
+  );
+}
+
+interface Selection {
+  readonly topic: string;
+  readonly partitions: readonly number[] | undefined;
+}
+
+function selection(text: string): Selection {
+  const [topic = '', numbers] = text.split(/:(.*)/);
+  return { topic, partitions: numbers === undefined ? undefined : listOf(wholeNumber(0))(numbers) };
+}
+
+async function selected(client: Client, selections: readonly Selection[]): Promise<TopicPartition[]> {
+  const all = selections.map(
+    async ({ topic, partitions }) =>
+      partitions?.map((partition) => ({ topic, partition })) ?? partitionsOf(client, [topic]),
+  );
+  return (await Promise.all(all)).flat();
+}
+
+function position(text: string): ResetStrategy {
+  const to = text.toLowerCase();
+  if (to === 'earliest' || to === 'latest') return { to };
+  if (/^\d+$/.test(text)) return { to: 'offset', offset: Number(text) };
+  throw new InvalidArgumentError('Expected earliest, latest or an offset. For a time, use --to-time.');
+}
+
+interface ResetOptions {
+  readonly to?: ResetStrategy;
+  readonly toTime?: string;
+  readonly shiftBy?: number;
+  readonly topic?: readonly Selection[];
+  readonly execute?: boolean;
+}
+
+function strategyOf({ to, toTime, shiftBy }: ResetOptions, nowMs: number): ResetStrategy {
+  if ([to, toTime, shiftBy].filter((flag) => flag !== undefined).length !== 1)
+    throw new UsageError('give one of --to, --to-time and --shift-by');
+  if (toTime !== undefined) return { to: 'time', timestampMs: pointInTime(toTime, nowMs) };
+  return to ?? { to: 'shift', by: shiftBy ?? 0 };
+}
+
+async function reset(session: Session, groupId: string, options: ResetOptions): Promise<void> {
+  const { topic, execute: executed = false } = options;
+  const strategy = strategyOf(options, session.environment.clock.now());
+  const client = await session.client();
+  const group = await groupToReset(client, groupId);
+  const plan = await planOffsetReset(client, group, strategy, topic && (await selected(client, topic)));
+  const warning = topic === undefined ? await hiddenOffsetsWarning(client) : undefined;
+  if (warning !== undefined) session.output.note(warning);
+  if (plan.length === 0) throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
+  const results = executed ? await resetOffsets(client, group, plan) : [];
+  const obstacle = resetObstacle(group);
+  if (obstacle !== undefined) session.output.note(obstacle.message);
+  const offsets = session.output
+    .succeeded(plan.map((each, index) => ({ ...each, error: results[index]?.error })))
+    .map(({ topic, partition, current = null, offset, end }) => ({
+      topic,
+      partition,
+      old: current,
+      new: offset,
+      lag: end - offset,
+    }));
+  await session.output.result(
+    { group: groupId, executed, offsets },
+    offsets,
+    executed ? `Committed ${counted(offsets.length, 'offset')}.` : PREVIEW,
+  );
+}
+
+async function remove(session: Session, groupIds: readonly string[]): Promise<void> {
+  const results = await deleteGroups(await session.client(), groupIds);
+  await session.output.changes(
+    results.map(({ groupId, error }) => ({ group: groupId, error })),
+    ({ group }) => `Deleted ${group}.`,
+  );
+}
+
+async function removeOffsets(
+  session: Session,
+  groupId: string,
+  { topic }: { readonly topic: readonly Selection[] },
+): Promise<void> {
+  const client = await session.client();
+  if ((await describeGroups(client, [groupId]))[0]?.type === 'share') {
+    if (topic.some(({ partitions }) => partitions !== undefined))
+      throw new UsageError('the offsets of a share group can be deleted only for whole topics');
+    const deleted = await deleteShareOffsets(client, groupId, [...new Set(topic.map((each) => each.topic))]);
+    return session.output.changes(deleted, (each) => `Deleted the offsets of ${each.topic}.`);
+  }
+  const results = await deleteOffsets(client, groupId, await selected(client, topic));
+  await session.output.changes(results, (each) => `Deleted the offset of ${partitionName(each)}.`);
+}

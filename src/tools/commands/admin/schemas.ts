@@ -1,0 +1,195 @@
+import { Command, InvalidArgumentError } from 'commander';
+import { isError } from '../../../base/index.ts';
+import { asPathPart } from '../../../client/index.ts';
+import type { RegistryRequestError } from '../../serde/index.ts';
+import { counted } from '../output/text.ts';
+import { defaultCommand, type Define } from '../session/action.ts';
+import { oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
+import type { Session } from '../session/session.ts';
+
+const TYPES = ['AVRO', 'PROTOBUF', 'JSON'] as const;
+type SchemaType = (typeof TYPES)[number];
+
+const LEVELS = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
+/** Error codes of the registry: the subject or the version is soft-deleted already. */
+const SOFT_DELETED: readonly number[] = [40404, 40406];
+
+export function schemasCommand(define: Define): Command {
+  const schemas = new Command('schemas').description('list, show, check, register and delete schemas');
+  define(defaultCommand(schemas, 'list'), list).description('list the subjects with their latest versions');
+  define(schemas.command('versions <subject>'), versions).description('list the versions of a subject');
+  define(schemas.command('get [subject]'), get)
+    .description('print a schema')
+    .argument('[version]', 'default: the latest', wholeNumber(1))
+    .option('--id <id>', 'instead of a subject', wholeNumber(0));
+  for (const command of [
+    define(schemas.command('register <subject> <file>').alias('create'), register).description(
+      'add a version from a file, or from stdin with -',
+    ),
+    define(schemas.command('check <subject> <file>'), check).description('exit with 1 if a schema is incompatible'),
+  ])
+    command
+      .option('--type <type>', 'avro, protobuf or json (default: by the name and content of the file)', oneOf(TYPES))
+      .option('--reference <name=subject:version>', 'an imported schema; can be repeated', repeated(reference));
+  define(schemas.command('compatibility [subject]'), compatibility)
+    .description('show or set the compatibility level of a subject, or the default')
+    .option('--set <level>', LEVELS.join(', '), oneOf(LEVELS));
+  define(schemas.command('delete <subject>'), remove)
+    .description('delete a subject or a version; records with it stay readable')
+    .argument('[version]', 'default: all', wholeNumber(1))
+    .option('--permanent', 'also delete the ids; records with them become unreadable');
+  return schemas;
+}
+
+interface Version {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+  /** Missing for Avro. */
+  readonly schemaType?: SchemaType;
+  readonly schema: string;
+}
+
+interface Reference {
+  readonly name: string;
+  readonly subject: string;
+  readonly version: number;
+}
+
+function reference(text: string): Reference {
+  const [, name, subject, version] = /^([^=]+)=(.+):(\d+)$/.exec(text) ?? [];
+  if (name === undefined || subject === undefined) throw new InvalidArgumentError('Expected NAME=SUBJECT:VERSION.');
+  return { name, subject, version: Number(version) };
+}
+
+function subjectPart(subject: string): string {
+  const part = asPathPart(subject);
+  if (part === undefined) throw new UsageError(`a subject cannot be named "${subject}"`);
+  return part;
+}
+
+const pathOf = (subject: string): string => `/subjects/${subjectPart(subject)}`;
+
+/** Requests each version, because not all registries have `/schemas`, and Confluent's returns only its first page. */
+async function showVersions(session: Session, paths: readonly string[]): Promise<void> {
+  const registry = await session.registry();
+  const rows = [];
+  for (const path of paths) {
+    const { subject, version, id, schemaType: type = 'AVRO' } = await registry.request<Version>('GET', path);
+    rows.push({ subject, version, id, type });
+    session.progress.show(`Read ${rows.length} of ${paths.length} schemas`);
+  }
+  session.progress.clear();
+  await session.output.list(
+    rows,
+    (row) => row,
+    // A registry does not tell whether it hides subjects, and this command needs no broker that could.
+    'No schemas are visible to this user. Add one with `ottla schemas register SUBJECT FILE`.',
+  );
+}
+
+async function list(session: Session): Promise<void> {
+  const subjects = await (await session.registry()).request<string[]>('GET', '/subjects');
+  await showVersions(
+    session,
+    subjects.sort().map((subject) => `${pathOf(subject)}/versions/latest`),
+  );
+}
+
+async function versions(session: Session, subject: string): Promise<void> {
+  const path = `${pathOf(subject)}/versions`;
+  const numbers = await (await session.registry()).request<number[]>('GET', path);
+  await showVersions(
+    session,
+    numbers.map((version) => `${path}/${version}`),
+  );
+}
+
+async function get(
+  session: Session,
+  subject: string | undefined,
+  version: number | undefined,
+  { id }: { readonly id?: number },
+): Promise<void> {
+  if ((subject === undefined) === (id === undefined)) throw new UsageError('give a subject or --id');
+  const path = subject === undefined ? `/schemas/ids/${id}` : `${pathOf(subject)}/versions/${version ?? 'latest'}`;
+  const found = await (await session.registry()).request<Version>('GET', path);
+  await session.output.result(found, found.schema.trimEnd());
+}
+
+interface FileOptions {
+  readonly type?: SchemaType;
+  readonly reference?: readonly Reference[];
+}
+
+async function schemaIn(
+  session: Session,
+  file: string,
+  { type, reference: references = [] }: FileOptions,
+): Promise<object> {
+  const schema = await session.readText(file);
+  return { schema, schemaType: type ?? typeOf(file, schema), references };
+}
+
+function typeOf(file: string, schema: string): SchemaType {
+  if (/\.(avsc|avro)$/i.test(file)) return 'AVRO';
+  if (/\.proto$/i.test(file) || /^[ \t]*(syntax|edition)\s*=/m.test(schema)) return 'PROTOBUF';
+  if (/"\$schema"|"type"\s*:\s*"object"/.test(schema)) return 'JSON';
+  if (/"type"\s*:\s*"(record|enum|fixed)"/.test(schema)) return 'AVRO';
+  throw new UsageError(`the type of the schema in ${file} is unclear: give --type avro, protobuf or json`);
+}
+
+async function register(session: Session, subject: string, file: string, options: FileOptions): Promise<void> {
+  const [schema, registry] = [await schemaIn(session, file, options), await session.registry()];
+  const { id } = await registry.request<Version>('POST', `${pathOf(subject)}/versions`, schema);
+  await session.output.result({ subject, id }, `${subject} has this schema with id ${id}.`);
+}
+
+async function check(session: Session, subject: string, file: string, options: FileOptions): Promise<void> {
+  const [schema, registry] = [await schemaIn(session, file, options), await session.registry()];
+  const { is_compatible: isCompatible, messages = [] } = await registry.request<{
+    is_compatible: boolean;
+    messages?: string[];
+  }>('POST', `/compatibility${pathOf(subject)}/versions?verbose=true`, schema);
+  if (!isCompatible) session.terminal.exitCode = 1;
+  await session.output.result(
+    { isCompatible, messages },
+    `The schema is ${isCompatible ? '' : 'not '}compatible with ${subject}.`,
+    messages.join('\n'),
+  );
+}
+
+async function compatibility(
+  session: Session,
+  subject: string | undefined,
+  { set }: { readonly set?: string },
+): Promise<void> {
+  const registry = await session.registry();
+  const path = subject === undefined ? '/config' : `/config/${subjectPart(subject)}`;
+  if (set !== undefined) await registry.request('PUT', path, { compatibility: set });
+  const level =
+    set ??
+    (await registry.request<{ compatibilityLevel: string }>('GET', `${path}?defaultToGlobal=true`)).compatibilityLevel;
+  await session.output.result({ level }, level);
+}
+
+async function remove(
+  session: Session,
+  subject: string,
+  version: number | undefined,
+  { permanent = false }: { readonly permanent?: boolean },
+): Promise<void> {
+  const registry = await session.registry();
+  const path = version === undefined ? pathOf(subject) : `${pathOf(subject)}/versions/${version}`;
+  // The registry deletes permanently only what is soft-deleted.
+  if (permanent)
+    await registry.request('DELETE', path).catch((error: unknown) => {
+      if (!(isError<RegistryRequestError>(error, 'RegistryRequestError') && SOFT_DELETED.includes(error.code)))
+        throw error;
+    });
+  const deleted = [await registry.request<number | number[]>('DELETE', `${path}?permanent=${permanent}`)].flat();
+  await session.output.result(
+    { subject, versions: deleted },
+    `Deleted ${counted(deleted.length, 'version')} of ${subject}.`,
+  );
+}

@@ -1,0 +1,57 @@
+import type { Command } from 'commander';
+import { holdProcess } from '../../../base/index.ts';
+import { adviceFor } from '../output/advice.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { connectionOptions } from './connection.ts';
+import { Session, type SessionOptions } from './session.ts';
+
+/** Gives a command the flags that all have, and its action. `run` gets the arguments and then the options, as from commander. */
+export type Define = <Arguments extends unknown[]>(
+  command: Command,
+  run: (session: Session, ...values: Arguments) => Promise<void>,
+) => Command;
+
+export const defineOn =
+  (terminal: Terminal): Define =>
+  (command, run) => {
+    if (!command.options.some(({ long }) => long === '--json')) command.option('--json', 'print JSON');
+    for (const option of connectionOptions()) command.addOption(option);
+    return command.action((...values) =>
+      inSession(terminal, command.opts(), (session) => run(session, ...(values as never))),
+    );
+  };
+
+async function inSession(
+  terminal: Terminal,
+  options: SessionOptions,
+  run: (session: Session) => Promise<void>,
+): Promise<void> {
+  const session = new Session(terminal, options);
+  try {
+    await holdProcess(run(session));
+  } catch (error) {
+    const { name, message } = error as Error;
+    const advice = adviceFor(error);
+    session.progress.clear();
+    session.output.fail(advice === undefined ? message : `${message}\n${advice}`, USAGE_ERRORS.has(name) ? 2 : 1);
+  } finally {
+    session.close();
+  }
+}
+
+const USAGE_ERRORS: ReadonlySet<string> = new Set(['UsageError', 'ClientPropertiesError']);
+
+/** Adds the subcommand that also runs without its name. Another word in its place is reported as an unknown command. */
+export function defaultCommand(parent: Command, name: string): Command {
+  return parent
+    .command(name, { isDefault: true })
+    .allowExcessArguments()
+    .hook('preAction', (command) => {
+      const names = parent.commands.map((each) => each.name()).join(', ');
+      if (command.args.length > 0)
+        command.error(`error: unknown command '${command.args[0]}'; ${parent.name()} has ${names}`);
+    });
+}
+
+/** Ends the output of a command that changes something only with --execute. */
+export const PREVIEW = 'This is a preview. Add --execute to apply it.';

@@ -1,0 +1,123 @@
+import { resolve } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { decodeTextFile, diskFileSystem, Progress, systemClock, systemRandom } from '../../../base/index.ts';
+import {
+  asValue,
+  createClient,
+  isKafkaError,
+  unusedProperties,
+  type Client,
+  type ClientEnvironment,
+  type Incident,
+  type KafkaError,
+} from '../../../client/index.ts';
+import type { Properties } from '../../../config/index.ts';
+import type { RegistryClient } from '../../serde/index.ts';
+import { Output } from '../output/output.ts';
+import type { Terminal } from '../output/terminal.ts';
+import { readConnection, type ConnectionOptions } from './connection.ts';
+import { registryOf } from './registry.ts';
+
+export interface SessionOptions extends ConnectionOptions {
+  readonly json?: boolean;
+}
+
+const CLIENT_DEFAULTS = { timeoutMs: 30_000, failsFast: true } as const;
+/** The exit code of a program that Ctrl-C has ended. */
+const INTERRUPTED = 130;
+
+/** One run of a command: its output, and its connections, which open on first use. */
+export class Session {
+  readonly terminal: Terminal;
+  readonly output: Output;
+  readonly progress: Progress;
+  readonly environment: ClientEnvironment;
+  readonly #options: SessionOptions;
+  readonly #stopping = new AbortController();
+  /** The error codes of the delays that have a note. */
+  readonly #notedDelays = new Set<number>();
+  #properties: Promise<Properties> | undefined;
+  #client: Client | undefined;
+
+  constructor(terminal: Terminal, options: SessionOptions) {
+    this.terminal = terminal;
+    this.#options = options;
+    this.output = new Output(terminal, options.json ?? false, () => this.#stopping.abort());
+    this.progress = new Progress(terminal.stderr, systemClock);
+    this.environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, environment: terminal.env };
+  }
+
+  /** The client properties in Java's spelling. */
+  properties(): Promise<Properties> {
+    return (this.#properties ??= this.#chooseProperties());
+  }
+
+  async client(): Promise<Client> {
+    const defaults = { ...CLIENT_DEFAULTS, onDelay: this.#noteDelay };
+    return (this.#client ??= await createClient(await this.properties(), this.environment, defaults));
+  }
+
+  async registry(timeoutMs?: number): Promise<RegistryClient> {
+    return registryOf(await this.properties(), this.environment, timeoutMs);
+  }
+
+  /** Reads a whole file, or stdin for `-`. */
+  async readText(path: string): Promise<string> {
+    const { fs } = this.environment;
+    return decodeTextFile(
+      path === '-' ? await buffer(this.terminal.stdin) : fs.readFile(resolve(this.terminal.cwd(), path)),
+    );
+  }
+
+  /** For a command that cleans up before it ends. Aborts at Ctrl-C, SIGTERM or a closed stdout; a second signal ends the process. */
+  stopSignal(): AbortSignal {
+    for (const signal of ['SIGINT', 'SIGTERM'] as const)
+      this.terminal.once(signal, () => this.#stopping.abort(INTERRUPTED));
+    return this.#stopping.signal;
+  }
+
+  /** Sets the exit code if a signal has stopped the work, so that a script does not take a part for the whole. */
+  reportInterruption(): void {
+    if (this.#stopping.signal.reason === INTERRUPTED) this.terminal.exitCode = INTERRUPTED;
+  }
+
+  /** The command continues after an incident, but does not end with the exit code 0. */
+  readonly report = ({ message }: Incident): void => {
+    this.progress.clear();
+    this.output.fail(message);
+  };
+
+  close(): void {
+    this.progress.clear();
+    this.#client?.close();
+  }
+
+  /** Only for a terminal, because a script can take any text on stderr for a problem. */
+  readonly #noteDelay = ({ code, message }: KafkaError): void => {
+    if (this.terminal.stderr.isTTY !== true || this.#notedDelays.has(code)) return;
+    this.#notedDelays.add(code);
+    this.progress.clear();
+    this.output.note(`Still trying: ${message}`);
+  };
+
+  async #chooseProperties(): Promise<Properties> {
+    const { properties, found, currentProfile } = readConnection(this.#options, this.environment, this.terminal.cwd());
+    if (currentProfile !== undefined && this.terminal.stderr.isTTY === true)
+      this.output.note(`Using profile ${currentProfile}.`);
+    const unused = unusedProperties(properties);
+    if (unused.length > 0) this.output.note(`These client properties have no effect: ${unused.join(', ')}.`);
+    if (found === undefined || (await this.#connects(properties))) return properties;
+    const isOpen = await this.#connects(found.without);
+    this.output.note(
+      isOpen ? `The broker runs without --secure, so ${found.file} is not used.` : `Using ${found.file}.`,
+    );
+    return isOpen ? found.without : properties;
+  }
+
+  async #connects(properties: Properties): Promise<boolean> {
+    const client = await createClient(properties, this.environment, CLIENT_DEFAULTS);
+    const answer = await client.metadata([]).catch(asValue);
+    client.close();
+    return !isKafkaError(answer);
+  }
+}

@@ -1,0 +1,114 @@
+import { isError, mapInSlices, occurrences } from '../../../../base/index.ts';
+import { allSucceeded, alterConfigs, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
+import { configSource } from '../../../../config/index.ts';
+import type { BrokerRow, ConfigOwner } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import type { Fields } from '../fields.ts';
+import { groupRow } from '../group-kinds.ts';
+import { isDeletingConfig, isInternal, unprotected } from '../internal-topics.ts';
+import { groupsGapIn, groupsIn } from '../sample.ts';
+import { sumOf } from '../sums.ts';
+import { figuresOf } from './topics.ts';
+
+const PING_MS = 2_000;
+const TOP = 6;
+const MAX_TROUBLED = 100;
+
+const SOURCES: Readonly<Record<number, string>> = {
+  [configSource.topic]: 'topic',
+  [configSource.dynamicBroker]: 'broker',
+  [configSource.dynamicDefaultBroker]: 'cluster',
+  [configSource.staticBroker]: 'start-up',
+  [configSource.group]: 'group',
+};
+
+const ownerIn = (input: Fields): ConfigOwner => ({
+  type: input.oneOf('type', ['topic', 'broker', 'group']),
+  name: input.text('name'),
+});
+
+export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig'> = {
+  async ping({ client }) {
+    await client.metadata([], { timeoutMs: PING_MS });
+    return null;
+  },
+
+  async overview({ client, sampler, sight }) {
+    const [health, sample, topicsGap, groupsGap] = await Promise.all([
+      sampler.health(),
+      sampler.current(),
+      sight.topicsGap(),
+      sight.groupsGap(),
+    ]);
+    const inSync = occurrences(sample.topics.flatMap((topic) => topic.partitions).flatMap(({ isr }) => isr));
+    const brokers = health.brokers.map((broker): BrokerRow => {
+      const stored = sample.directories?.filter(({ nodeId }) => nodeId === broker.id) ?? [];
+      const sizes = stored.flatMap(({ replicas }) => replicas.map(({ bytes }) => bytes));
+      return {
+        ...broker,
+        address: broker.address ?? '',
+        isSilent: health.silentBrokers.includes(broker.id),
+        inSync: inSync.get(broker.id) ?? 0,
+        bytes: stored.length === 0 ? null : sumOf(sizes),
+      };
+    });
+    const topics = sample.topics.filter((topic) => !isInternal(topic));
+    const figures = figuresOf({ ...sample, topics }, sampler);
+    const groups = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group));
+    return {
+      clusterId: health.clusterId,
+      isHealthy: health.isHealthy && health.skipped.length === 0 && topicsGap === null,
+      problems: health.problems,
+      unchecked: [
+        ...health.unchecked,
+        ...health.skipped,
+        ...(topicsGap === null ? [] : ['the partitions of topics that you may not describe']),
+      ],
+      isControllerSilent: health.problems.includes(NO_CONTROLLER),
+      topicsGap,
+      groupsGap: isError(sample.groups) ? groupsGapIn(sample) : (groupsGap ?? groupsGapIn(sample)),
+      brokers,
+      topics: topics.length,
+      partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
+      groups: groups.length,
+      troubledCount: health.partitions.length,
+      troubled: health.partitions.slice(0, MAX_TROUBLED),
+      busiest: figures
+        .sort((one, other) => (other.rate ?? 0) - (one.rate ?? 0) || (other.records ?? 0) - (one.records ?? 0))
+        .slice(0, TOP),
+      slowest: groups.sort((one, other) => (other.lag ?? 0) - (one.lag ?? 0)).slice(0, TOP),
+      produced: sampler.history(({ produced }) => produced),
+      consumed: sampler.history(({ consumed }) => consumed),
+      lag: sampler.history(({ lag }) => lag),
+    };
+  },
+
+  async configs({ client, sight }, input) {
+    const owner = ownerIn(input);
+    const isProtected = owner.type === 'topic' && (await sight.stateOf(owner.name)).contents !== undefined;
+    const described = allSucceeded(await describeConfigs(client, [owner], { includeDocumentation: true }));
+    return described
+      .flatMap(({ configs }) => configs)
+      .map(({ name, value, configSource: code, readOnly, isSensitive, documentation }) => ({
+        name,
+        value,
+        source: SOURCES[code] ?? 'default',
+        isOwn: SOURCES[code] === owner.type,
+        isReadOnly: readOnly || (isProtected && isDeletingConfig(name)),
+        isSensitive,
+        // Apache Kafka's texts are HTML.
+        documentation: (documentation ?? '').replace(/<\/?(a|b|br|code|em|i|li|ol|p|strong|ul)\b[^<>]*>/g, ''),
+      }));
+  },
+
+  async setConfig({ actionClient: client }, input) {
+    const name = input.text('config');
+    if (ownerIn(input).type === 'topic' && isDeletingConfig(name))
+      await unprotected(client, input.text('name'), { deletes: true });
+    const change = input.has('value')
+      ? ({ operation: 'set', name, value: input.text('value') } as const)
+      : ({ operation: 'delete', name } as const);
+    allSucceeded(await alterConfigs(client, [{ ...ownerIn(input), topicId: input.topicId(), changes: [change] }]));
+    return null;
+  },
+};

@@ -1,0 +1,56 @@
+import { createHash, timingSafeEqual } from 'node:crypto';
+import { isLoopback, type HttpClient } from '../../../../adapters/http/index.ts';
+import type { ConsoleControl } from '../../target.ts';
+import type { Handlers } from '../call.ts';
+import { checking, Refusal } from '../refusal.ts';
+import type { Session } from '../session.ts';
+
+const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
+
+/** Applies the rule of the control API: its token, or without one this machine only. Throws a Refusal. */
+export function checkControl(
+  control: ConsoleControl | undefined,
+  { url, headers }: Request,
+  { address }: HttpClient,
+  hasProxy: boolean,
+): void {
+  if (control === undefined) throw new Refusal('off', 'the broker runs without --control');
+  if (control.token === undefined) {
+    if (hasProxy) throw new Refusal('denied', 'with --console-origin, control needs --control-token');
+    if (!isLoopback(address) || !isLoopback(new URL(url).hostname.replace(/[[\]]/g, '')))
+      throw new Refusal('denied', 'without --control-token, only this machine has control');
+  } else if (!timingSafeEqual(digestOf(headers.get('x-ottla-control') ?? ''), digestOf(control.token)))
+    throw new Refusal('token', 'This page needs the token of --control-token.');
+}
+
+/** `checkControl` has passed. */
+const controlOf = ({ target }: Session): ConsoleControl => target.control as ConsoleControl;
+
+export const controlCalls: Handlers<'control' | 'findings' | 'request' | 'addFault' | 'removeFault' | 'advanceClock'> =
+  {
+    control: async (session) => controlOf(session).state(),
+
+    findings: (session) => controlOf(session).findings(),
+
+    async request(session, input) {
+      const found = controlOf(session).request(input.whole('id'));
+      if (found === undefined) throw new Refusal('missing', 'the request is no longer recorded');
+      return { request: JSON.stringify(found.request ?? null), answer: JSON.stringify(found.answer ?? null) };
+    },
+
+    async addFault(session, input) {
+      await checking(() => controlOf(session).addFault(input.object('rule').all));
+      return null;
+    },
+
+    async removeFault(session, input) {
+      controlOf(session).removeFault(input.whole('id'));
+      return null;
+    },
+
+    async advanceClock(session, input) {
+      await checking(() => controlOf(session).advance(input.text('duration')));
+      session.sampler.outdate();
+      return null;
+    },
+  };

@@ -1,0 +1,145 @@
+import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/index.ts';
+import {
+  cleanText,
+  ENCODINGS,
+  jsonIn,
+  JsonSplitter,
+  readJsonRecord,
+  type Item,
+  type JsonRecord,
+  type PartSchema,
+  type Schemas,
+} from '../../../readable-records/index.ts';
+import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../serde/index.ts';
+import type { RecordPlace } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import { INT32_MAX, type Fields } from '../fields.ts';
+import { unprotected } from '../internal-topics.ts';
+import { pacing } from '../pacing.ts';
+import { checking, Refusal } from '../refusal.ts';
+import type { Session } from '../session.ts';
+import { hasSubject } from './schemas.ts';
+
+const CHUNK_BYTES = 64 * 1024;
+const AS_IN_RECORD = { encode: undefined, message: undefined };
+
+/** Reads a NewContent. */
+async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<Buffer | null> {
+  if (!record.has(name)) return null;
+  const content = record.object(name);
+  if (content.has('text')) return Buffer.from(content.content('text'));
+  return checking(
+    async () => {
+      if (content.has('base64')) return bytesOfBase64(content.content('base64').replace(/\s/g, ''));
+      const message = content.has('message') ? content.text('message') : undefined;
+      const isId = typeof content.all['schema'] === 'number';
+      const choice = isId ? { id: content.whole('schema') } : { subject: content.text('schema') };
+      const json = Buffer.from(content.content('json'));
+      return (await schemas.encoder({ ...choice, message }))(jsonIn(json), json);
+    },
+    () => `${name}: `,
+  );
+}
+
+export const producingCalls: Handlers<'produce'> = {
+  async produce(session, input) {
+    const client = session.actionClient;
+    const [topic, schemas] = [await unprotected(client, input.text('topic')), session.schemas(new Set())];
+    const headers = [];
+    for (const header of input.list('headers'))
+      headers.push({ key: header.text('key'), value: await bytesOf(header, 'value', schemas) });
+    const [key, value] = [await bytesOf(input, 'key', schemas), await bytesOf(input, 'value', schemas)];
+    const partition = input.optionalWhole('partition', 0, INT32_MAX);
+    // A producer would create a missing topic.
+    await partitionsOf(client, [topic]);
+    const [place] = await new Producer(client).send([{ topic, partition, key, value, headers }]);
+    return place as RecordPlace;
+  },
+};
+
+async function* chunksOf(file: Buffer): AsyncGenerator<Buffer> {
+  for (let at = 0; at < file.length; at += CHUNK_BYTES) yield file.subarray(at, at + CHUNK_BYTES);
+}
+
+/** Returns a function that reads a line again if its key or value lacks the schema that the topic has. */
+async function followingSchemas(
+  session: Session,
+  topic: string,
+  schemas: Schemas,
+): Promise<(record: JsonRecord, line: Buffer) => Promise<JsonRecord>> {
+  const schemaOf = async (part: Part): Promise<PartSchema> => {
+    const subject = `${topic}-${part}`;
+    return (await hasSubject(session, subject))
+      ? { encode: await schemas.encoder({ subject }), message: undefined }
+      : AS_IN_RECORD;
+  };
+  const ofTopic = { key: await schemaOf('key'), value: await schemaOf('value') };
+  return async (record, line) => {
+    const [key = AS_IN_RECORD, value = AS_IN_RECORD] = (['key', 'value'] as const).map((part) => {
+      const bytes = record[part];
+      return bytes === null || hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part))
+        ? AS_IN_RECORD
+        : ofTopic[part];
+    });
+    return key === AS_IN_RECORD && value === AS_IN_RECORD ? record : readJsonRecord(line, schemas, { key, value });
+  };
+}
+
+/** Sends the records of a file in the format of `consume --json`. If one cannot be read, it sends none. */
+export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<{ count: number }> {
+  const topic = await unprotected(session.actionClient, options.text('topic'));
+  const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
+  const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
+  const [keepsPartitions, keepsTimes] = [keeps('partitions'), keeps('timestamps')];
+  const partitions = (await partitionsOf(session.actionClient, [topic])).length;
+  const [schemas, pace] = [session.schemas(new Set()), pacing()];
+  const follows = options.all['schemas'] !== undefined && options.oneOf('schemas', ['follow', 'ignore']) === 'follow';
+  const withSchemas = follows ? await followingSchemas(session, topic, schemas) : undefined;
+  let line = 1;
+  async function* items(): AsyncGenerator<Item> {
+    const splitter = new JsonSplitter();
+    for await (const chunk of cleanText(chunksOf(file), encoding)) yield* splitter.add(chunk);
+    yield* splitter.end();
+  }
+  async function forEachRecord(use: (record: ProducerRecord) => unknown): Promise<void> {
+    for await (const item of items()) {
+      line = item.line;
+      const given = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
+      const record = (await withSchemas?.(given, item.bytes)) ?? given;
+      const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
+      if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
+      await use({ ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined });
+      await pace();
+    }
+  }
+  let count = 0;
+  await checking(
+    () => forEachRecord(() => count++).catch(withoutFlags),
+    () => `Nothing was sent. Line ${line}: `,
+  );
+  if (count === 0) throw new Refusal('invalid', 'the file has no records');
+  const incidents: string[] = [];
+  const producer = new Producer(session.actionClient, { onIncident: ({ message }) => incidents.push(message) });
+  await checking(
+    async () => {
+      await producer.open(topic);
+      await forEachRecord((record) => producer.write(record, line) || producer.drained());
+      await producer.flush();
+    },
+    () => `Records sent: ${producer.delivered}. Line ${producer.failure?.tag ?? 1}: `,
+  );
+  await producer.confirm();
+  if (incidents[0] !== undefined) throw new Refusal('failed', `Records sent: ${producer.delivered}. ${incidents[0]}`);
+  return { count: producer.delivered };
+}
+
+/** The messages of `ottla produce` end with advice on its flags. */
+function withoutFlags(error: Error): never {
+  if (error.name !== 'Error') throw error;
+  throw new Refusal(
+    'invalid',
+    error.message
+      .replace(/^--(key|value)-schema/, 'the schema of the topic')
+      .replace(/(, such as|; to send [^;]*,|, or give) (use )?--[a-z].*$/, ''),
+  );
+}

@@ -1,0 +1,104 @@
+import { isError } from '../../../../base/index.ts';
+import { asPathPart, compareNames } from '../../../../client/index.ts';
+import type { SchemaVersion, SubjectRow } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import type { Fields } from '../fields.ts';
+import { failureOf, Refusal } from '../refusal.ts';
+import type { Session } from '../session.ts';
+
+interface Registered {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+  readonly schema: string;
+  readonly schemaType?: string;
+  readonly references?: SchemaVersion['references'];
+}
+
+const rowOf = ({ subject: name, version, id, schemaType: type = 'AVRO' }: Registered): SubjectRow => ({
+  name,
+  type,
+  version,
+  id,
+});
+
+/** The subject as a part of a path. */
+export function subjectPath(subject: string): string {
+  const part = asPathPart(subject);
+  if (part === undefined) throw new Refusal('invalid', `a subject cannot be named "${subject}"`);
+  return part;
+}
+
+const subjectIn = (input: Fields): string => subjectPath(input.text('subject'));
+
+/** Rejects if that is unknown. */
+export async function hasSubject(session: Session, subject: string): Promise<boolean> {
+  try {
+    await (await session.registry()).request('GET', `/subjects/${subjectPath(subject)}/versions`);
+    return true;
+  } catch (error) {
+    if (failureOf(error as Error).kind === 'missing') return false;
+    throw error;
+  }
+}
+
+export const schemaCalls: Handlers<
+  'subjects' | 'subject' | 'schema' | 'registerSchema' | 'setCompatibility' | 'deleteSubject'
+> = {
+  async subjects(session) {
+    const registry = await session.registry();
+    const rows = new Map<string, SubjectRow>();
+    // A registry limits the length of its responses, and one that ignores `offset` repeats them.
+    for (let before = -1; rows.size > before;) {
+      before = rows.size;
+      for (const each of await registry.request<Registered[]>('GET', `/schemas?latestOnly=true&offset=${before}`))
+        rows.set(each.subject, rowOf(each));
+    }
+    return [...rows.values()].sort((one, other) => compareNames(one.name, other.name));
+  },
+
+  async subject(session, input) {
+    const [registry, subject] = [await session.registry(), subjectIn(input)];
+    const versions = await registry.request<number[]>('GET', `/subjects/${subject}/versions`);
+    const config = await registry
+      .request<{ readonly compatibilityLevel?: string }>('GET', `/config/${subject}?defaultToGlobal=true`)
+      .catch((error: unknown) => {
+        if (!isError(error, 'RegistryRequestError')) throw error;
+      });
+    return { versions, compatibility: config?.compatibilityLevel ?? null };
+  },
+
+  async schema(session, input) {
+    const path = `/subjects/${subjectIn(input)}/versions/${input.whole('version', 1)}`;
+    const registered = await (await session.registry()).request<Registered>('GET', path);
+    return { ...rowOf(registered), text: registered.schema, references: registered.references ?? [] };
+  },
+
+  async registerSchema(session, input) {
+    if (input.isSet('isNew') && (await hasSubject(session, input.text('subject'))))
+      throw new Refusal(
+        'invalid',
+        `the subject ${input.text('subject')} exists already; its page has a button for a new version`,
+      );
+    const { id } = await (
+      await session.registry()
+    ).request<Registered>('POST', `/subjects/${subjectIn(input)}/versions`, {
+      schemaType: input.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']),
+      schema: input.content('text'),
+      references: input.list('references').map(({ all }) => all),
+    });
+    return { id };
+  },
+
+  async setCompatibility(session, input) {
+    await (
+      await session.registry()
+    ).request('PUT', `/config/${subjectIn(input)}`, { compatibility: input.text('level') });
+    return null;
+  },
+
+  async deleteSubject(session, input) {
+    await (await session.registry()).request('DELETE', `/subjects/${subjectIn(input)}`);
+    return null;
+  },
+};

@@ -1,0 +1,154 @@
+import { groupBy, isError, mapInSlices, within } from '../../../../base/index.ts';
+import {
+  allSucceeded,
+  createPartitions,
+  createTopics,
+  deleteTopics,
+  describeLogDirs,
+  describeTopics,
+  emptyTopic,
+  isUnderReplicated,
+  partitionName,
+  totalLag,
+  type Outcome,
+} from '../../../../client/index.ts';
+import type { TopicFigures } from '../../api.ts';
+import type { Handlers } from '../call.ts';
+import { INT32_MAX, type Fields } from '../fields.ts';
+import { groupRow } from '../group-kinds.ts';
+import { isInternal, unprotected } from '../internal-topics.ts';
+import { failureOf, leftOut, Refusal } from '../refusal.ts';
+import { FIGURE_MS, groupsIn, measureTopics, type Sample } from '../sample.ts';
+import type { Sampler } from '../sampler.ts';
+import type { Session } from '../session.ts';
+import { sumOf } from '../sums.ts';
+import { withTiers } from '../tiers.ts';
+
+const INT16_MAX = 2 ** 15 - 1;
+/** A leader that does not answer delays the page of its topic by this time. */
+const SIZES_MS = 2 * FIGURE_MS;
+
+export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
+  const lags = new Map<string, number | null>();
+  for (const group of groupsIn(sample)) {
+    for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
+      const { lag = 0, error } = totalLag(partitions);
+      const most = lags.get(topic);
+      lags.set(topic, error !== undefined || most === null ? null : Math.max(most ?? 0, lag));
+    }
+  }
+  // A group that is missing or cannot be read may be the one that is furthest behind.
+  const isKnown =
+    !isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
+  return sample.topics.map(({ name, partitions }) => ({
+    name,
+    records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
+    bytes: sumOf(partitions.map(({ bytes }) => bytes)),
+    rate: sampler.rateOf(name),
+    lag: isKnown ? (lags.get(name) ?? null) : null,
+  }));
+}
+
+/** Throws the first error of a change. */
+export function changed({ sampler }: Session, outcomes: readonly Outcome[]): null {
+  sampler.outdate();
+  allSucceeded(outcomes);
+  return null;
+}
+
+const deletable = ({ actionClient }: Session, input: Fields): Promise<string> =>
+  unprotected(actionClient, input.text('topic'), { deletes: true });
+
+export const topicCalls: Handlers<
+  | 'topics'
+  | 'topicsGap'
+  | 'topicFigures'
+  | 'topic'
+  | 'topicActivity'
+  | 'createTopic'
+  | 'growTopic'
+  | 'emptyTopic'
+  | 'deleteTopic'
+> = {
+  /** Needs one request, so that the list appears before its figures. */
+  topics: async ({ client }) =>
+    (await describeTopics(client)).map((topic) => ({
+      name: topic.name,
+      isInternal: isInternal(topic),
+      partitions: topic.partitions.length,
+      replicas: topic.partitions[0]?.replicas.length ?? 0,
+      underReplicated: topic.partitions.filter(isUnderReplicated).length,
+      offline: topic.partitions.filter(({ leader }) => leader < 0).length,
+    })),
+
+  topicsGap: ({ sight }) => sight.topicsGap(),
+
+  topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
+
+  async topic({ client, sight }, input) {
+    const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
+    const partitions = described.flatMap((each) => each.partitions).filter(({ leader }) => leader >= 0);
+    const sizing = describeLogDirs(client, partitions, [...new Set(partitions.map(({ leader }) => leader))]);
+    const directories = await within(client.clock, SIZES_MS, sizing.catch(leftOut), undefined);
+    const [topic] = await measureTopics(client, described, directories);
+    const { contents, doubt = null } = await sight.stateOf(input.text('topic'));
+    return {
+      id: topic?.id ?? '',
+      isInternal: described.some(isInternal) || contents !== undefined,
+      doubt,
+      partitions: await withTiers(client, topic),
+    };
+  },
+
+  async topicActivity({ client, sampler }, input) {
+    const name = input.text('topic');
+    const sample = await sampler.current();
+    if (isError(sample.groups)) throw sample.groups;
+    const rows = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group, name));
+    // An unavailable group may read this topic.
+    const groups = rows.filter(({ topics, members }) => topics.length > 0 || members === null);
+    return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
+  },
+
+  async createTopic(session, input) {
+    const topic = {
+      name: input.text('topic'),
+      partitions: input.optionalWhole('partitions', 1, INT32_MAX),
+      replicationFactor: input.optionalWhole('replicas', 1, INT16_MAX),
+      configs: input.map('configs', (configs, name) => configs.text(name)),
+    };
+    return changed(session, await createTopics(session.actionClient, [topic]));
+  },
+
+  async growTopic(session, input) {
+    const topic = {
+      name: await unprotected(session.actionClient, input.text('topic')),
+      topicId: input.topicId(),
+      count: input.whole('partitions', 1, INT32_MAX),
+    };
+    return changed(session, await createPartitions(session.actionClient, [topic]));
+  },
+
+  async emptyTopic(session, input) {
+    const name = await deletable(session, input);
+    const [topic] = allSucceeded(await describeTopics(session.actionClient, [name]));
+    const offline = topic?.partitions.find(({ leader }) => leader < 0);
+    if (offline !== undefined)
+      throw new Refusal('gone', `nothing was deleted, because ${partitionName(offline)} has no leader`);
+    const outcomes = await emptyTopic(session.actionClient, name, { topicId: input.topicId() });
+    const errors = outcomes.flatMap(({ error }) => error ?? []);
+    if (errors[0] === undefined || errors.length === outcomes.length) return changed(session, outcomes);
+    session.sampler.outdate();
+    const { kind, message } = failureOf(errors[0]);
+    throw new Refusal(kind, `emptied ${outcomes.length - errors.length} of ${outcomes.length} partitions; ${message}`);
+  },
+
+  async deleteTopic(session, input) {
+    const id = input.topicId();
+    const name = await deletable(session, input);
+    return changed(
+      session,
+      await deleteTopics(session.actionClient, [name], id === undefined ? undefined : [{ name, id }]),
+    );
+  },
+};

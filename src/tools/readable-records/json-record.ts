@@ -1,0 +1,172 @@
+/** Reads the records of `produce --json`. `consume --json` writes them: see record-json.ts. */
+import { isUtf8 } from 'node:buffer';
+import type { ProducerRecord } from '../../client/index.ts';
+import {
+  bytesOfBase64,
+  checkedTime,
+  exactJson,
+  isPlainObject,
+  membersOf,
+  parseExactJson,
+  schemaHeaderName,
+  schemaHeaderOf,
+  type Encoder,
+  type Part,
+} from '../serde/index.ts';
+import type { RecordHeader } from '../../wire/records/index.ts';
+import type { Schemas } from './schemas.ts';
+
+type Fields = Readonly<Record<string, unknown>>;
+/** Returns a field of an object as it is written. It is called only for fields that are not text, because it reads the object again. */
+type JsonOf = (name: string) => Buffer;
+
+const fieldsOfPart = (part: Part): string[] => [part, `${part}Base64`, `${part}SchemaId`];
+const RECORD_FIELDS = [
+  'topic',
+  'partition',
+  'offset',
+  'timestamp',
+  'headers',
+  ...fieldsOfPart('key'),
+  ...fieldsOfPart('value'),
+];
+const HEADER_FIELDS = ['key', 'value', 'valueBase64'];
+const ADVICE = 'expected {"key": …, "value": …, "headers": …}; to send each JSON value as it is, use --json-values';
+
+/** How a key or value is encoded. */
+export interface PartSchema {
+  /** That of the command line, which replaces the schema that a record names. */
+  readonly encode: Encoder | undefined;
+  readonly message: string | undefined;
+}
+
+export interface JsonRecord extends Omit<ProducerRecord, 'topic'> {
+  /** Whether it was read from a topic. */
+  readonly isCopy: boolean;
+}
+
+/** Rejects with an error that names the field. */
+export async function readJsonRecord(
+  json: Buffer,
+  schemas: Schemas,
+  parts: Readonly<Record<Part, PartSchema>>,
+): Promise<JsonRecord> {
+  const fields = fieldsOf(jsonIn(json), RECORD_FIELDS, 'record', ADVICE);
+  if (fields['value'] === undefined && fields['valueBase64'] === undefined)
+    throw new Error('the record has no "value"; null is a tombstone');
+  const { timestamp } = fields;
+  const jsonOf = fieldsIn(() => json);
+  const headers = headersOf(fields['headers'] ?? [], () => jsonOf('headers'));
+  const key = await bytesOfPart({ fields, jsonOf, headers }, 'key', schemas, parts.key);
+  const value = await bytesOfPart({ fields, jsonOf, headers }, 'value', schemas, parts.value);
+  // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
+  const outdated = [key.isEncoded && schemaHeaderName('key'), value.isEncoded && schemaHeaderName('value')];
+  return {
+    partition: wholeNumberIn(fields, 'partition', 0),
+    // Records of the oldest format have the timestamp -1.
+    timestampMs: typeof timestamp === 'string' ? checkedTime(timestamp) : wholeNumberIn(fields, 'timestamp', -1),
+    key: key.bytes,
+    value: value.bytes,
+    headers: headers.filter((header) => !outdated.includes(header.key)),
+    isCopy: fields['offset'] !== undefined,
+  };
+}
+
+/** Accepts the names in any letter case. */
+function fieldsOf(json: unknown, names: readonly string[], what: string, advice: string): Fields {
+  if (!isPlainObject(json)) throw new Error(`the ${what} is not an object: ${advice}`);
+  if (Object.keys(json).every((name) => names.includes(name))) return json;
+  const fields: Record<string, unknown> = {};
+  for (const [given, value] of Object.entries(json)) {
+    const name = names.find((each) => each.toLowerCase() === given.toLowerCase());
+    if (name === undefined || name in fields)
+      throw new Error(`a ${what} has no field "${given.slice(0, 80)}": ${advice}`);
+    fields[name] = value;
+  }
+  return fields;
+}
+
+function wholeNumberIn(fields: Fields, name: string, lowest: number): number | undefined {
+  const value = fields[name] ?? undefined;
+  if (value === undefined || (typeof value === 'number' && Number.isSafeInteger(value) && value >= lowest))
+    return value;
+  throw new Error(`"${name}" is ${exactJson(value).slice(0, 80)}: expected a whole number from 0`);
+}
+
+function fieldsIn(object: () => Buffer): JsonOf {
+  let members: ReturnType<typeof membersOf> | undefined;
+  return (name) =>
+    (members ??= membersOf(object())).findLast((each) => each.name.toLowerCase() === name)?.json as Buffer;
+}
+
+function plainBytes(fields: Fields, part: Part, jsonOf: JsonOf): Buffer | null {
+  const [content = null, base64 = null] = [fields[part], fields[`${part}Base64`]];
+  if (content === null) return base64 === null ? null : bytesOfBase64(base64);
+  if (base64 !== null) throw new Error(`"${part}" and "${part}Base64" are both set`);
+  return typeof content === 'string' ? Buffer.from(content) : jsonOf(part);
+}
+
+interface GivenRecord {
+  readonly fields: Fields;
+  readonly jsonOf: JsonOf;
+  readonly headers: readonly RecordHeader[];
+}
+
+async function bytesOfPart(
+  { fields, jsonOf, headers }: GivenRecord,
+  part: Part,
+  schemas: Schemas,
+  { encode, message }: PartSchema,
+): Promise<{ readonly bytes: Buffer | null; readonly isEncoded?: true }> {
+  const [content, base64] = [fields[part], fields[`${part}Base64`]];
+  const id = wholeNumberIn(fields, `${part}SchemaId`, 0);
+  if (encode !== undefined && content === undefined && base64 !== undefined)
+    throw new Error(`--${part}-schema needs "${part}" instead of "${part}Base64"`);
+  if (content === undefined || (content === null && id === undefined))
+    return { bytes: plainBytes(fields, part, jsonOf) };
+  if (encode !== undefined) return { bytes: encode(content, jsonOf(part)), isEncoded: true };
+  if (id === undefined) return { bytes: plainBytes(fields, part, jsonOf) };
+  if (base64 === undefined)
+    return { bytes: (await schemas.encoder({ id, message }))(content, jsonOf(part)), isEncoded: true };
+  // The bytes make the copy exact, also without a registry. An edit of the decoded form must not get lost.
+  const bytes = bytesOfBase64(base64);
+  const decoded = await schemas.decode(bytes, schemaHeaderOf(headers, part));
+  if (decoded === undefined || exactJson(decoded.value) === exactJson(content)) return { bytes };
+  throw new Error(
+    `"${part}" differs from "${part}Base64" under schema ${id}: remove the one that is outdated, or give --${part}-schema`,
+  );
+}
+
+function headersOf(headers: unknown, json: () => Buffer): RecordHeader[] {
+  if (isPlainObject(headers))
+    return membersOf(json()).map(({ name, json }) => ({
+      key: name,
+      value: plainBytes({ value: JSON.parse(json.toString()) }, 'value', () => json),
+    }));
+  const advice = 'expected {"name": "text"} or [{"key": "name", "value": "text"}]';
+  if (!Array.isArray(headers)) throw new Error(`"headers" is neither an object nor a list: ${advice}`);
+  let elements: ReturnType<typeof membersOf> | undefined;
+  return headers.map((header, at) => {
+    const fields = fieldsOf(header, HEADER_FIELDS, 'header', advice);
+    if (typeof fields['key'] !== 'string') throw new Error(`a header has no text as its "key": ${advice}`);
+    const jsonOf = fieldsIn(() => (elements ??= membersOf(json()))[at]?.json as Buffer);
+    return { key: fields['key'], value: plainBytes(fields, 'value', jsonOf) };
+  });
+}
+
+export function checkText(bytes: Buffer): void {
+  // Zero bytes are valid UTF-8, but here they come from UTF-16 or UTF-32 without a mark.
+  if (!isUtf8(bytes) || bytes.includes(0))
+    throw new Error(
+      'the text is not UTF-8: name its encoding, such as --encoding windows-1252, or keep the bytes with --encoding binary',
+    );
+}
+
+export function jsonIn(bytes: Buffer): unknown {
+  checkText(bytes);
+  try {
+    return parseExactJson(bytes.toString());
+  } catch (cause) {
+    throw new Error(`invalid JSON: ${(cause as Error).message}`, { cause });
+  }
+}

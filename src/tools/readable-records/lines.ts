@@ -1,0 +1,116 @@
+/** Splits a stream into lines, in the encodings and with the line ends that editors and shells write. */
+import { decodeWindows1252, detectEncoding, withoutByteOrderMark } from '../../base/index.ts';
+
+export const LF = 0x0a;
+const CR = 0x0d;
+
+/** Limit of one line, JSON value or whole file. */
+const MAX_ITEM_MIB = 32;
+
+/** The input cannot be read from the current line on. */
+export class InputError extends Error {
+  override readonly name = 'InputError';
+}
+
+export const ENCODINGS = ['utf-8', 'utf-16le', 'utf-16be', 'windows-1252', 'latin1', 'binary'] as const;
+export type Encoding = (typeof ENCODINGS)[number];
+
+/** The parts of an item that spans several chunks. */
+export class Parts {
+  #parts: Buffer[] = [];
+  #bytes = 0;
+
+  get isEmpty(): boolean {
+    return this.#bytes === 0;
+  }
+
+  /** Throws InputError above the limit. */
+  add(part: Buffer): void {
+    if (part.length > 0) this.#parts.push(part);
+    this.#bytes += part.length;
+    if (this.#bytes > MAX_ITEM_MIB * 1024 * 1024) throw new InputError(`the record is larger than ${MAX_ITEM_MIB} MiB`);
+  }
+
+  take(last: Buffer = Buffer.alloc(0)): Buffer {
+    if (this.isEmpty) return last;
+    const whole = Buffer.concat([...this.#parts, last]);
+    this.#parts = [];
+    this.#bytes = 0;
+    return whole;
+  }
+}
+
+/** Limit of the lines in one result, so that their objects are short-lived. */
+const MAX_LINES = 1_000;
+
+/**
+ * Yields lines in UTF-8 as soon as they end, without line ends and byte-order marks. Invalid UTF-8 stays as it is. With `binary`,
+ * only LF ends a line and no byte changes. Throws InputError.
+ */
+export async function* readLines(input: AsyncIterable<Buffer>, encoding?: Encoding): AsyncGenerator<Buffer[], void> {
+  const isText = encoding !== 'binary';
+  const open = new Parts();
+  // Concatenated files have a mark at the start of each.
+  const lineOf = (last?: Buffer): Buffer => (isText ? withoutByteOrderMark(open.take(last)) : open.take(last));
+  for await (const chunk of isText ? cleanText(input, encoding) : input) {
+    const lines: Buffer[] = [];
+    let start = 0;
+    for (let end = chunk.indexOf(LF); end !== -1; end = chunk.indexOf(LF, start)) {
+      if (lines.push(lineOf(chunk.subarray(start, end))) === MAX_LINES) yield lines.splice(0);
+      start = end + 1;
+    }
+    if (lines.length > 0) yield lines;
+    open.add(chunk.subarray(start));
+  }
+  const last = lineOf();
+  if (last.length > 0) yield [last];
+}
+
+/** Yields the text in UTF-8 with LF as its only line end. Without an encoding, the first bytes decide between UTF-8 and UTF-16. */
+export async function* cleanText(
+  input: AsyncIterable<Buffer>,
+  encoding: Encoding | undefined,
+): AsyncGenerator<Buffer, void> {
+  let isAfterCr = false;
+  for await (const whole of inUtf8(input, encoding)) {
+    if (whole.length === 0) continue;
+    const chunk = isAfterCr && whole[0] === LF ? whole.subarray(1) : whole;
+    isAfterCr = whole.at(-1) === CR;
+    yield chunk.includes(CR) ? Buffer.from(chunk.toString('latin1').replace(/\r\n?/g, '\n'), 'latin1') : chunk;
+  }
+}
+
+async function* inUtf8(input: AsyncIterable<Buffer>, encoding: Encoding | undefined): AsyncGenerator<Buffer, void> {
+  let head: Buffer = Buffer.alloc(0);
+  let convert: Convert | undefined;
+  for await (const chunk of input) {
+    if (convert !== undefined) yield convert(chunk, false);
+    else head = Buffer.concat([head, chunk]);
+    // A short line that a user has typed must not wait for more input.
+    if (convert !== undefined || (head.length < 4 && !/^[^\0\xfe\xff]+\n/.test(head.toString('latin1')))) continue;
+    convert = converterOf(encoding ?? encodingOf(head));
+    yield convert(head, false);
+  }
+  yield convert === undefined ? converterOf(encoding ?? encodingOf(head))(head, true) : convert(Buffer.alloc(0), true);
+}
+
+function encodingOf(head: Buffer): Encoding {
+  const encoding = detectEncoding(head.subarray(0, 4));
+  if (encoding === 'utf-32') throw new InputError('the text is in UTF-32; save it as UTF-8');
+  return encoding;
+}
+
+type Convert = (chunk: Buffer, isLast: boolean) => Buffer;
+
+function converterOf(encoding: Encoding): Convert {
+  if (encoding === 'utf-8' || encoding === 'binary') return (chunk) => chunk;
+  if (encoding === 'latin1' || encoding === 'windows-1252') return (chunk) => Buffer.from(decodeWindows1252(chunk));
+  const decoder = new TextDecoder(encoding, { fatal: true });
+  return (chunk, isLast) => {
+    try {
+      return Buffer.from(decoder.decode(chunk, { stream: !isLast }));
+    } catch {
+      throw new InputError('the text begins as UTF-16, but is damaged or has another encoding in this or a later line');
+    }
+  };
+}

@@ -1,0 +1,166 @@
+import { isError } from '../../base/index.ts';
+import type { Codec, Normalize, SchemaType } from './codec.ts';
+import { exactJson } from './exact-json.ts';
+import { compactJson } from './json-text.ts';
+import type { RegistryClient, RegistryRequestError } from './registry-client.ts';
+import { PREFIX_BYTES, unframe } from './schema-id.ts';
+
+const NOT_FOUND = 404;
+/** Binary records without a schema can contain any number of apparent ids. */
+const MAX_CACHED_IDS = 10_000;
+
+/** A registered schema. `message` names a Protobuf message; the default is the first of the schema. */
+export type SchemaChoice = (
+  { readonly subject: string; readonly version?: number | 'latest' | undefined } | { readonly id: number }
+) & { readonly message?: string | undefined };
+
+/**
+ * Throws an error that names the field if the value does not fit the schema.
+ * @param json the text of the value, which a JSON Schema keeps as it is written
+ */
+export type Encoder = (value: unknown, json?: Buffer) => Buffer;
+
+export interface Decoded {
+  readonly schemaId: number;
+  readonly type: SchemaType;
+  /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
+  readonly value: unknown;
+  /** With a JSON Schema, the text of the value as it is stored. */
+  readonly json?: Buffer | undefined;
+  /** The full name of a Protobuf message. */
+  readonly message: string | undefined;
+  /** The same function for all records of one schema and message. */
+  readonly normalize: Normalize;
+}
+
+/** A schema in a response of the registry. */
+interface Registered {
+  readonly id: number;
+  readonly subject?: string;
+  readonly schema: string;
+  readonly schemaType?: SchemaType;
+  readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
+}
+
+interface Compiled {
+  readonly type: SchemaType;
+  readonly codec: Codec;
+}
+
+interface Identified extends Compiled {
+  readonly schemaId: number;
+}
+
+/** The JSON of a decoded key or value, in one line. */
+export const decodedJson = ({ json, value }: Decoded): string =>
+  json === undefined ? exactJson(value) : compactJson(json).toString();
+
+const versionPath = (subject: string, version: number | 'latest'): string =>
+  `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
+
+/** Encodes and decodes keys and values. It remembers the schema of each id. */
+export class Serde {
+  readonly #registry: RegistryClient;
+  readonly #byId = new Map<number | string, Promise<Identified | undefined>>();
+
+  constructor(registry: RegistryClient) {
+    this.#registry = registry;
+  }
+
+  /**
+   * Resolves to undefined for bytes without the id of a registered schema. Rejects if the registry fails, and with an
+   * error of the name `DecodeError` if the bytes do not fit their schema.
+   * @param header from `schemaHeaderOf`
+   */
+  async decode(bytes: Buffer, header?: Buffer): Promise<Decoded | undefined> {
+    const framed = unframe(bytes, header);
+    const schema = framed && (await this.#withId(framed.id));
+    if (framed === undefined || schema === undefined) return undefined;
+    const { schemaId } = schema;
+    try {
+      const { value, json, message, normalize } = schema.codec.decode(framed.payload);
+      return { schemaId, type: schema.type, value, json, message, normalize };
+    } catch (cause) {
+      const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
+      throw new DecodeError(message, { cause });
+    }
+  }
+
+  /** Rejects with RegistryRequestError if the schema is not registered. */
+  async encoder(choice: SchemaChoice): Promise<Encoder> {
+    const path = 'id' in choice ? `/schemas/ids/${choice.id}` : versionPath(choice.subject, choice.version ?? 'latest');
+    const registered = await this.#registry.request<Registered>('GET', path);
+    const name = 'id' in choice ? `schema ${choice.id}` : `the schema of ${choice.subject}`;
+    const { type, codec } = await this.#compile(registered);
+    if (choice.message !== undefined && type !== 'PROTOBUF')
+      throw new Error(`${name} has no message ${choice.message}, because its type is ${type}`);
+    const encode = codec.encoder(choice.message);
+    const prefix = Buffer.alloc(PREFIX_BYTES);
+    prefix.writeInt32BE('id' in choice ? choice.id : registered.id, 1);
+    return (value, json) => {
+      try {
+        return Buffer.concat([prefix, encode(value, json)]);
+      } catch (cause) {
+        throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
+      }
+    };
+  }
+
+  #withId(id: number | string): Promise<Identified | undefined> {
+    const known = this.#byId.get(id);
+    if (known !== undefined) return known;
+    if (this.#byId.size >= MAX_CACHED_IDS) this.#byId.clear();
+    const loading = this.#load(id);
+    this.#byId.set(id, loading);
+    loading.catch(() => this.#byId.delete(id));
+    return loading;
+  }
+
+  async #load(id: number | string): Promise<Identified | undefined> {
+    const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${id}`;
+    const registered = await this.#registry.request<Registered>('GET', path).catch((error: unknown) => {
+      if (isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND) return undefined;
+      throw error;
+    });
+    if (registered === undefined) return undefined;
+    const schemaId = typeof id === 'number' ? id : await this.#idOfGuid(path);
+    return schemaId === undefined ? undefined : { ...(await this.#compile(registered)), schemaId };
+  }
+
+  /** A schema has one id in each context. That of the default context is preferred. */
+  async #idOfGuid(path: string): Promise<number | undefined> {
+    const ids = await this.#registry.request<readonly { context: string; id: number }[]>('GET', `${path}/ids`);
+    return (ids.find(({ context }) => context === '.') ?? ids[0])?.id;
+  }
+
+  async #compile(registered: Registered): Promise<Compiled> {
+    const { schema: text, schemaType: type = 'AVRO' } = registered;
+    const references = await this.#referencesOf(registered);
+    const { codecOf } = await import('./codecs/codec-of.ts');
+    return { type, codec: await codecOf({ type, text, references }) };
+  }
+
+  async #referencesOf(root: Registered): Promise<ReadonlyMap<string, string>> {
+    const texts = new Map<string, string>();
+    const seen = new Set<string>();
+    const add = async ({ subject: parent = '', references = [] }: Registered): Promise<void> => {
+      for (const { name, subject, version } of references) {
+        if (seen.has(name)) continue;
+        seen.add(name);
+        // A subject without a context is in the context of the schema that refers to it.
+        const context = subject.startsWith(':.') ? '' : (/^:\.[^:]*:/.exec(parent)?.[0] ?? '');
+        const path = `${versionPath(context + subject, version)}?deleted=true`;
+        const referenced = await this.#registry.request<Registered>('GET', path);
+        await add(referenced);
+        texts.set(name, referenced.schema);
+      }
+    };
+    await add(root);
+    return texts;
+  }
+}
+
+/** The bytes of a key or value do not fit their schema. */
+class DecodeError extends Error {
+  override name = 'DecodeError';
+}
