@@ -6,6 +6,7 @@ import { expect, test } from '@jest/globals';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, Metadata } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, createTopic, deleteTopic, fetchFrom, produceTo } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
 import { ottla, printed, type Run } from '../kit/command.ts';
 import { until } from '../kit/until.ts';
 import { newFolder, savedAt, start } from '../restore/stage.ts';
@@ -29,7 +30,8 @@ async function started(dataDir: string, ...flags: string[]) {
     '--no-schema-registry',
     ...flags,
   );
-  return { run, wire: await client({ port: Number((await printed(run, /Ottla is ready.* on \S+:(\d+),/))[1]) }) };
+  const port = Number((await printed(run, /Ottla is ready.* on \S+:(\d+),/))[1]);
+  return { run, port, wire: await client({ port }) };
 }
 
 test.each([[[]], [['--brokers', '1']]])(
@@ -61,13 +63,26 @@ test.each([[[]], [['--brokers', '1']]])(
   },
 );
 
+test('`produce` says why it cannot create the second name', async () => {
+  const { port, wire } = await started(newFolder());
+  await createTopic(wire, 'Orders');
+  const { code, err } = await commandsFor(`127.0.0.1:${port}`).run('produce orders', { input: 'x' });
+  expect([code, err]).toEqual([1, expect.stringMatching(REASON)]);
+});
+
+test('no topic gets the folder of the metadata log', async () => {
+  const { wire } = await started(newFolder());
+  await expect(createTopic(wire, '__Cluster_Metadata')).rejects.toThrow("with topic '__cluster_metadata'");
+});
+
 (process.platform === 'linux' ? test : test.skip)(
   'of a pair in a copied folder, the second is reported and takes no records',
   async () => {
     const dataDir = newFolder();
     await (await broker({ dataDir, topics: ['orders'], records: { Orders: ['kept'] } })).stop();
-    const { run, wire } = await started(dataDir);
+    const { run, wire } = await started(dataDir, '--log-format', 'text');
     await printed(run, /orders-0 is also the folder of Orders-0, because the disk ignores case/);
+    expect(run.output()).not.toContain('choose a directory');
     expect((await produceTo(wire, 'orders', batchOf(['x']))).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     await deleteTopic(wire, 'orders');
     expect((await fetchFrom(wire, 'Orders', 0)).highWatermark).toBe(1);

@@ -1,4 +1,5 @@
-import { isRetriable } from '../../wire/index.ts';
+import { ErrorCode, isRetriable } from '../../wire/index.ts';
+import { createTopics } from '../admin/topics.ts';
 import type { Client } from '../client.ts';
 import { checked } from '../kafka-error.ts';
 import { PartitionQueue } from './partition-queue.ts';
@@ -37,9 +38,16 @@ export class TopicPartitions {
       const [topic] = (await this.#client.metadata([this.#topic], { creates: true, timeoutMs: deadline.leftMs }))
         .topics;
       if (topic !== undefined && isRetriable(topic.errorCode) && (await deadline.backOff())) continue;
+      if (topic?.errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION) await this.#throwReasonOfRefusal();
       this.#count = checked(topic, `topic ${this.#topic}`).partitions.length;
       return;
     }
+  }
+
+  /** Metadata has no error message, but CreateTopics says what is wrong with a name. Returns if it does not. */
+  async #throwReasonOfRefusal(): Promise<void> {
+    const [result] = await createTopics(this.#client, [{ name: this.#topic }], { validateOnly: true }).catch(() => []);
+    if (result?.error?.code === ErrorCode.INVALID_TOPIC_EXCEPTION) throw result.error;
   }
 
   /** Undefined if there is no such partition. */

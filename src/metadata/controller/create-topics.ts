@@ -184,8 +184,10 @@ function diskRefusal(
   name: string,
   spellings: ReadonlyMap<string, string>,
 ): Refusal | undefined {
-  if (!isValidTopicName(name) || image.topics.byName(name) !== undefined) return undefined;
-  const problem = diskNameRule?.(name, spellings.get(name.toLowerCase()) ?? image.topics.inOtherCase(name));
+  if (!isValidTopicName(name) || name === METADATA_TOPIC || image.topics.byName(name) !== undefined) return undefined;
+  const lower = name.toLowerCase();
+  const twin = lower === METADATA_TOPIC ? lower : (spellings.get(lower) ?? image.topics.inOtherCase(name));
+  const problem = diskNameRule?.(name, twin);
   return problem === undefined ? undefined : refused(ErrorCode.INVALID_TOPIC_EXCEPTION, `${problem}.`);
 }
 

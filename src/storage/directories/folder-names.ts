@@ -71,7 +71,7 @@ export class FolderNames {
   reserve(name: string, hasLog: (name: string) => boolean): FileError | undefined {
     const path = fileIn(this.#directory, name);
     const taken = (why: string): FileError =>
-      Object.assign(new FileError('EEXIST', 'create', path), { message: `${path} ${why}, and restart the broker` });
+      Object.assign(new FileError('ENOTEMPTY', 'create', path), { message: `${path} ${why}, and restart the broker` });
     const twin = this.#spellings?.get(name.toLowerCase());
     if (twin !== undefined && twin !== name && hasLog(twin))
       return taken(
