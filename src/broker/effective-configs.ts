@@ -87,21 +87,23 @@ export function tieredLogConfig(name: string, broker: BrokerConfig, overrides: P
   // A segment is deleted when its copy is recorded, so that record must survive a power failure.
   if (name === REMOTE_METADATA_TOPIC) return { ...config, flushMessages: 1 };
   const topic = topicConfig(broker, overrides);
-  return topic.get('remote.storage.enable') ? { ...config, tiering: tieringConfig(topic, config) } : config;
+  if (!topic.get('remote.storage.enable')) return config;
+  // The broker's default may have `compact`. The cleaner sees only local segments, and would remove the markers of remote records.
+  const cleanupPolicy = { ...config.cleanupPolicy, compact: false };
+  return { ...config, cleanupPolicy, tiering: tieringConfig(topic, config) };
 }
 
 const AS_TOTAL_RETENTION = -2;
 const AS_LOCAL_RETENTION = -1;
 
-function tieringConfig(topic: TopicConfig, { retentionMs, retentionBytes, cleanupPolicy }: LogConfig): TieringConfig {
+function tieringConfig(topic: TopicConfig, { retentionMs, retentionBytes }: LogConfig): TieringConfig {
   const unless = (value: number, special: number, instead: number): number => (value === special ? instead : value);
   const localRetentionMs = unless(topic.get('local.retention.ms'), AS_TOTAL_RETENTION, retentionMs);
   const localRetentionBytes = unless(topic.get('local.retention.bytes'), AS_TOTAL_RETENTION, retentionBytes);
   return {
     localRetentionMs,
     localRetentionBytes,
-    // A tiered topic becomes compacted only by a change of the broker's default.
-    isCopying: !topic.get('remote.log.copy.disable') && !cleanupPolicy.compact,
+    isCopying: !topic.get('remote.log.copy.disable'),
     copyLagMs: unless(topic.get('remote.copy.lag.ms'), AS_LOCAL_RETENTION, localRetentionMs),
     copyLagBytes: unless(topic.get('remote.copy.lag.bytes'), AS_LOCAL_RETENTION, localRetentionBytes),
   };

@@ -18,3 +18,11 @@ test('a segment is not copied if its records are deleted while it waits for anot
   await broker.cleanLogs();
   expect(uploaded).toHaveLength(1);
 });
+
+test('a tiered topic that inherits `compact` from the cluster takes records without keys, and goes on copying', async () => {
+  const stage = await TieredStage.start();
+  await stage.configure({ 'log.cleanup.policy': 'compact' }, 'broker');
+  await stage.produce('first', 'second');
+  await stage.broker.cleanLogs();
+  expect(stage.copiedOffsets).toEqual([0]);
+});
