@@ -41,9 +41,10 @@ const CAUSES = {
 
 const NOT_CREATED = 'it was not created in time';
 
-/** The size of a batch header, and the maximum size that lengths and deltas add to a record with its headers. */
+/** The size of a batch header, and the maximum size that lengths and deltas add to a record and to each of its headers. */
 const BATCH_OVERHEAD_BYTES = 61;
-const RECORD_OVERHEAD_BYTES = 60;
+const RECORD_OVERHEAD_BYTES = 36;
+const HEADER_OVERHEAD_BYTES = 10;
 const READ_BYTES = 1024 * 1024;
 const MAX_DECOMPRESSED_BYTES = 256 * 1024 * 1024;
 
@@ -109,7 +110,7 @@ async function topicProblem({ image, rulesOf, createTopic }: DeadLettersOptions,
   return rulesOf(topic).isEnabled ? undefined : 'its config errors.deadletterqueue.group.enable is false';
 }
 
-/** One record for each offset. It has no key and value if the original is gone or cannot be read. */
+/** One record for each offset. A copy has the key, the value and the headers of the original (KAFKA-21197), unless that is gone or cannot be read. */
 async function* lettersOf(
   { clock, logger, remoteTier, retries }: DeadLettersOptions,
   { key, leader }: LedPartition,
@@ -131,7 +132,7 @@ async function* lettersOf(
           return [new Map<number, RecordInput>(), lastOffset + 1] as const;
         });
       }
-      const headers = Object.entries({
+      const ofFailure = Object.entries({
         topic: log.topic,
         partition: key.partition,
         offset,
@@ -140,6 +141,7 @@ async function* lettersOf(
         message: CAUSES[cause],
       }).map(([name, value]) => ({ key: `__dlq.errors.${name}`, value: Buffer.from(String(value)) }));
       const original = originals.get(offset);
+      const headers = [...(original?.headers ?? []), ...ofFailure];
       yield { timestampMs: clock.now(), key: original?.key ?? null, value: original?.value ?? null, headers };
     }
   }
@@ -184,7 +186,7 @@ function* decoding(
     const isWhole = yield* visitingRecords(cursor, () => {
       if (cursor.offset < from) return true;
       const { offset, timestampMs, key, value, bodyBytes } = cursor;
-      records.set(offset, { timestampMs, key, value });
+      records.set(offset, { timestampMs, key, value, headers: cursor.headers() });
       bytes += RECORD_OVERHEAD_BYTES + bodyBytes;
       return bytes < READ_BYTES;
     });
@@ -196,7 +198,7 @@ function* decoding(
 
 const sizeOf = ({ key, value, headers = [] }: RecordInput): number =>
   headers.reduce(
-    (sum, header) => sum + header.key.length + (header.value?.length ?? 0),
+    (sum, header) => sum + HEADER_OVERHEAD_BYTES + Buffer.byteLength(header.key) + (header.value?.length ?? 0),
     RECORD_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0),
   );
 

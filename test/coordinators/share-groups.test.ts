@@ -353,6 +353,21 @@ describe('dead letters', () => {
     ]);
   });
 
+  test('have the headers of the original before their own', async () => {
+    const { broker, wire, first } = await withAcquired({ group });
+    await createTopic(wire, 'dlq.jobs', 1, { 'errors.deadletterqueue.group.enable': 'true' });
+    await broker.produce('jobs', { value: 'd', headers: { trace: 'abc' } });
+    await values(first);
+    await first.acknowledge(REJECT, 3, 3);
+    await until(async () => (await fetchFrom(wire, 'dlq.jobs', 0)).highWatermark === 1);
+    const { records } = await fetchFrom(wire, 'dlq.jobs', 0);
+    const [letter] = [...batchesOf(records as Buffer)].flatMap((batch) => recordsOf(batch, { maxBytes: 1 << 20 }));
+    expect(letter?.headers.slice(0, 2).map(({ key, value }) => `${key}=${String(value)}`)).toEqual([
+      'trace=abc',
+      '__dlq.errors.topic=jobs',
+    ]);
+  });
+
   test('do not reach the test after `clear`', async () => {
     const { broker, wire, first } = await withAcquired({ group });
     await createTopic(wire, 'dlq.jobs', 1, {

@@ -45,8 +45,8 @@ export function originOf({ headers }: ConsumedRecord): Origin | undefined {
 }
 
 /**
- * The record that a dead letter stands for, or the reason why there is none. A share group copies no headers, and by default neither
- * key nor value, so its original is read again.
+ * The record that a dead letter stands for, or the reason why there is none. By default a share group copies nothing of
+ * the record, so its original is read again.
  * @param partitions the number that the topic of the origin has
  */
 export async function revived(
