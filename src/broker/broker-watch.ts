@@ -6,8 +6,10 @@
  * - That port was open for this node during the broker's registration. An advertised address may be meant for another network, and
  *   a broker opens its ports only after it is unfenced.
  * - No other broker advertises that address. If all have localhost:9092, the port that answers is this node's own.
+ * - No other broker's port refuses connections, and no other broker is away since an early fencing within the last session timeout.
+ *   Brokers that seem to end together are more likely behind a proxy that restarts.
  *
- * A broker that is fenced by mistake returns with its next heartbeat. Its session alone counts from then on.
+ * A broker that is fenced by mistake returns with its next heartbeat.
  */
 import { Backoff, isError, sleep, type Clock } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
@@ -40,7 +42,8 @@ interface Watched {
   /** The connection of the latest heartbeat to the current controller. */
   connection?: ConnectionContext | undefined;
   isProbed?: boolean;
-  wasReported?: boolean;
+  /** The time of its early fencing on the monotonic clock, until it returns. */
+  reportedAtMs?: number | undefined;
 }
 
 /** A standby watches too, so that it knows the open ports when it takes over from a node that has died with its broker. */
@@ -73,6 +76,7 @@ export class BrokerWatch {
       const endpoints = all.filter((endpoint) => (owners.get(formatAddress(endpoint))?.size ?? 0) <= 1);
       const watched = this.#watched.get(id) ?? { id, epoch, isFenced: fenced, addresses: [] };
       this.#watched.set(id, watched);
+      if (watched.isFenced && !fenced) watched.open = watched.reportedAtMs = undefined;
       watched.isFenced = fenced;
       watched.addresses = endpoints.sort((a, b) => rank(a) - rank(b));
       const { open } = watched;
@@ -108,14 +112,14 @@ export class BrokerWatch {
   async #probe(watched: Watched): Promise<void> {
     if (watched.isProbed === true) return;
     watched.isProbed = true;
-    const { connect, clock } = this.#options;
+    const { clock } = this.#options;
     const searches = new Backoff(...SEARCH_PAUSES_MS);
     const checks = new Backoff(...CHECK_PAUSES_MS);
     while (this.#isActive(watched) && (watched.open === undefined || this.#isSuspect(watched))) {
       if (watched.open === undefined) {
         watched.open = await this.#firstOpen(watched.addresses);
         if (watched.open === undefined) await sleep(clock, searches.nextMs());
-      } else if ((await portState(connect, watched.open, clock)) === 'refused') await this.#report(watched);
+      } else if ((await this.#refuses(watched)) && (await this.#isOnlyOneGone(watched))) await this.#report(watched);
       else await sleep(clock, checks.nextMs());
     }
     watched.isProbed = false;
@@ -127,20 +131,33 @@ export class BrokerWatch {
     return undefined;
   }
 
+  async #refuses({ open }: Watched): Promise<boolean> {
+    const { connect, clock } = this.#options;
+    return open !== undefined && (await portState(connect, open, clock)) === 'refused';
+  }
+
+  async #isOnlyOneGone(watched: Watched): Promise<boolean> {
+    const { config, clock } = this.#options;
+    const others = [...this.#watched.values()].filter((other) => other !== watched);
+    const refusals = await Promise.all(others.filter(({ isFenced }) => !isFenced).map((other) => this.#refuses(other)));
+    const sinceMs = clock.elapsed() - config.get('broker.session.timeout.ms');
+    return !refusals.includes(true) && others.every(({ reportedAtMs = -Infinity }) => reportedAtMs < sinceMs);
+  }
+
   async #report(watched: Watched): Promise<void> {
     if (!this.#isActive(watched) || !this.#isSuspect(watched)) return;
-    watched.wasReported = true;
+    watched.reportedAtMs = this.#options.clock.elapsed();
     try {
       await this.#controller?.request('brokerEnded', { brokerId: watched.id, brokerEpoch: watched.epoch });
     } catch (error) {
       if (!isError(error, 'NotCoordinatorError')) throw error;
-      watched.wasReported = false;
+      watched.reportedAtMs = undefined;
       await sleep(this.#options.clock, CHECK_PAUSES_MS[1]);
     }
   }
 
   #isActive(watched: Watched): boolean {
-    return this.#watched.get(watched.id) === watched && !watched.isFenced && watched.wasReported !== true;
+    return this.#watched.get(watched.id) === watched && !watched.isFenced && watched.reportedAtMs === undefined;
   }
 
   #isSuspect({ connection }: Watched): boolean {

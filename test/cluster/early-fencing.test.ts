@@ -45,8 +45,8 @@ describe('the watch', () => {
       watch.heartbeat(1, connection);
       return connection;
     };
-    const pass = async (): Promise<void> => {
-      for (let step = 0; step < 20; step++) {
+    const pass = async (steps = 20): Promise<void> => {
+      for (let step = 0; step < steps; step++) {
         await new Promise(setImmediate);
         clock.advance(250);
       }
@@ -123,7 +123,44 @@ describe('the watch', () => {
     expect(reports).toEqual([]);
   });
 
-  test('a broker that returns after its fencing is not fenced early again, but its next process is', async () => {
+  describe('of two brokers', () => {
+    async function watchingBoth() {
+      const all = watching({ kafka1: 'open', kafka2: 'open' });
+      const list = (...fencedIds: number[]): void => {
+        const brokers = [1, 2].map((id) => {
+          const endpoints = [{ listener: 'BROKER', host: `kafka${id}`, port: 9092 }];
+          return [id, { id, epoch: 8, fenced: fencedIds.includes(id), endpoints }] as const;
+        });
+        all.watch.update({ brokers: new Map(brokers) } as unknown as MetadataImage);
+      };
+      list();
+      all.lead();
+      await all.pass();
+      return { ...all, list };
+    }
+
+    test('fences none if both ports refuse connections, as behind a proxy that restarts', async () => {
+      const { ports, reports, pass } = await watchingBoth();
+      Object.assign(ports, { kafka1: 'ECONNREFUSED', kafka2: 'ECONNREFUSED' });
+      await pass();
+      expect(reports).toEqual([]);
+    });
+
+    test('fences the second only when the first has returned', async () => {
+      const { ports, reports, pass, list } = await watchingBoth();
+      ports['kafka1'] = 'ECONNREFUSED';
+      await pass(4);
+      list(1);
+      Object.assign(ports, { kafka1: 'open', kafka2: 'ECONNREFUSED' });
+      await pass();
+      expect(reports).toMatchObject([{ brokerId: 1 }]);
+      list();
+      await pass(4);
+      expect(reports).toMatchObject([{ brokerId: 1 }, { brokerId: 2 }]);
+    });
+  });
+
+  test('a broker that returns after its fencing is fenced early again, and so is its next process', async () => {
     const { ports, reports, register, heartbeat, pass, lead } = watching({ kafka: 'open' });
     lead();
     for (const epoch of [7, 7, 8]) {
@@ -136,6 +173,6 @@ describe('the watch', () => {
       await pass();
       register(epoch, true);
     }
-    expect(reports).toEqual([REPORT, { brokerId: 1, brokerEpoch: 8 }]);
+    expect(reports).toEqual([REPORT, REPORT, { brokerId: 1, brokerEpoch: 8 }]);
   });
 });
