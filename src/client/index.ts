@@ -35,6 +35,7 @@ export { describeFeatures, updateFeatures, type FeatureUpdate } from './admin/fe
 export { abortInPartition, hangingTransactions, type ProducerInPartition } from './admin/hanging-transactions.ts';
 export { describeStreamsGroup, type StreamsGroupDetails } from './admin/streams-groups.ts';
 export { examineHealth, isUnderReplicated, NO_CONTROLLER, type Health } from './admin/health.ts';
+export { executeRecovery, planRecovery } from './admin/recovery.ts';
 export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
 export {

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { eventually } from '../kit/until.ts';
 
 let cluster: TestCluster;
 afterEach(() => cluster.stop());
@@ -44,6 +45,30 @@ test('a dead broker is reported, and can be unregistered only after it is draine
   await json(`cluster drain ${last.nodeId} --execute`);
   await json(`cluster unregister ${last.nodeId}`);
   expect(await replicas()).toEqual([6, 6]);
+});
+
+test('health names the command that ends the wait for a broker, which elects the longest running log', async () => {
+  cluster = await startCluster();
+  const { run, json } = commandsFor(cluster.bootstrapServers);
+  await json('topics create orders -p 3 -r 3 --config min.insync.replicas=1');
+  const replicas = async () =>
+    (JSON.parse((await run('cluster health --json')).out) as { partitions: { replicas: number[] }[] }).partitions.map(
+      (each) => each.replicas,
+    );
+  for (const broker of cluster.brokers) {
+    await cluster.produce('orders', ...[0, 1, 2].map((partition) => ({ partition, value: `${broker.nodeId}` })));
+    await broker.stop();
+  }
+  for (const broker of cluster.brokers.slice(0, 2)) await broker.restart();
+  expect((await run('cluster health')).out).toMatch(/broker 3 may have records .* `ottla cluster recover --execute`/);
+  const before = await replicas();
+  expect((await run('cluster recover')).out).toMatch(/3 unclean elections.*\nThis is a preview/);
+  expect(await json('cluster recover --execute')).toMatchObject({
+    elections: Array(3).fill({ leader: 2, endOffset: 2, down: [3] }),
+  });
+  for (const partition of [0, 1, 2]) await cluster.leader('orders', partition);
+  expect(await cluster.records('orders')).toHaveLength(6);
+  await eventually(async () => expect(await replicas()).toEqual(before));
 });
 
 test('a move names a target that goes down, and how to remove its throttle', async () => {

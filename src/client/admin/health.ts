@@ -10,6 +10,7 @@ import { describeConfigs } from './configs.ts';
 import { hangingTransactions } from './hanging-transactions.ts';
 import { readLayout, type BrokerLoad } from './layout.ts';
 import { type Isolation, listOffsets, listOffsetsFrom } from './log-offsets.ts';
+import { waitingPartitions } from './recovery.ts';
 import { canBeHidden } from './rights.ts';
 import type { PartitionDescription } from './topics.ts';
 
@@ -86,6 +87,7 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
       const count = partitions.filter((each) => each.problem === problem).length;
       return count === 0 ? [] : [`${counted(count, 'partition')} ${problem}`];
     }),
+    ...waitForBrokers(brokers, all),
   ];
   const unchecked = ofNodes.flatMap((node) => node.unchecked);
   const isHealthy = problems.length + unchecked.length === 0;
@@ -104,6 +106,16 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
   };
 }
 
+function waitForBrokers(brokers: readonly BrokerLoad[], partitions: readonly PartitionDescription[]): string[] {
+  const waiting = waitingPartitions({ brokers, partitions });
+  const ids = [...new Set(waiting.flatMap(({ down }) => down))].sort((one, other) => one - other);
+  if (waiting.length === 0) return [];
+  return [
+    `broker ${ids.join(', ')} may have records of ${counted(waiting.length, 'partition')} that the running replicas lack: start it, or go on ` +
+      'without those records by an unclean election of the longest running logs, with `ottla cluster recover --execute`',
+  ];
+}
+
 const found = (...problems: string[]): Findings => ({ problems, unchecked: [] });
 const refused = (check: string, { message }: Error): Findings => ({
   problems: [],
@@ -120,7 +132,11 @@ async function examineController(
   const deadline = client.deadline(voterWaitMs);
   while (!isKafkaError(quorum) && laggingVoters(quorum).length > 0 && (await deadline.backOff()))
     quorum = await describe();
-  if (!isKafkaError(quorum)) return { ...found(...laggingVoters(quorum)), controller: quorum.leaderId };
+  if (!isKafkaError(quorum)) {
+    // Ottla's controller warns of its store in the message of a response without an error.
+    const warnings = quorum.errorMessage ? [quorum.errorMessage] : [];
+    return { ...found(...laggingVoters(quorum), ...warnings), controller: quorum.leaderId };
+  }
   // A cluster with ZooKeeper has no quorum.
   if (quorum.code === ErrorCode.UNSUPPORTED_VERSION) return { ...found(), controller: null };
   const findings = isRetriable(quorum.code) ? found(NO_CONTROLLER) : refused('the controller', quorum);

@@ -20,6 +20,8 @@ import type { Session } from '../session/session.ts';
 import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
 import { balance, drain, moveFlags } from './moving.ts';
+import { recover } from './recover.ts';
+import { noteVoters } from './voter-note.ts';
 
 export function clusterCommand(define: Define): Command {
   const cluster = new Command('cluster').description('show the health of the brokers, balance or drain them');
@@ -35,6 +37,9 @@ export function clusterCommand(define: Define): Command {
       .argument('<id...>', 'the brokers', listOf(wholeNumber(0))),
   ])
     moveFlags(command);
+  define(cluster.command('recover'), recover)
+    .description('preview or elect the longest running logs of partitions that wait for a broker which is down')
+    .option('--execute', 'elect them, and give up the records that only that broker has');
   define(cluster.command('reassignments'), reassignments)
     .description('list the reassignments in progress')
     .option('--cancel', 'cancel them, and remove the throttle of an interrupted move');
@@ -86,5 +91,6 @@ async function unregister(session: Session, nodeId: number): Promise<void> {
     session.output.note(`Warning: ${messageOf(error)}.`),
   );
   await unregisterBroker(client, nodeId);
+  await noteVoters(session, [nodeId]);
   await session.output.result({ id: nodeId }, `Unregistered broker ${nodeId}.`);
 }

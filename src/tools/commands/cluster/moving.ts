@@ -5,6 +5,7 @@ import { bytesText, counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { noteVoters } from './voter-note.ts';
 
 export interface MoveOptions {
   readonly execute?: boolean;
@@ -23,8 +24,10 @@ export const moveFlags = (command: Command): Command =>
 export const balance = (session: Session, options: MoveOptions): Promise<void> =>
   carryOut(session, { kind: 'balance' }, options);
 
-export const drain = (session: Session, brokers: readonly number[], options: MoveOptions): Promise<void> =>
-  carryOut(session, { kind: 'drain', brokers }, options);
+export async function drain(session: Session, brokers: readonly number[], options: MoveOptions): Promise<void> {
+  await noteVoters(session, brokers);
+  await carryOut(session, { kind: 'drain', brokers }, options);
+}
 
 /** Shows the plan, and executes it with --execute. */
 export async function carryOut(session: Session, goal: MoveGoal, options: MoveOptions): Promise<void> {

@@ -1,0 +1,19 @@
+import { executeRecovery, planRecovery } from '../../../client/index.ts';
+import { counted } from '../output/text.ts';
+import { PREVIEW } from '../session/action.ts';
+import type { Session } from '../session/session.ts';
+
+export async function recover(session: Session, { execute = false }: { readonly execute?: boolean }): Promise<void> {
+  const client = await session.client();
+  const plan = await planRecovery(client);
+  const elections = session.output.succeeded(execute && plan.length > 0 ? await executeRecovery(client, plan) : plan);
+  const summary = `${counted(elections.length, 'unclean election')} for ${counted(plan.length, 'waiting partition')}`;
+  const ending = execute
+    ? `${elections.length < plan.length ? 'Partly done' : 'Done'}: ${summary}.`
+    : `${summary}. Consumers never get the records that only a broker which is down has.\n${PREVIEW}`;
+  await session.output.result(
+    { executed: execute, elections },
+    elections.map(({ endOffset, ...row }) => ({ ...row, end: endOffset })),
+    plan.length === 0 ? 'No partition with a running replica waits for a broker.' : ending,
+  );
+}
