@@ -31,6 +31,13 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no active controller'
           description: Topics cannot change, and failed leaders are not replaced. Check the controllers and their store.
+      - alert: OttlaControllerStoreFilling
+        expr: max by (job, namespace) (ottla_controller_store_size_bytes / ottla_controller_store_quota_bytes) > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The etcd of {{ $labels.job }} uses {{ $value | humanizePercentage }} of its quota'
+          description: No controller works when it is full. Start etcd with --auto-compaction-retention=5m, and run `etcdctl defrag --cluster` after its first compaction.
       - alert: OttlaOfflinePartitions
         expr: max by (job, namespace) (ottla_offline_partitions) > 0
         for: 1m

@@ -115,7 +115,11 @@ export interface BrokerExtras {
   readonly controllerListeners?: readonly ListenerPlan[] | undefined;
   /** The controller of a voter with a store. The broker waits for it, and closes it last. */
   readonly candidate?:
-    Pick<CandidateNode, 'ready' | 'activeEpoch' | 'problem' | 'isStranded' | 'failed' | 'close'> | undefined;
+    | Pick<
+        CandidateNode,
+        'ready' | 'activeEpoch' | 'problem' | 'isMovingIn' | 'storeFigures' | 'isStranded' | 'failed' | 'close'
+      >
+    | undefined;
   readonly controls?: BrokerControls | undefined;
   /** Cluster id of new log directories; random by default. */
   readonly newClusterId?: string | undefined;

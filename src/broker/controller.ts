@@ -5,6 +5,7 @@ import {
   type MetadataImage,
   type ServedController,
 } from '../metadata/index.ts';
+import type { StoreFigures } from '../adapters/quorum-store/index.ts';
 import type { ConnectionContext } from '../server/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 
@@ -47,7 +48,11 @@ export interface CandidateNode extends Controller {
   readonly activeEpoch: number | undefined;
   /** Why it could not take over now; undefined if it leads or follows the store. */
   problem(): string | undefined;
-  /** Whether the other voters have ended, and this one cannot lead. */
+  /** Whether the cluster moves into the store, and a voter still runs without it. */
+  isMovingIn(): boolean;
+  /** Undefined if the store has not answered the last request for them, or is no etcd. */
+  storeFigures(): StoreFigures | undefined;
+  /** Whether it cannot lead although the other voters have ended, or leads without its store. */
   isStranded(): boolean;
   /**
    * Resolves when the node has the cluster's id and knows an active controller. Its broker may then start in the same folder.

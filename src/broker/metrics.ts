@@ -66,8 +66,11 @@ export class BrokerMetrics {
     const { listener } = this.#settings;
     if (listener === undefined || this.requests === undefined) return undefined;
     const { nodeId, clock, levels } = this.#context;
-    const sources = this.#sources(this.requests, serving, later);
-    const reasonsNotReady = readiness(nodeId, sources.health, sources.image);
+    const ofHealth = healthSources(nodeId, serving, later);
+    const sources = this.#sources(this.requests, serving, later, ofHealth);
+    // The store works only after the last voter has moved in, and a rolling restart must get there.
+    const standbyProblem = () => (later.candidate?.isMovingIn() === true ? undefined : ofHealth.standbyProblem());
+    const reasonsNotReady = readiness(nodeId, () => health({ ...ofHealth, standbyProblem }), sources.image);
     // A deferred log may be damaged, or its directory may fail.
     const withAllLogs = async <T>(check: () => T): Promise<T> => {
       await sources.replicas.opening;
@@ -95,24 +98,17 @@ export class BrokerMetrics {
     await this.#listener?.close();
   }
 
-  #sources(requests: RequestMetrics, serving: ServingBroker, later: LaterParts): MetricsSources {
+  #sources(
+    requests: RequestMetrics,
+    serving: ServingBroker,
+    later: LaterParts,
+    ofHealth: HealthSources,
+  ): MetricsSources {
     const { nodeId, clock, levels } = this.#context;
     const { cluster, storage, replicas, coordinators, throttles, tiers, access, listening, pipeline, sessions } =
       serving;
-    const { candidate, cleaner, snapshots, isShuttingDown } = later;
+    const { candidate, cleaner, snapshots } = later;
     const { directories } = storage;
-    const ofHealth: HealthSources = {
-      offlineDirectories: () =>
-        directories
-          .describe()
-          .flatMap(({ directory, absolutePath }) => (directory === undefined ? [absolutePath] : [])),
-      damagedReplicas: () => replicas.startedCounts.offline + replicas.damagedLogs,
-      lost: storage.failure,
-      isShuttingDown,
-      isFenced: () => cluster.image().brokers.get(nodeId)?.fenced !== false,
-      controllerProblem: serving.controllerProblem,
-      standbyProblem: () => candidate?.problem(),
-    };
     return {
       nodeId,
       clusterId: directories.clusterId,
@@ -123,6 +119,7 @@ export class BrokerMetrics {
         if (serving.controller !== undefined || candidate?.activeEpoch !== undefined) return { kind: 'this node' };
         return { kind: 'other node', id: serving.controllerId() };
       },
+      controllerStore: () => candidate?.storeFigures(),
       events: this.#events,
       throttles,
       throttled: requests.throttled,
@@ -145,4 +142,24 @@ export class BrokerMetrics {
       clock,
     };
   }
+}
+
+function healthSources(
+  nodeId: number,
+  serving: ServingBroker,
+  { candidate, isShuttingDown }: LaterParts,
+): HealthSources {
+  const { cluster, storage, replicas } = serving;
+  return {
+    offlineDirectories: () =>
+      storage.directories
+        .describe()
+        .flatMap(({ directory, absolutePath }) => (directory === undefined ? [absolutePath] : [])),
+    damagedReplicas: () => replicas.startedCounts.offline + replicas.damagedLogs,
+    lost: storage.failure,
+    isShuttingDown,
+    isFenced: () => cluster.image().brokers.get(nodeId)?.fenced !== false,
+    controllerProblem: serving.controllerProblem,
+    standbyProblem: () => candidate?.problem(),
+  };
 }

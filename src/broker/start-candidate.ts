@@ -15,6 +15,7 @@ import { removeExpiredTokens } from './expired-tokens.ts';
 import { replicateInternalTopics } from './internal-replicas.ts';
 import { openSecurity } from './security.ts';
 import type { NodeSettings } from './settings.ts';
+import { StoreWatch } from './store-watch.ts';
 import { watchFolder } from './watch-folder.ts';
 
 const READY_CHECK_MS = 20;
@@ -68,6 +69,8 @@ async function start(
   const connect: Connect = environment.connect ?? ((to, events) => security.connect.controllers(to, events));
   const opened = await storeOf(settings, extras, { config, voters, connect, clock, random, logger });
   cleanups.add(() => opened.close());
+  const storeWatch = new StoreWatch(opened.store, clock);
+  cleanups.add(() => storeWatch.close());
   let fail: (error: Error) => void = () => {};
   const failed = new Promise<Error>((resolve) => (fail = resolve));
   cleanups.add(watchFolder(fs, clock, folder, fail));
@@ -80,6 +83,7 @@ async function start(
     logger,
     connect,
     store: opened.store,
+    storeWarning: () => storeWatch.warning,
     folder,
     nodeId,
     clusterId: clusterId ?? extras.newClusterId,
@@ -131,6 +135,8 @@ async function start(
     },
     port: listener.openPorts.get(plans[0]?.name ?? '') ?? 0,
     problem: () => candidate.problem,
+    isMovingIn: () => candidate.isMovingIn,
+    storeFigures: () => storeWatch.figures,
     isStranded: () => candidate.isStranded,
     async ready() {
       while (!isReady() && failure === undefined && closing === undefined)

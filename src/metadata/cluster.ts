@@ -24,6 +24,8 @@ export interface Quorum extends QuorumVoters {
   /** The other voters. */
   readonly standbys: readonly QuorumReplica[];
   readonly observers: readonly QuorumReplica[];
+  /** For `cluster health`. */
+  readonly warning?: string | undefined;
 }
 
 /** Sends requests to the active controller. */

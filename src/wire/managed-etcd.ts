@@ -27,6 +27,8 @@ export const ManageEtcd = {
     needsAdmission: bool(),
     /** After `admit`, the voters that are members. */
     members: array({ voterId: int32() }),
+    /** Of the etcd on its path. Empty if the node does not tell it. */
+    etcdVersion: string().tagged(0),
   })),
 };
 

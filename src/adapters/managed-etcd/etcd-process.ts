@@ -5,9 +5,10 @@ import { diskFileSystem, within, type Clock, type Logger } from '../../base/inde
 import { ManagedEtcdError } from './managed-etcd-error.ts';
 import type { FirstStart } from './member-folder.ts';
 import { CLIENT_SOCKET, peerSocket, peerUrl } from './sockets.ts';
+import { minorOf } from './versions.ts';
 
-/** Also limits a stop: a leader hands over first, and raft gives that up after this time, but etcd would wait longer. */
-const ELECTION_TIMEOUT_MS = 1_200;
+/** A leader hands over before it stops. Without a quorum, etcd would wait far longer than this. */
+const STOP_MS = 2_000;
 
 /**
  * Runs its arguments, and sends them each signal that it reads. Its input ends when the node ends, even by `kill -9`: it then kills
@@ -22,9 +23,10 @@ kill $guard; wait $guard && rm -rf -- "$0"
 exit $status`;
 
 const FLAGS = {
-  // A survivor leads after 1.2 to 2.4 s. With pre-vote, a single slow member deposes no leader.
-  'heartbeat-interval': 200,
-  'election-timeout': ELECTION_TIMEOUT_MS,
+  // The heartbeats pass through the event loops of two nodes, which may each be busy for seconds. A survivor leads after 3 to 6 s.
+  'heartbeat-interval': 250,
+  'election-timeout': 3_000,
+  // A single slow member then deposes no leader.
   'pre-vote': true,
   // The check refuses to replace a wiped member while any other is down. The replacement does not change the quorum.
   'strict-reconfig-check': false,
@@ -43,8 +45,8 @@ const variables = (): NodeJS.ProcessEnv => ({
   GOMAXPROCS: '2',
 });
 
-/** Rejects with ManagedEtcdError unless the path has a usable etcd. */
-export async function checkEtcdProgram(): Promise<void> {
+/** Resolves to the version of the etcd on the path. Rejects with ManagedEtcdError unless it is usable. */
+export async function checkEtcdProgram(): Promise<string> {
   const remedy = 'install etcd 3.4 or newer, or name an etcd cluster with etcd://host:2379';
   if (process.platform === 'win32') throw new ManagedEtcdError('that does not work on Windows: use etcd://host:2379');
   const output = await new Promise<string>((done, failed) => {
@@ -55,9 +57,9 @@ export async function checkEtcdProgram(): Promise<void> {
       else failed(new ManagedEtcdError(`${problem}: ${remedy}`));
     });
   });
-  const [version = 'unknown', major = 0, minor = 0] = /(\d+)\.(\d+)\.\d+/.exec(output) ?? [];
-  if (Number(major) * 100 + Number(minor) < 304)
-    throw new ManagedEtcdError(`the etcd on the path has the version ${version}: ${remedy}`);
+  const [version = 'unknown'] = /\d+\.\d+\.\d+/.exec(output) ?? [];
+  if (minorOf(version) >= minorOf('3.4.0')) return version;
+  throw new ManagedEtcdError(`the etcd on the path has the version ${version}: ${remedy}`);
 }
 
 export interface EtcdProcessOptions {
@@ -106,7 +108,7 @@ export class EtcdProcess {
 
   async stop(): Promise<void> {
     this.#child.stdin?.write('TERM\n');
-    await within(this.#clock, ELECTION_TIMEOUT_MS, this.ended, undefined);
+    await within(this.#clock, STOP_MS, this.ended, undefined);
     this.#child.stdin?.end();
     await this.ended;
   }

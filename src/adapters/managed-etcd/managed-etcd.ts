@@ -19,6 +19,7 @@ import { Membership } from './membership.ts';
 import { otherVoters, type Description, type OtherVoter, type VoterOptions } from './other-voter.ts';
 import { CLIENT_SOCKET, makeSocketFolder, peerSocket, touchSockets } from './sockets.ts';
 import { TunnelEntrance, TunnelExit, type TunnelRequest, type TunnelResponse } from './tunnel.ts';
+import { areTooFarApart, conflictWithMembers, ONE_AT_A_TIME } from './versions.ts';
 
 const NAME = "the voters' etcd";
 /** The pause between two looks at etcd or at the other voters. */
@@ -34,6 +35,9 @@ const UPKEEP_MS = 10_000;
 /** etcd drops writes while its leadership moves, so they wait for that, up to this share of their time limit. */
 const HANDOVER_SHARE = 0.5;
 const TOUCH_MS = 3_600_000;
+/** etcd hangs if it has not responded for this long. One request counts for no more than the step, because this process may have stalled. */
+const HUNG_MS = 30_000;
+const MAX_STEP_MS = 3_000;
 
 export interface ManagedEtcdOptions extends VoterOptions {
   /** In a directory that this process has locked. */
@@ -41,6 +45,8 @@ export interface ManagedEtcdOptions extends VoterOptions {
   readonly random: Random;
   readonly logger: Logger;
 }
+
+type WithVersion = ManagedEtcdOptions & { readonly etcdVersion: string };
 
 interface Connection {
   onClosed(then: () => void): unknown;
@@ -52,10 +58,10 @@ export interface EtcdServices {
   tunnel(request: TunnelRequest, connection: Connection): Promise<TunnelResponse>;
 }
 
-/** Runs this voter's member of etcd as a child process, and starts it again when it ends. */
+/** Runs this voter's member of etcd as a child process, and starts it again when it ends or hangs. */
 export class ManagedEtcd implements EtcdServices {
   readonly store: QuorumStore;
-  readonly #options: ManagedEtcdOptions;
+  readonly #options: WithVersion;
   readonly #folder: MemberFolder;
   readonly #socketFolder: string;
   readonly #gateway: EtcdGateway;
@@ -77,8 +83,12 @@ export class ManagedEtcd implements EtcdServices {
 
   /** Resolves before etcd runs, because that needs the controller listeners. Rejects with ManagedEtcdError or FileError. */
   static async open(options: ManagedEtcdOptions): Promise<ManagedEtcd> {
-    await checkEtcdProgram();
+    const etcdVersion = await checkEtcdProgram();
     const folder = new MemberFolder(diskFileSystem, options.folder, options.nodeId, options.random);
+    if (areTooFarApart(etcdVersion, folder.dataVersion))
+      throw new ManagedEtcdError(
+        `the path has etcd ${etcdVersion}, and ${folder.path} has data of etcd ${folder.dataVersion}: ${ONE_AT_A_TIME}`,
+      );
     const sockets = makeSocketFolder(folder.path, options.random);
     if (sockets === undefined)
       throw new ManagedEtcdError('no folder takes the sockets of etcd: set TMPDIR to a short path');
@@ -91,7 +101,7 @@ export class ManagedEtcd implements EtcdServices {
       login: undefined,
       compactsHistory: false,
     });
-    const etcd = new ManagedEtcd(options, folder, sockets, client);
+    const etcd = new ManagedEtcd({ ...options, etcdVersion }, folder, sockets, client);
     try {
       await etcd.#openEntrances();
     } catch (error) {
@@ -102,7 +112,7 @@ export class ManagedEtcd implements EtcdServices {
     return etcd;
   }
 
-  private constructor(options: ManagedEtcdOptions, folder: MemberFolder, socketFolder: string, client: QuorumStore) {
+  private constructor(options: WithVersion, folder: MemberFolder, socketFolder: string, client: QuorumStore) {
     this.#options = options;
     this.#folder = folder;
     this.#socketFolder = socketFolder;
@@ -114,9 +124,11 @@ export class ManagedEtcd implements EtcdServices {
       result.kind === 'unavailable' && this.#wait !== undefined ? { ...result, reason: this.#wait.reason } : result;
     this.store = {
       name: NAME,
+      needsVoters: true,
       get: (key, timeoutMs) => client.get(key, timeoutMs).then(explained),
       range: (range, limit, timeoutMs) => client.range(range, limit, timeoutMs).then(explained),
       write: (write, timeoutMs) => this.#write(client, write, timeoutMs).then(explained),
+      figures: async (timeoutMs) => client.figures?.(timeoutMs),
       close: () => client.close(),
     };
   }
@@ -220,7 +232,9 @@ export class ManagedEtcd implements EtcdServices {
       try {
         if (shortRuns >= MAX_SHORT_RUNS && (await this.#membership.renew()) === undefined) shortRuns = 0;
         const obstacle =
-          (await this.#membership.prepare()) ?? (this.#hasSockets ? undefined : await this.#renewSockets());
+          (await this.#membership.prepare()) ??
+          (this.#hasSockets ? undefined : await this.#renewSockets()) ??
+          (await this.#versionConflict());
         if (obstacle !== undefined) {
           this.#waitsFor(obstacle);
           await this.#pause(PAUSE_MS.waiting);
@@ -244,6 +258,16 @@ export class ManagedEtcd implements EtcdServices {
     }
   }
 
+  #versionConflict(): Promise<string | undefined> {
+    const { etcdVersion, clock } = this.#options;
+    return conflictWithMembers(
+      etcdVersion,
+      this.#others.map(({ id }) => id),
+      this.#socketFolder,
+      clock,
+    );
+  }
+
   /** Resolves to the reason why etcd has ended; to undefined after `close`. */
   async #run(): Promise<string | undefined> {
     const { clock } = this.#options;
@@ -261,9 +285,11 @@ export class ManagedEtcd implements EtcdServices {
     });
     let upkeepMs = 0;
     let touchMs = 0;
+    const hangs = this.#hangCheck();
     try {
       while (cause === undefined && !this.#isClosed) {
         await this.#observe();
+        if (await hangs()) return `it has not responded for ${HUNG_MS / 1_000} s`;
         if (!this.#hasSockets) return `its sockets in ${this.#socketFolder} were removed`;
         if (clock.elapsed() >= touchMs) {
           touchMs = clock.elapsed() + TOUCH_MS;
@@ -282,11 +308,28 @@ export class ManagedEtcd implements EtcdServices {
     return this.#isClosed ? undefined : cause;
   }
 
+  /** Returns a check for after each look at one run of etcd. etcd starts to respond only when it has found a quorum. */
+  #hangCheck(): () => Promise<boolean> {
+    const { clock } = this.#options;
+    let [mustRespond, silentMs, lookedAtMs] = [false, 0, clock.elapsed()];
+    return async () => {
+      silentMs = this.#role === 'absent' ? silentMs + Math.min(clock.elapsed() - lookedAtMs, MAX_STEP_MS) : 0;
+      lookedAtMs = clock.elapsed();
+      mustRespond ||= this.#role !== 'absent';
+      if (silentMs < HUNG_MS) return false;
+      if (mustRespond) return true;
+      silentMs = 0;
+      mustRespond = await this.#membership.runsElsewhere();
+      return false;
+    };
+  }
+
   async #observe(): Promise<void> {
     const { clock, logger } = this.#options;
     this.#role = await this.#cluster.role();
     await this.#folder.noteData();
     if (this.#hasLeader) {
+      await this.#folder.noteVersion(this.#options.etcdVersion);
       if (this.#wait?.logged !== undefined) logger.info(`${NAME} is available`);
       this.#wait = undefined;
     } else if (this.#wait === undefined) this.#waitsFor('etcd has no leader');

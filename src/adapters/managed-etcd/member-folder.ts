@@ -22,6 +22,7 @@ const State = v.object({
   nodeId: v.optional(v.number()),
   founding: v.optional(Founding),
   firstStart: v.optional(FirstStart),
+  etcdVersion: v.optional(v.string()),
 });
 const StateText = v.pipe(v.string(), v.parseJson(), State);
 
@@ -78,13 +79,22 @@ export class MemberFolder {
     return this.#state.firstStart;
   }
 
+  /** The version of etcd that has last worked with the data; undefined if that is unknown. */
+  get dataVersion(): string | undefined {
+    return this.hasData ? this.#state.etcdVersion : undefined;
+  }
+
+  async noteVersion(etcdVersion: string): Promise<void> {
+    if (etcdVersion !== this.#state.etcdVersion) await runStepsLater(this.#storing({ ...this.#state, etcdVersion }));
+  }
+
   /** Without `firstStart`, the member needs an admission. With it, the data of an earlier membership is removed. */
   async join(founding: Founding, firstStart: FirstStart | undefined): Promise<void> {
     if (firstStart !== undefined) {
       await this.#fs.removeLater(this.dataPath);
       await this.#fs.syncDirectoryLater(this.path);
     }
-    await runStepsLater(this.#storing({ ...this.#state, founding, firstStart }));
+    await runStepsLater(this.#storing({ ...this.#state, founding, firstStart, etcdVersion: undefined }));
   }
 
   /** Withdraws the permission once etcd has data: a member that loses its data has forgotten its votes, and needs a new identity. */

@@ -9,7 +9,7 @@ import type { Finding, OtherVoter } from './other-voter.ts';
 const IDS = [1, 2, 3];
 
 /** Voters whose etcd has a leader while most of them have data. */
-function voters() {
+function voters(versionOf = (_id: number) => '3.7.4') {
   const random = new SeededRandom(1);
   const nodes = new Map<number, { fs: MemoryFileSystem; folder: MemberFolder; membership: Membership }>();
   const down = new Set<number>();
@@ -36,7 +36,15 @@ function voters() {
     const others = IDS.filter((id) => id !== nodeId).map((id) => other(id, nodeId));
     const all = IDS.map((id) => ({ id, host: 'unused', port: 1 }));
     const services = { connect: connectTcp, clock: systemClock, random, logger: silentLogger };
-    const membership = new Membership({ nodeId, voters: all, folder, cluster, others, ...services });
+    const membership = new Membership({
+      nodeId,
+      etcdVersion: versionOf(nodeId),
+      voters: all,
+      folder,
+      cluster,
+      others,
+      ...services,
+    });
     nodes.set(nodeId, { fs, folder, membership });
   };
   /** Resolves to the way in which etcd starts, or to the obstacle. */
@@ -61,6 +69,12 @@ test('the lowest id founds the cluster when all voters respond', async () => {
   expect(await step(2)).toMatch(/voter 1 has not founded/);
   expect([await step(1), await step(2), await step(3)]).toEqual(['new', 'new', 'new']);
   expect(new Set(IDS.map((id) => node(id).folder.founding?.token)).size).toBe(1);
+});
+
+test('voters whose etcd differs by two minor versions found no cluster', async () => {
+  const { node, step } = voters((id) => ['3.5.0', '3.4.16', '3.6.1'][id - 1] ?? '');
+  expect(await step(1)).toContain('the voters have etcd 3.5.0, 3.4.16, 3.6.1');
+  expect(node(1).folder.founding).toBeUndefined();
 });
 
 describe('in a founded cluster', () => {

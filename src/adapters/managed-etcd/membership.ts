@@ -11,12 +11,13 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { EtcdCluster } from './etcd-cluster.ts';
 import { UNKNOWN_TOKEN, type Founding, type MemberFolder } from './member-folder.ts';
 import type { Description, Finding, OtherVoter, VoterOptions } from './other-voter.ts';
+import { areTooFarApart } from './versions.ts';
 
 const LOST_QUORUM = 'If most voters have lost their folders, see docs/operating/etcd.md';
-const LEFT_OUT =
-  'If this lasts, check that the others reach this node, that its etcd is not frozen, and that no second process has its node.id';
+const LEFT_OUT = 'If this lasts, check that the others reach this node, and that no second process has its node.id';
 
 export interface MembershipOptions extends VoterOptions {
+  readonly etcdVersion: string;
   readonly folder: MemberFolder;
   readonly cluster: EtcdCluster;
   readonly others: readonly OtherVoter[];
@@ -36,6 +37,7 @@ export const emptyDescription = ({ nodeId, voters }: Pick<VoterOptions, 'nodeId'
   hasLeader: false,
   needsAdmission: false,
   members: [],
+  etcdVersion: '',
 });
 
 const foundingIn = ({ token, founders }: Description): Founding => ({
@@ -62,6 +64,7 @@ export class Membership {
       token: founding?.token ?? '',
       founders: founding?.founders.map((folderId) => ({ folderId })) ?? [],
       hasLeader,
+      etcdVersion: this.#options.etcdVersion,
       needsAdmission: this.#needsAdmission,
     };
   }
@@ -116,6 +119,10 @@ export class Membership {
     if (problem === undefined) logger.info(`the former voters ${former.join(', ')} are removed from etcd`);
   }
 
+  async runsElsewhere(): Promise<boolean> {
+    return (await this.#survey()).some(({ description }) => description?.hasLeader);
+  }
+
   /** Why this node's etcd has no leader. */
   async obstacle(): Promise<string> {
     return this.#explain(await this.#survey());
@@ -126,7 +133,7 @@ export class Membership {
   }
 
   async #learnFounding(): Promise<string | undefined> {
-    const { nodeId, folder, others, random, logger } = this.#options;
+    const { nodeId, etcdVersion, folder, others, random, logger } = this.#options;
     const findings = await this.#survey();
     const descriptions = findings.flatMap(({ description }) => description ?? []);
     const known = descriptions.find(({ token }) => token !== '');
@@ -140,6 +147,9 @@ export class Membership {
       description?.folderId === '' ? `${others[at]?.name}: it is starting` : (obstacle ?? []),
     );
     if (obstacles.length > 0) return `a new etcd needs all voters. ${obstacles.join('; ')}`;
+    const versions = [etcdVersion, ...descriptions.map((each) => each.etcdVersion)];
+    if (versions.some((one) => versions.some((other) => areTooFarApart(one, other))))
+      return `the voters have etcd ${versions.join(', ')}, which do not work together: install the same version on all`;
     if (nodeId !== this.#voterIds[0]) return `voter ${this.#voterIds[0]} has not founded etcd yet; see its log`;
     const founders = [folder.id, ...descriptions.map(({ folderId }) => folderId)];
     await folder.join({ token: randomUuid(random), founders }, firstStart);

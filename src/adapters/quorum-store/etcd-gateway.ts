@@ -38,7 +38,24 @@ export class EtcdGateway {
   }
 
   /** @param token from `auth/authenticate` */
-  async post(method: string, body: object, timeoutMs: number, token?: string): Promise<GatewayReply> {
+  post(method: string, body: object, timeoutMs: number, token?: string): Promise<GatewayReply> {
+    return this.#send(`/v3/${method}`, body, timeoutMs, token);
+  }
+
+  /** The text of a page such as `/version`, which needs no sign-in; undefined after a failure. */
+  async page(path: string, timeoutMs: number): Promise<string | undefined> {
+    const reply = await this.#send(path, undefined, timeoutMs);
+    return reply.kind === 'response' ? String(reply.body) : undefined;
+  }
+
+  /** Ends pending requests. */
+  close(): void {
+    this.#isClosed = true;
+    this.#agent?.destroy();
+  }
+
+  /** Without a body, gets the text of a page. */
+  async #send(path: string, body: object | undefined, timeoutMs: number, token?: string): Promise<GatewayReply> {
     const address = this.#address;
     const tls = 'host' in address ? address.tls : undefined;
     const http = tls === undefined ? nodeHttp() : nodeHttps();
@@ -56,7 +73,7 @@ export class EtcdGateway {
     let request: ClientRequest;
     try {
       const agent = (this.#agent ??= new http.Agent({ keepAlive: true, noDelay: true }));
-      request = http.request({ ...address, ...tls?.(), agent, method: 'POST', path: `/v3/${method}`, headers });
+      request = http.request({ ...address, ...tls?.(), agent, method: body ? 'POST' : 'GET', path, headers });
     } catch (error) {
       return failure(messageOf(error));
     }
@@ -67,23 +84,17 @@ export class EtcdGateway {
     const reply = new Promise<GatewayReply>((done) => {
       request.on('error', (error: NodeJS.ErrnoException) => done(failure(error.message || (error.code ?? ''))));
       request.once('response', (response) => {
-        this.#read(response).then(done, (error: unknown) => done(failure(messageOf(error))));
+        this.#read(response, body ? parsed : String).then(done, (error: unknown) => done(failure(messageOf(error))));
       });
     });
-    request.end(JSON.stringify(body));
+    request.end(body && JSON.stringify(body));
     const result = await within(this.#clock, timeoutMs, reply, undefined);
     if (result !== undefined) return result;
     request.destroy();
     return failure('no response in time');
   }
 
-  /** Ends pending requests. */
-  close(): void {
-    this.#isClosed = true;
-    this.#agent?.destroy();
-  }
-
-  async #read(response: IncomingMessage): Promise<GatewayReply> {
+  async #read(response: IncomingMessage, decode: (text: string) => unknown): Promise<GatewayReply> {
     const chunks: Buffer[] = [];
     let bytes = 0;
     for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -92,7 +103,7 @@ export class EtcdGateway {
       chunks.push(chunk);
     }
     const text = Buffer.concat(chunks).toString();
-    const body = parsed(text);
+    const body = decode(text);
     if (response.statusCode === 200 && body !== undefined) return { kind: 'response', body };
     const { message } = (body ?? {}) as { readonly message?: unknown };
     const why = typeof message === 'string' ? message : `status ${response.statusCode}, ${JSON.stringify(text.trim())}`;

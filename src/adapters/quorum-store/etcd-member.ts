@@ -1,6 +1,7 @@
 import { within, type Clock } from '../../base/index.ts';
 import { EtcdGateway, type GatewayAddress, type GatewayFailure, type GatewayReply } from './etcd-gateway.ts';
 import type { EtcdOptions } from './etcd-options.ts';
+import type { StoreFigures } from './quorum-store.ts';
 
 /** The token has expired, or the users have changed since it was issued. */
 const STALE_TOKEN =
@@ -33,6 +34,24 @@ export class EtcdMember {
     if (reply.kind !== 'rejected' || this.#login === undefined || !STALE_TOKEN.test(reply.reason)) return reply;
     this.#session = undefined;
     return this.#post(method, body, deadlineMs);
+  }
+
+  /** From the page `/metrics`, because `maintenance/status` lacks the quota before etcd 3.6, and may need the role root. */
+  async figures(timeoutMs: number): Promise<StoreFigures | undefined> {
+    const deadlineMs = this.#clock.elapsed() + timeoutMs;
+    const page = (await this.#gateway.page('/metrics', timeoutMs)) ?? '';
+    const valueOf = (name: string): number => Number(new RegExp(`^etcd_${name} (\\S+)$`, 'm').exec(page)?.[1]);
+    const [sizeBytes, quota] = [valueOf('mvcc_db_total_size_in_bytes'), valueOf('server_quota_backend_bytes')];
+    if (Number.isNaN(sizeBytes + quota)) return undefined;
+    const list = await this.post('cluster/member/list', {}, deadlineMs);
+    const { members } = ((list.kind === 'response' && list.body) || {}) as { readonly members?: unknown };
+    return {
+      members: Array.isArray(members) ? members.length : undefined,
+      hasLeader: valueOf('server_has_leader') === 1,
+      sizeBytes,
+      // A negative quota turns the limit off.
+      quotaBytes: quota > 0 ? quota : Infinity,
+    };
   }
 
   close(): void {

@@ -12,6 +12,7 @@ import {
   type KeyResult,
   type QuorumStore,
   type RangeResult,
+  type StoreFigures,
   type Write,
   type WriteResult,
 } from './quorum-store.ts';
@@ -87,6 +88,14 @@ export class EtcdStore implements QuorumStore {
       if (clock.elapsed() >= deadlineMs) break;
     }
     return unavailable(reasons.sort().join('; '));
+  }
+
+  async figures(timeoutMs: number): Promise<StoreFigures | undefined> {
+    for (const member of this.#members) {
+      const figures = await member.figures(timeoutMs);
+      if (figures !== undefined) return figures;
+    }
+    return undefined;
   }
 
   close(): void {

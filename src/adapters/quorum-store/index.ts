@@ -5,6 +5,7 @@ export {
   type Entry,
   type KeyRange,
   type QuorumStore,
+  type StoreFigures,
   type Unavailable,
   type Version,
   type Write,

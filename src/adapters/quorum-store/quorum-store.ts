@@ -57,13 +57,27 @@ export type WriteResult =
   | { readonly kind: 'unknown'; readonly reason: string }
   | Unavailable;
 
+/** The state of etcd, as one member sees it. */
+export interface StoreFigures {
+  /** Undefined if the member does not list them. */
+  readonly members: number | undefined;
+  readonly hasLeader: boolean;
+  /** With the free pages of the database, because the quota counts them. */
+  readonly sizeBytes: number;
+  readonly quotaBytes: number;
+}
+
 export interface QuorumStore {
   /** For messages; without a password. */
   readonly name: string;
+  /** Whether its members talk through the voters' processes, so that it stalls while these are busy. */
+  readonly needsVoters?: boolean;
   get(key: string, timeoutMs: number): Promise<KeyResult>;
   /** Returns the first `limit` keys of the range, in order. */
   range(range: KeyRange, limit: number, timeoutMs: number): Promise<RangeResult>;
   write(write: Write, timeoutMs: number): Promise<WriteResult>;
+  /** Only etcd has them. Resolves to undefined if no member responds; the time limit is for each member. */
+  figures?(timeoutMs: number): Promise<StoreFigures | undefined>;
   /** Ends pending calls. Later calls are unavailable. */
   close(): void;
 }

@@ -1,7 +1,9 @@
+import { join } from 'node:path';
 import { asError, assert, Backoff, randomUuid, within, ZERO_UUID } from '../../base/index.ts';
 import { BrokerConfig } from '../../config/index.ts';
 import { NotCoordinatorError } from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
+import { CANDIDATE_FOLDER } from '../candidate-folder.ts';
 import type { Quorum } from '../cluster.ts';
 import type { ControllerApi, ControllerApis } from '../controller/index.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
@@ -14,6 +16,7 @@ import { HeadWriter } from './head-writer.ts';
 import { appendsBetween, encodeValue, epochKey, NO_LEADER_ID, type Head } from './head.ts';
 import { Leadership } from './leadership.ts';
 import { hasMetadata, LogCopy, type Position } from './log-copy.ts';
+import { STALLED_MS } from './log-writer.ts';
 import type { CandidateOptions } from './options.ts';
 import { OtherVoter, type Description } from './other-voter.ts';
 import { standbyLog, type KnownLeader } from './standby-log.ts';
@@ -27,8 +30,12 @@ const RETRY_MS = 50;
 const LOG_AFTER_MS = 3_000;
 /** Nodes whose lists of voters exclude each other must not take over from each other all the time. */
 const FORMER_VOTER_PAUSE_MS = 300_000;
-/** A leader writes twice a second. After this time without a write, it reports a problem. */
-const STALLED_MS = 2_000;
+/** A voter that has responded within this time is only busy. */
+const BUSY_MS = 15_000;
+/** A node that stops waits this long for its own controller to write again. */
+const STRANDED_MS = 20_000;
+/** A node that has missed an epoch waits this long for voters that are down, before it takes its folder for an ordinary old one. */
+const WITNESS_WAIT_MS = 30_000;
 
 const IF_OLDER =
   'is older than the metadata that %s has seen, or was restored from a backup: correct ottla.controller.store, or run ' +
@@ -54,6 +61,8 @@ export class Candidate implements ServedController {
   #problem: { readonly reason: string; readonly sinceMs: number; logged: string | undefined } | undefined;
   /** The last takeover from a leader that is not among this node's voters, on the monotonic clock. */
   #replacedFormerVoterAt = -Infinity;
+  /** The end of the wait for a voter that has seen the store's epoch. Undefined once this node has followed the store. */
+  #witnessDeadlineMs: number | undefined;
   #wake = (): void => {};
   #isClosed = false;
 
@@ -65,6 +74,7 @@ export class Candidate implements ServedController {
     this.#reader = new StoreReader(store, clock);
     this.#others = voters.filter(({ id }) => id !== nodeId).map((voter) => new OtherVoter(voter, options));
     this.#timer = new ElectionTimer(clock, (id) => this.#others.find((other) => other.id === id));
+    this.#witnessDeadlineMs = clock.elapsed() + WITNESS_WAIT_MS;
     this.election = { voters, activeId: () => this.#known().leader?.id };
   }
 
@@ -87,13 +97,15 @@ export class Candidate implements ServedController {
   /** Why this node could not commit metadata now; undefined if it writes to the store or follows it. */
   get problem(): string | undefined {
     if (this.#leadership === undefined) return this.#problem?.reason;
-    const { clock, store } = this.#options;
-    const silentMs = clock.elapsed() - this.#leadership.wroteAtMs;
-    return silentMs < STALLED_MS ? undefined : `${store.name} has taken no write for ${Math.floor(silentMs / 1_000)} s`;
+    const silentMs = this.#stalledMs;
+    return silentMs < STALLED_MS
+      ? undefined
+      : `${this.#options.store.name} has taken no write for ${Math.floor(silentMs / 1_000)} s`;
   }
 
-  /** Whether the other voters have ended, and this one cannot lead. */
+  /** Whether this node cannot lead although the other voters have ended, or leads without its store. */
   get isStranded(): boolean {
+    if (this.#stalledMs >= STRANDED_MS) return true;
     return this.#others.length > 0 && this.#others.every(({ state }) => state === 'gone') && this.problem !== undefined;
   }
 
@@ -103,9 +115,13 @@ export class Candidate implements ServedController {
     return !wasOnlyController && position.clusterId !== '' && hasMetadata(position);
   }
 
-  /** While a cluster moves into the store, the active controller may be a voter without it. */
+  /** Whether the cluster moves into the store, and a voter still runs without it. That may be the active controller. */
+  get isMovingIn(): boolean {
+    return this.#others.some(({ state }) => state === 'without store');
+  }
+
   get knowsController(): boolean {
-    return this.election.activeId() !== undefined || this.#others.some(({ state }) => state === 'without store');
+    return this.election.activeId() !== undefined || this.isMovingIn;
   }
 
   describe(): Description {
@@ -145,6 +161,7 @@ export class Candidate implements ServedController {
     const { nodeId, voters } = this.#options;
     return {
       ...STATIC_VOTERS,
+      warning: this.problem ?? this.#options.storeWarning(),
       leaderId: nodeId,
       leaderEpoch: leadership.epoch,
       highWatermark: this.#copy.endOffset,
@@ -181,6 +198,21 @@ export class Candidate implements ServedController {
     for (const other of this.#others) other.close();
     await this.#leadership?.resign();
     this.#copy.close();
+  }
+
+  /** The time since the last write while this node leads. */
+  get #stalledMs(): number {
+    return this.#leadership === undefined ? 0 : this.#options.clock.elapsed() - this.#leadership.wroteAtMs;
+  }
+
+  /** Busy voters stall their own etcd, and no other node could lead meanwhile. So the leader stays while it hears from most voters. */
+  get #holdsOn(): boolean {
+    const { store, clock, voters } = this.#options;
+    const sinceMs = clock.elapsed() - BUSY_MS;
+    const running = this.#others.filter(
+      ({ state, answeredAt }) => state !== 'gone' && answeredAt !== undefined && answeredAt.elapsedMs >= sinceMs,
+    );
+    return store.needsVoters === true && this.#leadership !== undefined && 1 + running.length > voters.length / 2;
   }
 
   #changed({ current }: OtherVoter): void {
@@ -281,9 +313,30 @@ export class Candidate implements ServedController {
     // The log of an only controller must end where the store began, or it has changes that the store lacks.
     const seen = copy.wasOnlyController ? { ...own, endOffset: own.folderEndOffset } : own;
     const older = await this.#refuseOlder(head, seen, 'this node');
-    if (older !== undefined || this.#isClosed) return older;
+    const problem = older ?? this.#refuseNewer(head);
+    if (problem !== undefined || this.#isClosed) return problem;
+    this.#witnessDeadlineMs = undefined;
     await copy.accept(head);
     return this.#isClosed ? undefined : this.#reader.copy(head, copy, () => this.#isClosed);
+  }
+
+  /** A leader notes its epoch in its folder before its second write. If no folder has it, the folders were restored without the store. */
+  #refuseNewer({ clusterId, epoch, writes }: Head): StoreProblem | undefined {
+    const { clock, store, folder } = this.#options;
+    const own = this.#copy.position.epoch;
+    if (this.#witnessDeadlineMs === undefined || own === 0 || own === epoch || writes === 0) return undefined;
+    if (this.#others.some(({ last }) => last?.clusterId === clusterId && last.epoch >= epoch)) return undefined;
+    const absent = this.#others.find(({ last }) => last === undefined);
+    if (absent === undefined)
+      return unusable(
+        `${store.name} is newer than the folders of all voters. To go back to a backup, follow "Back up and restore" in ` +
+          `docs/operating/operations.md. To keep the metadata of the store, remove ${join(folder, CANDIDATE_FOLDER)} and restart this node`,
+      );
+    if (clock.elapsed() >= this.#witnessDeadlineMs) return undefined;
+    return unusable(
+      `${store.name} is newer than the folders of the running voters, as after a restore of a backup: this node waits up to ` +
+        `${WITNESS_WAIT_MS / 1_000} s for ${absent.name}`,
+    );
   }
 
   async #refuseOlder(head: Head, seen: Position, who: string): Promise<StoreProblem | undefined> {
@@ -306,7 +359,7 @@ export class Candidate implements ServedController {
     const { store, clock, random, logger, nodeId: leaderId } = this.#options;
     const head = { ...before, epoch: before.epoch + 1, epochId: randomUuid(random), leaderId, writes: 0 };
     const start = encodeValue({ startOffset: before.endOffset, previousEpochId: before.epochId });
-    const writer = new HeadWriter(store, clock, version);
+    const writer = new HeadWriter(store, clock, version, () => this.#holdsOn);
     this.#ownEpochId = head.epochId;
     const puts = [{ key: epochKey(head.epoch), value: start }];
     // The last leader may have written the first pieces of an append.
@@ -333,7 +386,7 @@ export class Candidate implements ServedController {
   /** For each voter that has stopped to answer: the time since its last response, ms. */
   #silences(): ReadonlyMap<number, number> {
     const nowMs = this.#options.clock.elapsed();
-    const silent = this.#others.filter(({ state }) => state === 'silent' || state === 'gone');
+    const silent = this.#others.filter(({ state }) => state === 'silent' || state === 'refuses' || state === 'gone');
     return new Map(silent.map(({ id, answeredAt }) => [id, nowMs - (answeredAt?.elapsedMs ?? nowMs)]));
   }
 

@@ -2,8 +2,10 @@ import type { Clock } from '../../base/index.ts';
 import { NO_LEADER_ID, type Head } from './head.ts';
 import type { OtherVoter } from './other-voter.ts';
 
-/** A standby takes over from a leader that has neither written nor answered for this long. */
-const SILENCE_MS = 3_000;
+/** A standby takes over from a leader that has neither written nor answered for this long. A busy node can be silent for seconds. */
+const SILENCE_MS = 6_000;
+/** Further time for a leader that answers, and after each takeover from one that was only slow. */
+const GRACE_MS = 3_000;
 /** After a takeover from a leader that was only slow, the standbys wait longer, up to this limit and for this time. */
 const MAX_SILENCE_MS = 12_000;
 const CAUTION_MS = 300_000;
@@ -12,7 +14,7 @@ const MAX_STEP_MS = 1_500;
 /** After a longer time without the store, this node may have missed changes that a restored store lacks. */
 const MAX_GAP_MS = 30_000;
 
-type Leader = Pick<OtherVoter, 'state' | 'last' | 'current'>;
+type Leader = Pick<OtherVoter, 'state' | 'last' | 'current' | 'answeredAt'>;
 
 /** Decides when a standby takes over. A wrong decision costs time, but never metadata. */
 export class ElectionTimer {
@@ -67,7 +69,7 @@ export class ElectionTimer {
   /** Call it when this node no longer leads, with the time of its last write. */
   deposed(wroteAtMs: number): void {
     this.#readAt = wroteAtMs;
-    if (this.#clock.elapsed() - wroteAtMs <= this.#silenceMs + SILENCE_MS) this.#beCautious();
+    if (this.#clock.elapsed() - wroteAtMs <= this.#silenceMs + GRACE_MS) this.#beCautious();
   }
 
   /** Whether this node has seen a leader write, and has read the store ever since. */
@@ -84,7 +86,8 @@ export class ElectionTimer {
     // A wrong address refuses connections too, so the leader must have answered before.
     if (isOfEpoch && (leader.state === 'gone' || leader.current?.isLeader === false)) return true;
     // A leader that answers gets time for its own retries after an outage of the store.
-    if (leader?.state === 'answers') return this.#unchangedInStoreMs >= this.#silenceMs + SILENCE_MS;
+    const hasAnswered = this.#clock.elapsed() - (leader?.answeredAt?.elapsedMs ?? -Infinity) < this.#silenceMs;
+    if (leader?.state === 'answers' || hasAnswered) return this.#unchangedInStoreMs >= this.#silenceMs + GRACE_MS;
     return this.#unchangedMs >= this.#silenceMs;
   }
 
@@ -99,7 +102,7 @@ export class ElectionTimer {
   }
 
   #beCautious(): void {
-    const silenceMs = Math.min(this.#silenceMs + SILENCE_MS, MAX_SILENCE_MS);
+    const silenceMs = Math.min(this.#silenceMs + GRACE_MS, MAX_SILENCE_MS);
     this.#caution = { silenceMs, untilMs: this.#clock.elapsed() + CAUTION_MS };
   }
 }

@@ -21,12 +21,17 @@ export class HeadWriter {
   readonly #store: QuorumStore;
   readonly #clock: Clock;
   readonly #limit: TimeLimit;
+  readonly #holdsOn: () => boolean;
   #version: Version | undefined;
 
-  /** @param version the head that the first change replaces; undefined for an empty store */
-  constructor(store: QuorumStore, clock: Clock, version: Version | undefined) {
+  /**
+   * @param version the head that the first change replaces; undefined for an empty store
+   * @param holdsOn whether a write is repeated beyond the usual time
+   */
+  constructor(store: QuorumStore, clock: Clock, version: Version | undefined, holdsOn = (): boolean => false) {
     this.#store = store;
     this.#clock = clock;
+    this.#holdsOn = holdsOn;
     this.#limit = new TimeLimit(clock);
     this.#version = version;
   }
@@ -56,7 +61,7 @@ export class HeadWriter {
         this.#version = result.current;
         return undefined;
       }
-      if (attempt > 1 && this.#clock.elapsed() >= endsAt) return result.reason;
+      if (attempt > 1 && this.#clock.elapsed() >= endsAt && !this.#holdsOn()) return result.reason;
       await sleep(this.#clock, RETRY_MS);
     }
     return 'the write was given up';

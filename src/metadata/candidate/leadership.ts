@@ -17,7 +17,7 @@ import { encodeRecord, type MetadataRecord } from '../record.ts';
 import type { HeadWriter } from './head-writer.ts';
 import type { Head } from './head.ts';
 import type { LogCopy } from './log-copy.ts';
-import { LogWriter } from './log-writer.ts';
+import { LogWriter, MIN_IDLE_MS, STALLED_MS } from './log-writer.ts';
 import type { CandidateOptions } from './options.ts';
 
 /** A node that stops waits this long for the store to take its resignation. */
@@ -131,6 +131,8 @@ export class Leadership implements ControllerRequests {
         random,
         ownBrokerId: undefined,
         silentMs,
+        isStalled: () => clock.elapsed() - this.wroteAtMs >= STALLED_MS,
+        minIdleMs: MIN_IDLE_MS,
         diskNameRule: diskNameRule(fs, folder),
       }),
       log: {

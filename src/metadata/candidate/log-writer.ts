@@ -15,8 +15,12 @@ import {
 } from './head.ts';
 import type { LogCopy } from './log-copy.ts';
 
-/** An idle leader writes this often, so that the standbys see that it works. */
-const HEARTBEAT_MS = 500;
+/** An idle leader appends a NoOpRecord at most this often, because each write takes space in etcd until its next compaction. */
+export const MIN_IDLE_MS = 2_000;
+/** Without those records, it writes the head this often, so that the standbys see that it works. */
+const HEARTBEAT_MS = 2_500;
+/** After this time without a write, the store counts as stalled. */
+export const STALLED_MS = 2 * HEARTBEAT_MS;
 /** Waiting batches are written together up to this size. */
 const MAX_APPEND_BYTES = 512 * 1024;
 

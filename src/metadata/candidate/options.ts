@@ -11,6 +11,8 @@ export interface CandidateOptions {
   /** Opens connections to the controller listeners of the other voters. */
   readonly connect: Connect;
   readonly store: QuorumStore;
+  /** What the operator must do before the store fails, if anything. */
+  readonly storeWarning: () => string | undefined;
   /** `metadata.log.dir`, which the caller has locked. */
   readonly folder: string;
   readonly nodeId: number;

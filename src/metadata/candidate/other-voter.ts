@@ -7,17 +7,20 @@ import type { CandidateOptions } from './options.ts';
 
 /** The pause between requests: after a change, which others often follow, and at most. */
 const PAUSES_MS = [30, 500] as const;
-const TIMEOUT_MS = 2_000;
+const TIMEOUT_MS = 4_000;
+/** A proxy that restarts refuses connections for about a second. */
+const GONE_AFTER_MS = 1_200;
 
 export type Description = Infer<typeof DescribeCandidate.response>;
 
 /**
  * The outcome of the last request:
- * - `gone`: its port refuses connections
+ * - `refuses`: its port refuses connections
+ * - `gone`: it has done so for some time
  * - `silent`: it has not responded, or has refused the request
  * - `without store`: it runs, but is no candidate
  */
-type VoterState = 'not asked' | 'answers' | 'gone' | 'silent' | 'without store';
+type VoterState = 'not asked' | 'answers' | 'refuses' | 'gone' | 'silent' | 'without store';
 
 /** Asks another voter again and again what it has read. No election depends on it for its safety. */
 export class OtherVoter {
@@ -33,6 +36,7 @@ export class OtherVoter {
   /** The wall clock time at which this node's copy last had no more than the voter has now; -1 if unknown. */
   lastCaughtUpMs = -1;
   #target: { readonly endOffset: number; readonly nowMs: number } | undefined;
+  #refusesSinceMs = 0;
   readonly #ownId: number;
   readonly #client: NodeClient;
   readonly #clock: Clock;
@@ -82,9 +86,15 @@ export class OtherVoter {
       if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
       const { reason, message } = error;
       if (reason === 'no common version') this.#fail('without store', 'it runs without ottla.controller.store');
-      else this.#fail(reason === 'no connection' ? 'gone' : 'silent', message);
+      else this.#fail(reason === 'no connection' ? this.#refused() : 'silent', message);
       return reason;
     }
+  }
+
+  #refused(): VoterState {
+    const nowMs = this.#clock.elapsed();
+    if (this.state !== 'refuses' && this.state !== 'gone') this.#refusesSinceMs = nowMs;
+    return nowMs - this.#refusesSinceMs < GONE_AFTER_MS ? 'refuses' : 'gone';
   }
 
   /** Lets the only controller list this node, so that `cluster health` shows an unfinished move. Other voters lack the API. */

@@ -20,6 +20,8 @@ export interface BrokerSessionsOptions {
   readonly ownBrokerId: number | undefined;
   /** By node id: for how long a voter has not answered when this controller takes over, ms. Its broker gets that much less time. */
   readonly silentMs?: ReadonlyMap<number, number> | undefined;
+  /** Whether the store takes no writes. Responses to heartbeats then wait too, so the sessions begin anew. */
+  readonly isStalled?: (() => boolean) | undefined;
 }
 
 /** The sessions of registered brokers, in the memory of the active controller (Kafka's BrokerHeartbeatManager). */
@@ -123,7 +125,7 @@ export class BrokerSessions {
     const interval = this.#options.timeoutMs / CHECKS_PER_TIMEOUT;
     const lateMs = elapsedMs - this.#lastCheckMs - interval;
     this.#lastCheckMs = elapsedMs;
-    const stoppedMs = lateMs > interval ? lateMs : 0;
+    const stoppedMs = this.#options.isStalled?.() === true ? Infinity : lateMs > interval ? lateMs : 0;
     let expired: number | undefined;
     for (const [id, session] of this.#sessions) {
       if (session.contactMs === undefined) continue;

@@ -47,6 +47,9 @@ export interface ControllerOptions {
   readonly ownBrokerId: number | undefined;
   /** See BrokerSessionsOptions. */
   readonly silentMs?: ReadonlyMap<number, number>;
+  readonly isStalled?: () => boolean;
+  /** A lower limit for `metadata.max.idle.interval.ms`. */
+  readonly minIdleMs?: number;
   /** For the controller's disk, which on one machine is that of the brokers too. */
   readonly diskNameRule?: DiskNameRule;
   /** Whether the node began with a copy of a data folder (`--from`). */
@@ -94,6 +97,8 @@ export function controllerMachine({
   random,
   ownBrokerId,
   silentMs,
+  isStalled,
+  minIdleMs = 0,
   diskNameRule,
   isPreloaded = false,
 }: ControllerOptions): ControllerMachine {
@@ -103,8 +108,8 @@ export function controllerMachine({
     soft: (state, { elapsed }) => {
       const { brokers } = state.image as MetadataImage;
       const timeoutMs = config.get('broker.session.timeout.ms');
-      const sessions = new BrokerSessions(brokers, elapsed, { timeoutMs, ownBrokerId, silentMs });
-      const periodicTasks = new PeriodicTasks(taskIntervals(config), sessions);
+      const sessions = new BrokerSessions(brokers, elapsed, { timeoutMs, ownBrokerId, silentMs, isStalled });
+      const periodicTasks = new PeriodicTasks(taskIntervals(config, minIdleMs), sessions);
       return { sessions, periodicTasks, mutationQuotas: new MutationQuotas() };
     },
     handle(state, { sessions, periodicTasks, mutationQuotas }, input, { elapsed: elapsedMs }) {
@@ -138,14 +143,15 @@ export function controllerMachine({
   };
 }
 
-function taskIntervals(config: BrokerConfig): TaskIntervals {
+function taskIntervals(config: BrokerConfig, minIdleMs: number): TaskIntervals {
   const unlessZero = (ms: number): number | undefined => (ms > 0 ? ms : undefined);
+  const idleMs = config.get('metadata.max.idle.interval.ms');
   return {
     preferredLeaders: config.get('auto.leader.rebalance.enable')
       ? config.get('leader.imbalance.check.interval.seconds') * 1000
       : undefined,
     uncleanElections: unlessZero(config.get('unclean.leader.election.interval.ms')),
-    noOp: unlessZero(config.get('metadata.max.idle.interval.ms')),
+    noOp: idleMs > 0 ? Math.max(idleMs, minIdleMs) : undefined,
   };
 }
 

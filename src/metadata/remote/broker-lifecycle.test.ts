@@ -20,6 +20,14 @@ function cluster(options: { previousBrokerEpoch?: number } = {}) {
     requests: [] as Record<string, unknown>[],
     unreported: [] as string[],
   };
+  const channel = {
+    async send<Q extends Message, P extends Message>(api: MessagePair<Q, P>, body: unknown): Promise<Infer<P>> {
+      controller.requests.push({ api: api.request.name, ...(body as object) });
+      if (!controller.isUp) throw new NodeUnavailableError('timed out', 'nobody answers');
+      const isRegistration = api.request.name === 'BrokerRegistrationRequest';
+      return (isRegistration ? controller.registration : controller.heartbeat) as Infer<P>;
+    },
+  };
   const lifecycle = new BrokerLifecycle({
     nodeId: 2,
     clusterId: 'EQwzzqGbRfymgv3BSpszpw',
@@ -32,14 +40,8 @@ function cluster(options: { previousBrokerEpoch?: number } = {}) {
     registrationTimeoutMs: 60_000,
     directoryFailureTimeoutMs: 30_000,
     onUnreported: (error) => controller.unreported.push(error.message),
-    channel: {
-      async send<Q extends Message, P extends Message>(api: MessagePair<Q, P>, body: unknown): Promise<Infer<P>> {
-        controller.requests.push({ api: api.request.name, ...(body as object) });
-        if (!controller.isUp) throw new NodeUnavailableError('timed out', 'nobody answers');
-        const isRegistration = api.request.name === 'BrokerRegistrationRequest';
-        return (isRegistration ? controller.registration : controller.heartbeat) as Infer<P>;
-      },
-    },
+    channel,
+    registrationChannel: channel,
     controllerProblem: () => undefined,
     metadataOffset: () => 6,
     features: () =>

@@ -25,6 +25,8 @@ export interface BrokerLifecycleOptions extends RegisteringBroker {
    */
   readonly onUnreported: (error: Error) => void;
   readonly channel: Pick<ControllerChannel, 'send'>;
+  /** Waits longer than `channel`, because a registration may change all partitions of the broker. */
+  readonly registrationChannel: Pick<ControllerChannel, 'send'>;
   /** Offset of the last metadata record that this broker has applied. */
   readonly metadataOffset: () => number;
   /** The reason why this broker has no active controller; undefined if there is one, or if the reason is unknown. */
@@ -197,9 +199,9 @@ export class BrokerLifecycle {
 
   /** Resolves to the time until the next request, ms; undefined after a failure. */
   async #register(): Promise<number | undefined> {
-    const { nodeId, channel, logger } = this.#options;
+    const { nodeId, registrationChannel, logger } = this.#options;
     const request = registrationRequest(this.#options, this.#incarnationId, REGISTERED_FEATURES);
-    const { errorCode, brokerEpoch } = await channel.send(BrokerRegistration, request);
+    const { errorCode, brokerEpoch } = await registrationChannel.send(BrokerRegistration, request);
     if (errorCode !== ErrorCode.NONE) {
       this.#report(this.#explanationOf(errorCode));
       return undefined;

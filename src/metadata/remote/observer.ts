@@ -56,6 +56,8 @@ export class Observer {
    */
   #isLeaderLost = false;
   #isFollowing = false;
+  /** Whether the last request has reached its usual time limit. The next gets twice the time, so that busy nodes get through. */
+  #wasSlow = false;
   /** Why the last request got no response. */
   #connectionProblem: string | undefined;
   #nextBootstrap = 0;
@@ -118,10 +120,14 @@ export class Observer {
     const to = knownLeader ?? this.#nextAddress();
     if (to === undefined) return false;
     let response: Infer<typeof Fetch.response>;
+    const slowFromMs = clock.elapsed() + limits.requestTimeoutMs;
     try {
-      response = await this.#clientOf(to).send(Fetch, this.#request(), { timeoutMs: limits.requestTimeoutMs });
+      const timeoutMs = limits.requestTimeoutMs * (this.#wasSlow ? 2 : 1);
+      response = await this.#clientOf(to).send(Fetch, this.#request(), { timeoutMs });
+      this.#wasSlow = clock.elapsed() >= slowFromMs;
     } catch (error) {
       if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+      this.#wasSlow = error.reason === 'timed out';
       this.#failedAt(to);
       this.#connectionProblem = error.message;
       if (clock.elapsed() - this.#lastAnswerAt >= LOG_AFTER_MS) this.#reportNoResponse(error);

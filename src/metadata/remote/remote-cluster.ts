@@ -148,7 +148,8 @@ export class RemoteCluster implements Cluster {
       });
     const heartbeatIntervalMs = config.get('broker.heartbeat.interval.ms');
     this.#channels = {
-      heartbeats: channel(heartbeatIntervalMs),
+      // A busy controller gets time to respond, and a lost connection is replaced within the session.
+      heartbeats: channel(Math.max(heartbeatIntervalMs, config.get('broker.session.timeout.ms') / 2)),
       requests: channel(REQUEST_TIMEOUT_MS),
       alterPartition: channel(Infinity),
       assignments: channel(REQUEST_TIMEOUT_MS),
@@ -174,7 +175,8 @@ export class RemoteCluster implements Cluster {
       directoryFailureTimeoutMs: config.get('log.dir.failure.timeout.ms'),
       onUnreported: onFailed,
       channel: this.#channels.heartbeats,
-      controllerProblem: () => this.#observer.problem ?? this.#channels.heartbeats.problem,
+      registrationChannel: this.#channels.requests,
+      controllerProblem: () => this.#observer.problem ?? this.#channels.requests.problem,
       metadataOffset: () => this.image().position.offset,
       features: () => this.image().features,
     });

@@ -3,6 +3,7 @@
  *
  * - This node is the leader. Other voters exist only with `ottla.controller.store`, on this node or on them.
  *   Brokers on other nodes are the observers.
+ * - Unlike in Apache Kafka, the partition can have a message without an error: a warning of a store that fills or stalls.
  * - v2 has the directory id and endpoints of voters (KIP-853). With kraft.version 0, voters have no directory id, and their
  *   endpoints are those in `controller.quorum.voters`, if it is set.
  */
@@ -25,7 +26,7 @@ export function describeQuorum(services: {
   return route(DescribeQuorum, {}, (request, { version }) => {
     if (!isOfMetadata(request)) return refusal(request);
     const { nodeId, quorum, clock, config, election } = services;
-    const { leaderEpoch, highWatermark, logEndOffset, voters, standbys, observers } = quorum();
+    const { leaderEpoch, highWatermark, logEndOffset, voters, standbys, observers, warning = '' } = quorum();
     const known = voters.find(({ voterId }) => voterId === nodeId);
     const now = clock.now();
     const directoryId = known?.voterDirectoryId ?? ZERO_UUID;
@@ -41,7 +42,7 @@ export function describeQuorum(services: {
     const partition = {
       partitionIndex: 0,
       errorCode: ErrorCode.NONE,
-      errorMessage: '',
+      errorMessage: warning,
       leaderId: nodeId,
       leaderEpoch,
       highWatermark,

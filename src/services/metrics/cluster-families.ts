@@ -20,7 +20,7 @@ export function reportsForController(sources: MetricsSources): boolean {
 
 /** Metrics of the broker's health, its controller, and replication. */
 export function clusterFamilies(sources: MetricsSources): readonly Family[] {
-  const { health, controller, image, events, throttles, audit } = sources;
+  const { health, controller, controllerStore: store, image, events, throttles, audit } = sources;
   return [
     gauge('ottla_healthy', '1 while /health says "serving".', () => Number(health().status === 'serving')),
     gauge('ottla_has_controller', '1 while this broker has an active controller.', () =>
@@ -28,6 +28,22 @@ export function clusterFamilies(sources: MetricsSources): readonly Family[] {
     ),
     gauge('ottla_active_controller', '1 on the one broker that runs the active controller or reports for it.', () =>
       Number(reportsForController(sources)),
+    ),
+    gauge('ottla_controller_store_members', "Members of the controllers' etcd.", () => store()?.members),
+    gauge(
+      'ottla_controller_store_has_leader',
+      "1 while the controllers' etcd has a leader.",
+      () => store() && Number(store()?.hasLeader),
+    ),
+    gauge(
+      'ottla_controller_store_size_bytes',
+      "Size of the database of the controllers' etcd.",
+      () => store()?.sizeBytes,
+    ),
+    gauge(
+      'ottla_controller_store_quota_bytes',
+      "Size at which the controllers' etcd is full.",
+      () => store()?.quotaBytes,
     ),
     gauge('ottla_brokers', 'Registered brokers of the cluster by state.', () =>
       controller().kind === 'none'

@@ -1,4 +1,5 @@
 import type { AuditLog, Clock, EventLoopDelay, FileSystemFigures, Histogram } from '../../base/index.ts';
+import type { StoreFigures } from '../../adapters/quorum-store/index.ts';
 import type { BrokerAccess } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { Replicas, ReplicationThrottles } from '../../replication/index.ts';
@@ -50,6 +51,8 @@ export interface MetricsSources {
   /** Where the active controller runs. Its id is unknown during an election. */
   readonly controller: () =>
     { readonly kind: 'this node' | 'none' } | { readonly kind: 'other node'; readonly id: number | undefined };
+  /** Undefined unless this node is a voter whose etcd responds. */
+  readonly controllerStore: () => StoreFigures | undefined;
   readonly events: ReplicationEvents;
   readonly throttles: ReplicationThrottles;
   /** By the name of the quota. */

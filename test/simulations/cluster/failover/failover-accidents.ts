@@ -8,7 +8,7 @@ import { FailoverCluster, type FailoverOptions } from './failover-cluster.ts';
 import { MetadataLoad } from './metadata-load.ts';
 
 /** Longer than a standby waits, and than a leader tries to write, ms. */
-const MAX_FAULT_MS = 12_000;
+const MAX_FAULT_MS = 14_000;
 const ROUNDS = 4;
 const [FOLDER] = DISKS;
 

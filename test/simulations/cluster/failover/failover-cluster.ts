@@ -23,6 +23,8 @@ export interface FailoverOptions extends ClusterOptions {
   readonly isCombined: boolean;
   /** Makes the store accept every write, to show that the simulation notices. */
   readonly ignoresCondition?: boolean;
+  /** Whether the store stands for the voters' own etcd. */
+  readonly needsVoters?: boolean;
   /** Whether the scenario starts the nodes. */
   readonly startsNothing?: boolean;
 }
@@ -163,7 +165,8 @@ export class FailoverCluster extends SimulatedCluster {
   }
 
   #storeOf(nodeId: number, process: Process): QuorumStore {
-    const store = storeOfProcess(this.quorum, nodeId, process, process.clock);
+    const { needsVoters = false } = this.#options;
+    const store = { ...storeOfProcess(this.quorum, nodeId, process, process.clock), needsVoters };
     if (this.#options.ignoresCondition !== true) return store;
     return {
       ...store,

@@ -3,7 +3,13 @@ import { describe, expect, test } from '@jest/globals';
 import { executeRebuild, planRebuild } from '../../../../src/metadata/rebuild/index.ts';
 import { NodeClient } from '../../../../src/adapters/network/index.ts';
 import { ErrorCode } from '../../../../src/wire/index.ts';
-import { CreateTopics, DescribeCluster, DescribeQuorum, Fetch } from '../../../../src/wire/messages/index.ts';
+import {
+  BrokerRegistration,
+  CreateTopics,
+  DescribeCluster,
+  DescribeQuorum,
+  Fetch,
+} from '../../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC } from '../client.ts';
 import { DISKS, simulateOn, type Machine } from '../cluster.ts';
 import { Process } from '../process.ts';
@@ -15,7 +21,7 @@ const SEEDS = Number(process.env['OTTLA_FAILOVER_SEEDS'] ?? 1);
 const FIRST_SEED = Number(process.env['OTTLA_FAILOVER_FIRST_SEED'] ?? 1);
 const [FOLDER] = DISKS;
 /** Longer than a leader needs to resign and to report why. */
-const LONG_MS = 13_000;
+const LONG_MS = 16_000;
 const QUORUM = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
 
 function run(options: Partial<FailoverOptions>, scenario: (cluster: FailoverCluster) => Promise<void>): Promise<void> {
@@ -88,10 +94,10 @@ describe('with one accident after another', () => {
 
 describe('a takeover', () => {
   test.each<[string, number, (cluster: FailoverCluster, leader: Machine) => unknown]>([
-    ['is killed', 1_500, (cluster, leader) => cluster.kill(leader)],
+    ['is killed', 2_500, (cluster, leader) => cluster.kill(leader)],
     ['stops', 1_500, (cluster, leader) => cluster.down(leader)],
-    ['is frozen', 7_000, (_, leader) => leader.running?.process.clock.pause()],
-    ['loses the store', 9_000, (cluster, leader) => cluster.quorum.cutOff.add(leader.nodeId)],
+    ['is frozen', 11_000, (_, leader) => leader.running?.process.clock.pause()],
+    ['loses the store', 12_000, (cluster, leader) => cluster.quorum.cutOff.add(leader.nodeId)],
   ])('when the leader %s lets a waiting request end within %i simulated ms', (_, maxMs, fault) =>
     run({}, async (cluster) => {
       const { clock } = cluster.time;
@@ -117,6 +123,21 @@ describe('a takeover', () => {
       async ({ quorum }) => void (quorum.fault = () => ({ responseDelayMs: 2_000 })),
     ],
     [
+      'all nodes are away for 2.5 s again and again, each at another time',
+      async ({ voters, time }) => {
+        const stalls = voters.map(async ({ running }, at) => {
+          await time.sleep(at * 1_000);
+          for (let left = 10; left > 0; left--) {
+            running?.process.clock.pause();
+            await time.sleep(2_500);
+            running?.process.clock.resume();
+            await time.sleep(500);
+          }
+        });
+        await Promise.all(stalls);
+      },
+    ],
+    [
       'the machine of all nodes stalls',
       async ({ nodes, time }) => {
         for (const { running } of nodes) running?.process.clock.pause();
@@ -135,7 +156,7 @@ describe('a takeover', () => {
 
   test('needs no other voter if the standby has seen the leader work', () =>
     run({}, async (cluster) => {
-      await cluster.time.sleep(2_000);
+      await cluster.time.sleep(4_000);
       const [survivor] = standbysOf(cluster);
       for (const voter of cluster.voters) if (voter !== survivor) cluster.kill(voter);
       expect(await createTopic(cluster, 'later')).toBe(ErrorCode.NONE);
@@ -158,7 +179,7 @@ describe('a takeover', () => {
         await cluster.time.sleep(3_000);
         const { running } = await leaderOf(cluster);
         running?.process.clock.pause();
-        await cluster.time.sleep(4_500);
+        await cluster.time.sleep(7_500);
         running?.process.clock.resume();
       }
       expect(Number(cluster.leader?.candidate.activeEpoch) - epoch).toBeLessThanOrEqual(2);
@@ -210,13 +231,39 @@ test('without the store, clients go on and combined nodes can stop', () =>
     expect(problemsOf(cluster)).toEqual([undefined, undefined, undefined]);
     cluster.quorum.isAbsent = true;
     // The leader has not resigned yet.
-    await cluster.time.sleep(2_500);
+    await cluster.time.sleep(5_500);
     expect(problemsOf(cluster)).toEqual(Array(3).fill(expect.stringContaining('the store in memory')));
     await cluster.time.sleep(LONG_MS);
     expect(problemsOf(cluster)).toEqual(Array(3).fill('the store in memory cannot be reached'));
     expect((await client.produce(0, 'tea')).errorCode).toBe(ErrorCode.NONE);
     const stopped = Promise.all(cluster.nodes.map((node) => cluster.down(node))).then(() => 'stopped');
     expect(await Promise.race([stopped, cluster.time.sleep(LONG_MS)])).toBe('stopped');
+  }));
+
+test("a leader outlasts a stall of the voters' own etcd and reports it, until most voters are gone", () =>
+  run({ needsVoters: true }, async (cluster) => {
+    const epoch = cluster.leader?.candidate.activeEpoch;
+    cluster.quorum.isAbsent = true;
+    await cluster.time.sleep(60_000);
+    const quorum = await new SimulatedClient(cluster).send(1, DescribeQuorum, QUORUM);
+    expect(quorum?.topics[0]?.partitions[0]?.errorMessage).toContain('has taken no write');
+    cluster.quorum.isAbsent = false;
+    expect(await createTopic(cluster, 'later')).toBe(ErrorCode.NONE);
+    expect(cluster.leader?.candidate.activeEpoch).toBe(epoch);
+    expect(cluster.log.join()).not.toContain('is fenced');
+    cluster.quorum.isAbsent = true;
+    for (const standby of standbysOf(cluster)) cluster.kill(standby);
+    await cluster.time.sleep(LONG_MS);
+    expect(cluster.leader).toBeUndefined();
+  }));
+
+test('a broker registers although each response of the controller takes five seconds', () =>
+  run({}, async (cluster) => {
+    const [broker] = cluster.brokers;
+    await cluster.down(broker);
+    cluster.network.delayOf = (apiKey) => (apiKey === BrokerRegistration.request.apiKey ? 5_000 : 0);
+    await cluster.up(broker);
+    expect(cluster.image.brokers.get(broker.nodeId)?.fenced).toBe(false);
   }));
 
 describe('no node accepts a store that', () => {
@@ -296,6 +343,49 @@ describe('no node accepts a store that', () => {
     });
   });
 });
+
+describe('a store that is newer than the folders', () => {
+  /** Stops all nodes, and gives them their folders from before the topic `later`. */
+  async function restoreFolders(cluster: FailoverCluster): Promise<void> {
+    await cluster.time.sleep(2_000);
+    for (const node of cluster.nodes) cluster.kill(node);
+    const backups = cluster.nodes.map(({ fs }) => ({ fs: fs.copy() }));
+    await cluster.start();
+    await createTopic(cluster, 'later');
+    for (const node of cluster.nodes) cluster.kill(node);
+    for (const [at, node] of cluster.nodes.entries()) Object.assign(node, backups[at]);
+  }
+
+  test('of all voters is refused, until the operator fills an empty one from the backup', () =>
+    run({}, async (cluster) => {
+      await restoreFolders(cluster);
+      for (const voter of cluster.voters) await cluster.up(voter);
+      await cluster.time.sleep(2 * LONG_MS);
+      expect(problemsOf(cluster)).toEqual(Array(3).fill(expect.stringContaining('To go back to a backup')));
+      for (const voter of cluster.voters) await cluster.down(voter);
+      cluster.quorum.empty();
+      rebuild(cluster, cluster.voters[0] as Machine);
+      await cluster.start();
+      expect(await createTopic(cluster, 'later')).toBe(ErrorCode.NONE);
+    }));
+
+  test('of the running voters is used after a wait for the absent one', () =>
+    run({}, async (cluster) => {
+      await restoreFolders(cluster);
+      for (const voter of cluster.voters.slice(1)) await cluster.up(voter);
+      await cluster.time.sleep(LONG_MS);
+      expect(problemsOf(cluster)).toEqual(Array(2).fill(expect.stringContaining('waits up to 30 s for voter 11')));
+      expect(topicsOf(await leaderOf(cluster))).toEqual(['later']);
+    }));
+});
+
+test('an idle leader writes once in two seconds', () =>
+  run({ configs: { 'metadata.max.idle.interval.ms': '500' } }, async ({ quorum, time }) => {
+    await time.sleep(LONG_MS);
+    const { revision } = quorum.backup();
+    await time.sleep(60_000);
+    expect(quorum.backup().revision - revision).toBeLessThanOrEqual(31);
+  }));
 
 test('a wiped voter reads a snapshot and a batch that each take several writes', () =>
   run({ configs: { 'metadata.log.max.record.bytes.between.snapshots': '1000000' } }, async (cluster) => {
