@@ -65,8 +65,8 @@ export class Program {
     });
   }
 
-  /** Suspends or resumes the process. */
-  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+  /** Suspends, resumes or notifies the process. */
+  signal(signal: 'SIGSTOP' | 'SIGCONT' | 'SIGHUP'): void {
     this.child?.kill(signal);
   }
 

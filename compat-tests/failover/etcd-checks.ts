@@ -129,6 +129,10 @@ async function checkUsers(tally: Tally, scratch: string): Promise<void> {
     etcd.members[0]?.start();
     await untilRead(store);
     assert.deepEqual(await entryOf(store, 'head'), { key: 'head', ...head });
+    assert.deepEqual(
+      { ...(await store.figures?.(LIMIT_MS)), sizeBytes: 0 },
+      { members: 1, hasLeader: true, sizeBytes: 0, quotaBytes: 2 ** 31 },
+    );
     assert.match(await reasonOf(await open(url)), /user name is empty/);
     assert.match(await reasonOf(await open(url, { ...login, password: 'wrong' })), /authentication failed/);
     const foreign = await open(`etcd://${etcd.hosts}/other`, login);

@@ -8,10 +8,12 @@ import { output } from '../image/image.ts';
 import { Tally } from '../tally.ts';
 import { busybox, etcdOfImage, etcdProgram, kafkaClassPath } from '../toolchain.ts';
 import { allAccidents, etcdAccidents, someAccidents, withJavaBroker } from './accidents.ts';
+import { checkBackups } from './backup.ts';
 import { checkEtcdClient } from './etcd-checks.ts';
 import { makeBridge } from './network.ts';
 import { withManagedEtcd, withOperatorsEtcd } from './operator.ts';
 import { Stage } from './stage.ts';
+import { playYear, toolsOfYear } from './year.ts';
 
 type Part = (tally: Tally, scratch: string) => Promise<void>;
 
@@ -20,6 +22,7 @@ const managed =
   (tally, scratch) =>
     Stage.play(tally, scratch, ['ottla.controller.store=managed'], steps);
 
+const YEAR = 'an ordinary year';
 const SHORT: Readonly<Record<string, Part>> = {
   'the client': checkEtcdClient,
   'some accidents': managed(someAccidents),
@@ -30,15 +33,29 @@ const LONG: Readonly<Record<string, Part>> = {
   'a Java broker': managed(withJavaBroker),
   'the operator, managed': (tally, scratch) => Stage.play(tally, scratch, [], withManagedEtcd),
   'the operator, with an etcd cluster': withOperatorsEtcd,
+  backups: checkBackups,
+  [YEAR]: async (tally, scratch) =>
+    playYear(tally, scratch, { ...(await toolsOfYear()), starvedSeconds: Number(values['starved-seconds']) }),
 };
 
 const { values } = parseArgs({
-  options: { long: { type: 'boolean', default: false }, only: { type: 'string' }, inside: { type: 'string' } },
+  options: {
+    long: { type: 'boolean', default: false },
+    only: { type: 'string' },
+    'starved-seconds': { type: 'string', default: '600' },
+    inside: { type: 'string' },
+  },
 });
 
 if (values.inside === undefined) {
   // `busybox` also installs iproute2.
-  const [etcd] = await Promise.all([values.long ? etcdOfImage() : etcdProgram(), busybox(), kafkaClassPath()]);
+  const hasYear = (values.long || values.only !== undefined) && YEAR.includes(values.only ?? '');
+  const [etcd] = await Promise.all([
+    values.long || hasYear ? etcdOfImage() : etcdProgram(),
+    busybox(),
+    kafkaClassPath(),
+    hasYear && toolsOfYear(),
+  ]);
   const scratch = mkdtempSync(join(tmpdir(), 'ottla-failover-'));
   try {
     mkdirSync(join(scratch, 'bin'));

@@ -8,17 +8,17 @@ import { EtcdCluster } from './etcd-cluster.ts';
 import { Stage } from './stage.ts';
 import { votersConfig, type Node } from './voters.ts';
 
-async function rebuild(node: Node, { voters }: Stage): Promise<void> {
+export async function rebuild(node: Node, { voters }: Pick<Stage, 'voters'>): Promise<void> {
   const others = voters.brokers.filter((each) => each !== node).map(({ dataFolder }) => dataFolder);
   await ottla(['controller', 'rebuild', node.dataFolder, '--from', ...others, '--execute']);
 }
 
-async function restartInTurn(stage: Stage, nodes: readonly Node[], config: string): Promise<void> {
+async function restartInTurn(nodes: readonly Node[], config: string): Promise<void> {
   for (const node of nodes) {
     await node.stop();
     node.configure(config);
     await node.start();
-    await stage.clients.run('settle');
+    await node.untilReady();
   }
 }
 
@@ -36,7 +36,7 @@ export async function withManagedEtcd(stage: Stage): Promise<void> {
   const [one, two, three] = [voters.node(1), voters.node(2), voters.node(3)];
   await stage.step('voters move to their own etcd, one after another', async () => {
     assert.match(two.output, /does not outlive that node.*ottla\.controller\.store/);
-    await restartInTurn(stage, [three, two, one], 'ottla.controller.store=managed');
+    await restartInTurn([three, two, one], 'ottla.controller.store=managed');
     await outlivesController(stage);
   });
 
@@ -66,7 +66,7 @@ export async function withManagedEtcd(stage: Stage): Promise<void> {
   await stage.step('a voter is replaced by one with another id', async () => {
     const five = await voters.newNode(5, 'ottla');
     const ids = votersConfig([1, 2, 5]);
-    await restartInTurn(stage, [one, two], ids);
+    await restartInTurn([one, two], ids);
     await three.stop();
     five.configure(ids, 'ottla.controller.store=managed');
     await five.start();

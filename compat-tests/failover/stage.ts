@@ -26,10 +26,12 @@ export class Stage {
     scratch: string,
     configs: readonly string[],
     steps: (stage: Stage) => Promise<void>,
+    prepare?: (voters: Voters) => Promise<void>,
   ): Promise<void> {
     const voters = await Voters.create(scratch, configs);
     let clients: Clients | undefined;
     try {
+      await prepare?.(voters);
       await voters.start();
       clients = await Clients.start(voters.addresses, voters.clientConfigs());
       await clients.run('create');
@@ -54,9 +56,9 @@ export class Stage {
   }
 
   /** Throws after a failure, because later steps need a whole cluster. */
-  async step(what: string, run: () => Promise<void>): Promise<void> {
+  async step(what: string, run: () => Promise<void>, extraMs = 0): Promise<void> {
     const startedMs = performance.now();
-    assert.ok(await this.#tally.check(what, run, STEP_MS), 'they are skipped');
+    assert.ok(await this.#tally.check(what, run, STEP_MS + extraMs), 'they are skipped');
     console.log(`   ${Math.round((performance.now() - startedMs) / 1000)} s`);
   }
 

@@ -1,7 +1,8 @@
 /** Nodes on machines of their own. All listeners have TLS and SASL, and an authorizer admits one user. */
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { systemProcesses } from '../../src/base/index.ts';
 import { until } from '../../test/kit/until.ts';
 import type { BrokerKind } from '../brokers.ts';
@@ -14,6 +15,7 @@ import { addressOf, Machine } from './network.ts';
 
 const START_MS = 180_000;
 export const CONTROLLER_PORT = 9093;
+const METRICS_PORT = 9404;
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 
 export const votersConfig = (ids: readonly number[]): string =>
@@ -51,6 +53,11 @@ export class Node {
   readonly machine: Machine;
   readonly folder: string;
   readonly dataFolder: string;
+  /** The command `ottla` of its next start, and a folder that then stands first in its path. */
+  main = OTTLA;
+  firstInPath: string | undefined;
+  /** Its log lines about elections of the controller and fenced brokers, over all starts. */
+  readonly events: string[] = [];
   readonly #kind: BrokerKind;
   #program: Program | undefined;
   #earlierOutput = '';
@@ -99,9 +106,13 @@ export class Node {
     const command =
       this.#kind === 'apache'
         ? javaCommand(await kafkaClassPath(), 'kafka.Kafka', [properties], 'WARN')
-        : { command: process.execPath, args: [OTTLA, 'start', '--properties', properties, '--no-schema-registry'] };
+        : { command: process.execPath, args: [this.main, 'start', '--properties', properties, '--no-schema-registry'] };
     this.#earlierOutput = this.allOutput;
-    this.#program = new Program(this.name, this.machine.inside(command));
+    const merged = { command: 'sh', args: ['-c', 'exec "$@" 2>&1', 'sh', command.command, ...command.args] };
+    const env = { PATH: [this.firstInPath ?? [], process.env['PATH']].flat().join(delimiter) };
+    this.#program = new Program(this.name, { ...this.machine.inside(merged), env }, (line) => {
+      if (/is now the active controller|is fenced/.test(line)) this.events.push(line);
+    });
     this.#program.start();
   }
 
@@ -134,6 +145,19 @@ export class Node {
     await this.#program?.stop(60_000);
     await this.#untilChildrenEnd();
     if (this.#kind === 'ottla') assert.equal(await this.#program?.ended(0), 0, `${this.name} stops cleanly`);
+  }
+
+  /** Waits as the readiness probe of a StatefulSet does. */
+  untilReady(): Promise<void> {
+    const ask = () => fetch(`http://${this.machine.address}:${METRICS_PORT}/ready`);
+    return until(async () => (await ask().catch(() => undefined))?.ok === true, `/ready of ${this.name}`, START_MS);
+  }
+
+  /** Stops the node's own process for a time, while its etcd runs on. */
+  async stall(ms: number): Promise<void> {
+    this.#program?.signal('SIGSTOP');
+    await sleep(ms);
+    this.#program?.signal('SIGCONT');
   }
 
   /** Freezes or wakes the whole machine. */
@@ -203,6 +227,7 @@ export class Voters {
       `process.roles=${kind === 'ottla' ? 'broker,controller' : 'broker'}`,
       `listeners=BROKER://${address}:9092${ofController}`,
       `log.dirs=${node.dataFolder}`,
+      `ottla.metrics.listener=${address}:${METRICS_PORT}`,
     );
     this.nodes.push(node);
     return node;
@@ -214,13 +239,16 @@ export class Voters {
 
   /** Runs a command of Ottla with the cluster. Returns its output. */
   run(...args: readonly string[]): Promise<string> {
-    return ottla([
-      ...args,
-      '--bootstrap-server',
-      this.addresses,
-      '--command-config',
-      join(this.#folder, 'client.properties'),
-    ]);
+    return ottla([...args, ...this.#connection]);
+  }
+
+  /** Like `run`, for a command that must end with the exit code 1. */
+  fail(...args: readonly string[]): Promise<string> {
+    return ottla([...args, ...this.#connection], 1);
+  }
+
+  get #connection(): string[] {
+    return ['--bootstrap-server', this.addresses, '--command-config', join(this.#folder, 'client.properties')];
   }
 
   /** Waits until the cluster is healthy. Returns the node of the active controller. */

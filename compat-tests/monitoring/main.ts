@@ -9,6 +9,7 @@ import { runIncidents } from './alerts.ts';
 import { startCluster } from './cluster.ts';
 import { RULES, startPrometheus } from './prometheus.ts';
 import { startForClients, startForDisks } from './single-nodes.ts';
+import { startWithStore } from './store.ts';
 
 interface Dashboard {
   readonly panels: readonly { readonly title: string; readonly targets?: readonly { readonly expr: string }[] }[];
@@ -23,6 +24,7 @@ const jobs = Object.entries({
   cluster: await startCluster(folder),
   disks: await startForDisks(folder),
   clients: await startForClients(folder),
+  store: await startWithStore(folder),
 });
 const prometheus = await startPrometheus(
   folder,
