@@ -1,4 +1,4 @@
-import { Command, type Option } from 'commander';
+import { Command, Option } from 'commander';
 import { repeatRuns, runWithBrokers } from '../launch/index.ts';
 import { allowOption, checkKinds } from './finding-options.ts';
 import { launchOptions, startCommand, testKit } from './start-command.ts';
@@ -38,6 +38,7 @@ export function runCommand(): Command {
     )
     .addOption(allowOption('--allow-findings'))
     .option('--findings-junit <file>', 'write the findings as JUnit XML')
+    .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())
     .addOption(repeatOption());
   return command.action(async (words: string[]) => {
     // Otherwise a flag such as --secure could take the program as its value.

@@ -1,7 +1,9 @@
 /** `ottla run --repeat`: each run is a process of its own, so that it leaves nothing to the next one. */
 import { constants } from 'node:os';
+import { diskFileSystem, readFileIfThere } from '../base/index.ts';
 import { MAX_TURBULENCE_SEED, type LaunchOptions } from './plan/start-options.ts';
 import { UserCommand } from './process/user-command.ts';
+import { temporaryFolder } from './run.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
@@ -18,18 +20,26 @@ export async function repeatRuns(
   let received: NodeJS.Signals | undefined;
   for (const signal of SIGNALS) process.on(signal, () => run?.signal((received = signal)));
   if (process.platform !== 'win32') process.on('SIGUSR2', () => run?.signal('SIGUSR2'));
+  const folder = temporaryFolder();
+  diskFileSystem.makeDirectory(folder);
+  const withFindings: string[] = [];
   for (let i = 0; i < times; i++) {
     const seed = turbulence === undefined ? undefined : (turbulence + i) % (MAX_TURBULENCE_SEED + 1);
     const name = `run ${i + 1} of ${times}${seed === undefined ? '' : ` with --turbulence ${seed}`}`;
     say(name);
     // Of two equal flags, the later one counts.
-    const flags = ['--repeat=1', ...(seed === undefined ? [] : [`--turbulence=${seed}`])];
+    const kindsFile = `${folder}/${i}`;
+    const flags = ['--repeat=1', `--finding-kinds-file=${kindsFile}`, ...(seed === undefined ? [] : [`--turbulence=${seed}`])];
     run = new UserCommand([process.execPath, ...process.execArgv, ...own, ...flags, '--', ...words], process.env);
     const code = await run.ended;
+    const kinds = readFileIfThere(diskFileSystem, kindsFile)?.toString();
+    if (kinds) withFindings.push(`${name}: ${kinds}`);
     if (code === 0 && received === undefined) continue;
     say(`${name} ${received === undefined ? `failed with the exit code ${code}` : `was ended by ${received}`}`);
     process.exit(code === 0 && received !== undefined ? 128 + constants.signals[received] : code);
   }
-  say(`all ${times} runs passed`);
+  if (withFindings.length === 0) say(`all ${times} runs passed`);
+  else say(`all ${times} runs passed, but ${withFindings.length} had findings; --fail-on-findings stops at the first:`);
+  for (const line of withFindings) say(`  ${line}`);
   process.exit(0);
 }

@@ -60,7 +60,8 @@ function withDefaults(options: LaunchOptions): LaunchOptions & { readonly contro
   };
 }
 
-function temporaryFolder(): string {
+/** Names a folder that is removed at the exit. */
+export function temporaryFolder(): string {
   const path = join(tmpdir(), `ottla-run-${systemRandom.bytes(12).toString('hex')}`);
   process.once('exit', () => {
     if (diskFileSystem.info(path) !== undefined) diskFileSystem.removeTree(path);

@@ -41,6 +41,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly controlPort?: number;
   /** The seed and what was done; undefined without turbulence. */
   readonly describeTurbulence?: () => string | undefined;
+  /** The rules of `--faults` that have changed nothing. */
+  readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;

@@ -3,7 +3,7 @@ import type { OpenConsole } from '../tools/console/index.ts';
 import { missingApis } from '../server/index.ts';
 import { letDeadLettersEnd, settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
-import type { Contents } from './api/index.ts';
+import type { Contents, Fault, FaultRule } from './api/index.ts';
 import { ContentsError } from './contents/contents-input.ts';
 import { fill, warnOfIgnored } from './contents/fill.ts';
 import { Events } from './faults/events.ts';
@@ -30,6 +30,8 @@ export class Kit {
   readonly earlierTurbulence = new EarlierTurbulence();
   readonly consoles: OpenConsole[] = [];
   readonly #events = new Events(() => this.nodes);
+  /** The rules of `--faults` that had changed no request at the last `clear` or `reset`, with their present faults. */
+  readonly #unusedRules = new Map<FaultRule, Fault | undefined>();
   #missing: readonly string[] = [];
   /** The number of calls of `restore` that have replaced the nodes. */
   restores = 0;
@@ -56,6 +58,7 @@ export class Kit {
       image: () => this.nodes.latestImage,
       nodes: () => this.nodes,
     });
+    for (const rule of settings.initialFaults ?? []) this.#unusedRules.set(rule, undefined);
     this.nodes = new Nodes(settings, this.traffic);
     this.earlierTransactions = new EarlierTransactions(this.nodes);
   }
@@ -89,6 +92,11 @@ export class Kit {
   /** APIs and versions of the imitated release that Ottla does not have. */
   get missing(): readonly string[] {
     return this.#missing;
+  }
+
+  /** The rules of `--faults` that have changed nothing since the start. */
+  get unusedRules(): FaultRule[] {
+    return [...this.#unusedRules].filter(([, fault]) => !fault?.count).map(([rule]) => rule);
   }
 
   save(): Promise<SavedNodes> {
@@ -178,7 +186,12 @@ export class Kit {
     const { initialFaults = [], turbulenceSeed } = this.nodes.settings;
     const { faults } = this.traffic;
     try {
-      for (const rule of initialFaults) faults.add(rule);
+      const unused = new Set(this.unusedRules);
+      this.#unusedRules.clear();
+      for (const rule of initialFaults) {
+        const fault = faults.add(rule);
+        if (unused.has(rule)) this.#unusedRules.set(rule, fault);
+      }
     } catch (cause) {
       throw new ContentsError(`--faults: ${messageOf(cause)}`, { cause });
     }

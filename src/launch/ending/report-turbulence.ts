@@ -3,8 +3,11 @@ import type { RunningBrokers } from '../running.ts';
 
 const EXIT_FAILED = 1;
 
-/** For the end of `ottla run`: prints what turbulence has done if the command has failed. Returns the exit code. */
-export function reportTurbulence({ describeTurbulence, hasHadClients }: RunningBrokers, code: number): number {
+/** For the end of `ottla run`: prints unused rules, and what turbulence has done if the command has failed. Returns the exit code. */
+export function reportTurbulence(running: RunningBrokers, code: number): number {
+  const { describeTurbulence, hasHadClients, unusedFaults } = running;
+  for (const rule of unusedFaults?.() ?? [])
+    printError(new Error(`warning: this rule of --faults has changed no request, and so has tested nothing: ${rule}`));
   const done = describeTurbulence?.();
   if (done === undefined) return code;
   if (code !== 0) process.stderr.write(`${done}\n`);

@@ -33,6 +33,8 @@ export interface FindingFlags {
   readonly failOnFindings?: true;
   readonly allowFindings?: readonly string[];
   /** The path of a file. */
+  /** Gets the kinds that were found, for `--repeat`. */
+  readonly findingKindsFile?: string;
   readonly findingsJunit?: string;
 }
 

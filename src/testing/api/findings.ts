@@ -3,6 +3,7 @@ export type FindingKind =
   | 'key-in-several-partitions'
   | 'duplicate-write'
   | 'reordered-write'
+  | 'lost-write'
   | 'skipped-records'
   | 'read-aborted'
   | 'poll-interval-exceeded'

@@ -58,6 +58,7 @@ export async function startControlled(
       contentsTarget: () => nodes.current,
       watchFindings: (flags) => watchFindings(kit.traffic.findings, flags),
       describeTurbulence: () => kit.earlierTurbulence.describeWith(kit.traffic.faults.turbulence),
+      unusedFaults: () => kit.unusedRules.map((rule) => JSON.stringify(rule)),
       hasHadClients: () => kit.traffic.recorder.hasRecorded,
       async close() {
         await http.close();

@@ -154,9 +154,15 @@ function throttle({ throttle: duration }: FaultRule): ChangeReply {
   return (reply) => ({ ...(reply as object), throttleTimeMs });
 }
 
+const ownAnswers = new WeakMap<object, unknown>();
+
+/** The response in a frame with which a fault has answered in place of the handler. */
+export const answerOfFault = (frame: unknown): unknown => ownAnswers.get(frame as object);
+
 function answered({ api, version, correlationId, connection }: Exchange, reply: unknown): BegunRequest {
   connection.onOtherReply?.(api, reply, connection);
   const frame = encodeResponseFrame(api.response, version, correlationId, reply as Struct);
+  ownAnswers.set(frame, reply);
   return { ready: undefined, reply: frame, timing: undefined };
 }
 

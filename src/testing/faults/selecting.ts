@@ -3,6 +3,7 @@ import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { apiCalled } from './fault-checks.ts';
 import { isAt, TOPIC_LISTS, type TopicPartition } from './partitions.ts';
+import { fitsName } from './varying-names.ts';
 
 const COORDINATOR_KEYS = ['key', 'coordinatorKeys'];
 /** The fields of requests in which each filter looks. */
@@ -39,7 +40,7 @@ export function matches(rule: FaultRule, exchange: Exchange, partitions: readonl
   const { api, version, clientId, group, transactionalId } = rule;
   if (api !== undefined && ![api].flat().includes(exchange.api.name)) return false;
   if (version !== undefined && version !== exchange.version) return false;
-  if (clientId !== undefined && clientId !== exchange.clientId) return false;
+  if (clientId !== undefined && !fitsName(clientId, exchange.clientId)) return false;
   if (!selectsAny(rule, partitions)) return false;
   if (group !== undefined && !names(exchange.body, group, FIELDS.group)) return false;
   return transactionalId === undefined || names(exchange.body, transactionalId, FIELDS.transactionalId);

@@ -33,6 +33,9 @@ export interface Outcome {
    * @param response the same after the changes of a fault
    */
   answered?(result: unknown, response: unknown): void;
-  /** Called last. Not called for a request without a response that no fault has touched. */
-  ended?(isDelivered: boolean): void;
+  /**
+   * Called last. Not called for a request without a response that no fault has touched.
+   * @param ofFault the response, if a fault has given it in place of the handler
+   */
+  ended?(isDelivered: boolean, ofFault?: unknown): void;
 }

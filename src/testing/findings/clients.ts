@@ -57,6 +57,10 @@ export class Client {
     return this.#library;
   }
 
+  get isConnected(): boolean {
+    return this.#openLinks > 0;
+  }
+
   opened(): void {
     if (this.#hasLeft) this.sinceMs = systemClock.elapsed();
     this.#hasLeft = false;

@@ -1,12 +1,22 @@
 /** Findings as text, for failed tests and for the command line. */
-import { counted } from '../../base/index.ts';
+import { counted, groupBy } from '../../base/index.ts';
 import type { Finding } from '../api/index.ts';
 
 export function describeFindings(findings: readonly Finding[]): string {
   if (findings.length === 0) return 'no findings';
-  return [`${counted(findings.length, 'finding')} (docs/testing/findings.md)`, ...findings.map(describeFinding)].join(
-    '\n\n',
+  const equal = groupBy(findings, ({ kind, severity, fix, client, message, evidence }) =>
+    JSON.stringify([kind, severity, fix, client === null && message, evidence.topic, evidence.group, evidence.transactionalId]),
   );
+  const texts = [...equal.values()].map(([first, ...others]) => describeFinding(first as Finding) + alsoOf(others));
+  return [`${counted(findings.length, 'finding')} (docs/testing/findings.md)`, ...texts].join('\n\n');
+}
+
+const MAX_NAMED_CLIENTS = 10;
+
+function alsoOf(others: readonly Finding[]): string {
+  if (others.length === 0) return '';
+  const ids = others.slice(0, MAX_NAMED_CLIENTS).map(({ client }) => printable(JSON.stringify(client?.id)));
+  return `\n  The same for ${counted(others.length, 'other client')}: ${ids.join(', ')}${others.length > ids.length ? ', ...' : ''}`;
 }
 
 export function describeFinding({ kind, severity, message, fix, count, client, evidence }: Finding): string {

@@ -24,6 +24,24 @@ export const FIXES = {
     sarama: 'Set Producer.Idempotent = true, Producer.RequiredAcks = sarama.WaitForAll and Net.MaxOpenRequests = 1.',
     other: 'Turn on idempotence in the producer (enable.idempotence=true).',
   },
+  sendAgain: {
+    java: 'Check the result of each send(), and send a failed record again. Leave retries at its default.',
+    librdkafka: 'Check each delivery report, send a failed record again, and call flush() before the end.',
+    kafkajs: 'Await each send(), and repeat it if it rejects. Send to one partition with each call.',
+    sarama: 'Read Errors(), send a failed record again, and raise Producer.Retry.Max.',
+    other: 'Check the result of each send, and send a failed record again.',
+  },
+  sequences: {
+    kafkajs: 'Await each send() before the next one, and create a new producer after one has rejected.',
+    other: 'The library has used a sequence number twice. Upgrade it, and create a new producer after a failed send.',
+  },
+  oneSession: {
+    other:
+      'Idempotence ends with the id and epoch of a producer. Leave retries to one producer, write in transactions, or let consumers drop repeated records.',
+  },
+  goBack: {
+    other: 'After an abort, seek the consumer back to the committed offsets, or repeat the transaction with the same input.',
+  },
   commit: {
     other:
       'Commit only the offset after the last processed record. If the application seeks forward on purpose, allow this kind.',

@@ -3,12 +3,14 @@ import type { Finding, FindingKind } from '../api/index.ts';
 import { describeFinding, printable } from './describing.ts';
 import { FINDING_KINDS, withoutAllowed } from './kinds.ts';
 
-const escaped = (text: string): string => text.replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
+export const escaped = (text: string): string => text.replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
 
 /** An allowed kind is a skipped test case. */
 export function junitXml(findings: readonly Finding[], allow: readonly FindingKind[]): string {
   const failed = withoutAllowed(findings, allow);
-  const cases = FINDING_KINDS.map((kind) => {
+  // A check of the number of test cases must pass for a run without this kind, as it does with earlier releases.
+  const hasLostWrite = allow.includes('lost-write') || failed.some(({ kind }) => kind === 'lost-write');
+  const cases = FINDING_KINDS.filter((kind) => kind !== 'lost-write' || hasLostWrite).map((kind) => {
     const start = `    <testcase classname="ottla.findings" name="${kind}"`;
     if (allow.includes(kind)) return `${start}><skipped message="allowed"/></testcase>`;
     const ofKind = failed.filter((finding) => finding.kind === kind);

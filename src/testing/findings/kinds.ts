@@ -5,6 +5,7 @@ export const FINDING_KINDS: readonly FindingKind[] = [
   'key-in-several-partitions',
   'duplicate-write',
   'reordered-write',
+  'lost-write',
   'skipped-records',
   'read-aborted',
   'poll-interval-exceeded',

@@ -5,13 +5,17 @@ import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { DeleteRecords, DeleteTopics } from '../../wire/messages/index.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { Finding } from '../api/index.ts';
+import { answerOfFault } from '../faults/effects.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { Nodes } from '../nodes/nodes.ts';
+import { outageOf } from '../nodes/replication.ts';
 import type { Exchange } from '../traffic/exchange.ts';
+import { AbortedInput } from './aborted-input.ts';
 import { AutomaticTopics } from './automatic-topics.ts';
 import type { Check, Outcome } from './check.ts';
 import { Clients, type Link, type SeenRequest } from './clients.ts';
 import { Encodings } from './encodings.ts';
+import { LostWrites } from './lost-writes.ts';
 import { Members } from './members.ts';
 import { checkVersion } from './old-versions.ts';
 import { Producers } from './producers.ts';
@@ -25,6 +29,8 @@ import { Writes } from './writes.ts';
 
 /** The longest wait for the markers of transactions. */
 const MARKERS_MS = 5_000;
+/** The longest wait for the leaders of a cluster without failures. */
+const LEADERS_MS = 3_000;
 const RECHECK_MS = 5;
 
 export class Observation {
@@ -57,6 +63,8 @@ export class Observation {
     this.#checks = [
       this.#writes,
       new Retries(context),
+      new LostWrites(context),
+      new AbortedInput(context, members),
       new Producers(context),
       transactions,
       reads,
@@ -128,6 +136,7 @@ export class Observation {
     const { decidedMs } = this.#members;
     if (!(await this.#awaitMarkers())) standing.blind('read-aborted', 'a transaction is still being ended');
     while (systemClock.elapsed() <= decidedMs) await sleep(systemClock, RECHECK_MS);
+    await this.#awaitLeaders();
     await this.inspect();
     for (const check of this.#checks) check.standing?.(standing);
     const all = new Report();
@@ -138,6 +147,16 @@ export class Observation {
   clear(): void {
     for (const check of this.#checks) check.clear?.();
     this.#report.clear();
+  }
+
+  /** A partition cannot be read while its leader moves, or while a busy machine has made a broker miss its heartbeats. */
+  async #awaitLeaders(): Promise<void> {
+    const nodes = this.#nodes;
+    const untilMs = systemClock.elapsed() + LEADERS_MS;
+    const isIntact = (): boolean =>
+      nodes.isCluster && !nodes.hasCutLinks && nodes.brokerNodes.every(({ state }) => state === 'running');
+    while (isIntact() && this.#stored.hasMetadata && outageOf(nodes) !== undefined && systemClock.elapsed() < untilMs)
+      await sleep(systemClock, RECHECK_MS);
   }
 
   /** The markers of a transaction follow the response to its end. Resolves to false if some that matter are still missing. */
@@ -188,14 +207,15 @@ export class Observation {
 function followFault({ client, link }: SeenRequest, begun: BegunRequest, outcomes: readonly Outcome[]): void {
   client.disturbedRequests++;
   link.disturbedRequests++;
-  const end = (isDelivered: boolean): void => {
+  const end = (isDelivered: boolean, ofFault?: unknown): void => {
     client.disturbedRequests--;
     link.disturbedRequests--;
     client.disturbedAtMs = systemClock.elapsed();
     link.isBroken ||= !isDelivered;
-    for (const outcome of outcomes) outcome.ended?.(isDelivered);
+    for (const outcome of outcomes) outcome.ended?.(isDelivered, ofFault);
   };
-  const answered = (): void => end(begun.closing === undefined && !link.context.isClosed);
+  const answered = (frame: unknown): void =>
+    end(begun.closing === undefined && !link.context.isClosed, answerOfFault(frame));
   if (begun.reply instanceof Promise) begun.reply.then(answered, () => end(false));
-  else answered();
+  else answered(begun.reply);
 }

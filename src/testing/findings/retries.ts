@@ -1,7 +1,8 @@
 /**
  * `duplicate-write` and `reordered-write`. A batch without a producer id is in doubt if its client got no success for the request. Its
  * first record is then searched in the later batches of the client. Records are compared without their timestamps, because kafkajs
- * sets new ones in a retry, and in all partitions, because it also chooses the partition again.
+ * sets new ones in a retry, and in all partitions, because it also chooses the partition again. An
+ * idempotent batch is searched in those of all idempotent producers, because one that starts again can have a new client id.
  */
 import { counted, nodeCrypto, systemClock } from '../../base/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
@@ -21,7 +22,12 @@ const RETRY_MS = 300_000;
 /** If another record within this many offsets has the same content, the application repeats itself, and a copy proves nothing. */
 const NEIGHBOURS = 100;
 
+/** The key of the doubts of all idempotent producers. The other keys are client ids. */
+const IDEMPOTENT = Symbol('idempotent');
+type Owner = string | typeof IDEMPOTENT;
+
 interface Send {
+  readonly owner: Owner;
   readonly request: SeenRequest;
   readonly body: ProduceRequest;
   result?: unknown;
@@ -52,6 +58,7 @@ interface Copy {
 }
 
 interface Doubt extends Place {
+  readonly owner: Owner;
   readonly request: SeenRequest;
   readonly first: SentRecord;
   readonly recordCount: number;
@@ -68,8 +75,8 @@ export class Retries implements Check {
   readonly apis = [Produce];
   readonly #context: CheckContext;
   readonly #unanswered = new Set<Send>();
-  /** The doubts without an acknowledged retry, by client id and by content. */
-  readonly #open = new Map<string, Map<string, Doubt>>();
+  /** The doubts without an acknowledged retry, by owner and by content. */
+  readonly #open = new Map<Owner, Map<string, Doubt>>();
   readonly #suspects = new Set<Doubt>();
   #openCount = 0;
 
@@ -80,8 +87,9 @@ export class Retries implements Check {
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
     const body = exchange.bodyOf(Produce.request);
     if (body === undefined || body.acks === 0) return undefined;
-    if (batchIn(body.topicData[0]?.partitionData[0]?.records ?? null)?.producerId !== -1) return undefined;
-    const send: Send = { request, body };
+    const batch = batchIn(body.topicData[0]?.partitionData[0]?.records ?? null);
+    if (batch === undefined || batch.isTransactional) return undefined;
+    const send: Send = { owner: batch.producerId === -1 ? request.client.id : IDEMPOTENT, request, body };
     this.#unanswered.add(send);
     return {
       answered: (result, response) => {
@@ -121,12 +129,12 @@ export class Retries implements Check {
   #ended(send: Send, isDelivered: boolean): void {
     this.#unanswered.delete(send);
     const failure = isDelivered ? errorIn(send) : 'the response was lost';
-    if (failure === undefined && !this.#open.has(send.request.client.id)) return;
+    if (failure === undefined && !this.#open.has(send.owner)) return;
     const batches = this.#batchesOf(send);
     // kafkajs repeats the whole request after an error of one partition.
     if (failure !== undefined) this.#doubt(send, batches, failure);
     const { request, doubts: own = [] } = send;
-    const open = this.#open.get(request.client.id);
+    const open = this.#open.get(send.owner);
     let sentOrder = request.order;
     for (const batch of batches)
       for (const record of batch.records) {
@@ -141,46 +149,48 @@ export class Retries implements Check {
       }
     for (const doubt of open?.values() ?? []) {
       if (request.arrivedMs - doubt.failedMs > RETRY_MS) this.#forget(doubt);
-      else if (doubt.request.order < sentOrder && doubt.copies.length === 0) noteOvertaker(doubt, batches, request);
+      else if (send.owner !== IDEMPOTENT && doubt.request.order < sentOrder && doubt.copies.length === 0) noteOvertaker(doubt, batches, request);
     }
   }
 
   #doubt(send: Send, batches: readonly SentBatch[], reason: string): void {
     if (send.doubts !== undefined) return;
     send.doubts = [];
-    const { request } = send;
+    const { owner, request } = send;
     const failedMs = systemClock.elapsed();
     for (const batch of batches) {
       const { topic, partition, records } = batch;
       const [first] = records;
-      const open = this.#open.get(request.client.id) ?? new Map<string, Doubt>();
+      const open = this.#open.get(owner) ?? new Map<string, Doubt>();
       if (first === undefined || open.has(contentKey(batch, first))) continue;
       if (this.#openCount >= MAX_DOUBTS) {
         for (const kind of ['duplicate-write', 'reordered-write'] as const)
           this.#context.report.blind(kind, `more than ${MAX_DOUBTS} failed batches had no retry`);
         continue;
       }
-      const doubt = { topic, partition, request, first, recordCount: records.length, reason, failedMs, copies: [] };
-      this.#open.set(request.client.id, open.set(contentKey(batch, first), doubt));
+      const doubt = { owner, topic, partition, request, first, recordCount: records.length, reason, failedMs, copies: [] };
+      this.#open.set(owner, open.set(contentKey(batch, first), doubt));
       this.#openCount++;
       send.doubts.push(doubt);
     }
   }
 
   #copied(doubt: Doubt, copy: Copy): void {
+    // The broker answers the retry of an idempotent producer with the offset of the original.
+    const isKnown = doubt.copies.some(({ partition, offset }) => partition === copy.partition && offset === copy.offset);
+    if (isKnown && doubt.owner === IDEMPOTENT) return;
     if (doubt.copies.length < NEIGHBOURS) doubt.copies.push(copy);
     if (doubt.copies.length > 1 || doubt.overtaker !== undefined) this.#suspects.add(doubt);
     if (this.#suspects.size >= MAX_DOUBTS) this.inspect();
   }
 
   #forget(doubt: Doubt): void {
-    const { id } = doubt.request.client;
-    const open = this.#open.get(id);
+    const open = this.#open.get(doubt.owner);
     const key = contentKey(doubt, doubt.first);
     if (open?.get(key) !== doubt) return;
     open.delete(key);
     this.#openCount--;
-    if (open.size === 0) this.#open.delete(id);
+    if (open.size === 0) this.#open.delete(doubt.owner);
   }
 
   #batchesOf({ body, result }: Send): SentBatch[] {
@@ -212,12 +222,13 @@ export class Retries implements Check {
   }
 
   #duplicated(
-    { topic, request, reason, recordCount }: Doubt,
+    { owner, topic, request, reason, recordCount }: Doubt,
     copies: readonly Copy[],
     first: Copy,
     second: Copy,
   ): void {
     const isProven = first.timestampMs === second.timestampMs;
+    const isIdempotent = owner === IDEMPOTENT;
     const [one, other] = [first, second].map(
       ({ partition, offset }) => `offset ${offset} of ${placeName({ topic, partition })}`,
     );
@@ -226,9 +237,10 @@ export class Retries implements Check {
       severity: isProven ? 'error' : 'warning',
       client: request.client,
       message:
-        `A batch of ${counted(recordCount, 'record')} without idempotence ${isProven ? 'was' : 'may have been'} stored twice: ` +
-        `${reason}, and the client sent the same key, value and headers again. The copies begin at ${one} and ${other}.`,
-      fix: FIXES.idempotence,
+        `A batch of ${counted(recordCount, 'record')} ${isIdempotent ? 'with' : 'without'} idempotence ${isProven ? 'was' : 'may have been'} stored twice: ` +
+        `${reason}, and ${isIdempotent ? 'a producer with a new id, epoch or sequence' : 'the client'} sent the same key, value and headers again. ` +
+        `The copies begin at ${one} and ${other}.`,
+      fix: isIdempotent ? FIXES.oneSession : FIXES.idempotence,
       topic: topic.name,
       offsets: copies.map(({ partition, offset }) => ({ partition, offset })),
       requests: copies.map((copy) => copy.request),

@@ -42,6 +42,8 @@ export function watchFindings(findings: Findings, flags: FindingFlags): (code: n
     const found = withoutAllowed(archive.report.findings, allow);
     if (found.length > 0)
       await new Promise((written) => process.stderr.write(`ottla: ${describeFindings(found)}\n`, written));
+    if (flags.findingKindsFile !== undefined)
+      diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
     if (path) diskFileSystem.replaceFile(path, junitXml(archive.report.findings, allow));
     return code === 0 && found.length > 0 && flags.failOnFindings === true ? EXIT_FINDINGS : code;
   };

@@ -2,6 +2,7 @@ import { SeededRandom, systemRandom } from '../../base/index.ts';
 import { MAX_TURBULENCE_SEED } from '../../launch/index.ts';
 import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/index.ts';
 import type { TopicPartition } from '../faults/partitions.ts';
+import { stableName } from '../faults/varying-names.ts';
 import { checkProperties } from '../input/checks.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { ClientBugs } from './client-bugs.ts';
@@ -13,10 +14,21 @@ const MIN_SHARE_OF_CHANCE = 0.02;
 /** The requests of the API that do not fail after a failure: the retry, and one more. */
 const SPARED_REQUESTS = 2;
 
+/** A failure that this many clients have not survived spares their successors. */
+const MAX_VICTIMS = 2;
+
 const MAX_FAULTS = 1_000;
 const MAX_COUNTERS = 50_000;
 
+interface Victim {
+  readonly counter: Counter;
+  /** The number of counters at the failure. */
+  readonly counters: number;
+}
+
 interface Counter {
+  /** The number of counters before this one. */
+  readonly index: number;
   requests: number;
   lastFailure: number;
 }
@@ -42,11 +54,13 @@ export class Turbulence {
   #hasLostCounters = false;
   readonly #faults: FaultRule[] = [];
   #omitted = 0;
-  readonly #bugs: ClientBugs;
+  /** The clients that a failure has hit, by its API and the number of its request. */
+  readonly #victims = new Map<string, Victim[]>();
+  readonly #bugs: ClientBugs | undefined;
 
-  constructor(seed: number, isCluster: boolean) {
+  constructor(seed: number, isCluster: boolean, avoidsClientBugs = true) {
     this.seed = seed;
-    this.#bugs = new ClientBugs(isCluster);
+    this.#bugs = avoidsClientBugs ? new ClientBugs(isCluster) : undefined;
   }
 
   get isOn(): boolean {
@@ -55,17 +69,20 @@ export class Turbulence {
 
   stop(): void {
     this.#isOn = false;
+    this.#victims.clear();
     this.#counters.clear();
   }
 
   /** Undefined leaves the request unchanged. */
   ruleFor(exchange: Exchange, partitions: readonly TopicPartition[]): FaultRule | undefined {
-    const { api, clientId } = exchange;
-    this.#bugs.requested(exchange);
+    const { api } = exchange;
+    const clientId = exchange.clientId && stableName(exchange.clientId);
+    this.#bugs?.requested(exchange);
     const disturbances = DISTURBANCES[api.name];
     if (disturbances === undefined || exchange.body === undefined) return undefined;
     if (this.#counters.size > MAX_COUNTERS) {
       this.#counters.clear();
+      this.#victims.clear();
       this.#hasLostCounters = true;
     }
     // No filter selects only the clients without an id, so their rules count the requests of all clients.
@@ -84,10 +101,11 @@ export class Turbulence {
     if (chosen === undefined || chosen.fits?.(exchange) === false) return undefined;
     if (chosen.isFailure) {
       if (counter.requests <= counter.lastFailure + SPARED_REQUESTS) return undefined;
+      if (!this.#hits(api.name, counter)) return undefined;
       counter.lastFailure = counter.requests;
     }
     const selected = chosen.isOfPartition && ofPartitions.length > 0 ? random.pick(ofPartitions) : ofClient;
-    const effect = this.#bugs.harmless(chosen.effect, exchange);
+    const effect = this.#bugs?.harmless(chosen.effect, exchange) ?? chosen.effect;
     const rule = { ...selected.filter, call: selected.counter.requests, ...effect };
     if (this.#faults.length < MAX_FAULTS && !this.#hasLostCounters) this.#faults.push(rule);
     else this.#omitted++;
@@ -110,10 +128,19 @@ export class Turbulence {
     return `${done} ${listed} fault rules, newest first:\n[\n${lines.join(',\n')}\n]`;
   }
 
+  /** An application that replaces its client after a failure, with a new id each time, would otherwise meet that failure for ever. */
+  #hits(api: string, counter: Counter): boolean {
+    const key = `${api} ${counter.requests}`;
+    const gone = (this.#victims.get(key) ?? []).filter((victim) => victim.counter.requests === counter.requests);
+    if (gone.filter(({ counters }) => counters <= counter.index).length >= MAX_VICTIMS) return false;
+    this.#victims.set(key, [...gone, { counter, counters: this.#counters.size }]);
+    return true;
+  }
+
   #count(filter: FaultRule): { readonly filter: FaultRule; readonly counter: Counter } {
     const key = JSON.stringify(filter);
     let counter = this.#counters.get(key);
-    if (counter === undefined) this.#counters.set(key, (counter = { requests: 0, lastFailure: -Infinity }));
+    if (counter === undefined) this.#counters.set(key, (counter = { index: this.#counters.size, requests: 0, lastFailure: -Infinity }));
     counter.requests++;
     return { filter, counter };
   }
