@@ -167,7 +167,7 @@ export const confluentRegistryPython = once(() =>
 );
 
 /** Installs a package in a virtual environment, once per version. Returns the path of its `python`. */
-async function pythonWith(label: string, name: string, version = confluentKafkaVersion): Promise<string> {
+export async function pythonWith(label: string, name: string, version = confluentKafkaVersion): Promise<string> {
   const home = join(cache, `${label}-${version}`);
   if (!existsSync(home)) {
     const fresh = `${home}.${process.pid}`;

@@ -76,6 +76,7 @@ const apartForCommand = {
   clone: { entry: 'src/cli/clone/run-clone.ts', imported: /\/run-clone\.ts$/ },
   fill: { entry: 'src/testing/contents/fill.ts', imported: /\/fill\.ts$/ },
   contents: { entry: 'src/testing/contents/index.ts', imported: /\/contents\/index\.ts$/ },
+  hunt: { entry: 'src/testing/hunt/index.ts', imported: /\/hunt\/index\.ts$/ },
   commands: { entry: 'src/tools/commands/index.ts', imported: /\/commands\/index\.ts$/ },
   'kafka-scripts': { entry: 'src/tools/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
 };

@@ -25,6 +25,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   examples: ['--long'],
   'kafka-scripts': ['--long'],
   failover: ['--long'],
+  hunt: ['--long'],
   kubernetes: ['--long'],
   operations: ['--long'],
   package: ['--long'],
@@ -52,6 +53,8 @@ export const OPTIONAL = [
   'examples',
   // Runs 70 applications at once, which time out on an overloaded machine.
   'turbulence',
+  // Each hunt takes minutes.
+  'hunt',
 ];
 
 /** One suite for each folder with a file `run`, the longest first. */

@@ -172,7 +172,7 @@ async function searchMistakes(): Promise<void> {
 const tally = new Tally('turbulence');
 const slots = new Slots(BROKERS_AT_ONCE);
 await Promise.all([
-  'the manual'.includes(positionals[0] ?? '') && tally.check('the manual', () => followManual(options.long), 600_000),
+  'the manual'.includes(positionals[0] ?? '') && tally.check('the manual', followManual, 600_000),
   slots.run(() => runSeed(0, subjects)),
   ...(options.long ? SEEDS_OF_MISTAKES.map((seed) => slots.run(() => runSeed(seed, mistakes))) : [searchMistakes()]),
   ...SEEDS_OF_TWINS.map((seed) => slots.run(() => runSeed(seed, twins))),

@@ -20,7 +20,7 @@ async function run(): Promise<void> {
   const name = process.argv[2];
   if (name !== 'start') program.addCommand(runCommand());
   // In `ottla run npm --version`, the flag is not ours.
-  program.enablePositionalOptions(name === 'run');
+  program.enablePositionalOptions(name === 'run' || name === 'hunt');
   if (name !== 'start' && name !== 'run') await (await import('./other-commands.ts')).addOtherCommands(program);
   configureUsageErrors(program);
   await program.parseAsync();

@@ -3,6 +3,7 @@ import { cloneCommand } from './clone/clone-command.ts';
 import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
 import { explainCommand } from './explain-command.ts';
+import { huntCommand } from './hunt-command.ts';
 import { logCommand } from './log-command.ts';
 import { restoreCommand } from './restore/restore-command.ts';
 import { traceCommand } from './trace-command.ts';
@@ -11,6 +12,7 @@ import { traceCommand } from './trace-command.ts';
 export async function addOtherCommands(program: Command): Promise<void> {
   const commands = await import('../tools/commands/index.ts');
   program
+    .addCommand(huntCommand())
     .addCommand(logCommand())
     .addCommand(controllerCommand())
     .addCommand(restoreCommand())

@@ -17,13 +17,13 @@ export const repeatOption = (): Option =>
     'run until the command fails, at most this often; each run has a new broker and the next seed of --turbulence',
   ).argParser(parseTimes);
 
-function parseSeed(text: string): number {
+export function parseSeed(text: string): number {
   if (text === 'random') return systemRandom.below(MAX_TURBULENCE_SEED + 1);
   if (/^\d+$/.test(text) && Number(text) <= MAX_TURBULENCE_SEED) return Number(text);
   throw new InvalidArgumentError(`write random, or a whole number from 0 to ${MAX_TURBULENCE_SEED}.`);
 }
 
-function parseTimes(text: string): number {
+export function parseTimes(text: string): number {
   if (/^\d+$/.test(text) && Number(text) >= 1) return Number(text);
   throw new InvalidArgumentError('write a whole number of at least 1.');
 }

@@ -1,4 +1,5 @@
 /** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same plans. */
+export { clientVariables } from './ending/client-variables.ts';
 export { DEFAULT_CONSOLE_PORT, listenForBrowsers } from './ending/start-console.ts';
 export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
@@ -29,6 +30,7 @@ export { gatherConfigs, METADATA_PARTITIONS, setChoices } from './plan/start-set
 export { MAX_CONTROLLERS, TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
 export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
+export { UserCommand } from './process/user-command.ts';
 export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';

@@ -29,7 +29,11 @@ export async function repeatRuns(
     say(name);
     // Of two equal flags, the later one counts.
     const kindsFile = `${folder}/${i}`;
-    const flags = ['--repeat=1', `--finding-kinds-file=${kindsFile}`, ...(seed === undefined ? [] : [`--turbulence=${seed}`])];
+    const flags = [
+      '--repeat=1',
+      `--finding-kinds-file=${kindsFile}`,
+      ...(seed === undefined ? [] : [`--turbulence=${seed}`]),
+    ];
     run = new UserCommand([process.execPath, ...process.execArgv, ...own, ...flags, '--', ...words], process.env);
     const code = await run.ended;
     const kinds = readFileIfThere(diskFileSystem, kindsFile)?.toString();

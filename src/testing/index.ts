@@ -10,7 +10,7 @@ import { testCluster } from './test-cluster.ts';
 
 export * from './api/index.ts';
 /** @internal For the command. */
-export { startControlled } from './control/controlled.ts';
+export { startControlled, startHunted } from './control/controlled.ts';
 /** @internal For the command. */
 export { FINDING_KINDS } from './findings/kinds.ts';
 /** @internal For the command. */

@@ -13,6 +13,7 @@ import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from './nodes/replication.ts';
 import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from './nodes/settings.ts';
+import type { Hunter } from './traffic/hunter.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { EarlierTurbulence } from './turbulence/earlier-turbulence.ts';
 import { Turbulence } from './turbulence/turbulence.ts';
@@ -32,6 +33,7 @@ export class Kit {
   readonly #events = new Events(() => this.nodes);
   /** The rules of `--faults` that had changed no request at the last `clear` or `reset`, with their present faults. */
   readonly #unusedRules = new Map<FaultRule, Fault | undefined>();
+  readonly #hunter: Hunter | undefined;
   #missing: readonly string[] = [];
   /** The number of calls of `restore` that have replaced the nodes. */
   restores = 0;
@@ -41,7 +43,8 @@ export class Kit {
   #endsAtStart: readonly LogEnd[] = [];
 
   /** @param usedProducerIds shared with forks, because each can restore the snapshots of the others */
-  private constructor(settings: KitSettings, usedProducerIds: Set<number>) {
+  private constructor(settings: KitSettings, usedProducerIds: Set<number>, hunter?: Hunter) {
+    this.#hunter = hunter;
     this.activity = new Activity({
       ready: () => this.nodes.ready(),
       outage: () => this.#outage(),
@@ -57,14 +60,15 @@ export class Kit {
       clock: { now: () => this.nodes.clock.now() },
       image: () => this.nodes.latestImage,
       nodes: () => this.nodes,
+      hunter,
     });
     for (const rule of settings.initialFaults ?? []) this.#unusedRules.set(rule, undefined);
     this.nodes = new Nodes(settings, this.traffic);
     this.earlierTransactions = new EarlierTransactions(this.nodes);
   }
 
-  static start(settings: KitSettings, contents: readonly Contents[]): Promise<Kit> {
-    return new Kit(settings, new Set()).#start(contents);
+  static start(settings: KitSettings, contents: readonly Contents[], hunter?: Hunter): Promise<Kit> {
+    return new Kit(settings, new Set(), hunter).#start(contents);
   }
 
   async #start(contents: readonly Contents[], saved?: SavedNodes): Promise<this> {
@@ -185,6 +189,7 @@ export class Kit {
   #startFaults(): void {
     const { initialFaults = [], turbulenceSeed } = this.nodes.settings;
     const { faults } = this.traffic;
+    if (this.#hunter !== undefined) faults.add(this.#hunter.decide);
     try {
       const unused = new Set(this.unusedRules);
       this.#unusedRules.clear();
@@ -196,7 +201,10 @@ export class Kit {
       throw new ContentsError(`--faults: ${messageOf(cause)}`, { cause });
     }
     this.earlierTurbulence.keep(faults.turbulence);
-    faults.turbulence = turbulenceSeed === undefined ? undefined : new Turbulence(turbulenceSeed, this.nodes.isCluster);
+    faults.turbulence =
+      turbulenceSeed === undefined
+        ? undefined
+        : new Turbulence(turbulenceSeed, this.nodes.isCluster, this.#hunter === undefined);
   }
 
   #outage(): string | undefined {

@@ -1,4 +1,7 @@
 /** The flags of turbulence. compat-tests/turbulence follows the manual's search with a stock client. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { COMMAND, endAll, ottla, printed } from '../kit/command.ts';
 
@@ -24,6 +27,36 @@ afterEach(endAll);
     const run = ottla(['run', '--turbulence', '7', '--repeat', '2', '--', process.execPath, COMMAND, 'topics']);
     const lines = /run 1 of 2 with --turbulence 7\n[^]*run 2 of 2 with --turbulence 8\n[^]*all 2 runs passed/;
     expect([await run.ended, run.output()]).toEqual([0, expect.stringMatching(lines)]);
+  }, 120_000);
+
+  test('--faults names an unused rule, and --repeat ends with the findings of its runs', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-faults-'));
+    const rules = [
+      { api: 'Produce', clientId: 'gone', close: 'after' },
+      { api: 'Produce', delay: 1 },
+    ];
+    writeFileSync(join(folder, 'faults.json'), JSON.stringify(rules));
+    const script = `
+      const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+      const producer = new Kafka({ brokers: [process.env.KAFKA_BROKERS], connectionTimeout: 30000 }).producer();
+      producer.connect().then(() => producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'tea' }] })).then(producer.disconnect);`;
+    const run = ottla([
+      'run',
+      '--faults',
+      join(folder, 'faults.json'),
+      '--repeat',
+      '2',
+      '--',
+      process.execPath,
+      '-e',
+      script,
+    ]);
+    expect(await run.ended).toBe(0);
+    rmSync(folder, { recursive: true });
+    expect(new Set(run.output().match(/tested nothing: .*/g))).toEqual(
+      new Set([`tested nothing: ${JSON.stringify(rules[0])}`]),
+    );
+    expect(run.output()).toMatch(/passed, but 2 had findings[^]*run 2 of 2: unsafe-acks\n$/);
   }, 120_000);
 
   test('a signal ends the repetitions, which are then no success', async () => {

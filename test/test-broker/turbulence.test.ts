@@ -63,6 +63,31 @@ describe('turbulence', () => {
     expect((await calm.records('orders')).length).toBe((await turbulent.records('orders')).length);
   }, 60_000);
 
+  test.each([
+    ['shop-0f8fad5b-d9cb-469f-a165-70867728950e-1', 'shop-7c9e6679-7425-40de-944b-e07fc1f90ae7-1', 'shop-*-1'],
+    ['aiokafka-0.12.0', 'aiokafka-0.13.0', 'aiokafka-*'],
+    ['shop-4711', 'shop-52001', 'shop-*'],
+  ])('has a list for %s that also fits %s', async (first, second, pattern) => {
+    const [turbulent, calm] = [await broker({ topics, turbulence: { seed: 1 } }), await broker({ topics })];
+    const expected = await outcomes(turbulent, 12, { clientId: first });
+    const { faults } = turbulent.stopTurbulence();
+    expect(new Set(faults.map(({ clientId }) => clientId))).toEqual(new Set([pattern]));
+    for (const rule of faults) calm.addFault(rule);
+    expect(await outcomes(calm, 12, { clientId: second })).toEqual(expected);
+  });
+
+  test('lets an application go on that takes a new client id after each failure', async () => {
+    const started = await broker({ topics });
+    const attempts = new Set<number>();
+    for (let seed = 1; seed <= 20; seed++) {
+      started.startTurbulence({ seed });
+      const results = [];
+      for (const clientId of ['a', 'b', 'c']) results.push(...(await outcomes(started, 1, { clientId })));
+      attempts.add(results.indexOf(0) + 1);
+    }
+    expect(attempts).toEqual(new Set([1, 3]));
+  }, 60_000);
+
   test('lets two requests pass after a failure, and becomes rarer', async () => {
     const started = await broker({ topics, turbulence: { seed: 8 } });
     const text = (await outcomes(started, 300)).map((outcome) => (outcome === 0 ? '.' : 'x')).join('');

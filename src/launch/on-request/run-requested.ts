@@ -62,6 +62,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   failOnFindings: false,
   allowFindings: false,
   findingsJunit: false,
+  findingKindsFile: false,
 };
 
 const optionsCanShare = (options: LaunchOptions): boolean =>

@@ -1,5 +1,5 @@
-/** The command of `ottla run`, as a child process. */
-import { spawn, type ChildProcess } from 'node:child_process';
+/** The command of `ottla run` or `ottla hunt`, as a child process. */
+import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
@@ -15,15 +15,23 @@ const spawner = (): typeof spawn =>
 export class UserCommand {
   /** Resolves to the exit code. */
   readonly ended: Promise<number>;
+  /** Resolves when the command has ended, and so have the processes that write to its `onOutput`. */
+  readonly closed: Promise<void>;
   readonly #child: ChildProcess;
   /**
    * In its own process group, the processes that the command starts can be ended with it. In a terminal it stays in our group,
    * because it would lose prompts and job control.
    */
-  readonly #hasGroup = process.platform !== 'win32' && !isatty(0);
+  readonly #hasGroup: boolean;
 
-  constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv) {
-    this.#child = spawner()(program, args, { env, stdio: 'inherit', detached: this.#hasGroup });
+  /** @param onOutput gets the output in place of the terminal; the command then has no input */
+  constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, onOutput?: (text: string) => void) {
+    this.#hasGroup = process.platform !== 'win32' && (onOutput !== undefined || !isatty(0));
+    const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
+    this.#child = spawner()(program, args, { env, stdio, detached: this.#hasGroup });
+    if (onOutput !== undefined)
+      for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.setEncoding('utf8').on('data', onOutput);
+    this.closed = new Promise((resolve) => this.#child.once('close', () => resolve()));
     const guard = this.#startGuard();
     this.ended = new Promise((resolve) => {
       this.#child.once('error', ({ code, message }: NodeJS.ErrnoException) => {

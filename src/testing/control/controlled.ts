@@ -3,14 +3,17 @@ import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { ListenError } from '../../server/index.ts';
+import type { FaultRule, TestClusterOptions } from '../api/index.ts';
 import { consoleTarget } from '../console.ts';
 import { readContents } from '../contents/contents-input.ts';
 import { readFaults } from '../faults/faults-file.ts';
 import { watchFindings } from '../findings/run-report.ts';
+import { clusterSettings } from '../input/options.ts';
 import { keepWarnings } from '../input/warnings.ts';
 import { Kit } from '../kit.ts';
 import { testBroker } from '../test-broker.ts';
 import { testCluster } from '../test-cluster.ts';
+import type { Hunter } from '../traffic/hunter.ts';
 import { Brokers } from './ids.ts';
 
 const MAX_CONNECTIONS = 100;
@@ -25,13 +28,33 @@ const SNAPSHOT_IDS = 1_000_000_000;
  */
 export async function startControlled(
   settings: ControlledPlan,
-  { token, ...listener }: ControlEndpoint,
+  endpoint: ControlEndpoint,
   files: readonly string[],
 ): Promise<RunningBrokers> {
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
   const kit = await Kit.start({ ...settings, initialFaults }, files.map(readContents));
+  return withControl(kit, endpoint, pendingWarnings);
+}
+
+/** The cluster for one run of `ottla hunt`, with a control API on a free port. */
+export async function startHunted(
+  options: TestClusterOptions,
+  initialFaults: readonly FaultRule[],
+  hunter: Hunter,
+): Promise<RunningBrokers & { readonly kit: Kit }> {
+  const { settings, contents } = await clusterSettings(options);
+  const kit = await Kit.start({ ...settings, initialFaults }, contents, hunter);
+  return { ...(await withControl(kit, { host: '127.0.0.1', port: 0 }, keepWarnings(settings.logger, []))), kit };
+}
+
+async function withControl(
+  kit: Kit,
+  { token, ...listener }: ControlEndpoint,
+  pendingWarnings: ReturnType<typeof keepWarnings>,
+): Promise<RunningBrokers> {
   const { nodes } = kit;
+  const { settings } = nodes;
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
   const brokers = new Brokers(controlled);
   const snapshotIdBase = SNAPSHOT_IDS + systemRandom.below(SNAPSHOT_IDS);

@@ -16,6 +16,7 @@ import {
   type Chunk,
 } from '../../wire/index.ts';
 import { Fetch, Metadata, Produce, ShareAcknowledge, ShareFetch } from '../../wire/messages/index.ts';
+import { batchesOf } from '../../wire/records/index.ts';
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { errorScope } from './error-scope.ts';
@@ -45,6 +46,8 @@ export interface SelectedRequest {
   readonly exchange: Exchange;
   readonly partitions: readonly TopicPartition[];
   readonly names: TopicNames;
+  /** Whether the batches behind a refused one get OUT_OF_ORDER_SEQUENCE_NUMBER, as from Apache Kafka, which some clients handle badly. */
+  readonly showsGaps: boolean;
   /** Resolves at the end of the test. A connection without an answer then closes, so that its client can go on. */
   readonly ended: () => Promise<void>;
 }
@@ -73,7 +76,7 @@ export function applyEffect(rule: FaultRule, request: SelectedRequest, run: RunR
 
 function fail(
   rule: FaultRule,
-  { exchange, partitions, names }: SelectedRequest,
+  { exchange, partitions, names, showsGaps }: SelectedRequest,
   run: RunRequest,
   throttled: ChangeReply,
 ): BegunRequest {
@@ -95,7 +98,7 @@ function fail(
   }
   if (api.apiKey === ShareFetch.request.apiKey && scope === 'partitions' && partitions.some(fails))
     return failShareFetch({ exchange, run, partitions }, names, errorCode, fails);
-  if (isRetriable(errorCode)) noteRefusedBatches(exchange, names, fails);
+  if (isRetriable(errorCode) && (!showsGaps || hasFirstBatch(exchange))) noteRefusedBatches(exchange, names, fails);
   const rest = partitions.filter((at) => !fails(at));
   // The epoch of a share session advances with each request that is handled.
   const isOfSession = api.apiKey === ShareAcknowledge.request.apiKey && partitions.length > 0;
@@ -112,6 +115,15 @@ function noteRefusedBatches(exchange: Exchange, names: TopicNames, fails: (at: T
   const body = exchange.bodyOf(Produce.request);
   if (body === undefined) return;
   exchange.connection.refusedBatches.addAll((withPartitions(body, names, fails) as typeof body).topicData);
+}
+
+/** Whether the request has an idempotent producer's first batch for a partition. */
+export function hasFirstBatch(exchange: Exchange): boolean {
+  const partitions = exchange.bodyOf(Produce.request)?.topicData.flatMap(({ partitionData }) => partitionData) ?? [];
+  return partitions.some(({ records }) => {
+    const [batch] = records === null ? [] : batchesOf(records);
+    return batch !== undefined && batch.producerId >= 0 && batch.baseSequence === 0;
+  });
 }
 
 /** Undefined if the request is malformed. */

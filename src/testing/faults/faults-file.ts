@@ -6,14 +6,14 @@ import { readJson } from '../input/saved-json.ts';
 import { checkRule } from './fault-checks.ts';
 
 /** Reads the JSON list of `--faults`. Throws ContentsError with the path and the reason. */
-export function readFaults(path: string): readonly FaultRule[] {
+export function readFaults(path: string, check = checkRule): readonly FaultRule[] {
   let place = '';
   try {
     const rules = readJson(path, readFile(path)) as readonly FaultRule[];
     checkType(path, rules, ['array']);
     for (const [i, rule] of rules.entries()) {
       place = `${path}, rule ${i + 1}: `;
-      checkRule(rule);
+      check(rule);
     }
     return rules;
   } catch (cause) {

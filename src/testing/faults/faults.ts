@@ -29,6 +29,8 @@ export interface FaultsOptions {
   readonly logger: Logger;
   /** Throws if the topic or group of a rule is misspelt. */
   readonly checkNames: (rule: FaultRule) => void;
+  readonly showsGaps: boolean;
+  readonly onChange: ((rule: FaultRule, request: FaultRequest, isOfTurbulence: boolean) => void) | undefined;
 }
 
 interface Intercepted {
@@ -152,7 +154,9 @@ export class Faults {
     const begun = this.#applyFirst(this.#active, { nodeId, exchange, partitions }, run);
     if (begun !== undefined) return begun;
     const rule = turbulence?.ruleFor(exchange, partitions);
-    return rule === undefined ? run() : this.#begin(rule, { nodeId, exchange, partitions }, run);
+    if (rule === undefined) return run();
+    this.#options.onChange?.(rule, requestOf(nodeId, exchange, partitions), true);
+    return this.#begin(rule, { nodeId, exchange, partitions }, run);
   }
 
   /** Undefined if none of the faults changes the request. */
@@ -165,6 +169,7 @@ export class Faults {
       const rule = this.#ruleOf(fault, requestOf(nodeId, exchange, visible), partitions);
       if (rule === undefined) continue;
       this.#options.activity.changed();
+      this.#options.onChange?.(rule, requestOf(nodeId, exchange, partitions), false);
       this.#shareFetches.changed(exchange, rule);
       return this.#begin(rule, request, run);
     }
@@ -184,7 +189,8 @@ export class Faults {
   }
 
   #begin(rule: FaultRule, { nodeId, exchange, partitions }: Intercepted, run: RunRequest): BegunRequest {
-    const request = { exchange, partitions, names: this.#options.names, ended: () => this.#hold(Infinity) };
+    const { names, showsGaps } = this.#options;
+    const request = { exchange, partitions, names, showsGaps, ended: () => this.#hold(Infinity) };
     const delayMs = milliseconds(rule.delay ?? 0);
     const { event } = rule;
     if (delayMs === 0 && event === undefined) return applyEffect(rule, request, run);

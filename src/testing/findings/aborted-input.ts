@@ -129,7 +129,8 @@ export class AbortedInput implements Check {
       return;
     }
     producer.aborted = aborted.filter((each) => !positions.some((position) => isSame(each, position)));
-    const commitOf = (each: Aborted): number => positions.find((position) => isSame(each, position))?.offset ?? Infinity;
+    const commitOf = (each: Aborted): number =>
+      positions.find((position) => isSame(each, position))?.offset ?? Infinity;
     // The same offset again is a repetition from memory, or skips the input on purpose.
     if (aborted.some((each) => commitOf(each) <= each.offset)) return void (producer.aborted = []);
     const passed = aborted.find((each) => commitOf(each) < Infinity);

@@ -25,6 +25,8 @@ export interface Check {
   clear?(): void;
 }
 
+export type CheckFactory = (context: CheckContext) => Check;
+
 export interface Outcome {
   /** The request reaches its handler. */
   handled?(): void;

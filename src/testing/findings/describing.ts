@@ -5,7 +5,15 @@ import type { Finding } from '../api/index.ts';
 export function describeFindings(findings: readonly Finding[]): string {
   if (findings.length === 0) return 'no findings';
   const equal = groupBy(findings, ({ kind, severity, fix, client, message, evidence }) =>
-    JSON.stringify([kind, severity, fix, client === null && message, evidence.topic, evidence.group, evidence.transactionalId]),
+    JSON.stringify([
+      kind,
+      severity,
+      fix,
+      client === null && message,
+      evidence.topic,
+      evidence.group,
+      evidence.transactionalId,
+    ]),
   );
   const texts = [...equal.values()].map(([first, ...others]) => describeFinding(first as Finding) + alsoOf(others));
   return [`${counted(findings.length, 'finding')} (docs/testing/findings.md)`, ...texts].join('\n\n');

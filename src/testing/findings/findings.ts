@@ -4,6 +4,7 @@ import type { Finding, FindingKind, FindingMethods } from '../api/index.ts';
 import type { Faults } from '../faults/faults.ts';
 import type { LogEnd } from '../nodes/logs.ts';
 import type { Nodes } from '../nodes/nodes.ts';
+import type { CheckFactory } from './check.ts';
 import { describeFindings } from './describing.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Observation } from './observation.ts';
@@ -20,18 +21,20 @@ export interface Archive {
 export class Findings {
   readonly #nodes: () => Nodes;
   readonly #faults: Faults;
+  readonly #extra: CheckFactory | undefined;
   readonly #oldEnds = new Map<string, number>();
   #observation: Observation | undefined;
   #archive: Archive | undefined;
 
   /** @param nodes is called at the first request, because the nodes need the traffic for their start */
-  constructor(nodes: () => Nodes, faults: Faults) {
+  constructor(nodes: () => Nodes, faults: Faults, extra: CheckFactory | undefined) {
+    this.#extra = extra;
     this.#nodes = nodes;
     this.#faults = faults;
   }
 
   get observation(): Observation {
-    return (this.#observation ??= new Observation(this.#nodes(), this.#faults, this.#oldEnds));
+    return (this.#observation ??= new Observation(this.#nodes(), this.#faults, this.#oldEnds, this.#extra));
   }
 
   /** The records of a data folder or a snapshot, which end at these offsets, are not those of the test. */

@@ -40,7 +40,8 @@ export const FIXES = {
       'Idempotence ends with the id and epoch of a producer. Leave retries to one producer, write in transactions, or let consumers drop repeated records.',
   },
   goBack: {
-    other: 'After an abort, seek the consumer back to the committed offsets, or repeat the transaction with the same input.',
+    other:
+      'After an abort, seek the consumer back to the committed offsets, or repeat the transaction with the same input.',
   },
   commit: {
     other:

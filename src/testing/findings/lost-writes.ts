@@ -55,6 +55,11 @@ export class LostWrites implements Check {
     };
   }
 
+  /** Whether the end of a client would make a refused record lost. */
+  get awaitsClose(): boolean {
+    return [...this.#open.values()].some((batch) => this.#isPassed(batch) && batch.request.client.isConnected);
+  }
+
   standing(report: Report): void {
     for (const finding of this.#findings(() => true)) report.add(finding);
   }
@@ -109,8 +114,12 @@ export class LostWrites implements Check {
   }
 
   /** A client that is still connected may send a refused record again, and one that has stopped writing has not hidden the failure. */
-  #isFinal({ refusal, request: { client, order } }: OpenBatch): boolean {
-    return refusal === undefined || (!client.isConnected && (this.#lastStored.get(client) ?? 0) > order);
+  #isFinal(batch: OpenBatch): boolean {
+    return batch.refusal === undefined || (this.#isPassed(batch) && !batch.request.client.isConnected);
+  }
+
+  #isPassed({ refusal, request: { client, order } }: OpenBatch): boolean {
+    return refusal !== undefined && (this.#lastStored.get(client) ?? 0) > order;
   }
 
   *#findings(isSelected: (batch: OpenBatch) => boolean): Generator<Observed> {

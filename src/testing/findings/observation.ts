@@ -12,7 +12,7 @@ import { outageOf } from '../nodes/replication.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { AbortedInput } from './aborted-input.ts';
 import { AutomaticTopics } from './automatic-topics.ts';
-import type { Check, Outcome } from './check.ts';
+import type { Check, CheckFactory, Outcome } from './check.ts';
 import { Clients, type Link, type SeenRequest } from './clients.ts';
 import { Encodings } from './encodings.ts';
 import { LostWrites } from './lost-writes.ts';
@@ -31,6 +31,8 @@ import { Writes } from './writes.ts';
 const MARKERS_MS = 5_000;
 /** The longest wait for the leaders of a cluster without failures. */
 const LEADERS_MS = 3_000;
+/** A client's `disconnect` can return before the broker sees its connections close. */
+const CLOSE_MS = 250;
 const RECHECK_MS = 5;
 
 export class Observation {
@@ -39,6 +41,7 @@ export class Observation {
   readonly #stored: StoredRecords;
   readonly #clients = new Clients((link) => this.#closed(link));
   readonly #writes: Writes;
+  readonly #lostWrites: LostWrites;
   readonly #members: Members;
   readonly #reads: Reads;
   readonly #checks: readonly Check[];
@@ -46,7 +49,7 @@ export class Observation {
   #order = 0;
 
   /** @param oldEnds the log end offsets before the test, by `placeKey` */
-  constructor(nodes: Nodes, faults: Faults, oldEnds: ReadonlyMap<string, number>) {
+  constructor(nodes: Nodes, faults: Faults, oldEnds: ReadonlyMap<string, number>, extra: CheckFactory | undefined) {
     const stored = new StoredRecords(nodes, faults);
     const context = { report: this.#report, stored };
     const transactions = new Transactions(context, () => nodes.clock.now());
@@ -58,12 +61,13 @@ export class Observation {
     this.#nodes = nodes;
     this.#stored = stored;
     this.#writes = new Writes(context, new Encodings(nodes, context));
+    this.#lostWrites = new LostWrites(context);
     this.#members = members;
     this.#reads = reads;
     this.#checks = [
       this.#writes,
       new Retries(context),
-      new LostWrites(context),
+      this.#lostWrites,
       new AbortedInput(context, members),
       new Producers(context),
       transactions,
@@ -71,6 +75,7 @@ export class Observation {
       members,
       new Skips(context, { reads, members, oldEnds }),
       new AutomaticTopics(context, () => new Set([...reads.topicIds(), ...nodes.readTopicIds])),
+      ...(extra === undefined ? [] : [extra(context)]),
     ];
     for (const check of this.#checks)
       for (const { request } of check.apis)
@@ -136,6 +141,8 @@ export class Observation {
     const { decidedMs } = this.#members;
     if (!(await this.#awaitMarkers())) standing.blind('read-aborted', 'a transaction is still being ended');
     while (systemClock.elapsed() <= decidedMs) await sleep(systemClock, RECHECK_MS);
+    const closedMs = systemClock.elapsed() + CLOSE_MS;
+    while (this.#lostWrites.awaitsClose && systemClock.elapsed() < closedMs) await sleep(systemClock, RECHECK_MS);
     await this.#awaitLeaders();
     await this.inspect();
     for (const check of this.#checks) check.standing?.(standing);

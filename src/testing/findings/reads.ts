@@ -168,7 +168,7 @@ export class Reads implements Check {
 }
 
 /** The offsets of the complete batches in a response. */
-function offsetsOf(records: Chunk): OffsetRange | undefined {
+export function offsetsOf(records: Chunk): OffsetRange | undefined {
   if (!isInMemory(records)) return (records as PiecewiseRead).offsets;
   let range: OffsetRange | undefined;
   for (const { baseOffset, nextOffset } of batchesOf(records)) range = [range?.[0] ?? baseOffset, nextOffset];

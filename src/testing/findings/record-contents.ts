@@ -17,7 +17,7 @@ export const contentOf = ({ key, value }: Pick<RecordCursor, 'key' | 'value'>): 
 export function mapRecords<T>(batch: RecordBatch, convert: (record: RecordCursor) => T): T[] {
   const all: T[] = [];
   try {
-    for (const cursor = cursorOf(batch); cursor.next(); ) all.push(convert(cursor));
+    for (const cursor = cursorOf(batch); cursor.next();) all.push(convert(cursor));
     return all;
   } catch {
     return [];

@@ -149,7 +149,8 @@ export class Retries implements Check {
       }
     for (const doubt of open?.values() ?? []) {
       if (request.arrivedMs - doubt.failedMs > RETRY_MS) this.#forget(doubt);
-      else if (send.owner !== IDEMPOTENT && doubt.request.order < sentOrder && doubt.copies.length === 0) noteOvertaker(doubt, batches, request);
+      else if (send.owner !== IDEMPOTENT && doubt.request.order < sentOrder && doubt.copies.length === 0)
+        noteOvertaker(doubt, batches, request);
     }
   }
 
@@ -168,7 +169,17 @@ export class Retries implements Check {
           this.#context.report.blind(kind, `more than ${MAX_DOUBTS} failed batches had no retry`);
         continue;
       }
-      const doubt = { owner, topic, partition, request, first, recordCount: records.length, reason, failedMs, copies: [] };
+      const doubt: Doubt = {
+        owner,
+        topic,
+        partition,
+        request,
+        first,
+        recordCount: records.length,
+        reason,
+        failedMs,
+        copies: [],
+      };
       this.#open.set(owner, open.set(contentKey(batch, first), doubt));
       this.#openCount++;
       send.doubts.push(doubt);
@@ -177,7 +188,9 @@ export class Retries implements Check {
 
   #copied(doubt: Doubt, copy: Copy): void {
     // The broker answers the retry of an idempotent producer with the offset of the original.
-    const isKnown = doubt.copies.some(({ partition, offset }) => partition === copy.partition && offset === copy.offset);
+    const isKnown = doubt.copies.some(
+      ({ partition, offset }) => partition === copy.partition && offset === copy.offset,
+    );
     if (isKnown && doubt.owner === IDEMPOTENT) return;
     if (doubt.copies.length < NEIGHBOURS) doubt.copies.push(copy);
     if (doubt.copies.length > 1 || doubt.overtaker !== undefined) this.#suspects.add(doubt);

@@ -18,6 +18,7 @@ import { Consumers } from './consumers.ts';
 import { EmptyReads } from './empty-reads.ts';
 import { Exchange } from './exchange.ts';
 import { GroupHistory } from './group-history.ts';
+import type { Hunter } from './hunter.ts';
 import { RetentionWarning } from './retention-warning.ts';
 import { ReturningClients } from './returning-clients.ts';
 
@@ -37,6 +38,7 @@ export interface TrafficOptions {
   readonly image: () => MetadataImage | undefined;
   readonly usedProducerIds: Set<number>;
   readonly nodes: () => Nodes;
+  readonly hunter: Hunter | undefined;
 }
 
 /** The path of each request of a client, on any broker: recorder, observers, faults, and then the handler. */
@@ -53,8 +55,9 @@ export class Traffic implements BrokerHooks {
   readonly #activity: Activity;
   readonly #observers: readonly Observer[];
   readonly #isCluster: boolean;
+  readonly #hunter: Hunter | undefined;
 
-  constructor({ settings, activity, events, clock, image, usedProducerIds, nodes }: TrafficOptions) {
+  constructor({ settings, activity, events, clock, image, usedProducerIds, nodes, hunter }: TrafficOptions) {
     const { brokers, logger, isInMemory } = settings;
     const config = brokers[0]?.config as BrokerConfig;
     const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
@@ -72,6 +75,8 @@ export class Traffic implements BrokerHooks {
       isInMemory,
       hasMemoryStore: hasMemoryStore(settings),
       logger,
+      showsGaps: hunter !== undefined,
+      onChange: hunter?.onChange,
       checkNames: ({ topic, group }) => {
         if (topic !== undefined) this.emptyReads.noteUse(topic, `a fault for ${topic} has changed no request`);
         const doubt = group === undefined ? undefined : this.history.doubtOf(group);
@@ -79,9 +84,10 @@ export class Traffic implements BrokerHooks {
         if (doubt !== undefined) warn(logger, doubt.text);
       },
     });
-    this.findings = new Findings(nodes, this.faults);
+    this.findings = new Findings(nodes, this.faults, hunter?.checkOf);
     this.usedProducerIds = usedProducerIds;
     this.#activity = activity;
+    this.#hunter = hunter;
     this.#isCluster = settings.controller !== undefined;
     const retention = new RetentionWarning(config, logger, () => ({ image: image(), now: clock.now() }));
     this.#observers = [this.members, this.consumers, this.history, this.returning, this.emptyReads, retention];
@@ -108,7 +114,8 @@ export class Traffic implements BrokerHooks {
       for (const observer of this.#observers) observer.requested(exchange);
       const runObserved: RunRequest = (change, other) =>
         run((given) => {
-          const reply = change === undefined ? given : change(given);
+          const changed = change === undefined ? given : change(given);
+          const reply = exchange.api.name === 'Metadata' ? (this.#hunter?.metadataOf(changed) ?? changed) : changed;
           for (const observer of this.#observers) observer.answered?.(exchange, reply);
           return reply;
         }, other);

@@ -5,8 +5,8 @@
  * JoinGroup and SyncGroup: a member that has not received its id blocks its group for a session timeout.
  */
 import { Produce } from '../../wire/messages/index.ts';
-import { batchesOf } from '../../wire/records/index.ts';
 import type { FaultEffect } from '../api/index.ts';
+import { hasFirstBatch } from '../faults/effects.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 
 export interface Disturbance {
@@ -37,15 +37,7 @@ const canFail = (exchange: Exchange): boolean =>
  * A partition accepts any sequence number from a producer that it does not know. If the first batch were refused, the second one
  * could overtake it with `strict`, and no setting of the client prevents that.
  */
-function canBeRefused(exchange: Exchange): boolean {
-  const partitions = exchange.bodyOf(Produce.request)?.topicData.flatMap(({ partitionData }) => partitionData) ?? [];
-  return canFail(exchange) && !partitions.some(({ records }) => records !== null && isFirstBatch(records));
-}
-
-function isFirstBatch(records: Buffer): boolean {
-  const [batch] = batchesOf(records);
-  return batch !== undefined && batch.producerId >= 0 && batch.baseSequence === 0;
-}
+const canBeRefused = (exchange: Exchange): boolean => canFail(exchange) && !hasFirstBatch(exchange);
 
 const isOfMember = ({ body }: Exchange): boolean => ((body as { memberId?: string }).memberId ?? '') !== '';
 

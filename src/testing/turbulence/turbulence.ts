@@ -140,7 +140,8 @@ export class Turbulence {
   #count(filter: FaultRule): { readonly filter: FaultRule; readonly counter: Counter } {
     const key = JSON.stringify(filter);
     let counter = this.#counters.get(key);
-    if (counter === undefined) this.#counters.set(key, (counter = { index: this.#counters.size, requests: 0, lastFailure: -Infinity }));
+    if (counter === undefined)
+      this.#counters.set(key, (counter = { index: this.#counters.size, requests: 0, lastFailure: -Infinity }));
     counter.requests++;
     return { filter, counter };
   }

@@ -1,0 +1,58 @@
+/**
+ * Runs `ottla hunt` on each program of subjects.ts. A bug must be found and explained within the default five minutes, and a correct
+ * program must stay clean. Those get one round of runs, and 100 runs with `--long`. An argument selects the programs with that text
+ * in their name.
+ */
+import { deepStrictEqual, match } from 'node:assert';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { Slots } from '../../src/base/index.ts';
+import { repository } from '../brokers.ts';
+import { Program } from '../program.ts';
+import { Tally } from '../tally.ts';
+import { file, SUBJECTS, type Subject } from './subjects.ts';
+
+const { values: options, positionals } = parseArgs({
+  options: { long: { type: 'boolean', default: false } },
+  allowPositionals: true,
+});
+
+/** A hunt mostly waits. */
+const HUNTS_AT_ONCE = options.long ? 9 : 4;
+const LIMIT_MS = 2 * 3_600_000;
+
+async function check({ name, explanation, words }: Subject): Promise<void> {
+  const limits = explanation === undefined ? ['--runs', options.long ? '100' : '11', '--time', '2h'] : [];
+  const args = [
+    join(repository, 'dist/cli/main.js'),
+    'hunt',
+    '--contents',
+    file('topics.json'),
+    ...limits,
+    ...(await words()),
+  ];
+  const report: string[] = [];
+  const hunt = new Program(name, { command: process.execPath, args }, (line) => report.push(line));
+  const startMs = Date.now();
+  hunt.start();
+  const code = await hunt.ended(LIMIT_MS);
+  console.log(`${name}, after ${Math.round((Date.now() - startMs) / 1_000)} s:${report.join('\n    ')}`);
+  deepStrictEqual(code, explanation === undefined ? 0 : 3);
+  if (explanation !== undefined) match(report.join('\n'), explanation);
+}
+
+// The hunts save their faults, and Kafka Streams its state, in the current folder.
+const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-'));
+process.chdir(folder);
+const tally = new Tally('hunt');
+const slots = new Slots(HUNTS_AT_ONCE);
+await Promise.all(
+  SUBJECTS.filter(({ name }) => name.includes(positionals[0] ?? '')).map((subject) => {
+    const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;
+    return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));
+  }),
+);
+rmSync(folder, { recursive: true });
+tally.close();

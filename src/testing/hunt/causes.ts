@@ -1,0 +1,158 @@
+/** The causes that a story can name, with their fixes, and the known bugs of client libraries that look like them. */
+import type { Client } from '../findings/clients.ts';
+import { FIXES, type Fix } from '../findings/fixes.ts';
+
+export interface Cause {
+  readonly text: string;
+  readonly fix: Fix;
+  /** By a pattern for the library's name and version, or for its default client id. */
+  readonly bugs?: readonly (readonly [RegExp, string])[];
+}
+
+const SARAMA_SEQUENCES = [
+  /sarama/,
+  'Sarama 1.42.1 mixes up sequence numbers when its idempotent AsyncProducer retries (https://github.com/IBM/sarama/issues/2803). ' +
+    'Send one record at a time with SyncProducer.',
+] as const;
+
+export const CAUSES = {
+  mistaken: {
+    text: 'The producer used a sequence number twice, so the broker took the record for a retry and stored nothing.',
+    fix: FIXES.sequences,
+    bugs: [
+      SARAMA_SEQUENCES,
+      [/kafkajs/, 'kafkajs 2.2.4 reuses sequence numbers after one of several concurrent sends has failed.'],
+    ],
+  },
+  sequenceGap: {
+    text: 'The sequence numbers of the idempotent producer had a gap after a failure, and the producer did not recover.',
+    fix: { other: 'After OUT_OF_ORDER_SEQUENCE_NUMBER, create a new producer and send the record again.' },
+    bugs: [
+      SARAMA_SEQUENCES,
+      [
+        /aiokafka/,
+        'aiokafka 0.12.0 counts the sequence numbers of a batch that has expired in an outage, and the broker then refuses all later ' +
+          'ones (https://github.com/aio-libs/aiokafka/issues/1017).',
+      ],
+    ],
+  },
+  unsafeAcks: { text: 'The producer does not wait until all replicas have a record.', fix: FIXES.acks },
+  leftOut: {
+    text: 'The producer wrote to several partitions at once, and its retry left out the one whose leader had moved.',
+    fix: { other: 'Send to one partition with each send().' },
+    bugs: [
+      [
+        /kafkajs/,
+        'kafkajs 2.2.4 sends no retry to a broker that has answered the first attempt, and resolves send() all the same ' +
+          '(https://github.com/tulios/kafkajs/pull/1798).',
+      ],
+    ],
+  },
+  gaveUp: { text: 'The producer gave up, and the application went on without the record.', fix: FIXES.sendAgain },
+  aborted: {
+    text: 'The transaction of the record was aborted, and the application did not repeat it.',
+    fix: FIXES.goBack,
+  },
+  earlyCommit: {
+    text: 'The offset of the input was committed before its result was stored, so nobody processed the input again.',
+    fix: {
+      java: 'Set enable.auto.commit=false, and commit an offset only after its work has ended and its sends have succeeded.',
+      librdkafka:
+        'Set enable.auto.offset.store=false, and store an offset only after its work has ended and its results are delivered.',
+      kafkajs:
+        'Await the work and its send() in eachMessage, or commit with autoCommit: false after the worker has finished.',
+      other: 'Commit an offset only after its work has ended and its results are acknowledged.',
+    },
+  },
+  noOffset: {
+    text: 'The group had no committed offset yet, so its consumer began again at the end of the partition.',
+    fix: FIXES.earliest,
+    bugs: [
+      [
+        /kafka-go/,
+        'kafka-go with StartOffset: LastOffset loses all records before its first commit ' +
+          '(https://github.com/segmentio/kafka-go/issues/1319). Set StartOffset: kafka.FirstOffset.',
+      ],
+    ],
+  },
+  ignoredOffset: {
+    text: 'The consumer began at the end of the partition, although its group had a committed offset.',
+    fix: {
+      other:
+        'Upgrade the library, and seek to the end only on purpose. With auto.offset.reset=earliest, a reset loses nothing.',
+    },
+    bugs: [
+      [
+        /kafka-python/,
+        'kafka-python 2.2.8 resets its position if poll() times out before the committed offsets arrive ' +
+          '(https://github.com/dpkp/kafka-python/pull/2629). Upgrade to 2.2.10 or newer.',
+      ],
+    ],
+  },
+  neverSent: {
+    text: 'The record never reached a broker. The application or its producer dropped it after the fault.',
+    fix: FIXES.sendAgain,
+  },
+  overtaken: {
+    text: 'The producer sent later records while the failed one waited for its retry.',
+    fix: FIXES.idempotence,
+    bugs: [
+      [
+        /sarama/,
+        'The AsyncProducer of Sarama 1.42.1 reorders retries even with Net.MaxOpenRequests = 1 ' +
+          '(https://github.com/IBM/sarama/issues/2619). SyncProducer with one record at a time does not.',
+      ],
+    ],
+  },
+  retried: {
+    text: 'The producer is not idempotent, so the broker could not recognize its retry.',
+    fix: FIXES.idempotence,
+  },
+  newEpoch: {
+    text: 'The producer sent the record again with a new id or epoch, so the broker could not recognize the retry.',
+    fix: FIXES.oneSession,
+    bugs: [
+      SARAMA_SEQUENCES,
+      [
+        /rdkafka|confluent-kafka/,
+        'librdkafka 2.8.0 raises its epoch if a batch behind a refused one gets OUT_OF_ORDER_SEQUENCE_NUMBER ' +
+          '(https://github.com/confluentinc/librdkafka/issues/4953). Set max.in.flight=1.',
+      ],
+    ],
+  },
+  repeatedWork: {
+    text: 'The application wrote the record again, as it does if it repeats a send or processes its input again.',
+    fix: { other: 'Write results and offsets in one transaction, or let consumers drop repeated records.' },
+  },
+  failure: {
+    text: 'A client did not get over a fault that a cluster can have at any time, or a test does not allow for its effect.',
+    fix: {
+      other:
+        'Handle the error in the output above. Give tests about a minute, because rebalances and retries take seconds.',
+    },
+  },
+} as const satisfies Record<string, Cause>;
+
+/** The bugs that plain turbulence avoids (`turbulence/client-bugs.ts`). */
+export const STOPPING_BUGS = {
+  coordinatorMoves: [
+    /rdkafka|confluent-kafka/,
+    'librdkafka 2.16.0 never reads a new partition if its coordinator moves before it has fetched the offsets ' +
+      '(https://github.com/confluentinc/librdkafka/issues/5586). Restart the consumer after that error.',
+  ],
+  closedFetch: [/kafkajs/, 'kafkajs 2.2.4 can loop for ever in disconnect() after a broker has closed its fetch.'],
+  closedTransaction: [
+    /rdkafka|confluent-kafka/,
+    'librdkafka 2.16.0 can hang in a transaction after its connections were closed. Set metadata.recovery.strategy=none.',
+  ],
+} as const;
+
+export function explain({ text, fix, bugs = [] }: Cause, clients: readonly Client[]): string[] {
+  const library = clients[0]?.library;
+  const known = bugs.filter(([pattern]) => clients.some(({ id, software }) => pattern.test(`${software} ${id}`)));
+  return [
+    `Cause: ${text}`,
+    `Fix: ${(library && fix[library]) ?? fix.other}`,
+    ...known.map(([, bug]) => `This looks like a known bug: ${bug}`),
+  ];
+}

@@ -1,0 +1,25 @@
+import type { startHunted } from '../control/controlled.ts';
+
+/** The flags of `ottla hunt`. */
+export interface HuntFlags {
+  readonly app?: string;
+  /** In ms. */
+  readonly time: number;
+  readonly runs?: number;
+  readonly seed: number;
+  readonly failOnDuplicates?: true;
+  readonly allowReordering?: true;
+  readonly save: string;
+  readonly faults?: string;
+  readonly junit?: string;
+  readonly contents?: readonly string[];
+  readonly config?: ReadonlyMap<string, string>;
+}
+
+export interface HuntOptions extends HuntFlags {
+  readonly words: readonly string[];
+  /** The command line that tries the saved faults. */
+  readonly replay: string;
+  /** A parameter, so that the bundle of the hunt has no second copy of the broker. */
+  readonly startCluster: typeof startHunted;
+}

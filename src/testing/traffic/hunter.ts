@@ -1,0 +1,14 @@
+import type { FaultDecision } from '../api/index.ts';
+import type { FaultsOptions } from '../faults/faults.ts';
+import type { CheckFactory } from '../findings/check.ts';
+
+/** How `ottla hunt` takes part in the traffic of a cluster. It outlasts `clear` and `reset`. */
+export interface Hunter {
+  /** Comes before all other faults. */
+  readonly decide: FaultDecision;
+  /** Changes a Metadata response. A fault cannot do that for one topic in a request for all. */
+  readonly metadataOf: (reply: unknown) => unknown;
+  readonly onChange: FaultsOptions['onChange'];
+  /** Called at the start, and again after each reset. */
+  readonly checkOf: CheckFactory;
+}

@@ -1,0 +1,136 @@
+/** `ottla hunt` with small programs of kafkajs. compat-tests/hunt has other libraries, and long searches. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
+import { endAll, ottla } from '../kit/command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-'));
+afterEach(endAll);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function saved(name: string, text: string): string {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+const contents = saved('topics.json', '{ "topics": ["orders", "bills"] }');
+const program = saved(
+  'shop.cjs',
+  `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+  const mode = process.argv[2];
+  const retry = { retries: mode === 'billing' ? 20 : 0 };
+  const kafka = new Kafka({ clientId: mode, brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0, connectionTimeout: 30000, retry });
+  const producer = kafka.producer();
+  const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ key: 'shop', value }] }));
+  async function shop() {
+    for (let i = 0; i < 4; i++) {
+      const value = 'order ' + i + (mode === 'stamping' ? ' at ' + Date.now() : '');
+      await send('orders', value).catch((error) => {
+        if (mode === 'loud') throw error;
+        if (mode === 'careful') return send('orders', value);
+      });
+    }
+    await producer.disconnect();
+  }
+  async function billing() {
+    const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ autoCommit: false, eachMessage: async ({ topic, partition, message }) => {
+      await consumer.commitOffsets([{ topic, partition, offset: String(+message.offset + 1) }]);
+      await send('bills', message.value);
+    } });
+  }
+  mode === 'billing' ? billing() : shop();`,
+);
+
+async function hunt(flags: readonly string[], ...words: string[]): Promise<[number | null, string]> {
+  const run = ottla(['hunt', '--contents', contents, '--save', join(folder, 'found.json'), ...flags, '--', ...words]);
+  return [await run.ended, run.output()];
+}
+
+const shop = (mode: string): string[] => [process.execPath, program, mode];
+const faults = (...rules: object[]): string[] => [
+  '--faults',
+  saved('faults.json', JSON.stringify(rules)),
+  '--runs',
+  '1',
+];
+const REFUSAL = { api: 'Produce', call: 2, error: 'NOT_ENOUGH_REPLICAS' };
+const LIMIT_MS = 300_000;
+
+(process.platform === 'linux' ? describe : describe.skip)('ottla hunt', () => {
+  test(
+    'finds a dropped record, shrinks the faults to one, and saves it',
+    async () => {
+      const junit = join(folder, 'reports/hunt.xml');
+      const [code, output] = await hunt(['--seed', '5', '--junit', junit], ...shop('careless'));
+      expect([code, output]).toEqual([
+        3,
+        expect.stringMatching(/FOUND: 1 of 4 records of orders is lost[^]*FAULT: [^]*Fix: /),
+      ]);
+      expect(JSON.parse(readFileSync(join(folder, 'found.json'), 'utf8'))).toHaveLength(1);
+      expect(readFileSync(junit, 'utf8')).toContain('<failure message="FOUND: 1 of 4');
+    },
+    LIMIT_MS,
+  );
+
+  test(
+    'kills the application after a commit',
+    async () => {
+      const app = ['--app', shop('billing').join(' '), ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' })];
+      const story = /bills is lost[^]*"order 1"[^]*commits offset 2[^]*starts again[^]*committed before its result/;
+      expect(await hunt(app, ...shop('careful'))).toEqual([3, expect.stringMatching(story)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.each([
+    ['compares numbers by key if values vary', 'stamping', [], REFUSAL, 3, /numbers for each key[^]*"order 1 at /],
+    ['counts a duplicate', 'careful', [], { api: 'Produce', call: 2, close: 'after' }, 0, /had 1 duplicate/],
+    [
+      'fails for a duplicate on request',
+      'careful',
+      ['--fail-on-duplicates'],
+      { api: 'Produce', call: 2, close: 'after' },
+      3,
+      /not idempotent/,
+    ],
+    ['reports a failed command, but no loss', 'loud', [], REFUSAL, 3, /FOUND: the command exited with 1/],
+    [
+      'does not pass if the command gives up in an outage',
+      'loud',
+      [],
+      { api: 'Produce', call: 2, outage: '1 s' },
+      1,
+      /Not compared/,
+    ],
+    [
+      'does not pass with a rule that changes nothing',
+      'careful',
+      [],
+      { ...REFUSAL, clientId: 'gone' },
+      1,
+      /changed no request/,
+    ],
+  ])(
+    '%s',
+    async (_, mode, flags, rule, code, text) => {
+      expect(await hunt([...flags, ...faults(rule)], ...shop(mode))).toEqual([code, expect.stringMatching(text)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.each([
+    [[], 'true', 1, 'no client has read or written'],
+    [[], 'false', 1, 'exited with 1 on a calm cluster'],
+    [['--app', 'echo no database; exit 7'], 'true', 1, '| no database'],
+    [['--time', 'soon'], 'true', 2, 'soon is not a duration'],
+  ])(
+    'with %j and the command %s compares nothing',
+    async (flags, command, code, text) => {
+      expect(await hunt(flags, command)).toEqual([code, expect.stringContaining(text)]);
+    },
+    LIMIT_MS,
+  );
+});
