@@ -14,7 +14,6 @@ import org.apache.kafka.streams.kstream.KStream;
 import org.apache.kafka.streams.kstream.Materialized;
 import org.apache.kafka.streams.kstream.TimeWindows;
 import org.apache.kafka.streams.kstream.KTable;
-import org.apache.kafka.streams.state.BuiltInDslStoreSuppliers;
 
 /**
  * Joins orders (order -> "customer amount") with payments (order -> payment) within ten minutes. Sums up the paid orders by customer, and,
@@ -32,8 +31,6 @@ public final class Shop {
         config.put(StreamsConfig.BOOTSTRAP_SERVERS_CONFIG, args[0]);
         config.put(StreamsConfig.STATE_DIR_CONFIG, args[1]);
         config.put(StreamsConfig.PROCESSING_GUARANTEE_CONFIG, args[2]);
-        // Streams can lose the results of other tasks when it finds a store on disk corrupted (docs/reference/clients.md).
-        config.put(StreamsConfig.DSL_STORE_SUPPLIERS_CLASS_CONFIG, BuiltInDslStoreSuppliers.InMemoryDslStoreSuppliers.class);
         config.put(StreamsConfig.COMMIT_INTERVAL_MS_CONFIG, 100);
         config.put(StreamsConfig.NUM_STREAM_THREADS_CONFIG, 2);
         config.put(StreamsConfig.STATESTORE_CACHE_MAX_BYTES_CONFIG, 1 << 20);
