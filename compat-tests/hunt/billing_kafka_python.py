@@ -1,4 +1,5 @@
 """A service that writes a bill for each order, and commits afterwards. Its group begins at the end, as by default."""
+import contextlib
 import os
 import time
 
@@ -19,11 +20,14 @@ consumer.subscribe(["orders"])
 
 def bill(order):
     while True:
-        try:
-            # Without a timeout, the wait for a retry can last more than a minute.
-            return producer.send("bills", key=order.key, value=b"bill for " + order.value).get(timeout=3)
-        except KafkaError:
-            time.sleep(0.2)
+        sent = producer.send("bills", key=order.key, value=b"bill for " + order.value)
+        # The sender's thread can sleep for more than a minute although a batch waits. flush() wakes it.
+        while not sent.is_done:
+            with contextlib.suppress(KafkaError):
+                producer.flush(1)
+        if sent.succeeded():
+            return
+        time.sleep(0.2)
 
 
 while True:

@@ -26,7 +26,10 @@ export async function followManual(): Promise<void> {
     const output = await hunt(3, '--save', faults);
     for (const line of block('console').match(/^(Cause|Fix): .*/gm) ?? ['a cause on the page'])
       ok(output.includes(line), `${line} is not in ${output}`);
-    writeFileSync(script, block('js').replace('.producer()', '.producer({ retry: { retries: 100 } })'));
+    writeFileSync(
+      script,
+      block('js').replace(/(await .*)\.catch\(console\.error\)/, 'while (!($1.catch(() => false)))'),
+    );
     await hunt(0, '--faults', faults, '--runs', '1');
   } finally {
     rmSync(folder, { recursive: true });

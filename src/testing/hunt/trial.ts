@@ -43,6 +43,8 @@ export interface Application {
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
   readonly callers: readonly Caller[];
+  /** Whether all records of `reads` are committed. */
+  readonly hasCommitted: boolean;
   /** From its start to its first fetch; undefined if that did not come before the command. */
   readonly readyMs: number | undefined;
 }
@@ -72,7 +74,13 @@ export class Trial {
   commandLines: readonly string[] = [];
   appLines: readonly string[] = [];
   findings: readonly Finding[] = [];
-  application: Application = { reads: new Set(), writes: new Set(), callers: [], readyMs: undefined };
+  application: Application = {
+    reads: new Set(),
+    writes: new Set(),
+    callers: [],
+    hasCommitted: false,
+    readyMs: undefined,
+  };
   startMs = now();
   durationMs = 0;
   readonly #options: HuntOptions;
@@ -244,13 +252,16 @@ export class Trial {
       const isIdle = reads.size > 0 && bookkeeper.isFetched(reads) && !isJoining && !bookkeeper.hasOpenTransaction;
       return quietMs > (isIdle ? QUIET.calm : QUIET.unsure);
     }
-    const { reads } = this.#calm.trial.application;
+    const { reads, hasCommitted } = this.#calm.trial.application;
     const isFetched = this.#app?.exitCode === 0 || (this.#app?.exitCode === undefined && bookkeeper.isFetched(reads));
     const isIdle = isFetched && !isJoining;
     if (differences(this.#calm.expected, ledger).every(({ lost }) => lost === 0))
       return isIdle || quietMs > QUIET.unsure;
     if (!isIdle || bookkeeper.hasOpenTransaction) return false;
-    const isSure = bookkeeper.isCommitted(reads) && outageEndMs === -Infinity;
+    const isCommitted = bookkeeper.isCommitted(reads);
+    // Input that is fetched but not committed may wait behind a blocked call, and a restart would read it again.
+    if (hasCommitted && !isCommitted && ledger.jumps.length === 0) return false;
+    const isSure = isCommitted && outageEndMs === -Infinity && ledger.aborted.length === 0;
     return quietMs > (isSure ? QUIET.committed : QUIET.unsure);
   }
 
@@ -265,8 +276,10 @@ export class Trial {
     const { positions, writers, callers } = this.ledger;
     const isOpen = ({ context }: Caller['link']): boolean => this.#app !== undefined && !context.isClosed;
     const read = [...positions.values()].filter(({ offsets }) => [...offsets.keys()].some(isOpen));
+    const reads = new Set(read.map(({ topic }) => stableName(topic.name)));
     return {
-      reads: new Set(read.map(({ topic }) => stableName(topic.name))),
+      reads,
+      hasCommitted: this.#bookkeeper?.isCommitted(reads) === true,
       writes: new Set([...writers].filter(([, links]) => [...links].some(isOpen)).map(([name]) => name)),
       callers: [...callers.values()].filter(({ link }) => isOpen(link)),
     };
