@@ -78,6 +78,22 @@ test('a stopped broker counts as empty only for a user who sees all topics', asy
   expect(await run('cluster unregister 3')).toMatchObject({ ...failure(unknown), code: 0 });
 }, 60_000);
 
+test('recover fails if the user cannot see all topics', async () => {
+  cluster = await startCluster({ brokers: 2, config: { ...LONG_SESSIONS, ...AUTHORIZER } });
+  const { run, json } = commandsFor(cluster.bootstrapServers);
+  await json('topics create secret -r 2 --config min.insync.replicas=1');
+  await json('acls create -u other -o read -t secret');
+  for (const each of cluster.brokers) await each.stop();
+  await cluster.brokers[0]!.restart();
+  expect(await run('cluster recover --execute')).toMatchObject({
+    ...failure(/not checked: the topics that this user may not/),
+    out: expect.not.stringContaining('No partition'),
+  });
+  await json('acls create -u ANONYMOUS -o describe -t *');
+  await until(async () => (await run('topics')).out !== '');
+  expect(await json('cluster recover --execute')).toMatchObject({ elections: [{ topic: 'secret', leader: 1 }] });
+}, 60_000);
+
 test('a reset of all topics says that it leaves out hidden ones', async () => {
   const kafka = await broker({
     config: AUTHORIZER,
