@@ -36,6 +36,7 @@ export { abortInPartition, hangingTransactions, type ProducerInPartition } from 
 export { describeStreamsGroup, type StreamsGroupDetails } from './admin/streams-groups.ts';
 export { examineHealth, isUnderReplicated, NO_CONTROLLER, type Health } from './admin/health.ts';
 export { executeRecovery, planRecovery } from './admin/recovery.ts';
+export { retiredVotersNote } from './admin/voter-note.ts';
 export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
 export {

@@ -94,6 +94,14 @@ test('recover fails if the user cannot see all topics', async () => {
   expect(await json('cluster recover --execute')).toMatchObject({ elections: [{ topic: 'secret', leader: 1 }] });
 }, 60_000);
 
+test('the command and the console both say what the drain of a voter means for the quorum', async () => {
+  const { bootstrapServers } = await broker();
+  const { call } = await consoleFor(bootstrapServers);
+  const { note } = await call('planMoves', { goal: { kind: 'drain', brokers: [1] } });
+  expect(note).toContain('0 of 1 voters run: the quorum has no majority');
+  expect((await commandsFor(bootstrapServers).run('cluster drain 1')).err).toBe(`${note}\n`);
+});
+
 test('a reset of all topics says that it leaves out hidden ones', async () => {
   const kafka = await broker({
     config: AUTHORIZER,

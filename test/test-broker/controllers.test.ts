@@ -58,6 +58,19 @@ describe('a cluster with three controllers', () => {
     expect(await checking).toMatchObject({ code: 0 });
   });
 
+  test('a drain does not count a voter that is already down towards the majority', async () => {
+    const first = await cluster.activeController(PATIENT);
+    const [next, down] = cluster.controllers.filter((each) => each !== first) as [ClusterController, ClusterController];
+    await down.stop();
+    // A new leader has never seen it, so the test need not wait until it lags.
+    for (const each of [next, first]) await each.restart();
+    const active = await cluster.activeController(PATIENT);
+    const standby = active === first ? next : first;
+    const { err } = await commandsFor(cluster.bootstrapServers).run(`cluster drain ${standby.nodeId}`);
+    expect(err).toMatch(`voter ${down.nodeId} does not follow`);
+    expect(err).toMatch('1 of 3 voters run: the quorum has no majority');
+  });
+
   test('a fork has a store of its own', async () => {
     const fork = await cluster.fork();
     try {

@@ -13,11 +13,10 @@ import { type Isolation, listOffsets, listOffsetsFrom } from './log-offsets.ts';
 import { waitingPartitions } from './recovery.ts';
 import { canBeHidden } from './rights.ts';
 import type { PartitionDescription } from './topics.ts';
+import { laggingVoterIds } from './voter-note.ts';
 
 /** A node that needs longer for a small request counts as not answering, ms. */
 const ANSWER_MS = 5_000;
-/** A voter whose metadata is older than this could not take over, ms. */
-const MAX_VOTER_LAG_MS = 10_000;
 /** A new leader needs a moment to learn how far the voters are, and a restarted voter to catch up, ms. */
 const VOTER_WAIT_MS = 3_000;
 /** The version of ListGroups with KIP-518. */
@@ -143,13 +142,8 @@ async function examineController(
   return { ...findings, controller: null };
 }
 
-/** Compares times of the leader's clock. All are -1 before version 1 of DescribeQuorum. */
-function laggingVoters({ leaderId, currentVoters }: QuorumDescription): string[] {
-  const nowMs = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastCaughtUpTimestamp ?? -1;
-  return currentVoters
-    .filter(({ lastCaughtUpTimestamp }) => lastCaughtUpTimestamp < nowMs - MAX_VOTER_LAG_MS)
-    .map(({ replicaId }) => `controller ${replicaId} does not follow the active controller`);
-}
+const laggingVoters = (quorum: QuorumDescription): string[] =>
+  laggingVoterIds(quorum).map((id) => `controller ${id} does not follow the active controller`);
 
 /** Asks the broker itself, because the metadata lists a dead broker until its session expires. */
 async function examineBroker(

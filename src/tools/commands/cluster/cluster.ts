@@ -19,9 +19,8 @@ import { listOf, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
-import { balance, drain, moveFlags } from './moving.ts';
+import { balance, drain, moveFlags, noteVoters } from './moving.ts';
 import { recover } from './recover.ts';
-import { noteVoters } from './voter-note.ts';
 
 export function clusterCommand(define: Define): Command {
   const cluster = new Command('cluster').description('show the health of the brokers, balance or drain them');

@@ -1,11 +1,17 @@
 /** The preview and the execution of the commands that move replicas. */
 import type { Command } from 'commander';
-import { executeMoves, planMoves, previewMoves, type MoveGoal, type SizedMove } from '../../../client/index.ts';
+import {
+  executeMoves,
+  planMoves,
+  previewMoves,
+  retiredVotersNote,
+  type MoveGoal,
+  type SizedMove,
+} from '../../../client/index.ts';
 import { bytesText, counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
-import { noteVoters } from './voter-note.ts';
 
 export interface MoveOptions {
   readonly execute?: boolean;
@@ -23,6 +29,11 @@ export const moveFlags = (command: Command): Command =>
 
 export const balance = (session: Session, options: MoveOptions): Promise<void> =>
   carryOut(session, { kind: 'balance' }, options);
+
+export async function noteVoters(session: Session, brokers: readonly number[]): Promise<void> {
+  const note = await retiredVotersNote(await session.client(), brokers);
+  if (note !== undefined) session.output.note(note);
+}
 
 export async function drain(session: Session, brokers: readonly number[], options: MoveOptions): Promise<void> {
   await noteVoters(session, brokers);

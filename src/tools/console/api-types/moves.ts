@@ -19,6 +19,8 @@ export interface PlannedMoves {
   readonly elections: number;
   /** `startMoves` takes it, so that the user gets what was shown. */
   readonly digest: string;
+  /** What the drain of a voter means for the controllers. */
+  readonly note?: string | undefined;
 }
 
 export interface MoveProgress {

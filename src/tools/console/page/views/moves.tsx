@@ -82,6 +82,7 @@ function MoveForm({ initial, edited, children }: MoveFormProps): JSX.Element {
         {children}
         <Field label="Throttle, MiB per second" name="throttle" type="number" placeholder="No limit" />
       </div>
+      {plan.data?.note !== undefined && <Notice>{plan.data.note}</Notice>}
       <div class="card preview">
         <Loaded from={plan}>
           {(data) => (hasWork ? <Preview {...data} /> : <Empty title="Nothing needs to move" />)}

@@ -7,6 +7,7 @@ import {
   listReassignments,
   partitionName,
   previewMoves,
+  retiredVotersNote,
   type Client,
   type MoveGoal,
   type MovePlan,
@@ -64,7 +65,8 @@ export const moveCalls: Handlers<
   async planMoves({ actionClient: client }, input) {
     const goal = goalIn(input);
     const plan = await checking(() => previewMoves(client, goal));
-    return { moves: plan.moves, elections: plan.elections.length, digest: digestOf(plan) };
+    const note = goal.kind === 'drain' ? await retiredVotersNote(client, goal.brokers) : undefined;
+    return { moves: plan.moves, elections: plan.elections.length, digest: digestOf(plan), note };
   },
 
   async startMoves(session, input) {
