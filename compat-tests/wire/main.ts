@@ -84,6 +84,7 @@ function unsetOwnFields(value: unknown): void {
   if (typeof value !== 'object' || value === null || Buffer.isBuffer(value)) return;
   if ('dataEpoch' in value) value.dataEpoch = -1;
   if ('stateId' in value) value.stateId = 'snapshotEpoch' in value ? 0 : -1;
+  if ('strayFolders' in value) value.strayFolders = [];
   if ('completeSinceEpoch' in value) value.completeSinceEpoch = 0;
   if ('positionsTopicId' in value) Object.assign(value, { positionsTopicId: ZERO_UUID, positions: [] });
   for (const field of Object.values(value)) unsetOwnFields(field);

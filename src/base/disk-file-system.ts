@@ -311,7 +311,6 @@ function infoOf(stat: Stats | undefined): FileInfo | undefined {
 
 export const diskFileSystem: FileSystem = {
   isWritingBack: () => writeback.isActive(),
-  isBusy: () => writeback.isRecent(),
   isReadingLater: () => systemClock.elapsed() - lastReadLaterMs < READ_INTERVAL_MS,
   open: (path, options) =>
     new DiskFile(

@@ -86,8 +86,6 @@ export interface FileSystem {
    * block; at other times, a slow write probably has another cause. Undefined if this is not known.
    */
   isWritingBack(): boolean | undefined;
-  /** Whether a read from the disk may have to wait for writeback, or for the flush after it. */
-  isBusy?(): boolean;
   /** Whether a `readLater` has just ended. Its caller probably continues with another one. */
   isReadingLater?(): boolean;
   /** Whether a write would wait now. Only a simulated disk knows this in advance. */

@@ -53,7 +53,7 @@ export function atOnce<Result>(work: Work<Result>): Result {
   }
 }
 
-/** Like `Work`. It can also yield a promise, and then continues as soon as that has resolved. */
+/** A `Work` that also yields promises, as for decompression in another thread. Unlike `async`, it ends in the same turn if none arises. */
 export type WaitingWork<Result = void> = Generator<void | Promise<void>, Result, undefined>;
 
 /**

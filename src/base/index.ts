@@ -11,6 +11,7 @@ export {
   replacingFile,
   runSteps,
   runStepsLater,
+  syncing,
   syncingFile,
   syncableDirectory,
   type DiskSteps,

@@ -18,7 +18,6 @@ export class FileSystemFigures {
 export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSystemFigures): FileSystem {
   return {
     isWritingBack: () => fs.isWritingBack(),
-    isBusy: () => fs.isBusy?.() === true,
     isReadingLater: () => fs.isReadingLater?.() === true,
     isKnownSlow: () => fs.isKnownSlow?.() === true,
     open: (path, options) => new MeasuredFile(fs.open(path, options), clock, figures),

@@ -27,16 +27,6 @@ export type FileOperation =
 /** Called before each operation. If it throws, the operation fails. */
 export type FaultHook = (operation: FileOperation, path: string) => void;
 
-/** A read or a write. */
-interface FileUse {
-  /** The same object under any name of the file. */
-  readonly file: object;
-  readonly path: string;
-  readonly position: number;
-  readonly bytes: number;
-  readonly isBlockingRead: boolean;
-}
-
 interface MemoryFileSystemOptions {
   readonly clock?: Pick<Clock, 'now'>;
   readonly simulateCrashes?: boolean;
@@ -60,8 +50,6 @@ export class MemoryFileSystem implements FileSystem {
   slowRead: (() => Promise<void>) | undefined;
   /** Set this to observe the writes that would block the event loop. */
   onBlockingWrite: ((path: string) => void) | undefined;
-  /** Set this to simulate a page cache. */
-  onUse: ((use: FileUse) => void) | undefined;
   /** Set this to simulate slow syncs. An asynchronous sync waits for the promise; a blocking one only calls the function. */
   slowSync: ((path: string, isBlocking: boolean) => Promise<void> | undefined) | undefined;
 
@@ -124,12 +112,10 @@ export class MemoryFileSystem implements FileSystem {
       return node;
     };
     const close = (): void => void (closed = true);
-    const read = (target: Uint8Array, position: number, isBlockingRead: boolean): number => {
+    const read = (target: Uint8Array, position: number): number => {
       use();
       this.fault?.('read', path);
-      const bytes = node.live.read(target, position);
-      this.onUse?.({ file: node, path, position, bytes, isBlockingRead });
-      return bytes;
+      return node.live.read(target, position);
     };
     const write = (buffers: readonly Uint8Array[], position: number): void => {
       use();
@@ -139,7 +125,6 @@ export class MemoryFileSystem implements FileSystem {
         node.write(buffer, at);
         at += buffer.length;
       }
-      this.onUse?.({ file: node, path, position, bytes: at - position, isBlockingRead: false });
       node.modifiedMs = this.#clock.now();
     };
     return {
@@ -160,10 +145,10 @@ export class MemoryFileSystem implements FileSystem {
         }
       },
       isBeingWritten: () => node.writing > 0,
-      read: (target, position) => read(target, position, true),
+      read: (target, position) => read(target, position),
       readLater: async (target, position) => {
         if (this.slowRead !== undefined) await this.slowRead();
-        return read(target, position, false);
+        return read(target, position);
       },
       truncate: (size) => {
         use();
@@ -184,7 +169,6 @@ export class MemoryFileSystem implements FileSystem {
     this.fault?.('read', path);
     const out = Buffer.alloc(node.live.size);
     node.live.read(out, 0);
-    this.onUse?.({ file: node, path, position: 0, bytes: out.length, isBlockingRead: true });
     return out;
   }
 

@@ -7,7 +7,11 @@ export interface Syncable {
   syncLater(): Promise<void>;
 }
 
-/** Changes of files. What follows a `yield` must not reach the disk before the yielded file or folder is synced. */
+/**
+ * Changes of files. What follows a `yield` must not reach the disk before the yielded file or folder is synced. This is not an `async`
+ * function, because a start, a roll or a stop must be able to complete the same steps at once. Otherwise the thread pool syncs: on the
+ * event loop, a small sync delayed all clients by up to 280 ms.
+ */
 export type DiskSteps = Generator<Syncable, void, undefined>;
 
 /** Runs steps on the event loop, while no client is served. @throws FileError */
@@ -36,6 +40,11 @@ export function* replacingFile(fs: FileSystem, path: string, content: Uint8Array
   }
   fs.rename(temporary, path);
   yield syncableDirectory(fs, dirname(path));
+}
+
+/** Syncs files or folders, one after the other. */
+export function* syncing(...all: readonly Syncable[]): DiskSteps {
+  yield* all;
 }
 
 /** Syncs a file that is not open. */

@@ -25,20 +25,6 @@ describe('writeback of the page cache is', () => {
     expect([writeback.isActive(), reads]).toEqual([false, 2]);
   });
 
-  test.each([
-    ['it was seen', `${vmstat(0, 5_000)}nr_written 90000\n`],
-    ['it has ended between two checks', `${vmstat(0, 0)}nr_written 0\n`],
-  ])('recent for some seconds after %s', (_, first) => {
-    const clock = new SimulatedClock();
-    let reads = 0;
-    const writeback = new Writeback(clock, () => (reads++ === 0 ? first : `${vmstat(0, 0)}nr_written 90000\n`));
-    writeback.isActive();
-    clock.advance(1_000);
-    expect([writeback.isActive(), writeback.isRecent()]).toEqual([false, true]);
-    clock.advance(5_000);
-    expect(writeback.isRecent()).toBe(false);
-  });
-
   test('unknown if the system does not report it', () => {
     const clock = new SimulatedClock();
     let reads = 0;

@@ -129,11 +129,6 @@ export function openPartitions(
   cleanups.add(() => replicas.close());
   cleanups.add(every(clock, staticConfig.get('replica.lag.time.max.ms') / 2, () => replicas.removeLagging()));
   const checkpointMs = staticConfig.get('replica.high.watermark.checkpoint.interval.ms');
-  cleanups.add(
-    every(clock, checkpointMs, () => {
-      replicas.checkpointHighWatermarks();
-      replicas.removeFormerSegments();
-    }),
-  );
+  cleanups.add(every(clock, checkpointMs, () => replicas.checkpointHighWatermarks()));
   return { replicas, coordinators, producerIds, throttles };
 }

@@ -21,7 +21,6 @@ import {
   lossMarksIn,
   lossOf,
   partitionsOf,
-  partlyCopiedLogs,
   repair,
   verifyDirectory,
   type Finding,
@@ -218,10 +217,6 @@ async function verify(folders: string[]): Promise<void> {
       if (lacksInventory(fs, folder))
         process.stderr.write(
           `warning: ${folder} is not from a clean stop. Missing partitions, last records, and first or compacted segments may go unnoticed.\n`,
-        );
-      for (const path of partlyCopiedLogs(fs, folder))
-        process.stderr.write(
-          `warning: ${path} was being copied from its leader after a loss. Its files former-* may have records that its log lacks.\n`,
         );
       for (const path of lossMarksIn(fs, folder))
         process.stderr.write(`warning: ${path} marks a partition that has lost records. Remove it to accept that.\n`);

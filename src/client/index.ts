@@ -37,6 +37,7 @@ export { describeStreamsGroup, type StreamsGroupDetails } from './admin/streams-
 export { examineHealth, isUnderReplicated, NO_CONTROLLER, type Health } from './admin/health.ts';
 export { executeRecovery, planRecovery } from './admin/recovery.ts';
 export { retiredVotersNote } from './admin/voter-note.ts';
+export { examineDamage, type DamagedPartition } from './admin/damage.ts';
 export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
 export {

@@ -42,7 +42,6 @@ function partition(index: number): Partition {
     index,
     leader: 1,
     leaderRecoveryState: 0,
-    cleanSinceEpoch: 0,
     completeSinceEpoch: 0,
     leaderEpoch: 0,
     partitionEpoch: 0,

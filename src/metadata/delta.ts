@@ -47,7 +47,6 @@ export class MetadataDelta {
   static ofEverything(image: MetadataImage): MetadataDelta {
     const delta = new MetadataDelta(emptyImage(image.clusterId));
     for (const record of recordsOfImage({ ...image, topics: Topics.EMPTY })) delta.add(record);
-    // Records would drop `cleanSinceEpoch`.
     for (const topic of image.topics) delta.topics.createWhole(topic);
     return delta;
   }

@@ -160,7 +160,7 @@ export class MetadataLog {
 
   /** Loads the batches of `readCommitted` into the page cache. That call reports a failure. */
   async loadCommitted(from: number, maxBytes: number): Promise<void> {
-    await this.#log.planPreparation(from, maxBytes, false, this.#committed);
+    await this.#log.prepareRead(from, maxBytes, this.#committed);
     const plan = this.#log.plan({ from, maxBytes, upTo: this.#committed, minOneBatch: true });
     if (plan.kind === 'plan' && !isInPageCache(plan)) await this.#log.readLater(plan).catch(() => undefined);
   }

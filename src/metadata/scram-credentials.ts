@@ -34,8 +34,8 @@ export class ScramCredentials {
   }
 
   /** All users with credentials, in no particular order. */
-  *users(): IterableIterator<string> {
-    for (const [user] of this.#users.entries()) yield user;
+  users(): string[] {
+    return Array.from(this.#users.entries(), ([user]) => user);
   }
 
   with(changed: Iterable<readonly [user: string, credentials: OfUser]>): ScramCredentials {

@@ -30,12 +30,14 @@ export function* recordsOfImage(image: MetadataImage): Generator<MetadataRecord>
   yield* image.others;
 }
 
-function* quotaRecords(quotas: ClientQuotas): Generator<MetadataRecord> {
-  for (const { entity: parts, values } of quotas) {
+function quotaRecords(quotas: ClientQuotas): MetadataRecord[] {
+  return [...quotas].flatMap(({ entity: parts, values }) => {
     const entity = [...parts].map(([entityType, entityName]) => ({ entityType, entityName }));
-    for (const [key, value] of values)
-      yield { type: 'ClientQuotaRecord', value: { entity, key, value, remove: false } };
-  }
+    return [...values].map(([key, value]) => ({
+      type: 'ClientQuotaRecord',
+      value: { entity, key, value, remove: false },
+    }));
+  });
 }
 
 export function* credentialRecords(credentials: ScramCredentials): Generator<MetadataRecord> {

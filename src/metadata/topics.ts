@@ -23,13 +23,8 @@ export interface Partition {
   readonly leaderRecoveryState: number;
   readonly leaderEpoch: number;
   /**
-   * No election after this leader epoch can have lost committed records. No record stores it: after a snapshot, which hides earlier
-   * elections, it is the snapshot's leader epoch.
-   */
-  readonly cleanSinceEpoch: number;
-  /**
-   * The last leader epoch whose leader was elected out of sync, or after a power loss or damage. Unlike `cleanSinceEpoch`, it does not
-   * count a return after a kill. A snapshot of Apache Kafka resets it to 0.
+   * The last leader epoch whose leader was elected out of sync, or after a power loss or damage. A return after a kill does not
+   * count. A snapshot of Apache Kafka resets it to 0.
    */
   readonly completeSinceEpoch: number;
   readonly partitionEpoch: number;
@@ -215,7 +210,6 @@ export class TopicsDelta {
       leader: record.leader,
       leaderRecoveryState: record.leaderRecoveryState,
       leaderEpoch: record.leaderEpoch,
-      cleanSinceEpoch: record.leaderEpoch,
       completeSinceEpoch: record.completeSinceEpoch,
       partitionEpoch: record.partitionEpoch,
       replicas: record.replicas,
@@ -322,16 +316,11 @@ export function changedPartition(before: Partition, record: PartitionChangeRecor
   const replicas = record.replicas ?? before.replicas;
   const leaderRecoveryState =
     record.leaderRecoveryState === -1 ? before.leaderRecoveryState : record.leaderRecoveryState;
-  // Without ELR, the controller takes the return of the last member of the ISR for a clean election, even after a power loss.
-  const mayLoseRecords =
-    record.leader >= 0 &&
-    (leaderRecoveryState === RECOVERING || (before.leader === NO_LEADER && before.isr.includes(record.leader)));
   return {
     index: before.index,
     leader: newLeader ? record.leader : before.leader,
     leaderRecoveryState,
     leaderEpoch: newLeader ? before.leaderEpoch + 1 : before.leaderEpoch,
-    cleanSinceEpoch: mayLoseRecords ? before.leaderEpoch + 1 : before.cleanSinceEpoch,
     completeSinceEpoch: mayBeIncomplete(before, record) ? before.leaderEpoch + 1 : before.completeSinceEpoch,
     partitionEpoch: before.partitionEpoch + 1,
     replicas,

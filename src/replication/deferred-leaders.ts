@@ -1,4 +1,4 @@
-import { inSlices, nextTurn, type Clock } from '../base/index.ts';
+import { forEachInSlices, nextTurn, type Clock } from '../base/index.ts';
 import type { MetadataDelta } from '../metadata/index.ts';
 
 const OPENING_MS = 100;
@@ -41,15 +41,11 @@ export class DeferredLeaders {
 
   async startAllLater(clock: Clock): Promise<void> {
     await nextTurn(clock);
-    await inSlices(clock, this.#steps());
+    await forEachInSlices(clock, this.#starts.keys(), (name) => void this.#start(name));
   }
 
   cancel(): void {
     this.#starts.clear();
-  }
-
-  *#steps(): Generator<void, void, undefined> {
-    for (const name of this.#starts.keys()) yield void this.#start(name);
   }
 
   #start(name: string): boolean {

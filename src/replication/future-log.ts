@@ -63,7 +63,7 @@ const canContinue = (future: PartitionLog, log: PartitionLog): boolean =>
 
 async function isReadable(future: PartitionLog, { clock, isStopped }: CheckOptions): Promise<boolean> {
   for (let offset = future.localStartOffset; offset < future.logEndOffset && !isStopped(); await nextTurn(clock)) {
-    await future.planPreparation(offset, CHUNK_BYTES);
+    await future.prepareRead(offset, CHUNK_BYTES);
     const plan = planChunk(future, offset);
     if (plan.kind === 'refused') return false;
     const last = [...batchesOf(await future.readLater(plan))].at(-1);

@@ -46,12 +46,12 @@ export class HostedReplicas {
     return this.#topics.get(topic)?.keys() ?? [];
   }
 
-  *replicas(): Generator<HostedReplica, void, undefined> {
-    for (const topic of this.topics()) yield* this.replicasOf(topic);
+  replicas(): HostedReplica[] {
+    return [...this.topics()].flatMap((topic) => this.replicasOf(topic));
   }
 
-  *replicasOf(topic: string): Generator<HostedReplica, void, undefined> {
-    for (const replica of this.#topics.get(topic)?.values() ?? []) if (typeof replica !== 'number') yield replica;
+  replicasOf(topic: string): HostedReplica[] {
+    return [...(this.#topics.get(topic)?.values() ?? [])].filter((replica) => typeof replica !== 'number');
   }
 
   get counts(): ReplicaCounts {

@@ -20,7 +20,6 @@ export function partitionOf(changes: Partial<Partition> = {}): Partition {
     lastKnownEligibleLeaderReplicas: [],
     leader: 1,
     leaderRecoveryState: 0,
-    cleanSinceEpoch: 0,
     completeSinceEpoch: 0,
     leaderEpoch: 5,
     partitionEpoch: 7,

@@ -12,7 +12,6 @@ import type {
 import { ErrorCode } from '../wire/index.ts';
 import type { FollowerFetch } from './follower-state.ts';
 import { InSyncReplicas, type LeaderContext } from './in-sync-replicas.ts';
-import type { InterimLeadership } from './interim-leadership.ts';
 import type { RemoteTier } from './remote-tier.ts';
 import type { PlanRequest, Replica } from './replica.ts';
 import { BrokerTraffic, isFailedAppend, TopicTraffic } from './topic-traffic.ts';
@@ -34,8 +33,6 @@ export interface LeaderTraffic {
  * batches.
  */
 export class PartitionLeader implements Replica {
-  /** Set if the log was elected with a gap. */
-  interim: InterimLeadership | undefined;
   #log: PartitionLog;
   #leaderEpoch: number;
   /** The log end offset at the start of the leader epoch. */
@@ -153,11 +150,6 @@ export class PartitionLeader implements Replica {
       >
     | undefined {
     return this.#replicas;
-  }
-
-  /** Whether only followers are served: see `InterimLeadership`. */
-  get awaitsHandover(): boolean {
-    return this.interim?.isWaiting === true;
   }
 
   /** Whether a record with acks=all can be accepted: the ISR has at least `min.insync.replicas` members. */

@@ -1,26 +1,13 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { SimulatedClock } from '../base/index.ts';
 import { mergedChecks } from './merged-checks.ts';
 
-/** Returns the number of checks: after 1,000 changes, 1 ms later and 1 s later. */
-function checksFor(planned: number | undefined): number[] {
+test('the changes of a turn cause one check at once and one at its end', () => {
   const clock: SimulatedClock = new SimulatedClock(0, (then) => clock.after(0, then));
-  let checks = 0;
-  const listener = mergedChecks(clock, () => {
-    checks++;
-    return planned;
-  });
+  const check = jest.fn();
+  const listener = mergedChecks(clock, check);
   for (let i = 0; i < 1_000; i++) listener();
-  const counts = [checks];
-  for (const ms of [1, 1_000]) {
-    clock.advance(ms);
-    counts.push(checks);
-  }
-  return counts;
-}
-
-test('the changes of a turn cause one check at once and one at its end', () => expect(checksFor(3)).toEqual([1, 2, 2]));
-
-test('a request with many partitions pauses longer', () => expect(checksFor(4_000)).toEqual([1, 1, 2]));
-
-test('a complete request is not checked again', () => expect(checksFor(undefined)).toEqual([1, 1, 1]));
+  expect(check).toHaveBeenCalledTimes(1);
+  clock.advance(1_000);
+  expect(check).toHaveBeenCalledTimes(2);
+});

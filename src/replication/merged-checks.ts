@@ -1,16 +1,10 @@
 import type { Clock } from '../base/index.ts';
 
-/** Up to this number of partitions, a pause ends with the turn. */
-const MAX_WITHOUT_TIMER = 256;
-/** Otherwise a request would plan all its partitions after each slice of writes. */
-const PAUSE_MS_PER_PARTITION = 0.04;
-
 /**
- * Returns the listener of a waiting request, whose partitions can all change in one turn. It calls `check` at once and then
- * pauses. All changes during the pause cause one call at its end.
- * @param check returns the number of partitions that it has planned; undefined if the request is complete
+ * Returns the listener of a waiting request. It calls `check` at once, and for all further changes in a turn once at its end.
+ * With a check for each change, a write to 2,000 partitions that a Fetch awaits takes 9 s instead of 0.15 s.
  */
-export function mergedChecks(clock: Clock, check: () => number | undefined): () => void {
+export function mergedChecks(clock: Clock, check: () => void): () => void {
   let isPaused = false;
   let isChanged = false;
   const resume = (): void => {
@@ -21,10 +15,8 @@ export function mergedChecks(clock: Clock, check: () => number | undefined): () 
   const listener = (): void => {
     if (isPaused) return void (isChanged = true);
     isPaused = true;
-    const planned = check();
-    if (planned === undefined) return;
-    if (planned <= MAX_WITHOUT_TIMER) clock.endOfTurn(resume);
-    else clock.after(planned * PAUSE_MS_PER_PARTITION, resume);
+    check();
+    clock.endOfTurn(resume);
   };
   return listener;
 }

@@ -44,8 +44,8 @@ export class ReplicaLogs {
   /** Cached while metadata are applied, because consecutive partitions usually belong to the same topic. */
   #lastConfig: { readonly topic: string; readonly image: MetadataImage; readonly config: LogConfig } | undefined;
   #reportedAtStart: Promise<void> | undefined;
-  /** The paths of the damaged segments in logs that stay closed because their partitions had no leader, by topic id and partition. */
-  readonly #awaitingLeader = new Map<string, string>();
+  /** The damaged logs that stay closed because their partitions had no leader, by topic id and partition. */
+  readonly #awaitingLeader = new Set<string>();
   /** Number of reports and releases that the controller has not confirmed yet. */
   #unconfirmed = 0;
   #isStarting = true;
@@ -131,7 +131,7 @@ export class ReplicaLogs {
       const advice = isDamaged ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
       const damagedEnd = isDamaged ? error.logEnd : undefined;
-      if (isDamaged && onlyCopy === 'possible') this.#awaitingLeader.set(`${topic.id}-${partition.index}`, error.path);
+      if (isDamaged && onlyCopy === 'possible') this.#awaitingLeader.add(`${topic.id}-${partition.index}`);
       if (damagedEnd !== undefined && this.withheld.mustWait(topic.name, partition, image))
         this.withheld.add({ ...where, topicId: topic.id, damagedEnd });
       if (partition.replicas.length > 1 && directoryId !== LOST) this.#reportOffline(topic, partition, image);
@@ -139,19 +139,18 @@ export class ReplicaLogs {
     }
   }
 
-  /** Removes the damaged end of a closed log as soon as there is a leader to copy from. Returns whether the log can be opened now. */
-  *cuttingOffDamage(
+  /** Sets the folder of a damaged log aside as soon as there is a leader to copy from. Returns whether a new log can be opened now. */
+  *settingDamageAside(
     { id, name }: Topic,
     { index, leader, replicas, isr }: Partition,
   ): Generator<Promise<void>, boolean, undefined> {
     const { directories, nodeId } = this.#options;
-    const path = this.#awaitingLeader.get(`${id}-${index}`);
-    if (path === undefined || leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
-    this.#awaitingLeader.delete(`${id}-${index}`);
+    if (leader === NO_LEADER || !replicas.includes(nodeId) || isr.includes(nodeId)) return false;
+    if (!this.#awaitingLeader.delete(`${id}-${index}`)) return false;
     const directory = directories.online.find(({ unopened }) => unopened.get(name, index) !== undefined);
     // The copy of an interrupted move needs a recovery, which only a start may do.
     if (directory === undefined || directories.futureDirectoryOf(name, index) !== undefined) return false;
-    yield directory.cutOff({ topic: name, partition: index }, path);
+    yield directory.setDamagedAside({ topic: name, partition: index });
     return !directory.isOffline;
   }
 
@@ -218,12 +217,9 @@ export class ReplicaLogs {
     if (this.#isClosed) return;
     this.#lastConfig = undefined;
     for (const replica of this.withheld.all()) {
-      const log = this.#options.directories.log(replica.topic, replica.partition);
-      if (log !== undefined && this.losses.gapLeaders.has(log)) continue;
       const partition = image.topics.byId(replica.topicId)?.partitions[replica.partition];
       if (partition === undefined || !this.withheld.mustWait(replica.topic, partition, image)) this.release(replica);
     }
-    this.losses.checkUpdate(image);
     const stored = this.losses.forgetResolved(image);
     if (this.#isStarting) this.#options.unsynced?.noteStart();
     const reported = this.#misplaced.length === 0 ? undefined : this.#report(this.#misplaced.splice(0));
@@ -242,11 +238,9 @@ export class ReplicaLogs {
       .then(() => this.#unconfirmed--);
   }
 
-  /** An outstanding report of directories could overwrite the one of a move, and only the current directory records a gap. */
+  /** An outstanding report of directories could overwrite the one of a move. */
   delaysMove(log: PartitionLog): boolean {
-    return (
-      this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log) || this.losses.gapLeaders.has(log)
-    );
+    return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log);
   }
 
   async #report(assignments: readonly Assignment[]): Promise<void> {
@@ -268,21 +262,10 @@ export class ReplicaLogs {
     for (const { log } of replicas) log.config = config;
   }
 
-  /** Deletes the logs of replicas that are now on other brokers, except those with records that their leader may lack. */
-  deleteReassigned(logs: readonly PartitionLog[], image: MetadataImage): WaitingWork {
-    const kept = logs.filter((log) => this.losses.mayBeNeeded(log, image));
-    for (const { topic, partition } of kept)
-      this.#options.logger.warn(
-        'keeping the folder of a reassigned replica that may have records that its leader has lost: it ends in -stray now',
-        { topic, partition },
-      );
-    return this.delete(logs, new Set(kept));
-  }
-
-  /** Deletes logs, one per step. The folders of `setAside` become stray ones. */
-  *delete(logs: readonly PartitionLog[], setAside?: ReadonlySet<PartitionLog>): WaitingWork {
+  /** Deletes logs, one per step. */
+  *delete(logs: readonly PartitionLog[]): WaitingWork {
     if (logs.length === 0) return;
-    for (const step of this.#options.directories.deleteLogs(logs, setAside)) {
+    for (const step of this.#options.directories.deleteLogs(logs)) {
       yield step;
       if (this.#isClosed) return;
     }

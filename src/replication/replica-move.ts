@@ -104,9 +104,6 @@ export class ReplicaMove {
     while (!this.#isStopped && this.#replica.lostFrom !== undefined) await this.#sleep(RETRY_MS);
     // After a crash, only the assigned directory tells which of two folders is valid.
     while (!this.#isStopped && this.#options.delaysMove()) await this.#sleep(RETRY_MS);
-    await this.#replica.log.settled;
-    // The end of the move would delete the former segments with their folder.
-    while (!this.#isStopped && this.#replica.log.formerSegments !== undefined) await this.#sleep(RETRY_MS);
     await discardIfUnusable(this.future, this.#replica.log, { ...this.#options, isStopped: () => this.#isStopped });
     // An earlier move may have left its folder, or its recovery point, in the target directory.
     await this.#replica.log.settled;
@@ -143,8 +140,7 @@ export class ReplicaMove {
   /** Copies the next chunk. Resolves to the number of bytes that it has read. */
   async #copy(): Promise<number> {
     const { log } = this.#replica;
-    if (this.future.logEndOffset < log.localStartOffset) await log.tiers.prefixPreparation();
-    await log.planPreparation(Math.max(this.future.logEndOffset, log.localStartOffset), CHUNK_BYTES);
+    await log.prepareRead(Math.max(this.future.logEndOffset, log.localStartOffset), CHUNK_BYTES);
     await this.future.settled;
     while (!this.#isStopped && this.#validEndOffset !== undefined) await this.#truncateOnce(this.#validEndOffset);
     if (this.#isStopped) return 0;
@@ -182,7 +178,7 @@ export class ReplicaMove {
     const formerEndOffset = future.logEndOffset;
     const epochEnd = commonEnd();
     if (formerEndOffset > endOffset) future.truncateTo(endOffset);
-    else if (epochEnd.leaderEpoch !== -1) future.truncateToEpochEnd(epochEnd);
+    else if (epochEnd.leaderEpoch !== -1) future.truncateTo(future.divergenceFrom(epochEnd));
     if (future.logEndOffset === formerEndOffset) this.#validEndOffset = undefined;
     else await Promise.all([future.settled, this.directory.checkpointRecoveryPointsLater()]);
   }
@@ -249,8 +245,7 @@ export class ReplicaMove {
   async #tryToReplace(): Promise<void> {
     const { log } = this.#replica;
     while (log.settled !== undefined) await log.settled;
-    // A truncation may have left former segments since the start of the move.
-    if (this.#isStopped || log.formerSegments !== undefined) return;
+    if (this.#isStopped) return;
     const pause = (this.#writePause = new WritePause(log));
     try {
       for (let round = 0; round < ROUNDS_PER_PAUSE; round++) {

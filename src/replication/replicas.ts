@@ -23,7 +23,7 @@ import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
 import { ReplicaMoves, type ReplicaMovesOptions } from './replica-moves.ts';
 import type { WithheldReplica } from './withheld-replicas.ts';
 
-/** Notified when this broker becomes leader of a partition or stops leading it. An interim leader is not yet `elected`. */
+/** Notified when this broker becomes leader of a partition or stops leading it.  */
 export interface LeadershipListener {
   elected(topic: string, partition: number, leader: PartitionLeader): void;
   resigned(topic: string, partition: number): void;
@@ -89,10 +89,10 @@ export class Replicas {
     this.#listeners.push(listener);
   }
 
-  /** The leader of a partition, or the Kafka error code for a partition that is unknown, led by another broker, or awaits a handover. */
+  /** The leader of a partition, or the Kafka error code for a partition that is unknown or led by another broker. */
   leader(topic: string, partition: number): PartitionLeader | number {
     const replica = this.replica(topic, partition);
-    return typeof replica === 'number' || (replica instanceof PartitionLeader && !replica.awaitsHandover)
+    return typeof replica === 'number' || replica instanceof PartitionLeader
       ? replica
       : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
@@ -125,15 +125,15 @@ export class Replicas {
     return this.#opening;
   }
 
-  *leaders(): Generator<PartitionLeader, void, undefined> {
+  leaders(): PartitionLeader[] {
     this.#deferred.startAll();
-    for (const replica of this.#hosted.replicas()) if (replica instanceof PartitionLeader) yield replica;
+    return this.#hosted.replicas().filter((replica) => replica instanceof PartitionLeader);
   }
 
   /** The logs of all leaders and followers. */
-  *logs(): Generator<PartitionLog, void, undefined> {
+  logs(): PartitionLog[] {
     this.#deferred.startAll();
-    for (const { log } of this.#hosted.replicas()) yield log;
+    return this.#hosted.replicas().map(({ log }) => log);
   }
 
   /** Traffic of each topic that has or had a leader on this broker. */
@@ -155,7 +155,7 @@ export class Replicas {
 
   /** Number of replicas in service whose logs have known damage. Opens no deferred logs. */
   get damagedLogs(): number {
-    return [...this.#hosted.replicas()].filter(({ log }) => this.isDamaged(log)).length;
+    return this.#hosted.replicas().filter(({ log }) => this.isDamaged(log)).length;
   }
 
   isDamaged(log: PartitionLog): boolean {
@@ -224,17 +224,9 @@ export class Replicas {
         yield;
       }
     }
-    yield* this.#logs.deleteReassigned(removed, image);
-    if (!this.#loaded || removed.length + delta.topics.deleted.length > 0) this.#logs.losses.forgetUnassigned(image);
+    yield* this.#logs.delete(removed);
     yield* this.#reconfigure(delta, image);
     if (this.#logs.isClosed) return;
-    for (const [topic, partition] of this.#logs.losses.gapLeaders.endInterims(image)) {
-      if (this.#loaded) yield* this.#preparingRole(topic, partition);
-      if (this.#logs.isClosed) return;
-      const replica = this.#hosted.get(topic.name, partition.index);
-      if (replica instanceof PartitionLeader) this.#announce(replica);
-      else this.#assignRole(topic, partition, image);
-    }
     yield* this.#logs.finishUpdate(image);
     if (this.#logs.isClosed) return;
     this.#following?.settle();
@@ -247,8 +239,8 @@ export class Replicas {
   }
 
   /** Waits until a change of the replica's role needs no sync or scan on the event loop. */
-  *#preparingRole(topic: Topic, partition: Partition): Generator<Promise<void>, void, undefined> {
-    if (yield* this.#logs.cuttingOffDamage(topic, partition)) this.#hosted.delete(topic.name, partition.index);
+  *#preparingRole(topic: Topic, partition: Partition): WaitingWork {
+    if (yield* this.#logs.settingDamageAside(topic, partition)) this.#hosted.delete(topic.name, partition.index);
     const known = this.#hosted.get(topic.name, partition.index);
     if (typeof known === 'object' && !(known instanceof PartitionLeader) && known.lostFrom !== undefined)
       yield* this.#logs.losses.preparingTruncationAtLoss(known);
@@ -318,15 +310,10 @@ export class Replicas {
 
   #startLeader(log: PartitionLog, partition: Partition): void {
     const leader = new PartitionLeader(log, partition, this.#leaderContext, this.#trafficOf(log.topic));
-    leader.interim = this.#logs.losses.gapLeaders.interimOf(log);
     this.#logs.losses.incompleteTiered.delete(log);
     this.#hosted.set(log.topic, partition.index, leader);
-    if (leader.interim === undefined) this.#announce(leader);
+    for (const listener of this.#listeners) listener.elected(log.topic, partition.index, leader);
     this.#moves.resume(leader);
-  }
-
-  #announce(leader: PartitionLeader): void {
-    for (const listener of this.#listeners) listener.elected(leader.log.topic, leader.log.partition, leader);
   }
 
   #follow(
@@ -343,7 +330,6 @@ export class Replicas {
     if (former !== undefined && !(former instanceof PartitionLeader)) {
       const isNewEpoch = former.update(partition);
       const hadLoss = former.lostFrom !== undefined;
-      this.#logs.losses.checkFollowing(former.log, partition);
       this.#logs.losses.truncateAtLoss(former);
       if (!isNeeded) following.stop(former);
       else if (isNewEpoch || hadLoss) following.start(former);
@@ -368,7 +354,6 @@ export class Replicas {
     });
     this.#hosted.set(topic.name, partition.index, follower);
     this.#logs.checkDirectory(log, partition, image);
-    this.#logs.losses.checkFollowing(log, partition);
     this.#logs.losses.truncateAtLoss(follower);
     if (isNeeded) following.start(follower);
     this.#moves.resume(follower);
@@ -415,14 +400,14 @@ export class Replicas {
     yield* this.#logs.delete(logs.flat());
     const topicIds = new Set(topics.map(({ id }) => id));
     for (const directory of this.#directories.online)
-      if (!this.#logs.isClosed) yield* directory.deleteUnopened(topicIds);
+      if (!this.#logs.isClosed) yield directory.deleteUnopened(topicIds);
   }
 
   /** Ends the replicas of a deleted topic. Returns their logs. */
   *#endTopic(name: string): WaitingWork<PartitionLog[]> {
     for (const index of this.#hosted.partitionsOf(name)) yield* this.#hosted.untilReleased(name, index);
     if (this.#logs.isClosed) return [];
-    const replicas = [...this.#hosted.replicasOf(name)];
+    const replicas = this.#hosted.replicasOf(name);
     // Includes the logs of partitions without a leader, for which this broker has no replica in `#hosted`.
     const logs = [...this.#hosted.partitionsOf(name)].flatMap((id) => this.#directories.logOrFuture(name, id) ?? []);
     // Waiting requests must not find the partition when they are notified.
@@ -483,12 +468,6 @@ export class Replicas {
    */
   checkpointHighWatermarks(): void {
     if (this.#following !== undefined) void this.#directories.checkpointHighWatermarksLater();
-  }
-
-  /** Must be called periodically: frees the files that damaged replicas keep while they copy. */
-  removeFormerSegments(): void {
-    if (this.#image === undefined) return;
-    for (const { log } of this.#hosted.replicas()) this.#logs.losses.removeFormerSegments(log, this.#image);
   }
 
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */

@@ -290,7 +290,7 @@ class SimulatedBroker {
 
   #fetched(response: FetchResponse): void {
     if (response.kind === 'error') return;
-    if (response.kind === 'diverged') this.log.truncateToEpochEnd(response);
+    if (response.kind === 'diverged') this.log.truncateTo(this.log.divergenceFrom(response));
     else {
       const leaderEpoch = this.#partition?.leaderEpoch ?? -1;
       const outcome = this.log.append(response.records, { leaderEpoch, origin: 'replication' });

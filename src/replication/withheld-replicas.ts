@@ -79,7 +79,7 @@ export class WithheldReplicas {
     unsynced.addWaiting(log, leaderEpoch);
   }
 
-  /** Adds a replica whose log has a gap or could not be opened, so that another one with all its records is elected. */
+  /** Adds a replica whose log could not be opened, so that another one with all its records is elected. */
   add(replica: WithheldReplica): void {
     this.#replicas.set(keyOf(replica), replica);
   }

@@ -187,8 +187,8 @@ export function routes(services: Services): Route[] {
     offsetForLeaderEpoch({ replicas, clock }),
     deleteRecords({ replicas, clock }),
     describeProducers({ replicas, image, clock }),
-    describeLogDirs({ directories, replicas, image }),
-    alterReplicaLogDirs({ replicas, clock }),
+    describeLogDirs({ directories, replicas, image, clock }),
+    alterReplicaLogDirs({ replicas }),
     metadata({
       nodeId,
       image,

@@ -153,7 +153,7 @@ async function readBatches(
   tier: RemoteTier | undefined,
   retries: Retries,
 ): Promise<Buffer> {
-  await log.planPreparation(from, READ_BYTES);
+  await log.prepareRead(from, READ_BYTES);
   const request = { from, maxBytes: READ_BYTES, upTo: log.highWatermark, minOneBatch: true };
   if (tier !== undefined && from < log.localStartOffset) {
     // One read waits only as long as a Fetch may, and fails while a restarted broker loads the list of segments.

@@ -1,14 +1,5 @@
 /** The requests that need both the group coordinator and the share coordinator (Kafka's GroupCoordinatorService). */
-import {
-  mapInSlices,
-  mapping,
-  resultInSlices,
-  within,
-  ZERO_UUID,
-  type Clock,
-  type Logger,
-  type Work,
-} from '../base/index.ts';
+import { mapInSlices, within, ZERO_UUID, type Clock, type Logger } from '../base/index.ts';
 import type { GroupApi, GroupApis } from '../groups/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
@@ -111,23 +102,14 @@ export class GroupState {
         const topicName = topics.byId(topicId)?.name;
         return topicName === undefined ? [] : [{ topicName, partitions }];
       });
-    const described = await resultInSlices(this.#options.clock, this.#describing(groupId, named));
-    return { groupId, topics: await Promise.all(described), ...SUCCESS };
-  }
-
-  *#describing(
-    groupId: string,
-    named: readonly { readonly topicName: string; readonly partitions: readonly number[] }[],
-  ): Work<Promise<NonNullable<DescribedGroup['topics']>[number]>[]> {
-    const described = [];
-    for (const { topicName, partitions: indexes } of joinTopics(named, ({ topicName }) => topicName)) {
+    const described = joinTopics(named, ({ topicName }) => topicName).map(async ({ topicName, partitions }) => {
       const topicId = this.#options.image().topics.byName(topicName)?.id ?? ZERO_UUID;
-      const begun = yield* mapping(new Set(indexes), (partition) =>
+      const begun = [...new Set(partitions)].map((partition) =>
         this.#describePartition({ groupId, topicId, partition }, topicName),
       );
-      described.push(Promise.all(begun).then((partitions) => ({ topicName, topicId, partitions })));
-    }
-    return described;
+      return { topicName, topicId, partitions: await Promise.all(begun) };
+    });
+    return { groupId, topics: await Promise.all(described), ...SUCCESS };
   }
 
   /** Whether a new member would get records from offsets that are being replaced. */

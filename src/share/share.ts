@@ -142,7 +142,7 @@ export class Share {
   }
 
   get figures(): ShareFigures {
-    const partitions = [...this.#delivery.partitions.all()];
+    const partitions = this.#delivery.partitions.all();
     return {
       sessions: this.#delivery.sessions.size,
       partitions: partitions.length,
@@ -153,7 +153,7 @@ export class Share {
   }
 
   get hasDeadLetters(): boolean {
-    return [...this.#delivery.partitions.all()].some(({ state }) => state?.hasDeadLetters);
+    return this.#delivery.partitions.all().some(({ state }) => state?.hasDeadLetters);
   }
 
   follow({ topics: { deleted } }: MetadataDelta, { features }: MetadataImage): void {

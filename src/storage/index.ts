@@ -34,6 +34,7 @@ export type {
   ReadRefused,
   ReadRequest,
   RecordError,
+  Saving,
   TimestampOffset,
   VerificationGuard,
 } from './segments/log-types.ts';

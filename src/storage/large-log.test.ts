@@ -1,5 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { FileError, SimulatedClock } from '../base/index.ts';
+import { FileError } from '../base/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { scanBatches } from '../wire/records/index.ts';
 import { append, LogFixture, read, values } from './log-fixture.ts';
@@ -64,15 +64,6 @@ describe('a log with thousands of segments', () => {
     for (let from = 1; from < logEndOffset; from += 7) read(log, { from, maxBytes: 100 });
     expect(new Set(fs.opened).size).toBeGreaterThan(1000);
     expect(fs.openFiles).toBeLessThan(260);
-  });
-
-  test('reads a segment from the page cache again after its file was closed', () => {
-    const request = { from: 100, maxBytes: 50, upTo: logEndOffset, minOneBatch: true };
-    for (let from = 0; from < logEndOffset / 2; from += 20) read(log, { from, maxBytes: 4000 });
-    fs.forget();
-    expect(log.planPreparation(request.from, request.maxBytes)).toBeUndefined();
-    expect(isInPageCache(log.plan(request) as ReadPlan)).toBe(true);
-    expect(fs.opened).not.toEqual([]);
   });
 
   test('finds that no transaction was aborted without opening files, and checks for index files only once', () => {
@@ -185,23 +176,13 @@ describe('reads of data outside of the page cache', () => {
     ['a single batch', 77, 1],
   ])('are planned and executed without blocking the event loop: %s', async (_, from, maxBytes) => {
     const { fs, log } = coldLog();
-    await log.planPreparation(from, maxBytes);
+    await log.prepareRead(from, maxBytes);
     const plan = planned(log, from, maxBytes);
     if (!isInPageCache(plan)) await log.readLater(plan);
     expect(firstValue(log.read(plan))).toBe(String(from));
     expect(fs.blockingReads).toEqual([]);
     expect(isInPageCache(plan)).toBe(true);
-    expect(log.planPreparation(from, maxBytes)).toBeUndefined();
-  });
-
-  test('do not touch an index file that is already loaded', async () => {
-    const { fs, log } = coldLog();
-    await log.planPreparation(0, 1);
-    fs.forget();
-    const preparation = log.planPreparation(100, 1);
-    expect(preparation).toBeDefined();
-    await preparation;
-    expect([fs.looks, fs.opened]).toEqual([0, []]);
+    expect(log.isPlannable(from, maxBytes)).toBe(true);
   });
 
   test('are synchronous for recently written data, as at the end of the log', () => {
@@ -209,35 +190,18 @@ describe('reads of data outside of the page cache', () => {
     for (let i = 400; i < 800; i++) append(log, kit.batch([`${i} ${'x'.repeat(2000)}`]));
     kit.endTurn();
     for (const from of [795, 700, 450]) {
-      expect(log.planPreparation(from, 10_000)).toBeUndefined();
+      expect(log.isPlannable(from, 10_000)).toBe(true);
       expect(isInPageCache(planned(log, from, 10_000))).toBe(true);
     }
-    expect(log.planPreparation(50, 10_000)).toBeDefined();
-    expect(log.planPreparation(800, 10_000)).toBeUndefined();
-    expect(log.planPreparation(900, 10_000)).toBeUndefined();
-  });
-
-  test.each([
-    ['include idle data during writeback', 4_000, true, false],
-    ['exclude recent data during writeback', 999, true, true],
-    ['exclude idle data without writeback', 4_000, false, true],
-  ])('%s', async (_, idleMs, isBusy, isWarm) => {
-    const { fs, kit, log } = coldLog();
-    for (let i = 400; i < 800; i++) append(log, kit.batch([`${i} ${'x'.repeat(2000)}`]));
-    kit.endTurn();
-    kit.clock.advance(idleMs);
-    Object.assign(fs, { isBusy: () => isBusy });
-    await log.planPreparation(450, 400_000);
-    const plan = planned(log, 450, 400_000);
-    expect(isInPageCache(plan)).toBe(isWarm);
-    expect(firstValue(await log.readLater(plan))).toBe('450');
-    expect(isInPageCache(plan)).toBe(true);
+    expect(log.isPlannable(50, 10_000)).toBe(false);
+    expect(log.isPlannable(800, 10_000)).toBe(true);
+    expect(log.isPlannable(900, 10_000)).toBe(true);
   });
 
   test('rebuild a missing index while planning', async () => {
     const { fs, log } = coldLog();
     fs.remove('/data/orders-0/00000000000000000000.index');
-    await log.planPreparation(30, 10_000);
+    await log.prepareRead(30, 10_000);
     expect(firstValue(log.read(planned(log, 30, 10_000)))).toBe('30');
   });
 
@@ -246,7 +210,7 @@ describe('reads of data outside of the page cache', () => {
     fs.fault = (operation, path) => {
       if (operation === 'read' && path.endsWith('.log')) throw new FileError('EIO', operation, path);
     };
-    await log.planPreparation(30, 10_000);
+    await log.prepareRead(30, 10_000);
     expect(log.plan({ from: 30, maxBytes: 10_000, upTo: Infinity, minOneBatch: true }).kind).toBe('refused');
   });
 
@@ -256,17 +220,6 @@ describe('reads of data outside of the page cache', () => {
     const buffers = await Promise.all(Array.from({ length: 20 }, () => log.readLater(plan)));
     expect(buffers.map(firstValue)).toEqual(Array.from({ length: 20 }, () => '0'));
     expect(fs.mostReadsUnderWay).toBe(2);
-  });
-
-  test('do not delay reads of data that is only idle', async () => {
-    const { fs, kit, log } = coldLog();
-    append(log, kit.batch(['idle']));
-    kit.endTurn();
-    kit.clock.advance(4_000);
-    Object.assign(fs, { isBusy: () => true });
-    await Promise.all([stuckRead(log, fs), stuckRead(log, fs)]);
-    fs.hold = undefined;
-    expect(firstValue(await log.readLater(planned(log, 400, 1_000)))).toBe('idle');
   });
 
   test('are not needed for a partition that gets no room in a response', () => {
@@ -323,7 +276,7 @@ describe('the estimate of the page cache', () => {
   const MIB = 1 << 20;
 
   test('contains the pieces that were written or read last', () => {
-    const cache = new PageCache(new SimulatedClock(), new WatchedFileSystem(), 256 * MIB);
+    const cache = new PageCache(new WatchedFileSystem(), 256 * MIB);
     const [file, other] = [cache.pieces(), cache.pieces()];
     file.read(10 * MIB, MIB);
     expect([file.has(10 * MIB, MIB), file.has(9 * MIB, 2 * MIB), file.has(11 * MIB, 1)]).toEqual([true, false, false]);
@@ -334,7 +287,7 @@ describe('the estimate of the page cache', () => {
   });
 
   test('keeps pieces that are read repeatedly, without removing others', () => {
-    const cache = new PageCache(new SimulatedClock(), new WatchedFileSystem(), 256 * MIB);
+    const cache = new PageCache(new WatchedFileSystem(), 256 * MIB);
     const [file, other] = [cache.pieces(), cache.pieces()];
     file.read(0, MIB);
     for (let i = 0; i < 1000; i++) other.read(0, MIB);
@@ -380,11 +333,5 @@ describe('batches larger than index.interval.bytes', () => {
         expect(plan.sizeInBytes).toBe(Math.min(8000, (ends.at(-1) as number) - (ends[i - 1] ?? 0)));
       }
     }
-  });
-
-  test('are planned without reading from the log file', () => {
-    const { fs, log } = logOf(() => false);
-    for (let from = 4; from < 2 * SIZE; from++) planned(log, from, 8000);
-    expect(fs.reads).toEqual([]);
   });
 });

@@ -1,6 +1,5 @@
-import type { DiskSteps, Random, Syncable, Timer } from '../base/index.ts';
+import type { DiskSteps, Random, Timer } from '../base/index.ts';
 import { SUFFIX } from './segments/file-names.ts';
-import { keepAsFormer, keepingEndAsFormer } from './segments/keep-as-former.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import { rollJitterMs } from './writing/rolling.ts';
 import type { SegmentContext } from './segments/segment-context.ts';
@@ -10,10 +9,6 @@ export interface LogSegmentsOptions {
   readonly context: SegmentContext;
   readonly random: Random;
   readonly config: () => LogConfig;
-  /** Steps that must end before the files of deleted segments are renamed. */
-  readonly unlisting: (segments: readonly Segment[]) => Iterable<Syncable>;
-  /** Called with the new name of a file that is kept as one of the `FormerSegments`. */
-  readonly onKept: (name: string) => void;
   /** Called when files cannot be removed. */
   readonly onFailed: (error: unknown) => void;
 }
@@ -29,8 +24,6 @@ export class LogSegments {
   readonly #deleted = new Map<Segment, Timer | undefined>();
   /** The segments of each deletion that is not durable yet, in offset order. */
   #deleting: readonly (readonly Segment[])[] = [];
-  /** With the suffix of each file's new name. */
-  #kept: Map<Segment, string> | undefined;
 
   constructor(all: Segment[], options: LogSegmentsOptions) {
     this.all = all;
@@ -62,22 +55,6 @@ export class LogSegments {
     const segment = Segment.withoutFile(context, baseOffset, rollJitterMs(config(), random));
     this.all.push(segment);
     return segment;
-  }
-
-  /** Marks the segments that start at `offset` or later. Their deletion keeps the log files as `FormerSegments`, whose names end in `suffix`. */
-  keepFrom(offset: number, suffix = ''): void {
-    for (const segment of this.all)
-      if (segment.baseOffset >= offset && segment.size > 0 && this.#kept?.has(segment) !== true)
-        (this.#kept ??= new Map()).set(segment, suffix);
-  }
-
-  /** Truncates a segment. Returns the steps that change its files; with `keepsEnd` they first copy the removed batches. */
-  truncate(segment: Segment, offset: number, keepsEnd: boolean, suffix: string): DiskSteps[] {
-    const { context, onKept } = this.#options;
-    const truncating = segment.truncateTo(offset);
-    return keepsEnd
-      ? [keepingEndAsFormer(context, segment.baseOffset, segment.size, onKept, suffix), truncating]
-      : [truncating];
   }
 
   /** For segments that were removed from `all`. Returns the steps that rename their files, which are removed later. */
@@ -131,7 +108,6 @@ export class LogSegments {
   }
 
   *#deletingFiles(segments: readonly Segment[], renaming: DiskSteps): DiskSteps {
-    yield* this.#options.unlisting(segments);
     yield* renaming;
     if (segments.length > 0) yield this.#options.context.entries;
     this.#deleting = this.#deleting.filter((other) => other !== segments);
@@ -145,19 +121,13 @@ export class LogSegments {
   }
 
   #rename(segment: Segment): void {
-    const { context, config, onKept, onFailed } = this.#options;
-    const suffix = this.#kept?.get(segment);
-    const isKept = this.#kept?.delete(segment) === true;
-    const keptAs = isKept ? keepAsFormer(context.fs, context.directory, segment.baseOffset, suffix) : undefined;
-    if (keptAs !== undefined) onKept(keptAs);
+    const { context, config, onFailed } = this.#options;
     segment.rename(SUFFIX.deleted);
     const remove = (): void => {
       this.#deleted.delete(segment);
       segment.removeFilesLater().catch(onFailed);
     };
-    // Reads cannot open the renamed file, so the segment counts as removed at once.
-    if (isKept) remove();
-    else this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
+    this.#deleted.set(segment, context.clock.after(config().fileDeleteDelayMs, remove));
   }
 
   /** Closes all files. The next start removes the files of deleted segments. */

@@ -3,7 +3,6 @@ import type { EpochStart } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts';
 import { ProducerStates } from './producers/producer-state.ts';
-import { assertWholeEnd } from './reading/read-plan.ts';
 import { producerStateAt } from './recovery/replay.ts';
 import { retentionTimestamp } from './writing/retention.ts';
 import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
@@ -18,8 +17,6 @@ export interface ClosedSegment {
   /** The base offset of the next segment. */
   readonly nextOffset: number;
   readonly sizeInBytes: number;
-  /** A promise to await so that `timestampMs` and `indexes` do not block. */
-  preparation(): Promise<void>;
   /** The time that retention compares with: the maximum timestamp, or the file's modification time if there is none. */
   timestampMs(): number;
   /** Reads bytes of the log file. @throws FileError, also if the segment was deleted */
@@ -98,7 +95,7 @@ export class LogTiers {
   async checkCopies(now: number): Promise<number> {
     const { storedEnd } = this.#log;
     if (storedEnd === undefined) return this.copiedEndOffset;
-    const end = await nextLocalStart(this.#log, now);
+    const end = nextLocalStart(this.#log, now);
     return end > this.#log.segments.first.baseOffset ? storedEnd(end) : end;
   }
 
@@ -120,19 +117,15 @@ export class LogTiers {
   #closed(segment: Segment, nextOffset: number): ClosedSegment {
     const log = this.#log;
     const sizeInBytes = segment.size;
-    const { truncations } = log.compaction;
+    const { truncations } = log;
     const checkUnchanged = (): void => {
-      if (log.isUnavailable || segment.isMarkedDeleted || truncations !== log.compaction.truncations)
+      if (!log.isUnchangedSince(truncations) || segment.isMarkedDeleted)
         throw new FileError('ENOENT', 'read', segment.path(SUFFIX.log));
     };
     return {
       baseOffset: segment.baseOffset,
       nextOffset,
       sizeInBytes,
-      async preparation() {
-        await log.indexPreparation(segment);
-        await log.snapshots.preparation(nextOffset);
-      },
       timestampMs: () => retentionTimestamp(segment),
       async readLater(target, position) {
         checkUnchanged();
@@ -142,7 +135,6 @@ export class LogTiers {
       },
       indexes() {
         checkUnchanged();
-        assertWholeEnd(segment, nextOffset, log);
         log.checkTransactions(log.segments.all.indexOf(segment));
         // Loading one index may rebuild both.
         segment.indexes.offsets();
@@ -155,11 +147,6 @@ export class LogTiers {
         };
       },
     };
-  }
-
-  /** A promise to await so that `localPrefix` does not wait for the disk. */
-  prefixPreparation(): Promise<void> | undefined {
-    return this.#log.snapshots.preparation(this.#log.segments.first.baseOffset);
   }
 
   /** The prefix for a copy of this log's segments. @throws FileError, CorruptSegmentError */

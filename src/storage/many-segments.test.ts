@@ -61,8 +61,8 @@ class Stage {
   }
 }
 
-test.each([{}, { minCompactionLagMs: 1 }, { maxCompactionLagMs: 1 }])('compaction with %j is divided', async (lags) => {
-  const stage = new Stage(lags);
+test('compaction is divided', async () => {
+  const stage = new Stage({});
   const { fixture, log } = stage;
   fixture.clock.advance(10);
   expect(await stage.mostCallsOfTurn(() => fixture.clean())).toBeLessThan(MAX_CALLS);
@@ -77,28 +77,8 @@ test.each([{ retentionMs: 1 }, { retentionBytes: 1 }])('retention with %j is div
   expect(stage.log.segmentCount).toBe(1);
 });
 
-test('a truncation is divided', async () => {
-  const stage = new Stage(DELETED);
-  const { log } = stage;
-  const calls = await stage.mostCallsOfTurn(async () => {
-    await log.truncationPreparation(3);
-    log.truncateTo(3);
-    await log.settled;
-  });
-  expect(calls).toBeLessThan(MAX_CALLS);
-  expect(log.logEndOffset).toBe(3);
-});
-
 test('the search for aborted transactions does not look for the files of all later segments', () => {
   const stage = new Stage(DELETED);
   expect(stage.log.abortedTransactions(0, 5)).toEqual([{ producerId: 1, firstOffset: 0, lastOffset: 1 }]);
-  expect(stage.calls).toBeLessThan(MAX_CALLS);
-});
-
-test('the stop of the cleaner does not wait for its check of all segments', async () => {
-  const stage = new Stage({ minCompactionLagMs: 1 });
-  const { cleaner } = stage.fixture;
-  cleaner.start();
-  await stage.mostCallsOfTurn(() => cleaner.close());
   expect(stage.calls).toBeLessThan(MAX_CALLS);
 });

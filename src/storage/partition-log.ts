@@ -1,12 +1,14 @@
-import type { FormerSegments } from './damage/former-segments.ts';
-import { isPlannable, preparePlan } from './reading/read-preparation.ts';
-import { type DiskSteps, type Syncable, type WaitingWork, type Work } from '../base/index.ts';
+import { planOrRefuse, readPlan, readPlanLater } from './reading/checked-read.ts';
+import { PiecewiseRead } from './reading/piecewise-read.ts';
+import { prepareRead, isPlannable } from './reading/read-preparation.ts';
+import { syncing, type DiskSteps, type Syncable, type Work } from '../base/index.ts';
 import type { StreamedBytes } from '../wire/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { RecordBatch } from '../wire/records/index.ts';
 import { append, roll, replicaRollPreparation, rollPreparation, rulesFor } from './writing/appending.ts';
 import type { LogCompaction } from './compaction/log-compaction.ts';
 import { deleteOldSegments, preparingRetention, raiseLogStart } from './writing/deleting.ts';
+import { finishClose, prepareClose, writeClosingFiles } from './recovery/clean-close.ts';
 import { LogState } from './log-state.ts';
 import { LogTiers } from './log-tiers.ts';
 import { findOriginal, type ReadRemote } from './writing/original-batch.ts';
@@ -20,13 +22,14 @@ import type {
   PartitionLogOptions,
   ReadRefused,
   ReadRequest,
+  Saving,
   TimestampOffset,
 } from './segments/log-types.ts';
 import type { ProducerEntry } from './producers/producer-entry.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
-import { batchesBetween, loadingBatches } from './reading/batch-scan.ts';
-import type { ReadPlan } from './reading/read-plan.ts';
-import { countExpired, logStartAfterRetention, segmentsPastRetention } from './writing/retention.ts';
+import { loadingBatches, scanningBatches } from './reading/batch-scan.ts';
+import { isVerified, type ReadPlan } from './reading/read-plan.ts';
+import { countExpired, logStartAfterRetention } from './writing/retention.ts';
 import { maxSegmentMs } from './writing/rolling.ts';
 import { findMaxTimestamp, findTimestamp } from './reading/timestamp-search.ts';
 import {
@@ -87,11 +90,7 @@ export class PartitionLog {
   set config(config: LogConfig) {
     const state = this.#state;
     const { localStartOffset } = state;
-    if (state.config.cleanupPolicy.compact && !config.cleanupPolicy.compact)
-      state.gaplessOffset = state.segments.active.baseOffset;
-    const becomesCompacted = config.cleanupPolicy.compact && !state.config.cleanupPolicy.compact;
     state.config = config;
-    if (becomesCompacted) state.segmentList?.update();
     if (config.tiering !== undefined) return;
     state.copiedEndOffset = 0;
     // Tiered storage was disabled, which deletes the remote records.
@@ -133,12 +132,6 @@ export class PartitionLog {
   /** All records below this offset are synced to disk. */
   get recoveryPoint(): number {
     return this.#state.flusher.recoveryPoint;
-  }
-
-  /** See `GapBounds`; undefined if that is known of no closed segment. */
-  get gaplessOffset(): number | undefined {
-    const { gaplessOffset, segments, config } = this.#state;
-    return config.cleanupPolicy.compact || gaplessOffset >= segments.active.baseOffset ? undefined : gaplessOffset;
   }
 
   /** Whether a read has found damaged or missing batches in one of the current segments. */
@@ -185,11 +178,6 @@ export class PartitionLog {
   /** The high watermark set by replication. It limits the last stable offset and what retention may delete. */
   get highWatermark(): number {
     return this.#state.highWatermark;
-  }
-
-  /** The high watermark for its checkpoint. */
-  get storedHighWatermark(): number {
-    return this.#state.formerHighWatermark ?? this.highWatermark;
   }
 
   /** Limits `offset` to the range from log start offset to log end offset. */
@@ -301,7 +289,7 @@ export class PartitionLog {
   /** Resolves when the folder and its topic id are durable, or the log has failed. */
   async syncFolderLater(): Promise<void> {
     const { entries, steps } = this.#state.context;
-    if (!entries.wasSynced && !this.#state.isUnavailable) await steps.add(entries.syncing());
+    if (!entries.wasSynced && !this.#state.isUnavailable) await steps.add(syncing(entries));
   }
 
   /** Flushes if `flush.ms` have passed since the last flush and there are unsynced batches. Returns whether it does. */
@@ -311,48 +299,38 @@ export class PartitionLog {
 
   // Reading
 
-  /**
-   * A promise to await before `plan`, so that `plan` does not block on disk reads. Undefined if the needed parts were recently
-   * read or written, as at the end of the log. An error during this preparation occurs again in `plan`.
-   * @param needsAborted whether `abortedTransactions` follows
-   */
-  planPreparation(from: number, maxBytes: number, needsAborted = false, upTo = Infinity): Promise<unknown> | undefined {
-    if (this.isPlannable(from, maxBytes, needsAborted)) return undefined;
-    const size = this.preparePlan({ from, maxBytes, upTo, minOneBatch: true }, needsAborted);
-    return typeof size === 'number' ? undefined : size;
-  }
-
-  /** Whether a quick check shows that a plan needs no preparation. */
-  isPlannable(from: number, maxBytes: number, needsAborted: boolean): boolean {
-    return isPlannable(this.#state, from, maxBytes, needsAborted);
+  /** Whether `plan` would not wait for the disk, because the needed parts were recently read or written. */
+  isPlannable(from: number, maxBytes: number): boolean {
+    return isPlannable(this.#state, from, maxBytes);
   }
 
   /**
-   * Like `planPreparation`. Its result is the size of the plan.
-   * @param untilMs from this time of the monotonic clock on, it prepares no further segment, and the plan must not exceed the result
+   * Await this before a `plan` that is not `isPlannable`. Resolves to the approximate size of that plan. Never rejects.
+   * @param untilMs from this time of the monotonic clock on, it prepares no further segment
    */
-  preparePlan(request: ReadRequest, needsAborted: boolean, untilMs = Infinity): number | Promise<number> {
-    return preparePlan(this.#state, request, needsAborted, untilMs);
+  prepareRead(from: number, maxBytes: number, upTo = Infinity, untilMs = Infinity): Promise<number> {
+    return prepareRead(this.#state, { from, maxBytes, upTo }, untilMs);
   }
 
   /** Determines which bytes a read returns, without reading the records. At the end of the log this needs no disk access. */
   plan(request: ReadRequest): ReadPlan | ReadRefused {
-    return this.#state.reader.plan(request);
+    return planOrRefuse(this.#state, request);
   }
 
   /** Reads the planned bytes into `target`; fewer if the log was truncated since, or is corrupt there. @throws FileError */
   read(plan: ReadPlan, target: Buffer = Buffer.allocUnsafe(plan.sizeInBytes)): Buffer {
-    return this.#state.reader.read(plan, target);
+    return readPlan(this.#state, plan, target);
   }
 
   /** The planned bytes, to be read in pieces while they are sent; undefined if they must be verified as a whole first. */
   readPiecewise(plan: ReadPlan): StreamedBytes | undefined {
-    return this.#state.reader.readPiecewise(plan);
+    const holds = (): boolean => this.#state.isUnchangedSince(plan.truncations);
+    return isVerified(plan) ? new PiecewiseRead(plan, this.#state.epochs, holds) : undefined;
   }
 
   /** Like `read`, without blocking the event loop, for data that may not be in the page cache. @throws FileError */
   readLater(plan: ReadPlan, target: Buffer = Buffer.allocUnsafe(plan.sizeInBytes)): Promise<Buffer> {
-    return this.#state.reader.readLater(plan, target);
+    return readPlanLater(this.#state, plan, target);
   }
 
   /**
@@ -360,12 +338,13 @@ export class PartitionLog {
    * @throws FileError, CorruptSegmentError
    */
   *batches(from: number, upTo: number = this.#state.logEndOffset): Generator<RecordBatch, void, undefined> {
-    yield* batchesBetween(() => this.#state.viewOfAll(), from, upTo);
+    for (const step of scanningBatches(() => this.#state.viewOfAll(), from, upTo))
+      if (typeof step !== 'function') yield step;
   }
 
   /** Like `batches`. Instead of waiting for the disk, it yields a promise to await. A truncation ends it with FileError. */
   loadingBatches(from: number): Generator<RecordBatch | Promise<void>, void, undefined> {
-    return loadingBatches(this.#state, from);
+    return loadingBatches(this.#state, from, this.logEndOffset);
   }
 
   /** The first record with a timestamp of at least `timestampMs`. */
@@ -408,16 +387,6 @@ export class PartitionLog {
       .map(({ producerId, firstOffset, lastOffset }) => ({ producerId, firstOffset, lastOffset }));
   }
 
-  /** Shortens a plan with so many aborted transactions that their list would block. @throws FileError, CorruptSegmentError */
-  withFewAborted(plan: ReadPlan): ReadPlan {
-    const from = plan.parts[0]?.fromOffset ?? plan.endOffset;
-    // kafkajs skips committed records if a fetch starts within aborted transactions, so no transaction may be open at the end.
-    const upTo = this.#state.endOfListable(from, plan.endOffset, (entry) => entry.lastStableOffset > entry.lastOffset);
-    const shorter =
-      upTo < plan.endOffset ? this.plan({ from, upTo, maxBytes: plan.sizeInBytes, minOneBatch: true }) : plan;
-    return shorter.kind === 'plan' && shorter.sizeInBytes > 0 ? shorter : plan;
-  }
-
   /** Checks of a producer's state before its batches are appended. */
   get producerChecks(): Pick<ProducerStates, 'checkProducer' | 'entry' | 'isVerifying' | 'startVerification'> {
     return this.#state.producers;
@@ -438,16 +407,9 @@ export class PartitionLog {
 
   // Deleting and truncating
 
-  /** Loads the sizes of the segments, and loads or rebuilds the time indexes that a check of the retention needs. */
-  preparingRetention(now: number): WaitingWork {
+  /** Loads the sizes of the segments, and the time indexes that a check of the retention needs. */
+  preparingRetention(now: number): Work {
     return preparingRetention(this.#state, now);
-  }
-
-  /** A promise to await so that `deleteOldSegments` does not wait for the disk; undefined if no segment has expired. */
-  deletionPreparation(now: number): Promise<void> | undefined {
-    const { isUnavailable, disk, segments, context } = this.#state;
-    const isDue = !isUnavailable && disk.attempt(() => segmentsPastRetention(this, segments.all, now, Infinity) > 0);
-    return isDue === true ? context.entries.untilUnlocked() : undefined;
   }
 
   /** Whether the first segment is closed and beyond the retention limits, whatever the log start offset is. */
@@ -511,27 +473,14 @@ export class PartitionLog {
     return truncationPreparation(this.#state, typeof at === 'number' ? at : divergenceFrom(this.#state, at));
   }
 
-  /** Deletes all records from `offset` on. They become `formerSegments` if any of them is below the offset `keptBefore`. */
-  truncateTo(offset: number, keptBefore = 0): void {
-    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, keptBefore));
+  /** Removes all records from `offset` on. */
+  truncateTo(offset: number, saving?: Saving): void {
+    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateTo(this.#state, offset, saving));
   }
 
-  /**
-   * Deletes the records after the last leader epoch that this log and its leader have in common, given that `end.leaderEpoch`
-   * ends at `end.endOffset` at the leader.
-   */
-  truncateToEpochEnd(end: EpochEnd, keptBefore = 0): void {
-    this.truncateTo(divergenceFrom(this.#state, end), keptBefore);
-  }
-
-  /** Keeps the segments from this base offset on as `formerSegments` in the next truncation. */
-  keepSegmentsFrom(offset: number): void {
-    this.#state.segments.keepFrom(offset);
-  }
-
-  /** Undefined if there are none. */
-  get formerSegments(): FormerSegments | undefined {
-    return this.#state.formerSegments?.isEmpty === false ? this.#state.formerSegments : undefined;
+  /** The end of the records that this log and its leader have in common, if `end` is that of a leader epoch at the leader. */
+  divergenceFrom(end: EpochEnd): number {
+    return divergenceFrom(this.#state, end);
   }
 
   /** Makes a truncation durable, also one by recovery, so that the deleted records do not return after a power loss. */
@@ -540,8 +489,9 @@ export class PartitionLog {
   }
 
   /** Deletes all records and continues at `offset`, for a follower whose log end is below its leader's log start. */
-  truncateFullyAndStartAt(offset: number): void {
-    if (!this.#state.isUnavailable) this.#state.disk.attempt(() => truncateFullyAndStartAt(this.#state, offset));
+  truncateFullyAndStartAt(offset: number, saving?: Saving): void {
+    if (!this.#state.isUnavailable)
+      this.#state.disk.attempt(() => truncateFullyAndStartAt(this.#state, offset, saving));
   }
 
   /** Like `truncateFullyAndStartAt`, and stores the producer state of `source` that its batches from `offset` on cannot rebuild. */
@@ -551,32 +501,28 @@ export class PartitionLog {
 
   /** Does most of the writing and syncing of `close` without blocking the event loop. Nothing may be appended afterwards. */
   prepareClose(): Promise<void> {
-    return this.#state.cleanClose.prepare();
+    return prepareClose(this.#state);
   }
 
   /** Writes and syncs everything needed to open the log without recovery, and closes all files. */
   close(): void {
     if (this.#state.isClosed) return;
-    this.#state.cleanClose.finish();
-    if (!this.isOffline) this.#state.disk.attempt(() => this.#state.segmentList?.updateNow());
+    finishClose(this.#state);
     this.#state.writer.close();
     this.#state.closeFiles();
   }
 
   /** Like `close`, for a flushed log that is opened again at once. Leaves the remaining syncs to `syncReopened`. */
   closeUnsynced(): void {
-    this.#state.cleanClose.writeUnsynced();
+    writeClosingFiles(this.#state);
     this.#state.closeFiles();
   }
 
   /** Syncs what `closeUnsynced` has written, and then `parent`. New batches wait for that. */
   syncReopened(parent: Syncable): void {
     const { segments, context } = this.#state;
-    function* syncing(): DiskSteps {
-      context.entries.changed();
-      yield* [segments.active.indexes, context.entries, parent];
-    }
-    this.holdWrites(syncing());
+    context.entries.changed();
+    this.holdWrites(syncing(segments.active.indexes, context.entries, parent));
   }
 
   /** Closes all files without writing, because the log is about to be deleted. */

@@ -1,6 +1,12 @@
 /**
  * A power loss cuts each log at another point, so partitions and coordinators can disagree about a transaction. Apache Kafka leaves it
- * open, or gives it the result of the producer's next one.
+ * open, or gives it the result of the producer's next one. A single broker ends it at its start:
+ *
+ * - It gets its own result if the coordinator's log has the decision, or, with transaction protocol 2, the producer's last marker in another
+ *   partition proves a commit. Otherwise it is aborted. It stays open if no coordinator knows it, because a missing disk may return.
+ * - With protocol 1, a producer's transactions share an epoch, so only the stored positions tell them apart. These are missing with
+ *   `transaction.version` 0, in records of Apache Kafka and 0.1.0, beyond 10,000 partitions, and without verification of the partition.
+ *   The transaction can then get the result of the one in progress, and the start warns if the machine has booted since.
  */
 import type { Logger } from '../base/index.ts';
 import type { RequestId } from '../coordinator/index.ts';

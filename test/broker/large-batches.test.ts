@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
-import { Fetch, ListOffsets } from '../../src/wire/messages/index.ts';
+import { ListOffsets } from '../../src/wire/messages/index.ts';
 import {
   batchesOf,
   buildBatch,
@@ -137,10 +137,10 @@ const SPANNED = 8_400;
 const isCommitted = (transaction: number): boolean => transaction % 100 === 0;
 
 /** Producer 1 has these transactions. An aborted one of producer 2 spans the first SPANNED of them. */
-async function startWithTransactions(partitions = [0]): Promise<void> {
+async function startWithTransactions(): Promise<void> {
   await start();
-  await createTopic(wire, topic, partitions.length);
-  for (const partition of partitions) await produceTo(wire, topic, batchOf([['key', 'plain']]), { partition });
+  await createTopic(wire, topic, 1);
+  await produceTo(wire, topic, batchOf([['key', 'plain']]));
   const crashed = fs.copy();
   await stop();
   const batches = [crashed.readFile(SEGMENT)];
@@ -163,61 +163,27 @@ async function startWithTransactions(partitions = [0]): Promise<void> {
     add(2, Buffer.from('key'), Buffer.from('aborted'), 1);
     add(2, controlRecordKey('ABORT'), endTransactionMarker(0));
   }
-  for (const partition of partitions)
-    crashed.replaceFile(SEGMENT.replace('-0/', `-${partition}/`), Buffer.concat(batches));
+  crashed.replaceFile(SEGMENT, Buffer.concat(batches));
   await start(crashed);
 }
 
 const transactions = Array.from({ length: TRANSACTIONS }, (_, i) => i);
 
-test('a fetch with read_committed ends after 8,192 abort markers, as soon as no transaction is open', async () => {
+test('a fetch with read_committed lists thousands of aborted transactions', async () => {
   await startWithTransactions();
   const aborted = (some: readonly number[], base: number) =>
     some.filter((i) => !isCommitted(i)).map((i) => ({ producerId: 1, firstOffset: base + 2 * i }));
   const spanning = { producerId: 2, firstOffset: 1 };
-  const first = await fetchFrom(wire, topic, 0, { ...UNLIMITED, isolationLevel: 1 });
-  const next = [...batchesOf(first.records!)].at(-1)!.nextOffset;
-  const second = await fetchFrom(wire, topic, next, { ...UNLIMITED, isolationLevel: 1 });
-  expect(first.abortedTransactions).toEqual([spanning, ...aborted(transactions.slice(0, SPANNED), 2)]);
-  expect(second.abortedTransactions).toEqual(aborted(transactions.slice(SPANNED), 4));
-  expect(first.records!.length + second.records!.length).toBe(fs.info(SEGMENT)!.size);
+  const { abortedTransactions, records } = await fetchFrom(wire, topic, 0, { ...UNLIMITED, isolationLevel: 1 });
+  expect(abortedTransactions).toEqual([
+    spanning,
+    ...aborted(transactions.slice(0, SPANNED), 2),
+    ...aborted(transactions.slice(SPANNED), 4),
+  ]);
+  expect(records!.length).toBe(fs.info(SEGMENT)!.size);
 });
 
-test('a response with 16,384 aborted transactions leaves further partitions to the next fetch of the session', async () => {
-  const all = [0, 1, 2];
-  await startWithTransactions(all);
-  const partitions = all.map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 2 ** 24 }));
-  const fetch = (sessionId: number, sessionEpoch: number) =>
-    wire.request(Fetch, 12, {
-      maxWaitMs: 0,
-      minBytes: 1,
-      isolationLevel: 1,
-      sessionId,
-      sessionEpoch,
-      topics: [{ topic, partitions }],
-    });
-  // Only incremental fetches change the order of a session.
-  const { sessionId } = await fetch(0, 0);
-  const first = await fetch(sessionId, 1);
-  const second = await fetch(sessionId, 2);
-  const [one, other] = [first, second].map(({ responses }) =>
-    responses[0]!.partitions.map((each) => [
-      each.partitionIndex,
-      each.abortedTransactions?.length,
-      each.records!.length > 0,
-    ]),
-  );
-  expect(one).toEqual([
-    [0, 8_317, true],
-    [1, 8_317, true],
-  ]);
-  expect(other).toEqual([
-    [2, 8_317, true],
-    [0, 8_317, true],
-  ]);
-});
-
-test('compaction removes the records of more aborted transactions than it lists at a time', async () => {
+test('compaction removes the records of thousands of aborted transactions', async () => {
   await startWithTransactions();
   await compact();
   expect(await storedValues()).toEqual(['plain', ...transactions.filter(isCommitted).map(String)]);

@@ -1,9 +1,9 @@
-/** The checks of many batches leave turns of the event loop to other clients. */
-import { afterEach, beforeAll, expect, jest, test } from '@jest/globals';
+/** Reads and moves of a log with thousands of small batches. */
+import { afterEach, beforeAll, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { AlterReplicaLogDirs, Fetch } from '../../src/wire/messages/index.ts';
-import { FIELD, RecordBatch } from '../../src/wire/records/index.ts';
+import { FIELD } from '../../src/wire/records/index.ts';
 import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
 import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
 import { until } from '../kit/until.ts';
@@ -12,40 +12,21 @@ import { WireClient } from '../kit/wire-client.ts';
 const topic = 'orders';
 const BATCHES = 8_000;
 const BATCH = batchOf(['x'.repeat(100)]);
-/** The time of one checksum on the broker's clock. */
-const CHECK_MS = 0.05;
 
 const segmentIn = (directory: string): string => `${directory}/${topic}-0/${'0'.repeat(20)}.log`;
 const SEGMENT = segmentIn('/data');
 const stopped = new MemoryFileSystem();
 let running: RunningBroker;
 let wire: WireClient;
-let checks = 0;
 
 async function start(fs: MemoryFileSystem, configs?: Record<string, string>): Promise<void> {
-  const clock = { ...systemClock, elapsed: () => systemClock.elapsed() + checks * CHECK_MS };
-  running = await startBrokerIn({ fs, clock }, configs);
+  running = await startBrokerIn({ fs, clock: systemClock }, configs);
   wire = await WireClient.connect(running.port);
 }
 
 async function stop(): Promise<void> {
-  jest.restoreAllMocks();
   wire.close();
   await running.broker.close();
-}
-
-/** Returns the highest number of batches that one turn checks during `work`. */
-async function mostChecksInTurn(work: () => Promise<unknown>): Promise<number> {
-  let [inTurn, most] = [0, 0];
-  jest.spyOn(RecordBatch.prototype, 'isValid').mockImplementation(() => {
-    checks++;
-    if (inTurn++ === 0) systemClock.endOfTurn(() => (inTurn = 0));
-    most = Math.max(most, inTurn);
-    return true;
-  });
-  await work();
-  expect(most).toBeGreaterThan(0);
-  return most;
 }
 
 async function fetch(fetchOffset: number, batches = BATCHES): Promise<{ errorCode?: number; bytes?: number }> {
@@ -66,20 +47,6 @@ beforeAll(async () => {
 
 afterEach(stop);
 
-test('the first fetch after a restart checks its batches in several turns', async () => {
-  await start(stopped.copy());
-  const most = await mostChecksInTurn(async () => expect(await fetch(0)).toEqual(withBatches(BATCHES)));
-  expect(most).toBeLessThan(BATCHES / 8);
-});
-
-test('so does a consumer behind another one, whose records are in the page cache', async () => {
-  await start(stopped.copy());
-  const half = BATCHES / 2;
-  for (const offset of [0, half + 100]) await fetch(offset, half);
-  const most = await mostChecksInTurn(async () => expect(await fetch(0, half)).toEqual(withBatches(half)));
-  expect(most).toBeLessThan(BATCHES / 8);
-});
-
 test.each(['records', 'partitionLeaderEpoch'] as const)(
   'a long fetch ends before a batch with damage in its field %s',
   async (field) => {
@@ -99,10 +66,10 @@ async function move(fs: MemoryFileSystem): Promise<void> {
   await until(() => fs.info(segmentIn('/other')) !== undefined, 'the partition has moved');
 }
 
-test('a move to another directory copies the batches in several turns', async () => {
+test('a move to another directory copies all batches', async () => {
   const fs = stopped.copy();
   await start(fs, { 'log.dirs': '/data,/other' });
-  expect(await mostChecksInTurn(() => move(fs))).toBeLessThan(BATCHES / 4);
+  await move(fs);
   expect(fs.readFile(segmentIn('/other')).equals(stopped.readFile(SEGMENT))).toBe(true);
 });
 

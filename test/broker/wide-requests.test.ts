@@ -131,7 +131,12 @@ test('a search by time reads in several turns', async () => {
 
 const FIRST_REQUESTS: Readonly<Record<string, () => Promise<void>>> = {
   Produce: async () => expect(await produceToAll()).toEqual(ALL.map(() => 1)),
-  Fetch: async () => expect(await fetchFrom(ALL, 1_000_000)).toEqual(ALL.map((index) => [index, 0, BATCH_BYTES])),
+  async Fetch() {
+    // A request leaves cold partitions to the next one if their preparation takes long.
+    const hasAll = async (): Promise<boolean> =>
+      (await fetchFrom(ALL, 1_000_000))?.filter(([, , bytes]) => bytes === BATCH_BYTES).length === PARTITIONS;
+    await until(hasAll, 'records of all partitions');
+  },
   async OffsetForLeaderEpoch() {
     const partitions = ALL.map((partition) => ({ partition, leaderEpoch: 0 }));
     const { topics } = await wire.request(OffsetForLeaderEpoch, 4, { topics: [{ topic: name, partitions }] });

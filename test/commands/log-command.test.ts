@@ -180,36 +180,13 @@ describe('ottla log', () => {
     return { path, segment, intact, changed };
   }
 
-  test.each(['355', '98', '-1', '72057594037928035'])('a last batch with offset %s gets its own back', (offset) => {
-    const { path, segment, intact } = withOffset(BigInt(offset));
-    expect(ottlaLog('verify', path)).toMatchObject({
-      status: 3,
-      stdout: expect.stringContaining(`${offset} instead of 99`),
-    });
-    expect(ottlaLog('repair', path).status).toBe(0);
-    expect(readFileSync(segment).equals(intact)).toBe(true);
+  test.each(['98', '-1', '72057594037928035'])('a last batch with offset %s is cut out and saved', (offset) => {
+    const { path } = withOffset(BigInt(offset));
+    expect(ottlaLog('verify', path)).toMatchObject({ status: 3, stdout: expect.stringContaining('[cut out]') });
+    expect(ottlaLog('repair', path)).toMatchObject({ status: 0, stdout: expect.stringContaining('kept in') });
     const directory = openDirectory(path);
-    expect([directory.openLog(ORDERS).logEndOffset, directory.incomplete.size]).toEqual([100, 0]);
+    expect([directory.openLog(ORDERS).logEndOffset, directory.incomplete.size]).toEqual([99, 1]);
     directory.close({ brokerEpoch: 1 });
-  });
-
-  test('after a kill, an only copy with a wrong last offset still waits for its repair', () => {
-    const { path, segment, intact } = withOffset(355n);
-    rmSync(join(path, '.kafka_cleanshutdown'));
-    const directory = openDirectory(path);
-    expect(() => directory.openLog({ ...ORDERS, onlyCopy: 'certain' })).toThrow('355 instead of 99');
-    directory.close();
-    expect(ottlaLog('repair', path).status).toBe(0);
-    expect(readFileSync(segment).equals(intact)).toBe(true);
-  });
-
-  test('after a kill, a follower with a wrong last offset must copy that batch again', () => {
-    const { path } = withOffset(355n);
-    rmSync(join(path, '.kafka_cleanshutdown'));
-    const directory = openDirectory(path);
-    const { logEndOffset } = directory.openLog({ ...ORDERS, isReplicated: true });
-    expect([logEndOffset, directory.incomplete.offsetOf('orders', 0)]).toEqual([99, 99]);
-    directory.close();
   });
 
   test('a copy from a compacted replica keeps the gap before its last batch', () => {

@@ -69,7 +69,6 @@ async function abortedAfterStart(fs: MemoryFileSystem, maxBytes?: number): Promi
 
 test.each([
   ['*.txnindex', /\.txnindex$/],
-  ['*.txnindex*', /txnindex/],
   ['*index', /index$/],
   ['*index*', /index/],
   ['*index* and *.snapshot', /index|snapshot/],
@@ -106,12 +105,6 @@ test.each([
   }
 });
 
-test('a read with read_committed works before a damaged segment at whose start none of its transactions is open', async () => {
-  const fs = await folderWithout(/index/, []);
-  damage(fs, pathOf(6, '.log'), FIELD.producerId + 7);
-  expect(await abortedAfterStart(fs, 1)).toEqual({ errorCode: ErrorCode.NONE, firstOffsets: [] });
-});
-
 test('a damaged index is rebuilt also if it is newer than its checksum, as in a copied folder', async () => {
   const fs = await folderWithout(/^$/);
   // The first offset of the entry becomes that of a committed transaction.
@@ -131,11 +124,6 @@ function findingsIn(fs: MemoryFileSystem): Finding[] {
   return findings;
 }
 
-async function expectErrorUntilRepair(fs: MemoryFileSystem, errorCode: number, firstOffsets: number[]): Promise<void> {
-  for (let starts = 0; starts < 2; starts++) expect(await abortedAfterStart(fs)).toMatchObject({ errorCode });
-  await expectRepaired(fs, firstOffsets);
-}
-
 async function expectRepaired(fs: MemoryFileSystem, firstOffsets: number[]): Promise<void> {
   const services = { fs, clock: systemClock, random: systemRandom, logger: new RecordingLogger() };
   repair(findingsIn(fs), { ...services, directory: '/a', damagedDirectory: '/damaged' });
@@ -143,70 +131,20 @@ async function expectRepaired(fs: MemoryFileSystem, firstOffsets: number[]): Pro
   expect(await abortedAfterStart(fs)).toEqual({ errorCode: ErrorCode.NONE, firstOffsets });
 }
 
-describe.each(['a clean stop', 'a crash'])('a segment with an abort marker that is deleted after %s', (end) => {
-  test.each([
-    ['delete', ErrorCode.CORRUPT_MESSAGE],
-    ['compact', ErrorCode.KAFKA_STORAGE_ERROR],
-  ])('exposes no aborted record with cleanup.policy=%s, before and after a repair', async (policy, errorCode) => {
-    const fs = await folderWithout(/^0+3\./, [1], policy);
-    if (end === 'a crash') fs.remove('/a/.kafka_cleanshutdown');
-    await expectErrorUntilRepair(fs, errorCode, [2]);
-  });
-});
-
-test.each([
-  ['an abort marker', [1], [2]],
-  ['a commit marker', [3], [6]],
-])(
-  'recovery of a compacted log does not join two transactions if a synced segment has lost %s',
-  async (_, aborted, firstOffsets) => {
-    const fs = await folderWithout(/^$/, aborted, 'compact');
-    fs.remove('/a/.kafka_cleanshutdown');
-    for (const path of ['/a/recovery-point-offset-checkpoint', pathOf(3, '.log')]) fs.replaceFile(path, '');
-    await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
-  },
-);
-
 describe.each([
   ['several segments', 240, 9],
   ['one segment', 24_000, 0],
 ])(
-  'a cleanly closed log of %s waits for a repair, which keeps the result, if its end has lost',
+  'a cleanly closed log of %s keeps the result of a transaction in a repair, if its end has lost',
   (_, segmentBytes, last) => {
     test.each([
       ['a commit marker', [], /^$/, []],
       ['an abort marker', [4], /^$/, [8]],
-      ['an abort marker and its index', [4], /txnindex/, [8]],
       ['an abort marker and all indexes', [4], /index/, [8]],
     ])('%s', async (_, aborted, deleted, firstOffsets) => {
       const fs = await folderWithout(deleted, aborted, 'delete', segmentBytes);
       fs.replaceFile(pathOf(last, '.log'), fs.readFile(pathOf(last, '.log')).subarray(0, -MARKER_BYTES));
-      await expectErrorUntilRepair(fs.copy(), ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
       await expectRepaired(fs, firstOffsets);
     });
   },
 );
-
-describe.each(['delete', 'compact'])(
-  'with cleanup.policy=%s, a crash and a refused start keep the result',
-  (policy) => {
-    test.each([
-      ['an abort marker', [2], [4]],
-      ['a commit marker', [3], [6]],
-    ])('of %s that a synced segment has lost at its end', async (_, aborted, firstOffsets) => {
-      const fs = await folderWithout(/^$/, aborted, policy);
-      fs.remove('/a/.kafka_cleanshutdown');
-      fs.replaceFile('/a/recovery-point-offset-checkpoint', '');
-      fs.replaceFile(pathOf(3, '.log'), fs.readFile(pathOf(3, '.log')).subarray(0, -MARKER_BYTES));
-      await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, firstOffsets);
-    });
-  },
-);
-
-test('a compacted log waits for a repair if the segment before the last one has lost an abort marker at a crash', async () => {
-  const fs = await folderWithout(/^$/, [3], 'compact', 320);
-  fs.remove('/a/.kafka_cleanshutdown');
-  fs.replaceFile('/a/recovery-point-offset-checkpoint', '');
-  fs.replaceFile(pathOf(4, '.log'), fs.readFile(pathOf(4, '.log')).subarray(0, -MARKER_BYTES));
-  await expectErrorUntilRepair(fs, ErrorCode.KAFKA_STORAGE_ERROR, [6]);
-});

@@ -14,10 +14,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf, FIELD } from '../../src/wire/records/index.ts';
 import { client, deleteTopic, fetchFrom } from '../kit/broker.ts';
 import { COMMAND } from '../kit/command.ts';
@@ -88,11 +86,9 @@ describe.each([
     shortenSecond(keptBatches);
   });
 
-  test('stops consumers at the gap after each start, and later records stay readable', async () => {
-    for (let starts = 0; starts < 2; starts++)
-      expect(await readFrom(0)).toEqual({ offsets: before, errorCode: ErrorCode.CORRUPT_MESSAGE });
-    expect(messages()).toContain('a segment is shorter than its indexes');
-    expect(await readFrom(6)).toEqual({ offsets: [6, 7, 8], errorCode: ErrorCode.NONE });
+  test('is reported by the start, and consumers skip the gap', async () => {
+    expect(await readFrom(0)).toEqual({ offsets: [...before, 6, 7, 8], errorCode: ErrorCode.NONE });
+    expect(messages()).toContain('a log has lost records');
   });
 
   test('fails `log verify`; after `log repair`, consumers skip the gap, also after a crash', async () => {
@@ -110,29 +106,21 @@ function deleteSegment(name: string): void {
 }
 
 describe('a segment that was deleted with its indexes', () => {
-  test.each([
-    ['a clean stop', []],
-    ['a crash', ['.kafka_cleanshutdown']],
-  ])('after %s fails `log verify`, and stops consumers until `log repair`', async (_, removed) => {
+  test('after a clean stop fails `log verify`, and is reported by the start', async () => {
     await produceNine();
-    for (const name of removed) rmSync(join(dataDir(), name));
-    const stderr: unknown = removed.some((name) => name === '.kafka_cleanshutdown')
-      ? expect.stringMatching(/^warning: .* is not from a clean stop\..*\n$/)
-      : '';
-    expect(ottlaLog('verify')).toMatchObject({ status: 0, stdout: 'no problems found\n', stderr });
+    expect(ottlaLog('verify')).toMatchObject({ status: 0, stdout: 'no problems found\n', stderr: '' });
     deleteSegment(SECOND);
-    for (let starts = 0; starts < 2; starts++) {
-      expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('3 to 5 are missing') });
-      expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2], errorCode: ErrorCode.CORRUPT_MESSAGE });
-      await broker.stop();
-    }
-    expect(ottlaLog('repair').status).toBe(0);
+    expect(ottlaLog('verify')).toMatchObject({
+      status: 3,
+      stdout: expect.stringContaining(`${SECOND}.log: is missing`),
+    });
     expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
+    expect(messages()).toContain('a log has lost records');
   });
 
-  test('is named and skipped in a folder of Apache Kafka or 0.1.0, where the gap may have other causes', async () => {
+  test('after a crash is named by `log verify`, and skipped as by Apache Kafka', async () => {
     await produceNine();
-    writeFileSync(join(dataDir(), '.kafka_cleanshutdown'), '');
+    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
     deleteSegment(SECOND);
     expect(ottlaLog('verify')).toMatchObject({
       stdout: 'nothing to repair, but 1 gap found\n',
@@ -140,7 +128,6 @@ describe('a segment that was deleted with its indexes', () => {
     });
     for (let starts = 0; starts < 2; starts++)
       expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 6, 7, 8], errorCode: ErrorCode.NONE });
-    expect(messages()).toContain('offsets 3 to 5 are missing after a segment');
   });
 
   test.each([
@@ -152,19 +139,6 @@ describe('a segment that was deleted with its indexes', () => {
     expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining(`${name}.log: is missing`) });
     expect(ottlaLog('repair').status).toBe(0);
   });
-});
-
-test('a search by time fails at a deleted segment, and works after it', async () => {
-  const firstMs = await produceNine();
-  deleteSegment(SECOND);
-  broker = await startBroker({ dataDir: dataDir(), logger });
-  const wire = await client(broker);
-  const search = async (timestamp: number): Promise<unknown> => {
-    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp }] }];
-    return (await wire.request(ListOffsets, 7, { replicaId: -1, topics })).topics[0]?.partitions[0];
-  };
-  expect(await search(firstMs + 4)).toMatchObject({ errorCode: ErrorCode.CORRUPT_MESSAGE });
-  expect(await search(firstMs + 7)).toMatchObject({ errorCode: ErrorCode.NONE, offset: 7 });
 });
 
 /** Uploads three segments, deletes the second local one and repairs the log. Returns the options for the next start. */
@@ -206,14 +180,6 @@ test('`log verify` fails for a backup that lacks the folder of a partition', asy
     stdout: expect.stringContaining('orders-0/*.log: is missing'),
   });
   expect(ottlaLog('repair').status).toBe(0);
-});
-
-test('compaction keeps a segment that has lost its last batch, and consumers stop there', async () => {
-  await produceNine(COMPACTED);
-  shortenSecond(2);
-  broker = await startBroker({ dataDir: dataDir(), logger, config: { 'log.cleaner.backoff.ms': 10 } });
-  await until(() => messages().includes('cannot compact a log'));
-  expect(await readFrom(0)).toEqual({ offsets: [0, 1, 2, 3, 4], errorCode: ErrorCode.CORRUPT_MESSAGE });
 });
 
 test('recovery keeps the segments after a repaired gap if all checkpoints were deleted', async () => {
@@ -258,24 +224,6 @@ test('`log verify` accepts a log that starts within a segment', async () => {
   await disconnectAll();
   await broker.stop();
   expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
-});
-
-test('a segment that has lost its last batch is not uploaded before `log repair`', async () => {
-  await produceNine();
-  shortenSecond(2);
-  const remoteStorage = join(folder, 'store');
-  const start = (): Promise<TestBroker> => startBroker({ dataDir: dataDir(), remoteStorage, config: FAST, logger });
-  broker = await start();
-  const configEntries = [{ name: 'remote.storage.enable', value: 'true' }];
-  const resources = [{ type: ConfigResourceType.topic, name: 'orders', configEntries }];
-  await (await new Clients(broker).admin()).alterConfigs({ validateOnly: false, resources });
-  await disconnectAll();
-  await until(() => messages().includes('tiered storage cannot use a local segment'));
-  expect(objectsOf(remoteStorage, 'orders')).toHaveLength(1);
-  await broker.stop();
-  expect(ottlaLog('repair').status).toBe(0);
-  broker = await start();
-  await until(() => objectsOf(remoteStorage, 'orders').length === 2);
 });
 
 describe('a synced batch of the only replica that is damaged at a crash', () => {
@@ -380,76 +328,6 @@ test('`log verify` accepts a cleanly stopped log directory without partitions', 
   expect(ottlaLog('verify')).toMatchObject({ status: 0, stderr: '' });
 });
 
-describe.each([
-  ['the first segment', {}, '00000000000000000000'],
-  ['a segment of a compacted topic', COMPACTED, SECOND],
-])('%s, deleted with all its files after a crash', (_, config, stem) => {
-  beforeEach(async () => {
-    await produceNine(config);
-    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
-    for (const name of readdirSync(pathOf('.'))) if (name.startsWith(stem)) rmSync(pathOf(name));
-  });
-
-  test('is reported by verify and by the start', async () => {
-    expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining(`${stem}.log`) });
-    expect((await readFrom(6)).offsets).toEqual([6, 7, 8]);
-    expect(messages()).toContain('a log has lost records');
-  });
-
-  test('counts as retention or compaction after Apache Kafka or 0.1.0, which remove all *.deleted files', async () => {
-    for (const name of readdirSync(pathOf('.'))) if (name.endsWith('.deleted')) rmSync(pathOf(name));
-    expect((await readFrom(6)).offsets).toEqual([6, 7, 8]);
-    expect(messages()).not.toContain('a log has lost records');
-  });
-});
-
-describe('after a crash before the first checkpoint of the recovery points', () => {
-  beforeEach(async () => {
-    await produceNine();
-    rmSync(join(dataDir(), '.kafka_cleanshutdown'));
-    for (const name of readdirSync(dataDir())) if (name.endsWith('-checkpoint')) truncateSync(join(dataDir(), name));
-  });
-
-  test.each([
-    ['deleted', () => deleteSegment(SECOND), [0, 1, 2]],
-    ['cut within a batch', () => truncateSync(pathOf(`${SECOND}.log`), 200), [0, 1, 2, 3]],
-    [
-      'emptied, and the one before it cut',
-      () => {
-        shortenSecond(0);
-        truncateSync(pathOf(`${'0'.repeat(20)}.log`), 200);
-      },
-      [0],
-    ],
-  ])('later segments stay if a synced one is %s', async (_, damage, before) => {
-    damage();
-    for (let starts = 0; starts < 2; starts++)
-      expect(await readFrom(6)).toEqual({ offsets: [], errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
-    await broker.stop();
-    expect(ottlaLog('repair').status).toBe(0);
-    expect((await readFrom(0)).offsets).toEqual([...before, 6, 7, 8]);
-  });
-
-  test('verify and the start report that the last segments are deleted', async () => {
-    for (const stem of [SECOND, '00000000000000000006']) deleteSegment(stem);
-    expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('the log ends at 3') });
-    broker = await startBroker({ dataDir: dataDir(), logger });
-    expect(messages()).toContain('a log has lost records');
-  });
-});
-
-test('`log verify` fails for a damaged list of segments, and `log repair` writes it again', async () => {
-  await produceNine();
-  const path = pathOf('ottla-segments.not.deleted');
-  const list = readFileSync(path, 'utf8');
-  writeFileSync(path, `${list}the end of a longer list, after a crash`);
-  expect(ottlaLog('verify').status).toBe(0);
-  writeFileSync(path, list.replace('6', '7'));
-  expect(ottlaLog('verify')).toMatchObject({ status: 3, stdout: expect.stringContaining('checksum') });
-  expect(ottlaLog('repair').status).toBe(0);
-  expect(readFileSync(path, 'utf8')).toContain('6 synced');
-});
-
 test.each([5, 30])('consumers stop at a segment that is cut %i bytes into a batch header', async (bytes) => {
   await produceNine();
   const path = pathOf(`${SECOND}.log`);
@@ -463,5 +341,8 @@ test('`log verify` keeps its exit code if its output is closed', async () => {
   await produceNine();
   deleteSegment(SECOND);
   const script = ['-o', 'pipefail', '-c', '"$0" "$1" log verify "$2" | true', process.execPath, COMMAND, dataDir()];
-  expect(spawnSync('bash', script, { encoding: 'utf8' })).toMatchObject({ status: 3, stderr: '' });
+  expect(spawnSync('bash', script, { encoding: 'utf8' })).toMatchObject({
+    status: 3,
+    stderr: expect.not.stringContaining('EPIPE'),
+  });
 });

@@ -7,9 +7,10 @@ import type { Lane } from '../lane.ts';
 import { partitionName } from '../partitions.ts';
 import { describeQuorum, type QuorumDescription } from './cluster.ts';
 import { describeConfigs } from './configs.ts';
+import { replicaErrors, strayFoldersIn, type StrayFolder } from './damage.ts';
 import { hangingTransactions } from './hanging-transactions.ts';
 import { readLayout, type BrokerLoad } from './layout.ts';
-import { type Isolation, listOffsets, listOffsetsFrom } from './log-offsets.ts';
+import { type Isolation, listOffsets } from './log-offsets.ts';
 import { waitingPartitions } from './recovery.ts';
 import { canBeHidden } from './rights.ts';
 import type { PartitionDescription } from './topics.ts';
@@ -57,6 +58,8 @@ export interface Health extends Findings {
   readonly partitionCount: number;
   /** Only those with a problem: the worst first, and for each problem the internal topics last. */
   readonly partitions: readonly TroubledPartition[];
+  /** They use disk space, but are no problem. */
+  readonly strayFolders: readonly StrayFolder[];
 }
 
 export const isUnderReplicated = ({ replicas, isr }: Replicas): boolean => isr.length < replicas.length;
@@ -100,6 +103,7 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
     controller,
     brokers,
     silentBrokers,
+    strayFolders: ofBrokers.flatMap((broker) => broker.strayFolders ?? []),
     partitionCount: all.length,
     partitions,
   };
@@ -150,7 +154,7 @@ async function examineBroker(
   client: Client,
   { id, isUp }: BrokerLoad,
   partitions: readonly Replicas[],
-): Promise<Findings & { readonly isSilent?: true }> {
+): Promise<Findings & { readonly isSilent?: true; readonly strayFolders?: readonly StrayFolder[] }> {
   if (!isUp) return found(`broker ${id} is down`);
   const answer = await client.toBroker(id, DescribeLogDirs, { topics: [] }, { timeoutMs: ANSWER_MS }).catch(asValue);
   if (isKafkaError(answer))
@@ -162,28 +166,20 @@ async function examineBroker(
   const failed = answer.results.filter(({ errorCode }) => errorCode !== ErrorCode.NONE);
   if (failed.length > 0)
     return found(...failed.map(({ logDir }) => `the log directory ${logDir} of broker ${id} has failed`));
-  return examineLogs(
-    client,
-    id,
-    partitions.filter(({ replicas }) => replicas.includes(id)),
-  );
+  const hosted = partitions.filter(({ replicas }) => replicas.includes(id));
+  return { ...(await examineLogs(client, id, hosted)), strayFolders: strayFoldersIn(id, answer) };
 }
 
 /** The metadata show neither a leader whose log cannot be opened, nor damage that a read has found. */
 async function examineLogs(client: Client, id: number, hosted: readonly Replicas[]): Promise<Findings> {
-  const options = { timeoutMs: ANSWER_MS };
-  const results = await listOffsetsFrom((api, body) => client.toBroker(id, api, body, options), hosted, 'earliest', {
-    ...options,
-    ofAnyReplica: true,
-  }).catch(asValue);
+  const results = await replicaErrors(client, id, hosted, ANSWER_MS).catch(asValue);
   if (isKafkaError(results)) return found(`broker ${id} does not answer: ${results.message}`);
   const problemWith = (code: number, problem: string): string[] => {
-    const [first, ...others] = hosted.filter((_, at) => {
-      const result = results[at];
-      return isKafkaError(result) && result.code === code;
-    });
+    const [first, ...others] = hosted.filter((_, at) => results[at] === code);
     const more = others.length > 0 ? ` and ${counted(others.length, 'other partition')}` : '';
-    return first === undefined ? [] : [`broker ${id} ${problem} ${partitionName(first)}${more}`];
+    return first === undefined
+      ? []
+      : [`broker ${id} ${problem} ${partitionName(first)}${more}: run \`ottla cluster damage\``];
   };
   return found(
     ...problemWith(ErrorCode.KAFKA_STORAGE_ERROR, 'cannot read'),

@@ -96,7 +96,8 @@ export function resolveRegexes(step: Step, groupId: string): void {
   const subscriptions = new Map(group.subscriptions);
   const change = new GroupChange();
   let hasChanged = false;
-  for (const [regex, matches] of matching(regexes, topicNames(image.topics))) {
+  const names = Array.from(image.topics, ({ name }) => name);
+  for (const [regex, matches] of matching(regexes, names)) {
     const topics = matches.filter(mayDescribe);
     const before = group.regexes.get(regex)?.topics ?? [];
     if (!isSameSet(before, topics)) {
@@ -115,10 +116,6 @@ export function resolveRegexes(step: Step, groupId: string): void {
     step.reasons.set(groupId, { kind: 'topicsChanged' });
   }
   change.apply(step);
-}
-
-function* topicNames(topics: Iterable<{ readonly name: string }>): Generator<string> {
-  for (const { name } of topics) yield name;
 }
 
 function isSameSet(a: readonly string[], b: readonly string[]): boolean {

@@ -77,7 +77,6 @@ export function newPartition(context: ControllerContext, index: number, replicas
     leader: isr[0] ?? NO_LEADER,
     leaderRecoveryState: 0,
     leaderEpoch: 0,
-    cleanSinceEpoch: 0,
     completeSinceEpoch: 0,
     partitionEpoch: 0,
     replicas,

@@ -15,10 +15,12 @@ export function internalRecords(plan: RestorePlan, { name, partitions }: NewTopi
   return byPartition;
 }
 
-function* schemas({ snapshot }: RestorePlan): Generator<Placed> {
+function schemas({ snapshot }: RestorePlan): Placed[] {
   const bytes = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text, 'base64'));
-  for (const { timestampMs, key, value } of snapshot?.schemas ?? [])
-    yield [0, { timestampMs, key: bytes(key), value: bytes(value) }];
+  return (snapshot?.schemas ?? []).map(({ timestampMs, key, value }) => [
+    0,
+    { timestampMs, key: bytes(key), value: bytes(value) },
+  ]);
 }
 
 const offsets = ({ groups, topics }: RestorePlan, partitions: number, now: number): Generator<Placed> =>

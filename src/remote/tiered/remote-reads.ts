@@ -237,7 +237,7 @@ export class RemoteReads implements RemoteTier {
   }
 
   async #readLocal(log: PartitionLog, request: RemoteRead): Promise<RemoteRecords | number> {
-    await log.planPreparation(request.from, request.maxBytes, request.needsAborted);
+    await log.prepareRead(request.from, request.maxBytes);
     const plan = log.plan(request);
     if (plan.kind === 'refused') return plan.errorCode;
     const aborted = request.needsAborted ? log.abortedTransactions(request.from, plan.endOffset) : [];
@@ -246,7 +246,6 @@ export class RemoteReads implements RemoteTier {
 
   /** A segment's index lists the transactions whose markers it has, so the search continues until none of the range is open. */
   async #aborted(log: PartitionLog, from: number, to: number): Promise<Aborted[]> {
-    await log.planPreparation(log.localStartOffset, 1, true);
     const found: Aborted[] = [];
     const sorted = (): Aborted[] => found.sort((a, b) => a.firstOffset - b.firstOffset);
     const indexed = (): Coverage => this.#finder.indexedCoverage(log);

@@ -1,4 +1,4 @@
-import { FileError, isError, randomUuid, sleep, Slots, TokenBucket } from '../../base/index.ts';
+import { FileError, isError, pauseIfDue, randomUuid, sleep, Slots, TokenBucket } from '../../base/index.ts';
 import type { ByteSource } from '../../adapters/object-store/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
@@ -68,7 +68,7 @@ export class SegmentCopier {
     );
     for (const local of segments) {
       bytesAfter -= local.sizeInBytes;
-      await local.preparation();
+      await pauseIfDue(clock);
       if (!isWanted() || local.nextOffset > log.lastStableOffset) return;
       if (local.nextOffset <= coverages.copiedEndOf(log)) continue;
       if (!isDue(log, clock.now() - local.timestampMs(), bytesAfter)) return;
@@ -87,10 +87,7 @@ export class SegmentCopier {
     if (local.nextOffset !== segment.endOffset + 1 || local.sizeInBytes !== segment.sizeInBytes) return;
     const entry = metadata.catalog.entryOf(segment);
     const goesOn = (): boolean => entry?.state === 'copy finished';
-    await this.#slots.run(async () => {
-      await local.preparation();
-      await this.#upload(log, local, segment, local.indexes(), goesOn, 'repair');
-    });
+    await this.#slots.run(async () => this.#upload(log, local, segment, local.indexes(), goesOn, 'repair'));
     remote.forget(segment);
     if (entry?.state === 'delete started' || entry?.state === 'delete finished') await remote.delete(segment);
   }
@@ -99,8 +96,6 @@ export class SegmentCopier {
     const { metadata, nodeId: brokerId, networkClock, remote, ownership, status } = this.#context;
     // First, because a restore of an earlier snapshot compares the time of a segment with that of the claim.
     const claimed = await ownership.check();
-    // Again, because the waits for a slot and for the store can be long.
-    await local.preparation();
     if (!isWanted()) return false;
     if (!claimed.ok) {
       status.refused('copy', leader.log, claimed);

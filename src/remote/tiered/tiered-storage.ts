@@ -226,9 +226,9 @@ export class TieredStorage {
   /** The leaders of tiered partitions, and of those that still have remote segments. */
   #leaders(): PartitionLeader[] {
     const { catalog } = this.#context.metadata;
-    return [...this.#options.replicas.leaders()].filter(
-      ({ log }) => log.config.tiering !== undefined || catalog.of(log) !== undefined,
-    );
+    return this.#options.replicas
+      .leaders()
+      .filter(({ log }) => log.config.tiering !== undefined || catalog.of(log) !== undefined);
   }
 
   #isLeading(leader: PartitionLeader): boolean {
@@ -252,8 +252,6 @@ export class TieredStorage {
     const endRound = status.beginRound();
     const tasks = await mapInSlices(this.#options.clock, this.#leaders(), (leader) => [
       this.#task(`copy ${keyOf(leader.log)}`, async () => {
-        // A copy with a gap would replace the records that a follower still has.
-        if (leader.awaitsHandover) return;
         if (await this.#isInformed(leader)) await this.#copier.copy(leader, () => this.#isLeading(leader));
       }),
       this.#expireTask(leader),
@@ -273,7 +271,7 @@ export class TieredStorage {
   }
 
   async #surveyCopies(): Promise<void> {
-    for (const log of [...this.#options.replicas.logs()].filter((each) => this.#checks.needsSurvey(each))) {
+    for (const log of this.#options.replicas.logs().filter((each) => this.#checks.needsSurvey(each))) {
       await this.#turns.pass();
       if (!(await this.#mayUseStore())) return;
       await this.#checks.survey(log);
@@ -304,7 +302,7 @@ export class TieredStorage {
   async #markAllCopied(): Promise<void> {
     const { metadata, ownership } = this.#context;
     if (!ownership.isConfirmed && metadata.catalog.partitions().length > 0) await ownership.check();
-    await mapInSlices(this.#options.clock, [...this.#options.replicas.logs()], (log) => this.#markCopied(log));
+    await mapInSlices(this.#options.clock, this.#options.replicas.logs(), (log) => this.#markCopied(log));
   }
 
   async #isInformed(leader: PartitionLeader): Promise<boolean> {

@@ -1,6 +1,6 @@
 import { assert, isError, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type Partition } from '../../metadata/index.ts';
-import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused } from '../../storage/index.ts';
+import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused, Saving } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt } from '../../wire/records/index.ts';
 import type { LeaderTraffic } from '../leader.ts';
@@ -28,7 +28,7 @@ export interface FollowerOptions {
   readonly partition: Partition;
   readonly clock: Pick<Clock, 'endOfTurn'>;
   readonly traffic: LeaderTraffic;
-  /** Whether committed records that the leader lacks are kept, as `FormerSegments`. */
+  /** Whether committed records that the leader lacks are saved in a stray folder. */
   readonly keepsCommitted: (topic: string) => boolean;
   /** Called after the log was truncated, possibly during the construction. */
   readonly onTruncated: (follower: PartitionFollower) => void;
@@ -44,7 +44,7 @@ export class PartitionFollower implements Replica {
   #log: PartitionLog;
   #leader: number;
   #leaderEpoch: number;
-  #cleanSinceEpoch: number;
+  #completeSinceEpoch: number;
   readonly #traffic: LeaderTraffic;
   readonly #keepsCommitted: FollowerOptions['keepsCommitted'];
   readonly #onTruncated: FollowerOptions['onTruncated'];
@@ -72,7 +72,7 @@ export class PartitionFollower implements Replica {
     this.#log = log;
     this.#leader = partition.leader;
     this.#leaderEpoch = partition.leaderEpoch;
-    this.#cleanSinceEpoch = partition.cleanSinceEpoch;
+    this.#completeSinceEpoch = partition.completeSinceEpoch;
     this.#traffic = traffic;
     this.#keepsCommitted = keepsCommitted;
     this.#onTruncated = onTruncated;
@@ -153,7 +153,7 @@ export class PartitionFollower implements Replica {
     if (leaderEpoch <= this.#leaderEpoch) return false;
     this.#leader = leader;
     this.#leaderEpoch = leaderEpoch;
-    this.#cleanSinceEpoch = partition.cleanSinceEpoch;
+    this.#completeSinceEpoch = partition.completeSinceEpoch;
     this.#lag = undefined;
     this.#truncateWithoutEpochs();
     // Waiting Fetch requests with the earlier leader epoch end with an error.
@@ -263,30 +263,29 @@ export class PartitionFollower implements Replica {
     return new Promise((resolve) => this.#writing.add(log.logEndOffset, resolve));
   }
 
-  /** Deletes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
+  /** Removes the records that the leader does not have. `end` is the end of a leader epoch in the leader's log. */
   truncateToEpochEnd(end: EpochEnd): void {
-    this.#truncate(() => this.log.truncateToEpochEnd(end, this.#keptBefore));
+    this.truncateTo(this.log.divergenceFrom(end));
   }
 
-  truncateTo(offset: number, onDamaged?: FollowerOptions['onDamaged']): void {
+  truncateTo(offset: number, saving = this.#savingFrom(offset), onDamaged?: FollowerOptions['onDamaged']): void {
     this.#formerEndOffset = this.log.logEndOffset;
-    this.#truncate(() => this.log.truncateTo(offset, this.#keptBefore), onDamaged);
+    this.#truncate(() => this.log.truncateTo(offset, saving), onDamaged);
   }
 
   /**
-   * The end of the records that may be committed. The high watermark lags, by seconds after a crash, so it does not limit those that
-   * precede an unclean election.
+   * Records that the leader lacks are a loss if they may be committed. The high watermark lags, by seconds after a crash, so that also
+   * holds for all records from before the election of an incomplete leader. Apache Kafka deletes them.
    */
-  get #keptBefore(): number {
+  #savingFrom(offset: number): Saving | undefined {
     const { log } = this;
-    if (!this.#keepsCommitted(log.topic)) return 0;
-    // A log with a later epoch has agreed with a leader since that election.
-    return log.latestEpoch < this.#cleanSinceEpoch ? log.logEndOffset : log.highWatermark;
+    const mayBeCommitted = offset < log.highWatermark || log.epochOf(log.logEndOffset - 1) < this.#completeSinceEpoch;
+    return mayBeCommitted && this.#keepsCommitted(log.topic) ? 'as a loss' : undefined;
   }
 
   /** Deletes all records and continues at `offset`, the start of the leader's log. */
-  restartAt(offset: number): void {
-    this.#truncate(() => this.log.truncateFullyAndStartAt(offset));
+  restartAt(offset: number, saving?: Saving): void {
+    this.#truncate(() => this.log.truncateFullyAndStartAt(offset, saving));
   }
 
   /** Deletes all records and continues after those that the leader has only in remote storage. */

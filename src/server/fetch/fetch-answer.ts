@@ -16,19 +16,10 @@ const NO_RECORDS = Buffer.alloc(0);
 const MAX_EAGER_READ_BYTES = 128 * 1024;
 /** Partitions with fewer bytes are read at once even in a large response. */
 const MIN_DEFERRED_READ_BYTES = 4 * 1024;
-/** After so many aborted transactions, further local partitions get no records, because a longer list would block. */
-const MAX_ABORTED = 16_384;
 
 type TopicAnswer = NonNullable<Input<typeof FetchResponse>['responses']>[number];
 export type FetchAnswer = Input<typeof FetchResponse>;
 type PartitionAnswer = NonNullable<TopicAnswer['partitions']>[number];
-
-/** What the partitions of one response share. */
-interface Totals {
-  readonly isLarge: boolean;
-  /** The number of aborted transactions that local partitions have listed. */
-  aborted: number;
-}
 
 /**
  * Reads the planned records and builds the response. Returns a promise only if records must be verified, or come from disk or
@@ -52,11 +43,11 @@ export function answer(
     reads++;
   }
   if (reads > READS_AT_ONCE) return answerInSlices(query, isFirst);
-  const totals: Totals = { isLarge: bytes > MAX_EAGER_READ_BYTES, aborted: 0 };
+  const isLarge = bytes > MAX_EAGER_READ_BYTES;
   let isSettled = true;
   const begun: (PartitionAnswer | Promise<PartitionAnswer>)[] = [];
   for (const outcome of ordered) {
-    const partition = partitionAnswer(query, outcome, totals);
+    const partition = partitionAnswer(query, outcome, isLarge);
     if (partition instanceof Promise) isSettled = false;
     begun.push(partition);
   }
@@ -69,11 +60,10 @@ export function answer(
 /** Plans each partition in the turn of its read, because logs and leaders can change between two slices. */
 async function answerInSlices(query: Query, isFirst: boolean): Promise<FetchAnswer> {
   const planner = new Planner(query, isFirst);
-  const totals: Totals = { isLarge: true, aborted: 0 };
   const reading = mapping(query.session.targets(), (target) => {
     const outcome = planner.plan(target);
     if (outcome === undefined) return undefined;
-    const partition = Promise.resolve(partitionAnswer(query, outcome, totals));
+    const partition = Promise.resolve(partitionAnswer(query, outcome, true));
     // A rejection is handled only after the last slice.
     partition.catch(() => undefined);
     return { outcome, partition };
@@ -153,7 +143,7 @@ function errorAnswer(outcome: Outcome & { kind: 'error' }, version: number): Par
 function partitionAnswer(
   { services, context, isolation, follower }: Query,
   outcome: Outcome,
-  totals: Totals,
+  isLarge: boolean,
 ): PartitionAnswer | Promise<PartitionAnswer> {
   const { target } = outcome;
   if (outcome.kind === 'error') return errorAnswer(outcome, context.version);
@@ -190,7 +180,6 @@ function partitionAnswer(
         ? { divergingEpoch: { epoch: outcome.epoch, endOffset: outcome.endOffset } }
         : { preferredReadReplica: outcome.brokerId }),
     };
-  if (totals.aborted >= MAX_ABORTED) return { ...offsets, abortedTransactions: [], records: NO_RECORDS };
   let { plan } = outcome;
   const failed = (error: unknown): PartitionAnswer => {
     if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
@@ -199,11 +188,8 @@ function partitionAnswer(
   };
   let abortedTransactions: AbortedTransaction[] | null = isolation === 'read committed' ? [] : null;
   try {
-    if (isolation === 'read committed' && plan.sizeInBytes > 0) {
-      plan = replica.log.withFewAborted(plan);
+    if (isolation === 'read committed' && plan.sizeInBytes > 0)
       abortedTransactions = replica.log.abortedTransactions(target.fetchOffset, plan.endOffset);
-      totals.aborted += abortedTransactions.length;
-    }
   } catch (error) {
     return failed(error);
   }
@@ -225,7 +211,7 @@ function partitionAnswer(
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);
   if (follower !== undefined) verifyIfRepeated(follower, replica, target, plan);
-  const isDeferred = totals.isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES;
+  const isDeferred = isLarge && plan.sizeInBytes >= MIN_DEFERRED_READ_BYTES;
   const later = isDeferred ? replica.log.readPiecewise(plan) : undefined;
   if (later !== undefined) return filled(later);
   if (isDeferred || !isInPageCache(plan))

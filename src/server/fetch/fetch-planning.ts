@@ -36,8 +36,6 @@ export type Outcome =
        * response.
        */
       readonly isLate?: boolean;
-      /** Whether the request waits as if there were no records. The Java consumer would repeat it without a pause. */
-      readonly isDelayed?: boolean;
     }
   | {
       readonly kind: 'closer replica';
@@ -229,10 +227,6 @@ function planOne(query: Query, target: FetchTarget, left: number, minOneBatch: b
     if (leaderEpoch < target.lastFetchedEpoch || endOffset < target.fetchOffset)
       return { kind: 'diverged', target, replica, epoch: leaderEpoch, endOffset };
   }
-  if (follower !== undefined && leader?.interim?.admit(follower.brokerId, target.fetchOffset) === false)
-    return error(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  if (leader?.awaitsHandover === true && isolation !== 'log end')
-    return { kind: 'error', target, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, isDelayed: true };
   const prepared = query.preparedBytes?.get(target);
   const isHeld =
     prepared === 0 ||

@@ -1,4 +1,4 @@
-import { awaiting, mapping, type WaitingWork } from '../../base/index.ts';
+import { mapping, pauseIfDue } from '../../base/index.ts';
 import { PartitionLeader } from '../../replication/index.ts';
 import { inRequestSlices } from '../request-slices.ts';
 import { READS_AT_ONCE, replicaFor, type Query } from './fetch-planning.ts';
@@ -25,14 +25,19 @@ export function prepare(query: Query): Promise<void> | undefined {
   // The look-up of a replica opens a log that the start has deferred.
   const isQuick = targets.length <= READS_AT_ONCE && services.replicas.opening === undefined;
   if (isQuick && targets.every((target) => isPlannable(query, target))) return undefined;
-  return inRequestSlices(services.clock, context, preparing(query, targets)) ?? undefined;
+  const plannable = inRequestSlices(
+    services.clock,
+    context,
+    mapping(targets, (target) => isPlannable(query, target)),
+  );
+  if (!Array.isArray(plannable)) return plannable.then((each) => prepareCold(query, targets, each));
+  return plannable.includes(false) ? prepareCold(query, targets, plannable) : undefined;
 }
 
-function isPlannable({ services, context, maxBytes, isolation }: Query, target: FetchTarget): boolean {
+function isPlannable({ services, context, maxBytes }: Query, target: FetchTarget): boolean {
   const replica = replicaFor(services.replicas, target, context.version);
   return (
-    typeof replica === 'number' ||
-    replica.log.isPlannable(target.fetchOffset, Math.min(target.maxBytes, maxBytes), isolation === 'read committed')
+    typeof replica === 'number' || replica.log.isPlannable(target.fetchOffset, Math.min(target.maxBytes, maxBytes))
   );
 }
 
@@ -42,16 +47,15 @@ function isThrottled({ services, context, follower }: Query, target: FetchTarget
   return replica instanceof PartitionLeader && isFollowerThrottled(follower, replica, services.throttle);
 }
 
-function* preparing(query: Query, all: readonly FetchTarget[]): WaitingWork {
+async function prepareCold(query: Query, all: readonly FetchTarget[], plannable: readonly boolean[]): Promise<void> {
   const { connection } = query.context;
-  const plannable = yield* mapping(all, (target) => isPlannable(query, target));
   const cold = new Set(all.filter((_, at) => plannable[at] === false));
   const earlier = servedPartitions.get(connection);
   servedPartitions.delete(connection);
   const held = new Set([...cold].filter((target) => earlier?.has(keyOf(target))));
   const targets = all.slice(0, plannable.lastIndexOf(false) + 1).filter((target) => !held.has(target));
-  const { served, unprepared } = yield* loading(query, targets, cold);
-  if (served.length === 0 && held.size > 0) return yield* preparing(query, all);
+  const { served, unprepared } = await load(query, targets, cold);
+  if (served.length === 0 && held.size > 0) return prepareCold(query, all, plannable);
   for (const target of [...held, ...unprepared]) shorten(query, target, 0);
   if (unprepared.length > 0) servedPartitions.set(connection, new Set([...(earlier ?? []), ...served.map(keyOf)]));
 }
@@ -64,18 +68,18 @@ function shorten(query: Query, target: FetchTarget, bytes: number): void {
  * Divides the room in the response as `Planner` does, because the end of a read determines which headers it needs. Returns the cold
  * partitions with records, and those for which no time was left.
  */
-function* loading(
+async function load(
   query: Query,
   targets: readonly FetchTarget[],
   cold: ReadonlySet<FetchTarget>,
-): WaitingWork<Record<'served' | 'unprepared', FetchTarget[]>> {
+): Promise<Record<'served' | 'unprepared', FetchTarget[]>> {
   const { services, context, isolation } = query;
   const untilMs = services.clock.elapsed() + PREPARATION_MS;
   const served: FetchTarget[] = [];
   let used = 0;
   const limitOf = (target: FetchTarget): number => Math.max(0, Math.min(target.maxBytes, query.maxBytes - used));
   const isLate = (): boolean => services.clock.elapsed() >= untilMs;
-  const prepareOne = (target: FetchTarget): number | Promise<number> => {
+  const prepareOne = async (target: FetchTarget): Promise<number> => {
     if (isThrottled(query, target)) {
       // The throttling can end while the request waits.
       if (cold.has(target)) shorten(query, target, 0);
@@ -83,28 +87,19 @@ function* loading(
     }
     const replica = replicaFor(services.replicas, target, context.version);
     if (typeof replica === 'number') return 0;
-    const [maxBytes, upTo] = [limitOf(target), replica.endFor(isolation)];
-    const request = { from: target.fetchOffset, maxBytes, upTo, minOneBatch: used === 0 };
-    return replica.log.preparePlan(request, isolation === 'read committed', untilMs);
+    return replica.log.prepareRead(target.fetchOffset, limitOf(target), replica.endFor(isolation), untilMs);
   };
   for (let at = 0; at < targets.length && used < Math.max(query.maxBytes, 1); at += GROUP_SIZE) {
     if (served.length > 0 && isLate())
       return { served, unprepared: targets.slice(at).filter((each) => cold.has(each)) };
-    const group = yield* mapping(targets.slice(at, at + GROUP_SIZE), (target) => ({
-      target,
-      size: prepareOne(target),
-    }));
+    if (at > 0) await pauseIfDue(services.clock);
+    const group = targets.slice(at, at + GROUP_SIZE).map((target) => ({ target, size: prepareOne(target) }));
     for (const { target, size } of group) {
-      const first = yield* settled(size);
-      const bytes = used > 0 && first > limitOf(target) ? yield* settled(prepareOne(target)) : first;
+      const bytes = Math.min(await size, Math.max(limitOf(target), used === 0 ? 1 : 0));
       if (bytes > 0 && isLate()) shorten(query, target, bytes);
       if (bytes > 0 && cold.has(target)) served.push(target);
       used += bytes;
     }
   }
   return { served, unprepared: [] };
-}
-
-function* settled(size: number | Promise<number>): WaitingWork<number> {
-  return typeof size === 'number' ? size : yield* awaiting(size);
 }

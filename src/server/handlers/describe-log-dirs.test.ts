@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { systemClock } from '../../base/index.ts';
 import { assigned } from '../../metadata/controller/controller-fixture.ts';
 import { ReplicatedBrokers } from '../../../test/kit/replicated-brokers.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
@@ -17,11 +18,12 @@ test('DescribeLogDirs returns the lag of a follower that moves to another direct
     expect(replicas.move('orders', 0, isInData ? '/more' : '/data')).toBe(0);
     const connection = new ConnectionContext({ id: 1, listener: 'PLAINTEXT', clientAddress: '::1' });
     const context = { version: 5, clientId: null, connection, maxReplyBytes: 1 << 20 };
-    const answer = describeLogDirs({ directories, replicas, image: () => world.controller.image }).handle(
-      { topics: null },
-      context,
-      undefined,
-    );
+    const answer = describeLogDirs({
+      directories,
+      replicas,
+      clock: systemClock,
+      image: () => world.controller.image,
+    }).handle({ topics: null }, context, undefined);
     const topics = [isInData ? '/data' : '/more', isInData ? '/more' : '/data'].map((logDir, i) => ({
       logDir,
       topics: [{ name: 'orders', partitions: [{ isFutureKey: i === 1, offsetLag: i === 1 ? 5 : 0 }] }],

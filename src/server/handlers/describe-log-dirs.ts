@@ -4,8 +4,9 @@
  *
  * - null means all partitions; partitions without a replica here are left out. An offline directory is KAFKA_STORAGE_ERROR.
  * - v3 has a top-level error code, v4 the space of the disk (KIP-827), v5 whether the directory is cordoned (KIP-1066).
+ * - Unlike in Apache Kafka, a tagged field lists the stray folders if the request names no partition.
  */
-import { isFileError } from '../../base/index.ts';
+import { isFileError, mapInSlices, type Clock } from '../../base/index.ts';
 import { CORDONED_DIRECTORIES_LEVEL, METADATA_VERSION, type MetadataImage } from '../../metadata/index.ts';
 import type { Replicas } from '../../replication/index.ts';
 import type { DescribedDirectory, LogDirectories, PartitionLog } from '../../storage/index.ts';
@@ -23,7 +24,9 @@ export function describeLogDirs({
   directories,
   replicas,
   image,
+  clock,
 }: {
+  readonly clock: Clock;
   readonly replicas: Pick<Replicas, 'opening'>;
   readonly directories: LogDirectories;
   readonly image: () => MetadataImage;
@@ -32,7 +35,14 @@ export function describeLogDirs({
     const isWanted = wantedBy(topics);
     const canCordon = (image().features.get(METADATA_VERSION) ?? 0) >= CORDONED_DIRECTORIES_LEVEL;
     const described = directories.describe().map((each) => ({ ...each, isCordoned: canCordon && each.isCordoned }));
-    return { results: described.map((each) => describe(directories, each, isWanted)) };
+    const results = described.map((each) => describe(directories, each, isWanted));
+    if (topics?.length !== 0) return { results };
+    const withStrays = results.map(async (result, at) => {
+      const strays = described[at]?.directory?.strays;
+      const folders = await mapInSlices(clock, [...(strays?.names ?? [])], (name) => strays?.describe(name) ?? []);
+      return { ...result, strayFolders: folders.flat() };
+    });
+    return Promise.all(withStrays).then((all) => ({ results: all }));
   });
 }
 

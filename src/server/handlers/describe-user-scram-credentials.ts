@@ -12,7 +12,7 @@ export function describeUserScramCredentials({ image }: { readonly image: () => 
   return route(DescribeUserScramCredentials, {}, ({ users: requested }) => {
     const { scramCredentials } = image();
     const users =
-      requested === null || requested.length === 0 ? [...scramCredentials.users()] : requested.map(({ name }) => name);
+      requested === null || requested.length === 0 ? scramCredentials.users() : requested.map(({ name }) => name);
     const results = [...occurrences(users)].map(([user, count]) => {
       const failed = (errorCode: number, errorMessage: string) => ({
         user,

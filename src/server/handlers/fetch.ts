@@ -145,20 +145,19 @@ function waitForData(query: Query, first: Outcome[]): Promise<Outcome[]> {
       for (const stop of stops) stop();
       resolve(outcomes);
     };
-    const plan = (): number | undefined => {
+    const plan = (): void => {
       isPreparing = false;
-      if (isCompleted) return undefined;
+      if (isCompleted) return;
       const outcomes = planLater();
-      if (isOver || isComplete(outcomes, query)) return void complete(outcomes);
-      watch(outcomes);
-      return outcomes.length;
+      if (isOver || isComplete(outcomes, query)) complete(outcomes);
+      else watch(outcomes);
     };
     // The end of a long transaction makes old records readable. Followers wait only for new ones.
-    const check = (): number | undefined => {
-      if (isCompleted) return undefined;
+    const check = (): void => {
+      if (isCompleted) return;
       if (!isPreparing && query.follower === undefined)
         isPreparing = prepare(query)?.then(plan).catch(reject) !== undefined;
-      return isPreparing ? session.targets().length : plan();
+      if (!isPreparing) plan();
     };
     const again = mergedChecks(services.clock, check);
     const watched = new Set<Replica>();
@@ -195,7 +194,6 @@ function isComplete(outcomes: readonly Outcome[], { minBytes, session, isolation
   for (const outcome of outcomes) {
     if (isExcluded(outcome)) continue;
     isWaiting = true;
-    if (outcome.kind === 'error' && outcome.isDelayed === true) continue;
     if (outcome.kind !== 'records') return true;
     const { plan, replica } = outcome;
     bytes += plan.sizeInBytes;

@@ -194,7 +194,6 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     return notVisible === nothing ? found(end, replica.leaderEpoch) : notVisible;
   }
   if (timestamp < 0 && timestamp !== MAX_TIMESTAMP) return nothing;
-  if (leader?.awaitsHandover === true) return failed(ErrorCode.NOT_LEADER_OR_FOLLOWER);
   try {
     const record = await readCurrentLog(replica, (current) =>
       timestamp === MAX_TIMESTAMP

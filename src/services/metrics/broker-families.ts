@@ -120,7 +120,7 @@ function partitionFamilies(replicas: MetricsSources['replicas']): readonly Famil
   type Log =
     ReturnType<typeof replicas.leaders> extends Iterable<infer Leader extends { log: unknown }> ? Leader['log'] : never;
   const byPartition = (value: (log: Log) => number) => (): Series =>
-    [...replicas.leaders()].map(({ log }) => [{ topic: log.topic, partition: String(log.partition) }, value(log)]);
+    replicas.leaders().map(({ log }) => [{ topic: log.topic, partition: String(log.partition) }, value(log)]);
   return [
     gauge(
       'ottla_partition_log_bytes',

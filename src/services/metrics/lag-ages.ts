@@ -106,7 +106,7 @@ class BatchReader {
     if (typeof leader !== 'number') {
       const from = Math.max(offset, leader.logStartOffset);
       if (from >= leader.highWatermark) return 'none';
-      await leader.log.planPreparation(from, READ_BYTES);
+      await leader.log.prepareRead(from, READ_BYTES);
       const plan = leader.log.plan({ from, maxBytes: READ_BYTES, upTo: leader.highWatermark, minOneBatch: true });
       if (plan.kind === 'plan') return leader.log.readLater(plan);
     }

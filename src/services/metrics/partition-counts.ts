@@ -40,7 +40,7 @@ export async function partitionCounts({
       if (partition.leader !== partition.replicas[0]) counts.notOnPreferredLeader++;
     }
   });
-  await forEachInSlices(clock, [...replicas.leaders()], (leader) => {
+  await forEachInSlices(clock, replicas.leaders(), (leader) => {
     const partition = image().topics.partition(leader.log.topic, leader.log.partition);
     if (partition !== undefined) addLed(counts, leader, partition);
   });

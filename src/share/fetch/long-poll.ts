@@ -49,11 +49,7 @@ function wait(poll: Poll, first: Wait): Promise<Polled> {
       resolve(result);
     };
     const again = mergedChecks(clock, () => {
-      if (isCompleted) return undefined;
-      const result = attempt(poll, false);
-      handle(result);
-      if (isCompleted) return undefined;
-      return result === 'too few bytes' ? partitions.length : 0;
+      if (!isCompleted) handle(attempt(poll, false));
     });
     poll.connection.endLongPoll = () => handle(attempt(poll, true));
     const timer = clock.after(poll.maxWaitMs, poll.connection.endLongPoll);

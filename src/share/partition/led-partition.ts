@@ -140,7 +140,7 @@ export class LedPartition {
     const { log } = this.leader;
     const upTo = this.leader.endFor(this.#settings().isolation);
     // Cold records count as enough, so that `deliver` loads them. The request then checks their size again.
-    if (log.planPreparation(from, maxBytes, false, upTo) !== undefined) return maxBytes;
+    if (!log.isPlannable(from, maxBytes)) return maxBytes;
     const plan = log.plan({ from, maxBytes, upTo, minOneBatch: true });
     return plan.kind === 'plan' && plan.endOffset >= upTo ? plan.sizeInBytes : maxBytes;
   }

@@ -18,8 +18,8 @@ export class LedPartitions {
     this.#services = services;
   }
 
-  *all(): Generator<LedPartition, void, undefined> {
-    for (const partitions of this.#groups.values()) yield* partitions.values();
+  all(): LedPartition[] {
+    return [...this.#groups.values()].flatMap((partitions) => [...partitions.values()]);
   }
 
   get({ groupId, topicId, partition }: ShareKey): LedPartition | undefined {

@@ -23,10 +23,9 @@ export interface ReadBatch extends OffsetRange {
 
 /** Undefined if `planRead` need not wait for the disk. */
 export function readPreparation(log: PartitionLog, range: ReadRange): Promise<unknown> | undefined {
-  const { from, lastWantedOffset, maxBytes, isolation } = range;
-  const first = log.planPreparation(from, maxBytes, isolation === 'read committed', lastWantedOffset + 1);
-  const last = log.planPreparation(lastWantedOffset, 1);
-  return (first ?? last) && Promise.all([first, last]);
+  const { from, lastWantedOffset, maxBytes } = range;
+  if (log.isPlannable(from, maxBytes) && log.isPlannable(lastWantedOffset, 1)) return undefined;
+  return Promise.all([log.prepareRead(from, maxBytes), log.prepareRead(lastWantedOffset, 1)]);
 }
 
 /** Plans no more than the batches up to the one with the last wanted offset: clients allow 50 MB and take 500 records. */

@@ -1,6 +1,5 @@
 import { controlRecordTypeOf, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
 import type { AbortedEntry, TransactionIndex } from '../segments/transaction-index.ts';
-import type { LogCompaction } from './log-compaction.ts';
 
 const MARKER_BYTES = 1024;
 
@@ -16,9 +15,6 @@ interface OngoingAborted {
  * remains.
  */
 export class CleanedTransactions {
-  readonly #log: LogCompaction;
-  /** The rest of an expected range with many aborted transactions. */
-  #unlisted: { readonly from: number; readonly to: number } | undefined;
   /** Transactions that start after the current batch, by descending first offset, because `shift` is slow on a large array. */
   #upcoming: AbortedEntry[] = [];
   readonly #aborted = new Map<number, OngoingAborted>();
@@ -26,23 +22,8 @@ export class CleanedTransactions {
   /** The new segment's index, which receives the aborted transactions that still have batches or a marker. */
   index: TransactionIndex | undefined;
 
-  constructor(log: LogCompaction) {
-    this.#log = log;
-  }
-
-  /**
-   * Adds the aborted transactions of the next range of offsets. Successive ranges may report the same transaction.
-   * @param check called after the wait for their indexes; throws to stop
-   */
-  async expect(from: number, to: number, check: () => void): Promise<void> {
-    await this.#log.preparation(() => this.#log.someAborted(from, to));
-    check();
-    this.#list(from, to);
-  }
-
-  #list(from: number, to: number): void {
-    const { entries, end } = this.#log.someAborted(from, to);
-    this.#unlisted = end < to ? { from: end, to } : undefined;
+  /** Adds the aborted transactions of the next range of offsets. Successive ranges may report the same transaction. */
+  expect(entries: readonly AbortedEntry[]): void {
     this.#upcoming = this.#upcoming
       .reverse()
       .concat(entries)
@@ -79,8 +60,6 @@ export class CleanedTransactions {
   }
 
   #beginUpTo(offset: number): void {
-    while (this.#unlisted !== undefined && offset >= this.#unlisted.from)
-      this.#list(this.#unlisted.from, this.#unlisted.to);
     for (
       let next = this.#upcoming.at(-1);
       next !== undefined && next.firstOffset <= offset;

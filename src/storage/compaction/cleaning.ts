@@ -8,7 +8,7 @@ import {
   type BatchFilter,
   type RecordCursor,
 } from '../../wire/records/index.ts';
-import type { Bits } from '../segments/bits.ts';
+import type { Bits } from './bits.ts';
 import { groupSegments, segmentsBetween, type CleanablePart } from './cleanable.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import type { CleaningPace } from '../segments/cleaning-pace.ts';
@@ -105,8 +105,14 @@ class Cleaning {
     const { segmentBytes, segmentIndexBytes } = this.#log.config;
     const { firstUncleanableOffset } = this.#part;
     const segments = segmentsBetween(this.#log.segments, 0, endOffset);
+    for (const { indexes } of segments) {
+      // Loads the indexes, which `groupSegments` would do for all segments in one turn.
+      indexes.fileSizes();
+      if (this.#options.pace.isSliceOver) await this.#options.pace.rest();
+      this.#check();
+    }
     const groups = groupSegments(segments, { segmentBytes, segmentIndexBytes, firstUncleanableOffset });
-    await this.#cleanGroups(groups, new CleanedTransactions(this.#log));
+    await this.#cleanGroups(groups, new CleanedTransactions());
     return { endOffset, bytesRead: this.#bytesRead, bytesWritten: this.#bytesWritten };
   }
 
@@ -181,19 +187,16 @@ class Cleaning {
   async #passKeys(from: number, take: TakeKeys, pieceDone?: () => Promise<void>): Promise<boolean> {
     const { firstUncleanableOffset } = this.#part;
     const segments = segmentsBetween(this.#log.segments, from, firstUncleanableOffset);
-    const transactions = new CleanedTransactions(this.#log);
+    const transactions = new CleanedTransactions();
     this.#latestOffset = -1;
     for (const [index, segment] of segments.entries()) {
       const visit = (batch: RecordBatch): WaitingWork<boolean> =>
         this.#passing(batch, segment, { from, take, transactions });
-      const start = (): number => {
-        this.#check(segment);
-        return segment.positionOf(from, segment.size);
-      };
+      this.#check(segment);
       const endOffset = segments[index + 1]?.baseOffset ?? firstUncleanableOffset;
-      await transactions.expect(Math.max(from, segment.baseOffset), endOffset, this.#check);
-      await this.#log.preparation(start);
-      if (!(await this.#batches.visit(segment, start(), { check: this.#check, visit, pieceDone }))) return false;
+      transactions.expect(this.#log.aborted(Math.max(from, segment.baseOffset), endOffset));
+      const start = segment.positionOf(from, segment.size);
+      if (!(await this.#batches.visit(segment, start, { check: this.#check, visit, pieceDone }))) return false;
       this.#latestOffset = endOffset - 1;
     }
     return true;
@@ -247,9 +250,8 @@ class Cleaning {
       for (const [index, segment] of group.entries()) {
         const all = this.#log.segments;
         const next = group[index + 1] ?? all[all.indexOf(segment) + 1];
-        await transactions.expect(segment.baseOffset, next?.baseOffset ?? segment.baseOffset, this.#check);
+        transactions.expect(this.#log.aborted(segment.baseOffset, next?.baseOffset ?? segment.baseOffset));
         await this.#cleanInto(cleaned, segment, transactions);
-        if (next !== undefined && !segment.isMarkedDeleted) this.#log.assertWhole(segment, next.baseOffset);
       }
       cleaned.deactivate();
       return cleaned;

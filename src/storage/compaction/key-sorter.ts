@@ -1,6 +1,6 @@
 import type { File, WaitingWork } from '../../base/index.ts';
 import { visitingRecords, type RecordCursor } from '../../wire/records/index.ts';
-import { Bits } from '../segments/bits.ts';
+import { Bits } from './bits.ts';
 import type { CleaningPace } from '../segments/cleaning-pace.ts';
 import { md5 } from './md5.ts';
 import { OffsetMap } from './offset-map.ts';

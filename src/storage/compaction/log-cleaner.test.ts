@@ -106,9 +106,7 @@ describe('a log is compacted', () => {
         const { compactions, bytesRead } = fixture.cleaner.figures;
         expect(compactions).toBe(1);
         expect(bytesRead).toBeLessThan(3 * sizeInBytes);
-        expect(
-          fixture.files(log).filter((name) => !/^(\d{20}\.|leader-epoch|ottla-segments|partition\.)/.test(name)),
-        ).toEqual([]);
+        expect(fixture.files(log).filter((name) => !/^(\d{20}\.|leader-epoch|partition\.)/.test(name))).toEqual([]);
       }
     });
 
@@ -151,7 +149,7 @@ describe('a log is compacted', () => {
     const log = fixture.open();
     filled(fixture, log, 5);
     fixture.cleaner.start();
-    expect(fixture.cleaner.figures.inProgress).toBe(1);
+    while (fixture.cleaner.figures.inProgress === 0) await Promise.resolve();
     const future = fixture.directory.openFuture({
       topic: log.topic,
       partition: 0,

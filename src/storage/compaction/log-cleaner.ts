@@ -1,13 +1,13 @@
 import {
+  forEachInSlices,
   inSlices,
   isError,
   isFileError,
   type Clock,
   type Logger,
   type Timer,
-  type WaitingWork,
 } from '../../base/index.ts';
-import { deletingOldSegments } from '../directories/directory-retention.ts';
+import { deleteInSteps } from '../directories/directory-retention.ts';
 import { cleanablePart, isDue, type CleanablePart } from './cleanable.ts';
 import { CleaningPace } from '../segments/cleaning-pace.ts';
 import { clean } from './cleaning.ts';
@@ -87,34 +87,31 @@ export class LogCleaner {
     this.#mustCheckAgain = this.#check !== undefined;
     if (this.#mustCheckAgain) return;
     const { clock, config } = this.#options;
-    const checked = (): void => {
+    this.#check = this.#findDue().then(() => {
       this.#check = undefined;
       if (this.#mustCheckAgain) this.start();
       else if (!this.#isClosed) this.#timer = clock.after(Math.max(config().backoffMs, 1), () => this.start());
-    };
-    this.#check = this.#untilClosed(this.#checking())?.then(checked);
-    if (this.#check === undefined) checked();
+    });
   }
 
-  #untilClosed(steps: WaitingWork): Promise<void> | undefined {
-    return inSlices(this.#options.clock, { next: () => (this.#isClosed ? steps.return() : steps.next()) });
-  }
-
-  *#checking(): WaitingWork {
+  async #findDue(): Promise<void> {
     const { clock } = this.#options;
     // No compaction begins between two steps of a deletion.
     this.#due = [];
     const due: Candidate[] = [];
-    for (const [directory, log] of this.#compacted()) {
+    const compacted = [...this.#options.directories()].flatMap((directory) =>
+      [...directory.logs()].filter((log) => this.#isCleanable(log)).map((log) => ({ directory, log })),
+    );
+    await forEachInSlices(clock, compacted, async ({ directory, log }) => {
+      if (!this.#isCleanable(log)) return;
       // Retention runs first, because compaction merges expired segments with younger ones.
       const now = clock.now();
-      yield* log.preparingRetention(now);
-      this.#done.retiredSegments += yield* deletingOldSegments(log, now, Infinity, () => this.#isCleanable(log));
-      yield* log.compaction.preparingTimestamps(now);
+      await inSlices(clock, log.preparingRetention(now));
+      const retired = await deleteInSteps(clock, log, { now, upTo: Infinity }, () => this.#isCleanable(log));
+      this.#done.retiredSegments += retired;
       const part = this.#duePart(directory, log);
       if (part !== undefined) due.push({ directory, log, part });
-      yield;
-    }
+    });
     this.#due = due.sort((one, other) => other.part.dirtyRatio - one.part.dirtyRatio).reverse();
     this.#beginDue();
   }
@@ -151,12 +148,6 @@ export class LogCleaner {
     await this.idle();
   }
 
-  *#compacted(): Generator<readonly [LogDirectory, PartitionLog], void, undefined> {
-    for (const directory of this.#options.directories()) {
-      for (const log of directory.logs()) if (this.#isCleanable(log)) yield [directory, log];
-    }
-  }
-
   #isCleanable(log: PartitionLog): boolean {
     if (this.#isClosed || !log.config.cleanupPolicy.compact || log.compaction.isUnavailable) return false;
     return !this.#inProgress.has(log) && !this.#uncleanable.has(log);
@@ -175,7 +166,6 @@ export class LogCleaner {
 
   #partOf(directory: LogDirectory, log: PartitionLog, now: number): CleanablePart | undefined {
     try {
-      if (log.compaction.preparation(() => cleanablePart(log.compaction, now)) !== undefined) return undefined;
       const part = cleanablePart(log.compaction, now);
       if (part.isRestarted) {
         // Recovery accepts gaps below this offset, so it must not pass unsynced segments.
@@ -211,7 +201,6 @@ export class LogCleaner {
       await log.compaction.syncSnapshot(part.firstUncleanableOffset);
       // With older checkpoints, a start after a change of cleanup.policy would take the new gaps for losses.
       await directory.checkpointRecoveryPointsLater();
-      await this.#untilClosed(log.compaction.preparingIndexes());
       if (this.#isClosed || log.compaction.isUnavailable || truncations !== log.compaction.truncations) return;
       const { endOffset, bytesRead, bytesWritten } = await clean(log.compaction, part, {
         clock,

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { assert, type DiskSteps, type File, type Syncable } from '../../base/index.ts';
+import { LogSegments } from '../log-segments.ts';
+import { ProducerStates } from '../producers/producer-state.ts';
 import type { CleanableLog } from './cleanable.ts';
 import { SUFFIX } from '../segments/file-names.ts';
-import type { GapBounds } from '../segments/gaps.ts';
-import { assertWholeEnd, floorSegment } from '../reading/read-plan.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { RetainedLog } from '../writing/retention.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
@@ -12,40 +12,30 @@ import type { SegmentContext } from '../segments/segment-context.ts';
 import { Segment } from '../segments/segment.ts';
 import type { AbortedEntry } from '../segments/transaction-index.ts';
 
-/** The offsets and config of a log. They change while it is compacted. */
-type CompactedLog = RetainedLog & GapBounds & { readonly lastStableOffset: number };
-
-/** The internals of a log that its compaction uses. */
-export interface LogInternals {
-  /** In offset order; the last one is active. */
-  readonly segments: Segment[];
+/** The part of `LogState` that a compaction uses. */
+interface CompactedLog extends RetainedLog {
+  readonly lastStableOffset: number;
+  readonly truncations: number;
+  readonly isUnavailable: boolean;
+  readonly segments: LogSegments;
   readonly context: SegmentContext;
   readonly snapshots: ProducerSnapshots;
-  readonly firstDirtyOffset: number | undefined;
-  readonly producer: (producerId: number) => ProducerEntry | undefined;
-  readonly indexPreparation: (segment: Segment) => Promise<void> | undefined;
-  readonly aborted: (from: number, to: number) => AbortedEntry[];
-  readonly endOfListable: (from: number, to: number) => number;
-  /** Whether the log is closed or its disk has failed. */
-  readonly isUnavailable: () => boolean;
-  /** Returns the steps that delete the files of segments that were removed from the log. */
-  readonly discard: (segments: readonly Segment[]) => DiskSteps;
-  readonly onReplaced: () => void;
+  readonly producers: ProducerStates;
+  aborted(from: number, to: number): AbortedEntry[];
+  deleteSegments(segments: readonly Segment[]): DiskSteps;
 }
 
 /** The interface of a log for the cleaner: gives access to its segments, and replaces them by compacted ones. */
 export class LogCompaction implements CleanableLog {
+  /** The log is compacted below this offset; undefined if it never was. Stored in the directory's checkpoint. */
+  firstDirtyOffset: number | undefined;
   readonly #log: CompactedLog;
-  readonly #interior: LogInternals;
-  #firstDirtyOffset: number | undefined;
-  #truncations = 0;
   /** A segment that is replacing others; an interrupted replacement continues at the next start. */
   #swap: Segment | undefined;
 
-  constructor(log: CompactedLog, interior: LogInternals) {
+  constructor(log: CompactedLog, firstDirtyOffset: number | undefined) {
     this.#log = log;
-    this.#interior = interior;
-    this.#firstDirtyOffset = interior.firstDirtyOffset;
+    this.firstDirtyOffset = firstDirtyOffset;
   }
 
   get config(): LogConfig {
@@ -53,7 +43,7 @@ export class LogCompaction implements CleanableLog {
   }
 
   get segments(): readonly Segment[] {
-    return this.#interior.segments;
+    return this.#log.segments.all;
   }
 
   get logStartOffset(): number {
@@ -72,85 +62,47 @@ export class LogCompaction implements CleanableLog {
     return this.#log.lastStableOffset;
   }
 
-  /** The log is compacted below this offset; undefined if it never was. Stored in the directory's checkpoint. */
-  get firstDirtyOffset(): number | undefined {
-    return this.#firstDirtyOffset;
-  }
-
-  set firstDirtyOffset(offset: number | undefined) {
-    this.#firstDirtyOffset = offset;
-  }
-
   /** Whether the log is closed or its disk has failed. */
   get isUnavailable(): boolean {
-    return this.#interior.isUnavailable();
+    return this.#log.isUnavailable;
   }
 
   /** Number of truncations. A compaction that started before the last truncation must not replace segments. */
   get truncations(): number {
-    return this.#truncations;
+    return this.#log.truncations;
   }
 
   /** Must be called after the log was truncated to `offset`. */
   truncated(offset: number): void {
-    this.#truncations++;
     if (this.#swap !== undefined) this.discardCleaned(this.#swap);
-    if (this.#firstDirtyOffset !== undefined) this.#firstDirtyOffset = Math.min(this.#firstDirtyOffset, offset);
+    if (this.firstDirtyOffset !== undefined) this.firstDirtyOffset = Math.min(this.firstDirtyOffset, offset);
   }
 
   producer(producerId: number): ProducerEntry | undefined {
-    return this.#interior.producer(producerId);
+    return this.#log.producers.entry(producerId);
   }
 
   /** With an earlier snapshot, recovery would miss the markers and batches that a compaction up to this offset removes. */
   syncSnapshot(offset: number): Promise<void> {
-    const { context, snapshots } = this.#interior;
+    const { context, snapshots } = this.#log;
     return context.steps.add(snapshots.syncing(offset));
   }
 
-  /** See `Trials.preparation`. */
-  preparation(trial: () => unknown): Promise<void> | undefined {
-    return this.#interior.context.trials.preparation(trial);
-  }
-
-  /** Loads the timestamps that `cleanablePart` compares with the compaction lags, with a step for each dirty segment. */
-  *preparingTimestamps(now: number): Generator<Promise<void> | undefined, void, undefined> {
-    const [hasMinLag, hasMaxLag] = [this.config.minCompactionLagMs > 0, this.config.maxCompactionLagMs < now];
-    if (!hasMinLag && !hasMaxLag) return;
-    for (const segment of this.segments.slice(floorSegment(this.segments, this.firstDirtyOffset ?? 0), -1))
-      yield this.preparation(() => {
-        if (segment.isMarkedDeleted) return;
-        if (hasMinLag) segment.largestTimestamp();
-        if (hasMaxLag) segment.firstTimestampMs();
-      });
-  }
-
-  /** Loads or rebuilds the indexes of the closed segments, one per step. */
-  *preparingIndexes(): Generator<Promise<void> | undefined, void, undefined> {
-    for (const segment of this.segments.slice(0, -1)) yield this.#interior.indexPreparation(segment);
-  }
-
-  /** The aborted transactions with records from `from` to `end`, by first offset. `end` is below `to` if there are many. */
-  someAborted(from: number, to: number): { readonly entries: AbortedEntry[]; readonly end: number } {
-    const end = this.#interior.endOfListable(from, to);
-    return { entries: this.#interior.aborted(from, end), end };
-  }
-
-  /** Compaction would erase the proof of a loss. @throws FileError, CorruptSegmentError if the segment has lost its end */
-  assertWhole(segment: Segment, nextOffset: number): void {
-    if (nextOffset > this.logStartOffset) assertWholeEnd(segment, nextOffset, this.#log);
+  /** The aborted transactions with records between two offsets, by first offset. */
+  aborted(from: number, to: number): AbortedEntry[] {
+    return this.#log.aborted(from, to);
   }
 
   /** Creates an empty segment for the cleaned records. An unfinished one is removed at the next start. */
   createCleaned(baseOffset: number): Segment {
-    return Segment.create(this.#interior.context, baseOffset, 0, SUFFIX.cleaned);
+    return Segment.create(this.#log.context, baseOffset, 0, SUFFIX.cleaned);
   }
 
   /**
    * An unnamed temporary file on the disk of the log, which is deleted when it is closed or the process ends. @throws FileError
    */
   openScratchFile(): File {
-    const { fs, directory } = this.#interior.context;
+    const { fs, directory } = this.#log.context;
     const path = join(directory, 'compaction.tmp');
     const file = fs.open(path, { create: true });
     fs.remove(path);
@@ -159,13 +111,13 @@ export class LogCompaction implements CleanableLog {
 
   /** Whether the disk of the log has this much free space. */
   hasFreeSpace(bytes: number): boolean {
-    const { fs, directory } = this.#interior.context;
+    const { fs, directory } = this.#log.context;
     return fs.space(directory).freeBytes > bytes;
   }
 
   /** Whether these are consecutive, inactive segments of the log. */
   has(segments: readonly Segment[]): boolean {
-    const { segments: all } = this.#interior;
+    const { all } = this.#log.segments;
     const first = all.indexOf(segments[0] as Segment);
     return first >= 0 && first + segments.length < all.length && segments.every((each, i) => all[first + i] === each);
   }
@@ -176,7 +128,8 @@ export class LogCompaction implements CleanableLog {
    * @param check called after each wait; throws if the replacement must be aborted
    */
   async replace(cleaned: Segment, replaced: readonly Segment[], check: () => void): Promise<void> {
-    const { segments, context, snapshots, discard } = this.#interior;
+    const { context, snapshots } = this.#log;
+    const segments = this.#log.segments.all;
     cleaned.rename(SUFFIX.swap);
     this.#swap = cleaned;
     // Each step must be durable before the next: a power failure can preserve any subset of unsynced renames.
@@ -192,13 +145,12 @@ export class LogCompaction implements CleanableLog {
       cleaned.rename('');
       yield context.entries;
     }
-    await context.steps.add(swapping(discard(replaced)));
-    this.#interior.onReplaced();
+    await context.steps.add(swapping(this.#log.deleteSegments(replaced)));
   }
 
   /** Deletes a cleaned segment that has not replaced others. */
   discardCleaned(cleaned: Segment): void {
-    const { entries, steps } = this.#interior.context;
+    const { entries, steps } = this.#log.context;
     if (cleaned.isMarkedDeleted) return;
     if (this.#swap !== cleaned) return cleaned.removeFiles();
     this.#swap = undefined;

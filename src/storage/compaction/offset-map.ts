@@ -40,10 +40,6 @@ export class OffsetMap {
     return this.#latestOffset;
   }
 
-  updateLatestOffset(offset: number): void {
-    this.#latestOffset = offset;
-  }
-
   /** Sets the offset of the key `bytes[from, to)`. It must be higher than all previous offsets. */
   put(bytes: Uint8Array, from: number, to: number, offset: number): void {
     md5(bytes, from, to, this.#hash);

@@ -1,17 +1,15 @@
 import { isError, type FileSystem } from '../../base/index.ts';
-import type { ListedSegments } from '../recovery/checkpoint-file.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import type { ProducerStates } from '../producers/producer-state.ts';
 import { abortedIn, producerStateAt } from '../recovery/replay.ts';
 import { fileName, SUFFIX } from '../segments/file-names.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import type { Segment } from '../segments/segment.ts';
-import { wholeScan } from '../segments/trials.ts';
 import { TransactionIndex } from '../segments/transaction-index.ts';
 
 /**
  * Rebuilds deleted indexes of aborted transactions, except those that recovery writes. Most segments have none, so a deletion shows
- * only by the list of segments, a remaining checksum or, as in Kafka's LogLoader, a missing offset index. Returns whether files may
+ * only by a remaining checksum or, as in Kafka's LogLoader, a missing offset index. Returns whether files may
  * have changed.
  * @throws FileError, CorruptSegmentError if synced batches of the last segment are damaged
  */
@@ -19,7 +17,6 @@ export function restoreDeletedIndexes(
   segments: readonly Segment[],
   snapshots: ProducerSnapshots,
   names: ReadonlySet<string>,
-  listed: ListedSegments | undefined,
   { fs, logger, cleanShutdown, recoveryPoint = 0 }: PartitionLogOptions,
 ): boolean {
   let producers: ProducerStates | undefined;
@@ -27,18 +24,15 @@ export function restoreDeletedIndexes(
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1];
     if (!cleanShutdown && (next?.baseOffset ?? Infinity) > recoveryPoint) break;
-    if (segment.hasTransactionFile) continue;
-    if (listed?.segments.get(segment.baseOffset) !== true && !mayHaveLostIndex(segment, names)) {
-      segment.wasFoundWithoutTransactions = true;
-      continue;
-    }
+    segment.wasFoundWithoutTransactions = !segment.hasTransactionFile && !mayHaveLostIndex(segment, names);
+    if (segment.hasTransactionFile || segment.wasFoundWithoutTransactions) continue;
     haveChanged = true;
     const path = segment.path(SUFFIX.transactionIndex);
     try {
       if (producers?.endOffset !== segment.baseOffset)
         producers = producerStateAt(segments, snapshots, segment.baseOffset);
       const transactions = new TransactionIndex();
-      for (const each of wholeScan(abortedIn(fs, segments, index, producers))) transactions.append(each);
+      for (const each of abortedIn(fs, segments, index, producers)) transactions.append(each);
       // The lost end may have had abort markers. Recovery rebuilds the index, unless the log needs a repair.
       if (next === undefined && producers.endOffset < recoveryPoint) markAsUnknown(fs, segment);
       else if (transactions.count === 0) fs.remove(segment.path(SUFFIX.transactionChecksum));

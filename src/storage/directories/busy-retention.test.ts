@@ -92,20 +92,6 @@ test.each([
   expect([disk.blockingSyncs, log.segmentSizes.at(-1)]).toEqual([[], [SEGMENTS, 0]]);
 });
 
-test('neither retention nor a roll changes a folder while a look-up in it waits', async () => {
-  const disk = new BusyDisk();
-  const waiting: ((absent: undefined) => void)[] = [];
-  disk.fs.infoLater = () => new Promise((done) => waiting.push(done));
-  void disk.expire(1);
-  const batch = batchAt(SEGMENTS);
-  void disk.log.preparationFor(batch)?.then(() => append(disk.log, batch));
-  await turn();
-  expect([disk.log.logStartOffset, disk.log.logEndOffset]).toEqual([0, SEGMENTS]);
-  for (const done of waiting) done(undefined);
-  await turn();
-  expect([disk.log.logStartOffset, disk.log.logEndOffset]).toEqual([1, SEGMENTS + 1]);
-});
-
 describe('retention on a busy disk', () => {
   test('deletes one segment without waiting for the disk', async () => {
     const disk = new BusyDisk();
@@ -193,8 +179,7 @@ describe('retention on a busy disk', () => {
     const disk = new BusyDisk();
     const deleted = disk.expire(2);
     await turn();
-    // The next look-up in the folder precedes the deletion.
-    disk.fs.infoLater = () => Promise.resolve(void disk.log.deleteRecordsBefore(5));
+    disk.log.deleteRecordsBefore(5);
     await disk.becomeIdle();
     await deleted;
     expect([disk.log.logStartOffset, disk.directory.retiredSegments]).toEqual([5, 2]);

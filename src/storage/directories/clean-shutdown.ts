@@ -12,8 +12,6 @@ export interface Inventory {
   readonly directoryIds?: readonly string[] | undefined;
   /** The segments in this directory, by `<topic>-<partition>`. */
   readonly segments?: Readonly<Record<string, SegmentSizes>> | undefined;
-  /** Set with `segments`. Apache Kafka and release 0.1.0 leave an outdated checkpoint of gapless offsets. */
-  readonly hasGaplessOffsets?: true;
   /** Set if the metadata log is in this directory. */
   readonly hasMetadataLog?: true | undefined;
 }
@@ -43,9 +41,6 @@ export function readCleanShutdown(fs: FileSystem, directory: string, logger: Log
   const inventory = text === content ? {} : (JSON.parse(text) as Inventory);
   return { ...inventory, brokerEpoch: epoch === undefined ? undefined : Number(epoch) };
 }
-
-export const areGaplessOffsetsOutdated = (shutdown: CleanShutdown | undefined): boolean =>
-  shutdown !== undefined && shutdown.hasGaplessOffsets !== true;
 
 /** Removes the marker, which is valid for one start only. */
 export function removeCleanShutdown(fs: FileSystem, directory: string): void {

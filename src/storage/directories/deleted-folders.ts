@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Clock, FileSystem, Random, Timer } from '../../base/index.ts';
+import { StrayFolders } from '../damage/stray-folders.ts';
 import {
   deletedDirectoryName,
   isDeletedDirectoryName,
@@ -15,6 +16,7 @@ export interface DeletedFoldersOptions {
   /** The log directory. */
   readonly path: string;
   readonly parent: ParentFolder;
+  readonly strays: StrayFolders;
   /** Runs `work` unless the directory is offline. A FileError takes the directory offline. */
   readonly attempt: (work: () => void) => void;
   /** Called when a folder cannot be removed in the background. */
@@ -26,8 +28,6 @@ export interface DeletedFoldersOptions {
  * `file.delete.delay.ms` or after the next start.
  */
 export class DeletedFolders {
-  /** The names of the stray folders, including those that the operator has removed since the start. */
-  readonly strays = new Set<string>();
   /** The partitions, as `<topic>-<partition>`, whose folders an earlier process has renamed for deletion. */
   readonly leftovers = new Set<string>();
   readonly #options: DeletedFoldersOptions;
@@ -41,7 +41,7 @@ export class DeletedFolders {
   /** Removes folders of earlier deletions in the background, and notes the stray ones. Returns the remaining names. */
   removeLeftovers(names: readonly string[]): string[] {
     return names.filter((name) => {
-      if (name.endsWith('-stray')) this.strays.add(name);
+      if (name.endsWith('-stray')) this.#options.strays.names.add(name);
       if (!isDeletedDirectoryName(name)) return true;
       this.leftovers.add(name.slice(0, name.lastIndexOf('.')));
       this.#remove(join(this.#options.path, name));
@@ -70,7 +70,7 @@ export class DeletedFolders {
   setAside(folder: string, partition: PartitionName): void {
     const { path, attempt } = this.#options;
     const name = strayDirectoryName(partition, this.#uniqueName());
-    this.strays.add(name);
+    this.#options.strays.names.add(name);
     attempt(() => this.#rename(folder, join(path, name)));
   }
 

@@ -17,8 +17,6 @@ export const CHECKPOINT = {
   logStart: 'log-start-offset-checkpoint',
   highWatermark: 'replication-offset-checkpoint',
   cleaner: 'cleaner-offset-checkpoint',
-  /** Ottla's own, see `GapBounds`. */
-  gapless: 'gapless-offset-checkpoint',
 } as const;
 
 export type CheckpointName = (typeof CHECKPOINT)[keyof typeof CHECKPOINT];
@@ -37,7 +35,7 @@ export interface DirectoryCheckpointsOptions {
   /** Called at startup for a partition without a folder that had records. */
   readonly onMissing: (partition: string, wasSynced: boolean) => void;
   /** Written before the checkpoints, which would erase the signs of a loss. */
-  readonly lists: readonly Pick<IncompleteLogs, 'hasChanged' | 'writing'>[];
+  readonly incomplete: IncompleteLogs;
   readonly logs: () => Iterable<PartitionLog>;
   readonly futureLogs: () => Iterable<PartitionLog>;
   /** Whether the directory is offline or closed, so that nothing may be written. */
@@ -73,17 +71,15 @@ export class DirectoryCheckpoints {
     this.#areLogStartsLost = logStarts === undefined;
     const recoveryPoints = this.#read(CHECKPOINT.recoveryPoint);
     const { fs, path, isEmpty } = options;
-    const isMissing = (name: CheckpointName): boolean => fs.info(join(path, name)) === undefined;
+    const pointsPath = join(path, CHECKPOINT.recoveryPoint);
     // The empty file tells a crash before the first checkpoint from a deleted checkpoint.
-    if (isEmpty) fs.open(join(path, CHECKPOINT.recoveryPoint), { create: true }).close();
-    this.areRecoveryPointsLost = recoveryPoints === undefined || isMissing(CHECKPOINT.recoveryPoint);
-    if (isMissing(CHECKPOINT.gapless)) this.#written.set(CHECKPOINT.gapless, []);
+    if (isEmpty) fs.open(pointsPath, { create: true }).close();
+    this.areRecoveryPointsLost = recoveryPoints === undefined || fs.info(pointsPath) === undefined;
     this.#unopened = {
       [CHECKPOINT.recoveryPoint]: recoveryPoints ?? new Map<string, number>(),
       [CHECKPOINT.logStart]: logStarts ?? new Map<string, number>(),
       [CHECKPOINT.highWatermark]: this.#read(CHECKPOINT.highWatermark) ?? new Map<string, number>(),
       [CHECKPOINT.cleaner]: this.#read(CHECKPOINT.cleaner) ?? new Map<string, number>(),
-      [CHECKPOINT.gapless]: this.#read(CHECKPOINT.gapless) ?? new Map<string, number>(),
     };
   }
 
@@ -95,8 +91,9 @@ export class DirectoryCheckpoints {
       for (const [partition, offset] of offsets) {
         if (isFound(partition)) continue;
         offsets.delete(partition);
-        if (offset > 0) this.#stale.add(name);
-        if (offset > 0 && name !== CHECKPOINT.gapless) onMissing(partition, name === CHECKPOINT.recoveryPoint);
+        if (offset === 0) continue;
+        this.#stale.add(name);
+        onMissing(partition, name === CHECKPOINT.recoveryPoint);
       }
       return offsets;
     } catch (error) {
@@ -112,7 +109,7 @@ export class DirectoryCheckpoints {
     partition: string,
   ): Pick<
     PartitionLogOptions,
-    'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'highWatermark' | 'firstDirtyOffset' | 'gaplessOffset'
+    'recoveryPoint' | 'logStartOffset' | 'isLogStartLost' | 'highWatermark' | 'firstDirtyOffset'
   > {
     return {
       recoveryPoint: this.#unopened[CHECKPOINT.recoveryPoint].get(partition),
@@ -120,7 +117,6 @@ export class DirectoryCheckpoints {
       isLogStartLost: this.#areLogStartsLost,
       highWatermark: this.#unopened[CHECKPOINT.highWatermark].get(partition),
       firstDirtyOffset: this.#unopened[CHECKPOINT.cleaner].get(partition),
-      gaplessOffset: this.#unopened[CHECKPOINT.gapless].get(partition),
     };
   }
 
@@ -142,10 +138,10 @@ export class DirectoryCheckpoints {
 
   /** Writes the files that have changed. @throws FileError */
   write(names: readonly CheckpointName[] = NAMES): void {
-    const { fs, path, lists, isUnavailable } = this.#options;
+    const { fs, path, incomplete, isUnavailable } = this.#options;
     if (isUnavailable()) return;
     this.#blockingWrites++;
-    for (const list of lists) runSteps(list.writing());
+    runSteps(incomplete.writing());
     for (const name of names) {
       const changed = this.#changed(name);
       if (changed === undefined) continue;
@@ -163,9 +159,9 @@ export class DirectoryCheckpoints {
     if (queued !== undefined) return queued;
     const write = this.#lastWrite.then(async () => {
       this.#queued.delete(key);
-      const { lists, isUnavailable } = this.#options;
-      for (const list of lists)
-        if (list.hasChanged && !isUnavailable()) await runStepsLater(list.writing(), this.#untilBlockingWrite());
+      const { incomplete, isUnavailable } = this.#options;
+      if (incomplete.hasChanged && !isUnavailable())
+        await runStepsLater(incomplete.writing(), this.#untilBlockingWrite());
       for (const name of names) await this.#writeLater(name);
     });
     this.#queued.set(key, write);
@@ -215,11 +211,9 @@ function offsetFor(name: CheckpointName, log: PartitionLog, plannedStart = 0): n
     case CHECKPOINT.recoveryPoint:
       return log.recoveryPoint;
     case CHECKPOINT.highWatermark:
-      return log.storedHighWatermark;
+      return log.highWatermark;
     case CHECKPOINT.cleaner:
       return log.compaction.firstDirtyOffset;
-    case CHECKPOINT.gapless:
-      return log.gaplessOffset;
     case CHECKPOINT.logStart: {
       const start = Math.max(log.logStartOffset, plannedStart);
       // Like Kafka, omits logs that still start at the base offset of their first segment, unless they are tiered.

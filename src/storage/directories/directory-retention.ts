@@ -1,4 +1,4 @@
-import { awaiting, inSlices, mapInSlices, Slots, type Clock, type WaitingWork } from '../../base/index.ts';
+import { awaitInSlices, forEachInSlices, inSlices, pauseIfDue, Slots, type Clock } from '../../base/index.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
 export interface DirectoryRetentionOptions {
@@ -13,12 +13,12 @@ export interface DirectoryRetentionOptions {
 const SEGMENTS_PER_STEP = 16;
 
 /** Like `log.deleteOldSegments`, in steps while `isAllowed` returns true. */
-export function* deletingOldSegments(
+export async function deleteInSteps(
+  clock: Clock,
   log: PartitionLog,
-  now: number,
-  upTo: number,
+  { now, upTo }: { readonly now: number; readonly upTo: number },
   isAllowed: () => boolean,
-): WaitingWork<number> {
+): Promise<number> {
   // The cleaner writes no log start offset first. Single deletions become durable in order, so no value outlives its tombstone.
   const together = log.config.cleanupPolicy.compact ? 1 : SEGMENTS_PER_STEP;
   let total = 0;
@@ -27,8 +27,8 @@ export function* deletingOldSegments(
     total += count;
     if (count < together) break;
     if (total % SEGMENTS_PER_STEP !== 0) continue;
-    yield log.settled;
-    yield;
+    await log.settled;
+    await pauseIfDue(clock);
   }
   return total;
 }
@@ -46,63 +46,48 @@ export class DirectoryRetention {
 
   /** Resolves when the deletions are durable. */
   enforce(now: number): Promise<void> {
-    return this.#exclusively(this.#enforcing(now));
-  }
-
-  #exclusively(work: WaitingWork): Promise<void> {
-    return this.#checks.run(async () => inSlices(this.#options.clock, work));
-  }
-
-  *#enforcing(now: number): WaitingWork {
-    yield* this.#deletingExpired(now);
-    for (const log of this.#options.logs()) yield* log.expiringProducers(now);
-    for (const log of this.#uncompactedLogs()) {
-      if (log.settled !== undefined) yield log.settled;
-      yield;
-    }
+    const { clock, logs } = this.#options;
+    return this.#checks.run(async () => {
+      await this.#deleteExpired(now);
+      await forEachInSlices(clock, logs(), (log) => inSlices(clock, log.expiringProducers(now)));
+      await forEachInSlices(clock, this.#uncompactedLogs(), (log) => log.settled);
+    });
   }
 
   /** The local retention of tiered logs. Other retention continues during its requests to remote storage. */
   async enforceLocal(now: number): Promise<void> {
+    const { clock } = this.#options;
     const tiered = this.#uncompactedLogs().filter(({ config }) => config.tiering !== undefined);
-    const limits = await Promise.all(
-      await mapInSlices(this.#options.clock, tiered, ({ tiers }) => tiers.checkCopies(now)),
+    const limits = await awaitInSlices(clock, tiered, ({ tiers }) => tiers.checkCopies(now));
+    await this.#checks.run(async () =>
+      forEachInSlices(clock, tiered.entries(), async ([at, log]) => {
+        const count = await log.tiers.deleteCopied(now, limits[at] ?? 0);
+        this.retiredSegments += count;
+        await log.settled;
+      }),
     );
-    await this.#exclusively(this.#deletingCopied(tiered, limits, now));
-  }
-
-  *#deletingCopied(logs: readonly PartitionLog[], limits: readonly number[], now: number): WaitingWork {
-    for (const [at, log] of logs.entries()) {
-      this.retiredSegments += yield* awaiting(log.tiers.deleteCopied(now, limits[at] ?? 0));
-      if (log.settled !== undefined) yield log.settled;
-      yield;
-    }
   }
 
   /**
    * After a power failure, any of several deleted files may exist again, also an earlier one without a later one. So their end is
    * first written as the log start offset, at which recovery starts. Segments that expire during that write stay until the next check.
    */
-  *#deletingExpired(now: number): WaitingWork {
-    const { plannedStarts, checkpointLogStarts } = this.#options;
+  async #deleteExpired(now: number): Promise<void> {
+    const { clock, plannedStarts, checkpointLogStarts } = this.#options;
     const starts = new Map<PartitionLog, number>();
-    for (const log of this.#uncompactedLogs()) {
-      yield;
-      yield* log.preparingRetention(now);
-      const preparation = log.deletionPreparation(now);
-      if (preparation === undefined) continue;
-      yield preparation;
-      if (log.config.cleanupPolicy.compact) continue;
+    await forEachInSlices(clock, this.#uncompactedLogs(), async (log) => {
+      await inSlices(clock, log.preparingRetention(now));
+      if (log.config.cleanupPolicy.compact) return;
       const start = log.startAfterRetention(now);
       // A single segment needs no checkpoint.
       if (start === undefined) this.retiredSegments += log.deleteOldSegments(now);
       else starts.set(log, start);
-    }
+    });
     if (starts.size === 0) return;
     for (const [log, start] of starts) plannedStarts.set(log, start);
-    yield checkpointLogStarts();
+    await checkpointLogStarts();
     // The retention may have been raised in the meantime. Memory and checkpoint agree again before the slow deletion of the files.
-    for (const [log, start] of starts) {
+    await forEachInSlices(clock, starts, ([log, start]) => {
       if (!log.config.cleanupPolicy.compact) {
         const current = log.startAfterRetention(now);
         if (current === undefined) this.retiredSegments += log.deleteOldSegments(now, start);
@@ -111,14 +96,12 @@ export class DirectoryRetention {
       // A later DeleteRecords request can raise the log start offset beyond the one that the next write stores.
       starts.set(log, Math.min(start, log.logStartOffset));
       plannedStarts.delete(log);
-      yield;
-    }
-    yield checkpointLogStarts();
-    for (const [log, start] of starts) {
-      yield;
-      yield log.deletionPreparation(now);
-      this.retiredSegments += yield* deletingOldSegments(log, now, start, () => !log.config.cleanupPolicy.compact);
-    }
+    });
+    await checkpointLogStarts();
+    await forEachInSlices(clock, starts, async ([log, start]) => {
+      const count = await deleteInSteps(clock, log, { now, upTo: start }, () => !log.config.cleanupPolicy.compact);
+      this.retiredSegments += count;
+    });
   }
 
   #uncompactedLogs(): PartitionLog[] {

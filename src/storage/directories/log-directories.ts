@@ -337,8 +337,8 @@ export class LogDirectories {
   }
 
   /** Deletes logs of any of the directories in steps. The deletions are durable after the last step. */
-  *deleteLogs(logs: readonly PartitionLog[], setAside?: ReadonlySet<PartitionLog>): WaitingWork {
-    for (const directory of this.online) yield* directory.deleteLogs(logs, setAside);
+  *deleteLogs(logs: readonly PartitionLog[]): WaitingWork {
+    for (const directory of this.online) yield* directory.deleteLogs(logs);
   }
 
   /** See `UnopenedPartitions.setStraysAside`. */

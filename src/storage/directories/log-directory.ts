@@ -11,14 +11,8 @@ import {
   type Random,
   type WaitingWork,
 } from '../../base/index.ts';
-import {
-  areGaplessOffsetsOutdated,
-  readCleanShutdown,
-  removeCleanShutdown,
-  writeCleanShutdown,
-  type SegmentSizes,
-} from './clean-shutdown.ts';
-import { ComparedLogs } from './compared-logs.ts';
+import { StrayFolders } from '../damage/stray-folders.ts';
+import { readCleanShutdown, removeCleanShutdown, writeCleanShutdown, type SegmentSizes } from './clean-shutdown.ts';
 import { DeletedFolders } from './deleted-folders.ts';
 import { asLogDirectoryError, claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { CHECKPOINT, DirectoryCheckpoints, type CheckpointName } from './directory-checkpoints.ts';
@@ -26,7 +20,6 @@ import { DirectoryRetention } from './directory-retention.ts';
 import { FolderNames } from './folder-names.ts';
 import { IncompleteLogs } from './incomplete-logs.ts';
 import { LogOpener, type OpenLogOptions } from './log-opener.ts';
-import { SavedRecords } from './saved-records.ts';
 import { inventoryOf, listSegments, lostSegments } from './segment-inventory.ts';
 import { UnopenedPartitions, type FoundPartition } from './unopened-partitions.ts';
 import { futureDirectoryName, partitionDirectoryName, type PartitionName } from '../segments/file-names.ts';
@@ -69,9 +62,7 @@ export class LogDirectory {
   readonly previousDirectoryIds: readonly string[] | undefined;
   /** The logs that have lost records. `checkpoint` stores changes. */
   readonly incomplete: IncompleteLogs;
-  /** The logs that may have records that their leader has lost. `checkpoint` stores changes. */
-  readonly compared: ComparedLogs;
-  readonly saved: SavedRecords;
+  readonly strays: StrayFolders;
   /** The partition folders found at startup. */
   readonly found: readonly FoundPartition[];
   /** The partition folders of `found` whose logs are not open yet. */
@@ -125,19 +116,18 @@ export class LogDirectory {
     this.#random = options.random;
     this.#claim = claim;
     const shutdown = readCleanShutdown(fs, path, options.logger);
-    if (areGaplessOffsetsOutdated(shutdown)) fs.remove(join(path, CHECKPOINT.gapless));
     this.incomplete = new IncompleteLogs(options, path);
-    this.compared = new ComparedLogs(options, path);
+    this.strays = new StrayFolders(fs, path);
     this.#listedSegments = new Map(Object.entries(shutdown?.segments ?? {}));
     this.#deleted = new DeletedFolders({
       ...options,
       parent: this.#parent,
+      strays: this.strays,
       attempt: (work) => {
         if (!this.#isOffline) this.#attempt(work);
       },
       onFailed: (error) => this.fail(error),
     });
-    this.saved = new SavedRecords(fs, path, this.#deleted);
     const folders = this.#deleted.removeLeftovers(fs.list(path));
     this.wasUsed = folders.some((name) => name.endsWith('-checkpoint'));
     this.unopened = new UnopenedPartitions(
@@ -162,7 +152,7 @@ export class LogDirectory {
     this.previousDirectoryIds = shutdown?.directoryIds;
     this.#checkpoints = new DirectoryCheckpoints({
       ...options,
-      lists: [this.incomplete, this.compared],
+      incomplete: this.incomplete,
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
       onMissing: (partition, wasSynced) => {
@@ -177,6 +167,7 @@ export class LogDirectory {
     this.#opener = new LogOpener({
       ...options,
       parent: this.#parent,
+      strays: this.strays,
       checkpoints: this.#checkpoints,
       incomplete: this.incomplete,
       onFailed: (error) => this.fail(error),
@@ -224,9 +215,8 @@ export class LogDirectory {
     return this.#futures.values();
   }
 
-  *#allLogs(): Generator<PartitionLog, void, undefined> {
-    yield* this.#logs.values();
-    yield* this.#futures.values();
+  #allLogs(): PartitionLog[] {
+    return [...this.#logs.values(), ...this.#futures.values()];
   }
 
   log(topic: string, partition: number): PartitionLog | undefined {
@@ -292,21 +282,28 @@ export class LogDirectory {
     });
   }
 
-  /** See `SavedRecords.markingLoss`. A disk failure takes the directory offline. */
+  /** Marks a partition as damaged. A disk failure takes the directory offline. */
   async markLoss(log: Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>, mayBlock: boolean): Promise<void> {
-    const steps = this.saved.markingLoss(log);
+    const steps = this.strays.making(log, true);
     if (mayBlock) this.#attempt(() => runSteps(steps));
     else await this.#attemptLater(runStepsLater(steps));
     this.incomplete.accept(partitionDirectoryName(log.topic, log.partition));
   }
 
-  /** See `LogOpener.cutOff`. A disk failure takes the directory offline. */
-  cutOff(partition: PartitionName, damagedPath: string): Promise<void> {
-    return this.#attemptLater(this.#opener.cutOff(partition, damagedPath, () => !this.#isClosed && !this.#isOffline));
+  /** Makes the folder of a log that cannot be opened a stray one, so that its replica starts again with an empty log. */
+  async setDamagedAside({ topic, partition }: PartitionName): Promise<void> {
+    const name = partitionDirectoryName(topic, partition);
+    this.incomplete.add(name, 0, 'its damaged folder ends in -stray now, and the replica copies the log of its leader');
+    // Stores the loss first, for a start after a crash.
+    await this.#checkpointLater([]);
+    if (this.#isClosed) return;
+    this.unopened.setAside(name);
+    this.#checkpoints.forget(name);
+    await this.#finishDeletionLater();
   }
 
   /**
-   * Opens the log of a future replica, which has its own folder until `promote`. Each gap between its segments is a loss.
+   * Opens the log of a future replica, which has its own folder until `promote`.
    * @throws as `openLog`
    */
   openFuture(options: OpenLogOptions & { readonly topicId: string }): PartitionLog {
@@ -318,9 +315,7 @@ export class LogDirectory {
     const folder = found?.folder ?? futureDirectoryName(topic, partition, this.#random.bytes(16).toString('hex'));
     // The folder must exist, so that the move continues after a restart.
     const made = { ...options, makeFolder: true };
-    const log = this.#trying(() =>
-      this.#opener.open(folder, made, { cleanShutdown: this.wasCleanShutdown, gaplessOffset: 0 }),
-    );
+    const log = this.#trying(() => this.#opener.open(folder, made, { cleanShutdown: this.wasCleanShutdown }));
     // After a power loss, only the id shows that the copy belongs to the topic.
     log.holdWrites(syncingFile(this.#fs, topicIdPath(log.directory)));
     this.#futures.set(name, log);
@@ -343,7 +338,7 @@ export class LogDirectory {
       if (future.isOffline) throw new FileError('EIO', 'close', directory);
       this.#fs.rename(directory, join(this.path, name));
       this.#parent.changed();
-      return this.#opener.open(name, { topic, partition, topicId, config }, { cleanShutdown: true, gaplessOffset: 0 });
+      return this.#opener.open(name, { topic, partition, topicId, config }, { cleanShutdown: true });
     });
     this.#logs.set(name, log);
     log.syncReopened(this.#parent);
@@ -388,33 +383,31 @@ export class LogDirectory {
   }
 
   /** Deletes the logs that are in this directory, one per step. The last step yields the syncs that make all deletions durable. */
-  *deleteLogs(logs: Iterable<PartitionLog>, setAside?: ReadonlySet<PartitionLog>): WaitingWork {
+  *deleteLogs(logs: Iterable<PartitionLog>): WaitingWork {
     for (const log of logs) {
       this.#deleteReplacedFolder(log);
       // A replica that neither leads nor follows can still have the future log of an interrupted move.
       const future = this.#futures.get(partitionDirectoryName(log.topic, log.partition));
       if (future !== undefined) this.#delete(future);
-      if (this.#delete(log, setAside?.has(log))) yield;
+      if (this.#delete(log)) yield;
     }
     yield this.#finishDeletionLater();
   }
 
-  /** Like `deleteLogs`, for the logs of these topics that could not be opened, and for their saved records. */
-  *deleteUnopened(topicIds: ReadonlySet<string>): WaitingWork {
+  /** Like `deleteLogs`, for the logs of these topics that could not be opened. */
+  deleteUnopened(topicIds: ReadonlySet<string>): Promise<void> | undefined {
     const partitions = this.unopened.deleteTopics(topicIds);
     for (const each of partitions) this.#checkpoints.forget(each);
-    if (partitions.length > 0) yield this.#finishDeletionLater();
-    yield* this.saved.deleting(topicIds, () => !this.#isClosed);
+    return partitions.length > 0 ? this.#finishDeletionLater() : undefined;
   }
 
-  #delete(log: PartitionLog, isSetAside = false): boolean {
+  #delete(log: PartitionLog): boolean {
     const name = partitionDirectoryName(log.topic, log.partition);
     const isFuture = this.#futures.get(name) === log;
     if (!isFuture && this.#logs.get(name) !== log) return false;
     (isFuture ? this.#futures : this.#logs).delete(name);
     log.abandon();
-    if (isSetAside) this.#deleted.setAside(log.directory, log);
-    else this.#deleteFolder(log);
+    this.#deleteFolder(log);
     return true;
   }
 
@@ -473,7 +466,7 @@ export class LogDirectory {
   }
 
   checkpointRecoveryPointsLater(): Promise<void> {
-    return this.#checkpointLater([CHECKPOINT.recoveryPoint, CHECKPOINT.gapless]);
+    return this.#checkpointLater([CHECKPOINT.recoveryPoint]);
   }
 
   checkpointHighWatermarksLater(): Promise<void> {
@@ -523,7 +516,7 @@ export class LogDirectory {
     for (const log of this.#allLogs()) log.close();
     this.checkpoint();
     this.#attempt(() => {
-      const isHealthy = !this.#isOffline && [...this.#allLogs()].every((log) => !log.isOffline);
+      const isHealthy = !this.#isOffline && this.#allLogs().every((log) => !log.isOffline);
       const isRecovered = this.wasCleanShutdown || this.unopened.size === 0;
       if (isHealthy && isRecovered && this.#replaced.size === 0) {
         const unopened = [...this.#listedSegments].filter(([name]) => this.unopened.has(name));

@@ -1,11 +1,10 @@
-import { basename, join, sep } from 'node:path';
-import { isError, runStepsLater } from '../../base/index.ts';
-import { cutOffsetIn, cuttingOff } from '../recovery/cutting-off.ts';
+import { join, sep } from 'node:path';
+import { isError } from '../../base/index.ts';
 import { OnlyCopyGuard } from '../damage/only-copy.ts';
+import { StrayFolders } from '../damage/stray-folders.ts';
 import { PartitionLog } from '../partition-log.ts';
-import { listedIn, NOTHING_LISTED } from '../damage/segment-list.ts';
 import type { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
-import { offsetOfFileName, partitionDirectoryName, SUFFIX, type PartitionName } from '../segments/file-names.ts';
+import { partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { OpenSegments } from '../segments/open-segments.ts';
@@ -23,6 +22,7 @@ export interface LogOpenerOptions extends Pick<
   /** The log directory. */
   readonly path: string;
   readonly parent: ParentFolder;
+  readonly strays: StrayFolders;
   readonly checkpoints: DirectoryCheckpoints;
   readonly incomplete: IncompleteLogs;
   /** Called when the disk of an open log fails. */
@@ -38,7 +38,7 @@ export interface OpenLogOptions extends Pick<PartitionLogOptions, 'onlyCopy' | '
   readonly makeFolder?: boolean;
 }
 
-type FolderState = Pick<PartitionLogOptions, 'cleanShutdown' | 'found' | 'onGap' | 'gaplessOffset'>;
+type FolderState = Pick<PartitionLogOptions, 'cleanShutdown' | 'found' | 'onGap'>;
 
 /**
  * Opens the logs of a log directory with the offsets of its checkpoints. Its methods throw FileError, TopicIdMismatchError and
@@ -55,7 +55,7 @@ export class LogOpener {
   constructor(options: LogOpenerOptions) {
     this.#options = options;
     this.#prefix = join(options.path, sep);
-    this.#pageCache = new PageCache(options.clock, options.fs);
+    this.#pageCache = new PageCache(options.fs);
     this.#writeScheduler = new WriteScheduler(options.clock, options.fs);
   }
 
@@ -64,18 +64,12 @@ export class LogOpener {
     options: OpenLogOptions,
     { cleanShutdown, found }: Pick<FolderState, 'cleanShutdown' | 'found'>,
   ): PartitionLog {
-    const { fs, logger, checkpoints, incomplete } = this.#options;
+    const { fs, checkpoints, incomplete } = this.#options;
     const { topic, partition, config, onlyCopy } = options;
     const name = partitionDirectoryName(topic, partition);
-    const { recoveryPoint = 0, highWatermark = 0, ...offsets } = checkpoints.offsetsOf(name);
+    const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.offsetsOf(name);
     const hasLoss = incomplete.offsetOf(topic, partition) !== undefined;
-    // Recovery from the first segment may keep gaps.
-    const gaplessOffset = cleanShutdown || !checkpoints.areRecoveryPointsLost ? offsets.gaplessOffset : undefined;
     const directory = `${this.#prefix}${name}`;
-    const listed = cleanShutdown || found === undefined ? NOTHING_LISTED : listedIn(fs, directory);
-    const guard = (): OnlyCopyGuard => new OnlyCopyGuard({ fs, logger, directory, recoveryPoint }, listed);
-    if (hasLoss && onlyCopy !== undefined)
-      guard().beforeOpening(config.cleanupPolicy.compact ? undefined : gaplessOffset);
     // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
     const keepsGaps = checkpoints.areRecoveryPointsLost || hasLoss;
     const gaps: number[] = [];
@@ -83,15 +77,15 @@ export class LogOpener {
     const onGap = keepsGaps || config.cleanupPolicy.compact ? (offset: number) => void gaps.push(offset) : undefined;
     let log: PartitionLog;
     try {
-      log = this.open(name, options, { cleanShutdown, found, onGap, gaplessOffset });
+      log = this.open(name, options, { cleanShutdown, found, onGap });
     } catch (error) {
       const isCompared = onlyCopy === 'possible' && isError<CorruptSegmentError>(error, 'CorruptSegmentError');
-      throw isCompared ? guard().withLogEnd(error) : error;
+      throw isCompared ? new OnlyCopyGuard({ fs, directory, recoveryPoint }).withLogEnd(error) : error;
     }
     if (hasLoss) incomplete.skipDeleted(name, log);
     if (gaps[0] !== undefined) {
       incomplete.add(name, gaps[0], 'offsets are missing between two segments');
-      if (options.isReplicated === true) removeFinalGap(log, gaps, Math.max(recoveryPoint, listed.syncedOffset));
+      if (options.isReplicated === true) removeFinalGap(log, gaps, recoveryPoint);
       // Moves the recovery point past the gaps, for the next crash.
       log.flush();
     }
@@ -99,9 +93,9 @@ export class LogOpener {
       removeLostEnd(log, incomplete.offsetOf(topic, partition) ?? Infinity);
     // A killed process may have left unsynced batches, which `flush.messages` requires to be synced before they are read.
     if (log.logEndOffset - log.recoveryPoint >= config.flushMessages) log.flush();
-    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark, listed.syncedOffset))
+    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
       incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
-    if (log.logEndOffset < Math.max(recoveryPoint, listed.syncedOffset)) incomplete.markDestroyed(name);
+    if (log.logEndOffset < recoveryPoint) incomplete.markDestroyed(name);
     if (config.tiering !== undefined && log.tiers.lacksProducerState)
       incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     return log;
@@ -112,34 +106,16 @@ export class LogOpener {
     const { fs, checkpoints } = this.#options;
     const directory = `${this.#prefix}${name}`;
     const { recoveryPoint = 0 } = checkpoints.offsetsOf(name);
-    return recoveryPoint === 0 && listedIn(fs, directory).syncedOffset === 0 && isTopicIdTorn(fs, directory);
-  }
-
-  /** Removes the end of a closed log from a damaged segment on, and its unsynced part, so that opening it needs no scan or sync. */
-  async cutOff({ topic, partition }: PartitionName, damagedPath: string, isWanted: () => boolean): Promise<void> {
-    const { fs, checkpoints, incomplete } = this.#options;
-    const name = partitionDirectoryName(topic, partition);
-    const directory = `${this.#prefix}${name}`;
-    const { recoveryPoint = 0, logStartOffset } = checkpoints.offsetsOf(name);
-    const limit = Math.min(
-      offsetOfFileName(basename(damagedPath), SUFFIX.log) ?? 0,
-      incomplete.offsetOf(topic, partition) ?? Infinity,
-      recoveryPoint,
-    );
-    const offset = cutOffsetIn(fs, directory, limit);
-    incomplete.add(name, offset, 'its damaged end is removed, and copied again from the leader');
-    // Stores the loss first, for a start after a crash.
-    await checkpoints.writeLater([]);
-    if (isWanted()) await runStepsLater(cuttingOff(fs, directory, offset, logStartOffset), isWanted);
+    return recoveryPoint === 0 && isTopicIdTorn(fs, directory);
   }
 
   /** @param folder a name in the log directory */
   open(
     folder: string,
     { topic, partition, topicId, config, makeFolder, onlyCopy, isReplicated }: OpenLogOptions,
-    { cleanShutdown, found, onGap, gaplessOffset }: FolderState,
+    { cleanShutdown, found, onGap }: FolderState,
   ): PartitionLog {
-    const { fs, clock, random, logger, producerIdExpirationMs, parent, checkpoints, onFailed } = this.#options;
+    const { fs, clock, random, logger, producerIdExpirationMs, parent, strays, checkpoints, onFailed } = this.#options;
     const name = partitionDirectoryName(topic, partition);
     const { recoveryPoint, logStartOffset, isLogStartLost, highWatermark, firstDirtyOffset } =
       checkpoints.offsetsOf(name);
@@ -164,12 +140,12 @@ export class LogOpener {
       isLogStartLost,
       highWatermark,
       firstDirtyOffset,
-      gaplessOffset,
       onGap,
       openSegments: this.#openSegments,
       pageCache: this.#pageCache,
       writeScheduler: this.#writeScheduler,
       parent,
+      strays,
     });
     log.onFailed(onFailed);
     checkpoints.forget(name);

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import type { FileSystem } from '../../base/index.ts';
 import { offsetsIn } from '../recovery/checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
-import { listedIn } from '../damage/segment-list.ts';
 import { fileIn, fileName, offsetsAmong, parsePartitionDirectoryName, SUFFIX } from '../segments/file-names.ts';
 import type { Inventory, SegmentSizes } from './clean-shutdown.ts';
 import { CHECKPOINT } from './directory-checkpoints.ts';
@@ -16,8 +15,7 @@ export interface LostSegment {
 }
 
 /**
- * For each partition, the first segment that is missing or has become shorter since a clean shutdown. Without one, the lists in
- * the logs' folders show missing segments.
+ * For each partition, the first segment that is missing or has become shorter since a clean shutdown.
  * @throws FileError
  */
 export function lostSegments(fs: FileSystem, directory: string, shutdown: Inventory | undefined): LostSegment[] {
@@ -36,15 +34,9 @@ export function lostSegments(fs: FileSystem, directory: string, shutdown: Invent
     const from = first <= (logStartOf(partition) ?? 0) ? first : 0;
     return missing.find(([base]) => base >= from)?.[0];
   };
-  if (shutdown !== undefined)
-    return Object.entries(shutdown.segments ?? {}).flatMap(([partition, sizes]) => {
-      const withBatches = sizes.filter(([, bytes]) => bytes > 0);
-      return lostAt(partition, firstLost(partition, withBatches));
-    });
-  return partitionsOf(fs, directory).flatMap((partition) => {
-    const folder = fileIn(directory, partition);
-    const listed = Array.from(listedIn(fs, folder).segments.keys(), (base) => [base, 0] as const);
-    return lostAt(partition, firstLost(partition, listed));
+  return Object.entries(shutdown?.segments ?? {}).flatMap(([partition, sizes]) => {
+    const withBatches = sizes.filter(([, bytes]) => bytes > 0);
+    return lostAt(partition, firstLost(partition, withBatches));
   });
 }
 
@@ -85,5 +77,5 @@ export const inventoryOf = (
   listed: readonly [string, SegmentSizes][],
 ): Inventory => ({
   hasMetadataLog: containsMetadataLog(fs, directory) ? true : undefined,
-  ...(listed.length > 0 && { segments: Object.fromEntries(listed), hasGaplessOffsets: true }),
+  ...(listed.length > 0 && { segments: Object.fromEntries(listed) }),
 });

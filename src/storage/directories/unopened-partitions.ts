@@ -129,14 +129,20 @@ export class UnopenedPartitions {
     return ofTopics.map(([name]) => name);
   }
 
+  /** Renames the folder of a partition, given as `<topic>-<partition>`, to a stray one. The caller makes that durable. */
+  setAside(name: string): void {
+    const found = this.#partitions.get(name);
+    this.#partitions.delete(name);
+    if (found !== undefined) this.#options.deleted.setAside(join(this.#options.path, name), found);
+  }
+
   /** Renames the folders for which `isStray` returns true, so that they no longer belong to the partition. */
   setStraysAside(isStray: (found: FoundPartition) => boolean): void {
     const { path, deleted, onDeleted } = this.#options;
     const strays: string[] = [];
     for (const [name, found] of this.#partitions)
       if (isStray(found)) {
-        this.#partitions.delete(name);
-        deleted.setAside(join(path, name), found);
+        this.setAside(name);
         strays.push(name);
       }
     for (const [name, found] of this.#futures)

@@ -35,10 +35,12 @@ export function* dumpFile(path: string, options: DumpOptions): Generator<Item, v
   const offset = formerOffset ?? offsetOfFileName(name.slice(0, 20), '') ?? 0;
   if (formerOffset !== undefined || name === fileName(offset, SUFFIX.log)) yield* dumpSegment(path, offset, options);
   else if (name.endsWith('.checkpoint')) yield* dumpSnapshot(fs.readFile(path), options);
-  else if (name.endsWith(SUFFIX.timeIndex)) yield* dumpTimes(TimeIndex.from(offset, fs.readFile(path)));
-  else if (name.endsWith(SUFFIX.transactionIndex)) yield* dumpAborted(TransactionIndex.from(fs.readFile(path), offset));
+  else if (name.endsWith(SUFFIX.timeIndex)) yield* dumpIndex(TimeIndex.from(offset, fs.readFile(path)), timeAt);
+  else if (name.endsWith(SUFFIX.transactionIndex))
+    yield* dumpIndex(TransactionIndex.from(fs.readFile(path), offset), abortedAt);
   else if (name.endsWith(SUFFIX.transactionChecksum)) yield { kind: 'line', text: fs.readFile(path).toString('hex') };
-  else if (name.endsWith(SUFFIX.offsetIndex)) yield* dumpOffsets(OffsetIndex.from(offset, fs.readFile(path), Infinity));
+  else if (name.endsWith(SUFFIX.offsetIndex))
+    yield* dumpIndex(OffsetIndex.from(offset, fs.readFile(path), Infinity), offsetAt);
   else if (name.endsWith(SUFFIX.snapshot)) yield* dumpProducers(fs.readFile(path));
   else for (const text of fs.readFile(path).toString('utf8').split('\n')) if (text !== '') yield { kind: 'line', text };
 }
@@ -131,25 +133,28 @@ function extentOf(batch: RecordBatch): { baseOffset: number; lastOffset: number;
   }
 }
 
-function* dumpOffsets(index: OffsetIndex | undefined): Generator<Item, void, undefined> {
+function* dumpIndex<Index extends { readonly count: number }>(
+  index: Index | undefined,
+  itemAt: (index: Index, entry: number) => Item,
+): Generator<Item, void, undefined> {
   if (index === undefined) return yield UNREADABLE;
-  for (let entry = 0; entry < index.count; entry++)
-    yield { kind: 'entry', offset: index.offsetAt(entry), position: index.positionAt(entry) };
+  for (let entry = 0; entry < index.count; entry++) yield itemAt(index, entry);
 }
 
-function* dumpTimes(index: TimeIndex | undefined): Generator<Item, void, undefined> {
-  if (index === undefined) return yield UNREADABLE;
-  for (let entry = 0; entry < index.count; entry++)
-    yield { kind: 'entry', timestampMs: index.timestampAt(entry), offset: index.offsetAt(entry) };
-}
+const offsetAt = (index: OffsetIndex, entry: number): Item => ({
+  kind: 'entry',
+  offset: index.offsetAt(entry),
+  position: index.positionAt(entry),
+});
+const timeAt = (index: TimeIndex, entry: number): Item => ({
+  kind: 'entry',
+  timestampMs: index.timestampAt(entry),
+  offset: index.offsetAt(entry),
+});
+const abortedAt = (index: TransactionIndex, entry: number): Item => ({ kind: 'aborted', ...index.at(entry) });
 
-function* dumpAborted(index: TransactionIndex | undefined): Generator<Item, void, undefined> {
-  if (index === undefined) return yield UNREADABLE;
-  for (let entry = 0; entry < index.count; entry++) yield { kind: 'aborted', ...index.at(entry) };
-}
-
-function* dumpProducers(content: Buffer): Generator<Item, void, undefined> {
+function dumpProducers(content: Buffer): Item[] {
   const entries = decodeProducerSnapshot(content);
-  if (typeof entries === 'string') return yield { kind: 'damage', problem: entries };
-  for (const { batches, ...entry } of entries) yield { kind: 'producer', ...entry, ...batches.at(-1) };
+  if (typeof entries === 'string') return [{ kind: 'damage', problem: entries }];
+  return entries.map(({ batches, ...entry }) => ({ kind: 'producer', ...entry, ...batches.at(-1) }));
 }

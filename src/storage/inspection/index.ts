@@ -1,7 +1,7 @@
 export { dumpFile, type DumpOptions, type Item } from './dump-file.ts';
 export { lossOf, type Finding, type Gap } from './finding.ts';
 export { prepareRepair, repair, type Repair } from './repair.ts';
-export { lossMarksIn } from '../directories/saved-records.ts';
+export { lossMarksIn } from '../damage/stray-folders.ts';
 export { partitionsOf } from '../directories/segment-inventory.ts';
-export { bytesToVerify, lacksInventory, partlyCopiedLogs, verifyDirectory } from './verify-directory.ts';
+export { bytesToVerify, lacksInventory, verifyDirectory } from './verify-directory.ts';
 export { storedBatches, storedSegments } from './stored-batches.ts';

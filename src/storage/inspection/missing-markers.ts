@@ -1,13 +1,12 @@
 /**
  * Finds the transactions whose markers were among the lost batches of a log. Without a new marker, such a transaction would stay
- * open, or share the result of its producer's next one.
+ * open, or share the result of its producer's next one. One flipped byte in a marker is enough for that.
  */
 import { join } from 'node:path';
 import { readFileIfThere, type FileSystem } from '../../base/index.ts';
 import { markerBatch, type RecordBatch } from '../../wire/records/index.ts';
 import type { ProducerEntry } from '../producers/producer-entry.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
-import { listedIn } from '../damage/segment-list.ts';
 import { fileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { TransactionIndex, type AbortedEntry } from '../segments/transaction-index.ts';
 import { survivingBatches } from '../segments/surviving-batches.ts';
@@ -68,17 +67,11 @@ export function missingMarkers(fs: FileSystem, directory: string, losses: LogLos
   const existing = new Set(bases);
   const indexed = [SUFFIX.offsetIndex, SUFFIX.timeIndex, SUFFIX.transactionIndex].flatMap(offsetsOf);
   const deleted = [...losses.listed, ...indexed].filter((offset) => !existing.has(offset));
-  const listed = listedIn(fs, directory).segments;
   const search = new MarkerSearch();
   let [from, partitionLeaderEpoch] = [startOffset, -1];
   for (const [index, baseOffset] of bases.entries()) {
     const path = pathOf(baseOffset, SUFFIX.log);
-    const { aborted, indexedOffset } = abortedIn(
-      fs,
-      (suffix) => pathOf(baseOffset, suffix),
-      baseOffset,
-      listed.get(baseOffset),
-    );
+    const { aborted, indexedOffset } = abortedIn(fs, (suffix) => pathOf(baseOffset, suffix), baseOffset);
     search.aborted = aborted;
     const reach = (to: number, isOwn: boolean): void => {
       const passUpTo = (end: number): void => {
@@ -122,11 +115,9 @@ function abortedIn(
   fs: FileSystem,
   path: (suffix: string) => string,
   baseOffset: number,
-  hadIndex = false,
 ): { readonly aborted: ReadonlyMap<number, AbortedEntry>; readonly indexedOffset: number } {
-  const stored = readFileIfThere(fs, path(SUFFIX.transactionIndex));
-  const bytes = stored ?? Buffer.alloc(0);
-  const index = hadIndex && stored === undefined ? undefined : TransactionIndex.fromTorn(bytes, baseOffset);
+  const bytes = readFileIfThere(fs, path(SUFFIX.transactionIndex)) ?? Buffer.alloc(0);
+  const index = TransactionIndex.fromTorn(bytes, baseOffset);
   const checksum = readFileIfThere(fs, path(SUFFIX.transactionChecksum));
   // The checksum and the time index are written when the segment is closed.
   const isChanged = index !== undefined && checksum?.equals(index.checksum()) === false;

@@ -1,7 +1,6 @@
 import { basename, dirname, join } from 'node:path';
 import {
   groupBy,
-  isFileError,
   makeDurableDirectory,
   runSteps,
   silentLogger,
@@ -17,7 +16,6 @@ import { LogDirectoryError } from '../directories/log-directory-error.ts';
 import { partitionsOf } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { finishInterruptedSwap } from '../recovery/interrupted-swap.ts';
-import { findMisnumberedBatch, restoreOffset, type MisnumberedBatch } from '../damage/misnumbered-batch.ts';
 import { offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { defaultLogConfig, defaultTiering } from '../segments/log-config.ts';
 import { PartitionLog } from '../partition-log.ts';
@@ -44,31 +42,12 @@ export interface Repair {
   readonly done: string;
 }
 
-/**
- * Ends interrupted compactions and restores wrong last offsets. Must precede the verification whose findings `repair` gets,
- * which would take both for a loss.
- * @throws FileError
- */
-export function prepareRepair(fs: FileSystem, directory: string): Repair[] {
-  const recoveryPoints = offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint));
-  const repairs: Repair[] = [];
-  for (const name of partitionsOf(fs, directory)) {
-    const path = join(directory, name);
-    if (finishInterruptedSwap(fs, path, fs.list(path), silentLogger))
-      repairs.push({ path, done: 'ended an interrupted compaction' });
-    let batch: MisnumberedBatch | undefined;
-    try {
-      batch = findMisnumberedBatch(fs, path, recoveryPoints.get(name));
-    } catch (error) {
-      // The verification reports an unreadable segment, and the other logs can still be repaired.
-      if (!isFileError(error)) throw error;
-    }
-    if (batch === undefined) continue;
-    restoreOffset(fs, batch);
-    repairs.push({ path: batch.path, done: `restored offset ${batch.correctOffset} at position ${batch.position}` });
-  }
-  return repairs;
-}
+/** Ends interrupted compactions. Must precede the verification whose findings `repair` gets, which would take them for a loss. @throws FileError */
+export const prepareRepair = (fs: FileSystem, directory: string): Repair[] =>
+  partitionsOf(fs, directory)
+    .map((name) => join(directory, name))
+    .filter((path) => finishInterruptedSwap(fs, path, fs.list(path), silentLogger))
+    .map((path) => ({ path, done: 'ended an interrupted compaction' }));
 
 /**
  * Repairs the problems according to their remedies. Damaged bytes are saved before they are removed from a segment.
@@ -98,7 +77,6 @@ export function repair(all: readonly Finding[], options: RepairOptions): Repair[
   const recoveryPath = join(directory, CHECKPOINT.recoveryPoint);
   const checkpoints = correctedCheckpoints(findings, options);
   const recoveryPoints = checkpoints.get(recoveryPath) ?? offsetsIn(fs, recoveryPath);
-  acceptGaps(damaged, options);
   // Precedes the removal of indexes and snapshots, from which a repeated repair would find the remaining markers.
   const repairs = [...rewriteSegments(damaged, logs, options)];
   for (const path of unreadable) repairs.push({ path, done: emptyBatches(fs, path, damagedDirectory) });
@@ -143,15 +121,6 @@ function correctedCheckpoints(
       checkpoints.set(path, (checkpoints.get(path) ?? offsetsIn(fs, path)).set(end.partition, end.offset));
   }
   return checkpoints;
-}
-
-/** Lets reads skip the gaps in the logs of these segments. */
-function acceptGaps(damaged: ReadonlySet<string>, { fs, directory }: RepairOptions): void {
-  const path = join(directory, CHECKPOINT.gapless);
-  const offsets = offsetsIn(fs, path);
-  const { size } = offsets;
-  for (const segment of damaged) offsets.delete(basename(dirname(segment)));
-  if (offsets.size < size) runSteps(writingOffsetCheckpoint(fs, path, partitionOffsets(offsets)));
 }
 
 /** The known losses of the directory, and those of the findings, which are not stored yet. */

@@ -1,28 +1,15 @@
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
-import {
-  offsetsIn,
-  readOffsetCheckpoint,
-  readSegmentCheckpoint,
-  type CheckpointError,
-} from '../recovery/checkpoint-file.ts';
-import {
-  areGaplessOffsetsOutdated,
-  readCleanShutdown,
-  wasStoppedCleanly,
-  type CleanShutdown,
-} from '../directories/clean-shutdown.ts';
+import { offsetsIn, readOffsetCheckpoint, type CheckpointError } from '../recovery/checkpoint-file.ts';
+import { readCleanShutdown, wasStoppedCleanly, type CleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
 import { containsMetadataLog, lostSegments, partitionsOf, type LostSegment } from '../directories/segment-inventory.ts';
 import { METADATA_PARTITION } from '../directories/unopened-partitions.ts';
 import { hasInterruptedSwap } from '../recovery/interrupted-swap.ts';
-import { findMisnumberedBatch } from '../damage/misnumbered-batch.ts';
-import { SEGMENT_LIST, segmentWithLostAborts } from '../damage/segment-list.ts';
-import { kindOfGap } from '../segments/gaps.ts';
-import { CLUSTER_METADATA_TOPIC, offsetOfFormerName, SUFFIX } from '../segments/file-names.ts';
-import { missingOffsets } from '../segments/lost-end.ts';
+import { CLUSTER_METADATA_TOPIC, SUFFIX } from '../segments/file-names.ts';
+import { isGapExpected, missingOffsets } from '../segments/lost-end.ts';
 import { lossOf, type Gap, type Loss, type Report } from './finding.ts';
 import { storedFindings } from './unfinished-repair.ts';
 import { verifyPartition, type PartitionExtent } from './verify-partition.ts';
@@ -52,9 +39,6 @@ export function* verifyDirectory(
   // The first known loss of each log. A repair lists its losses, and leaves the clean shutdown marker as it is.
   const losses = offsetsIn(fs, join(directory, INCOMPLETE_CHECKPOINT));
   const isNew = ({ partition, offset }: Loss): boolean => offset < (losses.get(partition) ?? Infinity);
-  const recorded = new Set(losses.keys());
-  const awaitsRepair = ({ partition }: Loss): boolean =>
-    recorded.has(partition) && segmentWithLostAborts(fs, join(directory, partition)) !== undefined;
   const report: Report = (finding) => {
     const lost = lossOf(finding);
     if (lost !== undefined && isNew(lost)) losses.set(lost.partition, lost.offset);
@@ -63,43 +47,31 @@ export function* verifyDirectory(
   const extents = new Map<string, PartitionExtent>();
   const logStarts = offsetsIn(fs, join(directory, CHECKPOINT.logStart));
   const recoveryPoints = recoveryPointsOf(fs, directory);
-  const storedPoints = offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint));
   for (const partition of partitionsOf(fs, directory)) {
     const path = join(directory, partition);
     try {
-      const obstacle = obstacleIn(fs, path, storedPoints.get(partition));
-      if (obstacle !== undefined) {
-        report({ path, problem: `cannot be verified before ${obstacle}`, remedy: 'rebuild' });
+      if (hasInterruptedSwap(fs.list(path))) {
+        const problem = 'cannot be verified before a start or a repair has completed its compaction';
+        report({ path, problem, remedy: 'rebuild' });
         continue;
       }
       const extent = yield* verifyPartition(fs, path, recoveryPoints(partition), report, logStarts.get(partition));
       extents.set(partition, extent);
-      verifySegmentList(fs, join(path, SEGMENT_LIST), { partition, offset: extent.endOffset }, report);
       verifySnapshots(fs, path, report);
     } catch (error) {
       if (!isFileError(error)) throw error;
       report({ path: error.path, problem: error.message, remedy: 'none', unverifiedLog: path });
     }
   }
-  for (const name of Object.values(CHECKPOINT))
-    // An outdated gapless offset shows no loss.
-    verifyOffsets(fs, join(directory, name), name === CHECKPOINT.gapless ? new Map() : extents, report);
+  for (const name of Object.values(CHECKPOINT)) verifyOffsets(fs, join(directory, name), extents, report);
   if (wasStoppedCleanly(fs, directory)) verifyEnds(fs, join(directory, CHECKPOINT.recoveryPoint), extents, report);
   const unexplained = verifyGaps(fs, directory, extents, recoveryPoints, report);
   const shutdown = readCleanShutdown(fs, directory, silentLogger);
   for (const { path, ...lost } of lostSinceShutdown(fs, directory, shutdown))
-    if (isNew(lost) || awaitsRepair(lost))
-      report({ path, problem: 'is missing, or shorter than before', remedy: 'cut out', isAtEnd: true });
+    if (isNew(lost)) report({ path, problem: 'is missing, or shorter than before', remedy: 'cut out', isAtEnd: true });
   if (shutdown?.hasMetadataLog === true && !containsMetadataLog(fs, directory))
     report({ path: join(directory, METADATA_PARTITION), problem: 'the metadata log is missing', remedy: 'none' });
   return unexplained;
-}
-
-/** Describes the step of `prepareRepair` without which the verification of this log would report a false loss. */
-function obstacleIn(fs: FileSystem, folder: string, recoveryPoint: number | undefined): string | undefined {
-  if (hasInterruptedSwap(fs.list(folder))) return 'a start or a repair has completed its compaction';
-  const batch = findMisnumberedBatch(fs, folder, recoveryPoint);
-  return batch && `a repair has corrected ${basename(batch.path)} at position ${batch.position}: ${batch.problem}`;
 }
 
 /** Whether a broker's log directory has no clean shutdown marker. A folder with only metadata never has one. */
@@ -108,15 +80,9 @@ export const lacksInventory = (fs: FileSystem, directory: string): boolean =>
   (fs.info(join(directory, CHECKPOINT.recoveryPoint)) !== undefined ||
     partitionsOf(fs, directory).some((name) => !name.startsWith(`${CLUSTER_METADATA_TOPIC}-`)));
 
-/** The folders of the logs that have `FormerSegments`. */
-export const partlyCopiedLogs = (fs: FileSystem, directory: string): string[] =>
-  partitionsOf(fs, directory)
-    .map((name) => join(directory, name))
-    .filter((path) => fs.list(path).some((name) => offsetOfFormerName(name) !== undefined));
-
 /** After a crash, a missing folder may have been deleted on purpose. */
 function lostSinceShutdown(fs: FileSystem, directory: string, shutdown: CleanShutdown | undefined): LostSegment[] {
-  if (shutdown === undefined) return lostSegments(fs, directory, shutdown);
+  if (shutdown === undefined) return [];
   const folders = new Set(fs.list(directory).map((name) => name.replace(/\.\w+-future$/, '')));
   const withoutFolder = [...offsetsIn(fs, join(directory, CHECKPOINT.recoveryPoint))]
     .filter(([partition, endOffset]) => endOffset > 0 && !folders.has(partition))
@@ -133,17 +99,13 @@ function verifyGaps(
   report: Report,
 ): Gap[] {
   const explained = [CHECKPOINT.cleaner, CHECKPOINT.logStart].map((name) => offsetsIn(fs, join(directory, name)));
-  const isOutdated = areGaplessOffsetsOutdated(readCleanShutdown(fs, directory, silentLogger));
-  const gapless = isOutdated ? undefined : offsetsIn(fs, join(directory, CHECKPOINT.gapless));
   const unexplained: Gap[] = [];
   for (const [partition, { gaps }] of extents) {
     const gapsEndOffset = Math.max(...explained.map((offsets) => offsets.get(partition) ?? 0));
     for (const gap of gaps) {
-      const kind = kindOfGap(gap.baseOffset, gap.to, { gapsEndOffset, gaplessOffset: gapless?.get(partition) });
-      if (kind === 'expected') continue;
-      const isSynced = gap.to <= recoveryPoints(partition);
-      const problem = `${missingOffsets(gap.from, gap.to)} after it${isSynced ? '' : ', so recovery may delete the later segments'}`;
-      if (kind === 'unexplained' && isSynced) unexplained.push(gap);
+      if (isGapExpected(gap.baseOffset, gap.to, gapsEndOffset)) continue;
+      const problem = `${missingOffsets(gap.from, gap.to)} after it, so recovery may delete the later segments`;
+      if (gap.to <= recoveryPoints(partition)) unexplained.push(gap);
       else report({ path: gap.path, problem, remedy: 'cut out' });
     }
   }
@@ -171,17 +133,6 @@ function verifySnapshots(fs: FileSystem, directory: string, report: Report): voi
       if (!batch.isValid()) report({ path, position, problem: 'the crc of a batch does not match', remedy: 'none' });
       position += batch.sizeInBytes;
     }
-  }
-}
-
-function verifySegmentList(fs: FileSystem, path: string, end: Loss, report: Report): void {
-  try {
-    const { syncedOffset } = readSegmentCheckpoint(fs, path);
-    const problem = `has offset ${syncedOffset}, but the log ends at ${end.offset}`;
-    if (syncedOffset > end.offset) report({ path, problem, remedy: 'rebuild', lost: end });
-  } catch (error) {
-    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
-    report({ path, problem: error.problem, remedy: 'rebuild' });
   }
 }
 

@@ -2,7 +2,6 @@ import { syncingFile, type DiskSteps, type FileSystem, type Logger } from '../..
 import { fileIn, fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import type { FolderEntries } from '../segments/folder-entries.ts';
 import type { SegmentContext } from '../segments/segment-context.ts';
-import type { Trials } from '../segments/trials.ts';
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producer-snapshot.ts';
 import { ProducerStates } from './producer-state.ts';
 
@@ -11,16 +10,14 @@ export class ProducerSnapshots {
   readonly #fs: FileSystem;
   readonly #logger: Logger;
   readonly #directory: string;
-  readonly #trials: Trials;
   /** In ascending order. */
   #offsets: number[];
 
   /** @param names the file names in the folder */
-  constructor({ fs, logger, directory, trials }: SegmentContext, names: readonly string[]) {
+  constructor({ fs, logger, directory }: SegmentContext, names: readonly string[]) {
     this.#fs = fs;
     this.#logger = logger;
     this.#directory = directory;
-    this.#trials = trials;
     this.#offsets = names
       .map((name) => offsetOfFileName(name, SUFFIX.snapshot))
       .filter((offset) => offset !== undefined)
@@ -81,22 +78,10 @@ export class ProducerSnapshots {
     this.#offsets = [...this.#offsets, offset].sort((a, b) => a - b);
   }
 
-  /** A promise to await so that `latestAtMost` does not wait for the disk. */
-  preparation(offset: number): Promise<void> | undefined {
-    return this.#trials.preparation(() => this.beforeRead(offset));
-  }
-
-  /** A trial of `latestAtMost` that decodes nothing. */
-  beforeRead(offset: number): void {
-    const at = this.#offsets.findLast((candidate) => candidate <= offset);
-    if (at !== undefined) this.#trials.beforeFileRead(this.#path(at));
-  }
-
   /** Undefined if there is no valid snapshot at this offset; an invalid file is removed. */
   at(offset: number): ProducerStates | undefined {
     if (!this.#offsets.includes(offset)) return undefined;
     const path = this.#path(offset);
-    this.#trials.beforeFileRead(path);
     const entries = decodeProducerSnapshot(this.#fs.readFile(path));
     if (typeof entries !== 'string') return new ProducerStates(offset, entries);
     this.#logger.warn('removing a damaged producer snapshot', { path, reason: entries });

@@ -1,34 +1,28 @@
 /** Reads the bytes of a plan as a whole, and returns those before the first damaged batch. */
-import { atOnce, resultInSlices, type Clock, type Work } from '../../base/index.ts';
+import { isError } from '../../base/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import { LogState } from '../log-state.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
+import type { ReadRefused, ReadRequest } from '../segments/log-types.ts';
 import { HeaderCheck, type ReadPart } from './header-check.ts';
-import { floorSegment, type ReadPlan, type ReadView } from './read-plan.ts';
+import { floorSegment, planRead, type ReadPlan, type ReadView } from './read-plan.ts';
 import { HeaderScan } from '../segments/segment-scan.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { SegmentPositions } from '../segments/verified-ranges.ts';
 
-/** Up to 2,000 headers, which take a few ms before V8 has compiled the check. */
-const HEADER_STEP_BYTES = 128 * 1024;
-
 /** Returns the number of the read bytes that may be served. If a batch is damaged, the next plan throws the reason. */
-function* checking(view: ReadView, part: ReadPart, bytes: Buffer): Work<number> {
+function check(view: ReadView, part: ReadPart, bytes: Buffer): number {
   const { segment, position } = part;
-  const headers = new HeaderCheck(part, view.epochs);
-  // The segments of the view can change after the first step.
+  const damage = new HeaderCheck(part, view.epochs).damageIn(bytes, position);
+  if (damage === undefined && segment.verified.covers(position, position + bytes.length)) return bytes.length;
   const endOffset = view.segments[floorSegment(view.segments, segment.baseOffset) + 1]?.baseOffset ?? view.logEndOffset;
-  for (let at = 0; at < bytes.length; at += HEADER_STEP_BYTES) {
-    if (at > 0) yield;
-    const piece = bytes.length <= HEADER_STEP_BYTES ? bytes : bytes.subarray(at, at + HEADER_STEP_BYTES);
-    const damage = headers.damageIn(piece, position + at);
-    if (damage === undefined) continue;
-    // The crcs show whether an earlier batch is the damaged one.
-    segment.verified.distrust(segment.size);
-    const before = bytes.subarray(0, damage.position - position);
-    const intact = yield* segment.verified.checking(before, position, positionsOf(segment, endOffset, view));
-    if (position + intact === damage.position) segment.verified.markDamaged(damage.position, damage.problem);
-    return intact;
-  }
-  if (segment.verified.covers(position, position + bytes.length)) return bytes.length;
-  return yield* segment.verified.checking(bytes, position, positionsOf(segment, endOffset, view));
+  const positions = positionsOf(segment, endOffset, view);
+  if (damage === undefined) return segment.verified.check(bytes, position, positions);
+  // The crcs show whether an earlier batch is the damaged one.
+  segment.verified.distrust(segment.size);
+  const intact = segment.verified.check(bytes.subarray(0, damage.position - position), position, positions);
+  if (position + intact === damage.position) segment.verified.markDamaged(damage.position, damage.problem);
+  return intact;
 }
 
 function positionsOf(segment: Segment, endOffset: number, { epochs }: ReadView): SegmentPositions {
@@ -41,43 +35,43 @@ function positionsOf(segment: Segment, endOffset: number, { epochs }: ReadView):
   };
 }
 
-/**
- * Reads a plan into `out`, which has the plan's size. Returns fewer bytes if segments were deleted or truncated since, or are
- * damaged.
- */
-export function readPlan(plan: ReadPlan, view: ReadView, out: Buffer): Buffer {
-  let filled = 0;
-  for (const part of plan.parts) {
-    const { segment, position, bytes } = part;
-    if (segment.isRemoved) break;
-    const read = segment.read(out.subarray(filled, filled + bytes), position);
-    const served = atOnce(checking(view, part, out.subarray(filled, filled + read)));
-    filled += served;
-    if (served < bytes) break;
+/** Implements `PartitionLog.plan`. */
+export function planOrRefuse(log: LogState, request: ReadRequest): ReadPlan | ReadRefused {
+  try {
+    const plan = log.isUnavailable ? undefined : log.disk.attempt(() => planRead(log.view(), request));
+    return plan ?? { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+  } catch (error) {
+    if (!isError<CorruptSegmentError>(error, 'CorruptSegmentError')) throw error;
+    log.context.logger.error('a segment is damaged', { path: error.path, position: error.position, error });
+    return { kind: 'refused', errorCode: ErrorCode.CORRUPT_MESSAGE };
   }
-  return filled === out.length ? out : out.subarray(0, filled);
 }
 
-/**
- * Like `readPlan`, with reads in the thread pool and checks in slices.
- * @param holds returns whether the plan is still valid
- */
-export async function readPlanLater(
-  plan: ReadPlan,
-  { view, clock }: { readonly view: () => ReadView; readonly clock: Clock },
-  holds: () => boolean,
-  out: Buffer,
-): Promise<Buffer> {
+/** Implements `PartitionLog.read`. `out` has the plan's size. */
+export function readPlan(log: LogState, plan: ReadPlan, out: Buffer): Buffer {
   let filled = 0;
   for (const part of plan.parts) {
     const { segment, position, bytes } = part;
-    const isCurrent = (): boolean => holds() && !segment.isRemoved;
-    if (!isCurrent()) break;
-    const read = await segment.readLater(out.subarray(filled, filled + bytes), position);
-    const steps = checking(view(), part, out.subarray(filled, filled + read));
-    const served = await resultInSlices(clock, { next: () => (isCurrent() ? steps.next() : steps.return(0)) });
+    if (segment.isRemoved || plan.truncations !== log.truncations) break;
+    const read = segment.read(out.subarray(filled, filled + bytes), position);
+    const served = check(log.view(), part, out.subarray(filled, filled + read));
     filled += served;
     if (served < bytes) break;
   }
-  return filled === out.length ? out : out.subarray(0, filled);
+  return out.subarray(0, filled);
+}
+
+/** Implements `PartitionLog.readLater`. */
+export async function readPlanLater(log: LogState, plan: ReadPlan, out: Buffer): Promise<Buffer> {
+  let filled = 0;
+  for (const part of plan.parts) {
+    const { segment, position, bytes } = part;
+    const isCurrent = (): boolean => log.isUnchangedSince(plan.truncations) && !segment.isRemoved;
+    if (!isCurrent()) break;
+    const read = await segment.readLater(out.subarray(filled, filled + bytes), position);
+    const served = isCurrent() ? check(log.view(), part, out.subarray(filled, filled + read)) : 0;
+    filled += served;
+    if (served < bytes) break;
+  }
+  return out.subarray(0, log.isUnchangedSince(plan.truncations) ? filled : 0);
 }

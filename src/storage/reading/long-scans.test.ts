@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { FileError, inSlices, silentLogger } from '../../base/index.ts';
-import { append, LogFixture, read } from '../log-fixture.ts';
+import { FileError, inSlices, type WaitingWork } from '../../base/index.ts';
+import { append, LogFixture } from '../log-fixture.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { WatchedFileSystem } from '../segments/watched-file-system-fixture.ts';
 
@@ -83,87 +83,23 @@ describe('a truncation', () => {
   });
 });
 
-describe('a damaged index is rebuilt in short turns', () => {
-  test.each([
-    ['offsets out of order', 0],
-    ['an entry that misses its batch', 8 * 49 + 7],
-  ])('for two reads: %s', async (_, position) => {
-    const slow = new SlowLog();
-    slow.damage('.index', position);
-    const batches = await slow.inShortTurns(async (log) => {
-      void log.planPreparation(102, 1);
-      await new Promise(setImmediate);
-      await log.planPreparation(102, 1);
-      return read(log, { from: 102, maxBytes: 1 });
-    });
-    expect(batches.map(({ baseOffset }) => baseOffset)).toEqual([102]);
-  });
+test('a search by time finds a record in a segment whose time index is damaged', async () => {
+  const slow = new SlowLog();
+  slow.damage('.timeindex', -12 + 2);
+  const found = await slow.kit.settled(
+    Promise.all([slow.log.offsetForTimestamp(slow.startMs + 500), slow.log.maxTimestampOffset()]),
+  );
+  expect(found).toMatchObject([{ offset: 1000 }, { offset: 2 * BATCHES }]);
+});
 
-  test('for a coordinator that loads its partition', async () => {
-    const slow = new SlowLog();
-    slow.damage('.index', 0);
-    slow.log.deleteRecordsBefore(102);
-    const first = await slow.inShortTurns(async (log) => {
-      for (const step of log.loadingBatches(102)) {
-        if (!('then' in step)) return step;
-        await step;
-      }
-      return undefined;
-    });
-    expect(first?.baseOffset).toBe(102);
-  });
-
-  test('for a read of committed records', async () => {
-    const slow = new SlowLog();
-    slow.damage('.txnindex', 9);
-    const aborted = await slow.inShortTurns(async (log) => {
-      await log.planPreparation(0, 1, true);
-      return log.abortedTransactions(0, 2);
-    });
-    expect(aborted).toEqual([{ producerId: 1, firstOffset: 0, lastOffset: 2 * BATCHES }]);
-  });
-
-  test('once for two searches by time', async () => {
-    const slow = new SlowLog();
-    slow.damage('.timeindex', -12 + 2);
-    const found = await slow.inShortTurns((log) =>
-      Promise.all([log.offsetForTimestamp(slow.startMs + 500), log.maxTimestampOffset()]),
-    );
-    expect(found).toMatchObject([{ offset: 1000 }, { offset: 2 * BATCHES }]);
-  });
-
-  test('for retention, which then uses the right timestamp', async () => {
-    const slow = new SlowLog();
-    slow.damage('.timeindex', -12 + 2);
-    const now = slow.kit.clock.now() + slow.log.config.retentionMs;
-    const deleted = await slow.inShortTurns(async (log) => {
-      await inSlices(slow.kit.clock, log.preparingRetention(now));
-      return [log.deleteOldSegments(now), log.deleteOldSegments(now + 1)];
-    });
-    expect(deleted).toEqual([0, 1]);
-  });
-
-  test('up to a damaged batch, which is logged', async () => {
-    const slow = new SlowLog();
-    const errors: string[] = [];
-    slow.kit.logger = { ...silentLogger, error: (message) => void errors.push(message) };
-    const magicOfMarker = 16 - slow.kit.marker(1, 0, 'ABORT').length;
-    slow.damage('.log', magicOfMarker);
-    slow.damage('.index', 0);
-    await slow.inShortTurns(async (log) => log.planPreparation(102, 1));
-    expect([errors, slow.log.isDamaged]).toEqual([['cannot scan a segment'], true]);
-  });
-
-  test('unless the log is closed meanwhile', async () => {
-    const slow = new SlowLog();
-    slow.damage('.timeindex', -12 + 2);
-    const preparation = inSlices(slow.kit.clock, slow.log.preparingRetention(0));
-    expect(preparation).toBeDefined();
-    slow.log.close();
-    slow.fs.forget();
-    await slow.kit.settled(Promise.resolve(preparation));
-    expect(slow.fs.opened).toEqual([]);
-  });
+test('a coordinator loads its partition in short turns', async () => {
+  const slow = new SlowLog();
+  let batches = 0;
+  function* loading(log: PartitionLog): WaitingWork {
+    for (const step of log.loadingBatches(0)) yield 'then' in step ? step : void batches++;
+  }
+  await slow.inShortTurns(async (log) => inSlices(slow.kit.clock, loading(log)));
+  expect(batches).toBe(BATCHES + 1);
 });
 
 test('a log goes offline if its rebuilt index cannot be written', async () => {
@@ -172,6 +108,6 @@ test('a log goes offline if its rebuilt index cannot be written', async () => {
   slow.fs.fault = (operation, path) => {
     if (operation === 'write') throw new FileError('EIO', operation, path);
   };
-  await slow.inShortTurns(async (log) => log.planPreparation(102, 1));
+  await slow.log.prepareRead(102, 1);
   expect(slow.log.isOffline).toBe(true);
 });

@@ -2,8 +2,6 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { ReadPart } from './header-check.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
 import type { ReadRefused, ReadRequest } from '../segments/log-types.ts';
-import type { GapBounds } from '../segments/gaps.ts';
-import { missingOffsets } from '../segments/lost-end.ts';
 import type { Segment } from '../segments/segment.ts';
 
 /** The byte ranges that a read will return, determined without reading the records. Pass it to `log.read` or `log.readLater`. */
@@ -19,7 +17,7 @@ export interface ReadPlan {
 }
 
 /** The state of a log that read plans are based on. */
-export interface ReadView extends GapBounds {
+export interface ReadView {
   /** In offset order. */
   readonly segments: readonly Segment[];
   readonly logStartOffset: number;
@@ -29,7 +27,7 @@ export interface ReadView extends GapBounds {
   readonly writtenEndOffset: number;
   readonly writtenEnd: number;
   readonly truncations: number;
-  readonly epochs: Pick<LeaderEpochs, 'epochOf' | 'entries'>;
+  readonly epochs: Pick<LeaderEpochs, 'epochOf'>;
 }
 
 const OUT_OF_RANGE: ReadRefused = { kind: 'refused', errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };
@@ -77,10 +75,7 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
     const end = endOfReadable(view, index, limit);
     const position = segment.positionOf(from, end);
     const nextOffset = segments[index + 1]?.baseOffset;
-    const reachesEnd = nextOffset !== undefined && end === segment.size && end - position <= bytesLeft;
-    if (reachesEnd && position >= end && parts === undefined) assertWholeEnd(segment, nextOffset, view);
-    const lostFrom = reachesEnd ? segment.lostFrom(nextOffset, view) : undefined;
-    const endOfSegment = Math.min(limit, lostFrom ?? nextOffset ?? limit);
+    const endOfSegment = Math.min(limit, nextOffset ?? limit);
     if (position < end) {
       if (parts === undefined) assertServed(segment, position);
       let partEnd = end;
@@ -105,7 +100,7 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
       if (isLimited) break;
     }
     endOffset = endOfSegment;
-    if (bytesLeft <= 0 || lostFrom !== undefined || parts?.length === MAX_PARTS) break;
+    if (bytesLeft <= 0 || parts?.length === MAX_PARTS) break;
   }
   return { kind: 'plan', sizeInBytes: maxBytes - bytesLeft, endOffset, truncations, parts: parts ?? NO_PARTS };
 }
@@ -135,12 +130,6 @@ export function isVerified(plan: ReadPlan): boolean {
 /** Makes later reads verify the segments of the plan, even if this process has written or verified them. */
 export function distrustSegments(plan: ReadPlan): void {
   for (const { segment } of plan.parts) segment.verified.distrust(segment.size);
-}
-
-/** @throws FileError, CorruptSegmentError if the closed segment has lost batches at its end */
-export function assertWholeEnd(segment: Segment, nextOffset: number, bounds: GapBounds): void {
-  const lostFrom = segment.lostFrom(nextOffset, bounds);
-  if (lostFrom !== undefined) throw segment.corrupt(segment.size, missingOffsets(lostFrom, nextOffset));
 }
 
 /** @throws CorruptSegmentError if the batch at `position` is known to be damaged */

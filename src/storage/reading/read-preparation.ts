@@ -1,63 +1,71 @@
-import type { ReadPart } from './header-check.ts';
-import type { LogState } from '../log-state.ts';
-import { floorSegment, MAX_PARTS, planRead } from './read-plan.ts';
+/** Loads the offset indexes and batch headers that a plan reads, so that a fetch of old records does not block the event loop. */
+import { isError } from '../../base/index.ts';
+import { LogState } from '../log-state.ts';
+import { SUFFIX } from '../segments/file-names.ts';
 import type { ReadRequest } from '../segments/log-types.ts';
-import { HeaderScan } from '../segments/segment-scan.ts';
-import type { Segment } from '../segments/segment.ts';
+import { Segment } from '../segments/segment.ts';
+import { floorSegment, MAX_PARTS } from './read-plan.ts';
+
+/** A plan reads about this much after an entry of the offset index, with the default `index.interval.bytes`. */
+const HEADER_BYTES = 8 * 1024;
+
+/** The segments that a read from this offset may reach. */
+function segmentsFrom(log: LogState, from: number, upTo: number): Segment[] {
+  if (log.isUnavailable || from < log.localStartOffset || from >= Math.min(upTo, log.writer.writtenEndOffset))
+    return [];
+  const first = floorSegment(log.segments.all, from);
+  return log.segments.all.slice(first, first + MAX_PARTS).filter(({ baseOffset }) => baseOffset < upTo);
+}
+
+/** The approximate size of a read in one segment, and the positions of the headers at both of its ends. */
+function extentIn(segment: Segment, from: number, maxBytes: number): { bytes: number; headers: number[] } {
+  const index = segment.indexes.loadedOffsets;
+  const entries = index?.floor(from - 1) ?? 0;
+  const position = Math.min(index === undefined || entries === 0 ? 0 : index.positionAt(entries - 1), segment.end);
+  const bytes = Math.min(segment.end - position, maxBytes);
+  return { bytes, headers: [position, Math.max(position, position + bytes - HEADER_BYTES / 2)] };
+}
 
 /** Implements `PartitionLog.isPlannable`. */
-export function isPlannable(log: LogState, from: number, maxBytes: number, needsAborted: boolean): boolean {
-  if (log.isUnavailable || from < log.localStartOffset || from >= log.writer.writtenEndOffset) return true;
-  // During a rebuild, a loaded index may be the damaged one.
-  if (log.context.trials.isScanning) return false;
-  const { all, active } = log.segments;
+export function isPlannable(log: LogState, from: number, maxBytes: number): boolean {
+  const { active } = log.segments;
   // Most reads are at the end of the log, whose positions are in memory.
   const recent = active.batches.recent.positionOf(from, active.size);
-  if (recent >= 0 && active.size - recent <= maxBytes) return true;
-  if (needsAborted && from < active.baseOffset) return false;
+  if (from >= log.writer.writtenEndOffset || (recent >= 0 && active.size - recent <= maxBytes)) return true;
   let left = Math.max(maxBytes, 1);
-  const first = floorSegment(all, from);
-  for (let index = first; index < all.length && left > 0; index++) {
-    if (index - first > MAX_PARTS) return false;
-    const segment = all[index] as Segment;
-    if (segment.indexes.loadedOffsets === undefined || !segment.isAllWarm) return false;
-    if (from <= segment.baseOffset) left -= segment.size;
+  for (const segment of segmentsFrom(log, from, Infinity)) {
+    if (segment.indexes.loadedOffsets === undefined) return false;
+    const { bytes, headers } = extentIn(segment, from, left);
+    if (!headers.every((position) => segment.isWarm(position, HEADER_BYTES))) return false;
+    if ((left -= bytes) === 0) break;
   }
   return true;
 }
 
-/** Implements `PartitionLog.preparePlan`. */
-export function preparePlan(
+/** Implements `PartitionLog.prepareRead`. */
+export async function prepareRead(
   log: LogState,
-  request: ReadRequest,
-  needsAborted: boolean,
+  request: Omit<ReadRequest, 'minOneBatch'>,
   untilMs: number,
-): number | Promise<number> {
-  let [from, bytes, parts, isPlanned] = [request.from, 0, 0, false];
-  const preparation = log.context.trials.preparation(() => {
-    const view = log.view();
-    // Plans one segment at a time, so that a repeated trial continues where it has ended.
-    while (!isPlanned) {
-      const nextOffset = view.segments[floorSegment(view.segments, from) + 1]?.baseOffset ?? Infinity;
-      const upTo = Math.min(request.upTo, nextOffset);
-      const minOneBatch = request.minOneBatch && bytes === 0;
-      const plan = planRead(view, { from, upTo, maxBytes: request.maxBytes - bytes, minOneBatch });
-      if (plan.kind === 'refused') return;
-      plan.parts.forEach(readNeighbours);
-      from = plan.endOffset;
-      bytes += plan.sizeInBytes;
-      parts += plan.parts.length;
-      const isEnough = bytes > 0 && (bytes >= request.maxBytes || log.context.clock.elapsed() >= untilMs);
-      isPlanned = from < nextOffset || parts === MAX_PARTS || isEnough;
+): Promise<number> {
+  const { from, upTo } = request;
+  const maxBytes = Math.max(request.maxBytes, 1);
+  let prepared = 0;
+  try {
+    for (const segment of segmentsFrom(log, from, upTo)) {
+      const isGone = (): boolean => log.isUnavailable || segment.isMarkedDeleted;
+      if (segment.indexes.loadedOffsets === undefined)
+        await log.context.pageCache.loadFile(segment.path(SUFFIX.offsetIndex));
+      if (isGone()) break;
+      log.disk.attempt(() => segment.indexes.offsets());
+      const { bytes, headers } = extentIn(segment, from, maxBytes - prepared);
+      for (const position of headers) if (!isGone()) await segment.load(position, HEADER_BYTES);
+      prepared += bytes;
+      if (isGone() || prepared === maxBytes || (prepared > 0 && log.context.clock.elapsed() >= untilMs)) break;
     }
-    if (needsAborted && bytes > 0) log.aborted(request.from, log.endOfListable(request.from, from));
-  }, 'fetch');
-  return preparation?.then(() => bytes) ?? bytes;
-}
-
-/** The checks of a read compare its offsets with the headers before and after it. */
-function readNeighbours({ segment, position, bytes }: ReadPart): void {
-  if (segment.isAllWarm) return;
-  segment.lowestOffsetAt(position);
-  new HeaderScan(segment.reader(), position + bytes, segment.end).next();
+  } catch (error) {
+    // The plan reports it.
+    if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
+  }
+  return prepared;
 }

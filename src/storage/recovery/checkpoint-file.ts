@@ -137,35 +137,3 @@ export function createEpochCheckpoint(fs: FileSystem, path: string, epochs: read
 
 export const writingEpochCheckpoint = (fs: FileSystem, path: string, epochs: readonly EpochStart[]): DiskSteps =>
   replacingFile(fs, path, formatEpochs(epochs));
-
-export interface ListedSegments {
-  /** By base offset, whether the segment has an index of aborted transactions. */
-  readonly segments: ReadonlyMap<number, boolean>;
-  /** All segments before this base offset are synced. The checkpoint of recovery points can be a minute older. */
-  readonly syncedOffset: number;
-}
-
-/** Reads the lines `<base offset>`, `<base offset> txnindex` and `<synced offset> synced`. @throws CheckpointError */
-export function readSegmentCheckpoint(fs: FileSystem, path: string): ListedSegments {
-  const segments = new Map<number, boolean>();
-  let syncedOffset = 0;
-  // The file is overwritten in place, so a crash can leave the end of a longer list behind the last line.
-  const content = (readFileIfThere(fs, path)?.toString('utf8') ?? '').replace(/( synced[ \t]+\n).*/s, '$1');
-  const lines = parseLines(path, content);
-  // A torn write can end before the checksum, at a newline of the former list.
-  if (lines.at(-1)?.endsWith(' synced') === false)
-    throw new CheckpointError(path, lines.length + 2, 'the last line is incomplete');
-  for (const [index, line] of lines.entries()) {
-    const match = /^(\d{1,16})(?: (txnindex|synced))?$/.exec(line);
-    if (match === null) throw new CheckpointError(path, index + 3, 'not the base offset of a segment');
-    if (match[2] === 'synced') syncedOffset = Number(match[1]);
-    else segments.set(Number(match[1]), match[2] === 'txnindex');
-  }
-  return { segments, syncedOffset };
-}
-
-export const formatSegmentList = ({ segments, syncedOffset }: ListedSegments): string =>
-  format([
-    ...Array.from(segments, ([offset, hasIndex]) => (hasIndex ? `${offset} txnindex` : String(offset))),
-    `${syncedOffset} synced`,
-  ]);

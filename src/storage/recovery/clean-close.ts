@@ -1,77 +1,40 @@
-import type { OrderedSteps } from '../../base/index.ts';
-import type { DiskFailure } from '../damage/disk-failure.ts';
-import type { LogFlusher } from '../writing/log-flusher.ts';
-import type { LogSegments } from '../log-segments.ts';
-import type { LogWriter } from '../writing/log-writer.ts';
-import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
-import type { ProducerStates } from '../producers/producer-state.ts';
+/** Writes and syncs the files from which a log is opened without recovery: batches, indexes, leader epochs and a producer snapshot. */
+import { runStepsLater, syncing } from '../../base/index.ts';
+import { LogState } from '../log-state.ts';
 
-export interface CleanCloseOptions {
-  readonly disk: DiskFailure;
-  readonly steps: OrderedSteps;
-  readonly segments: LogSegments;
-  readonly writer: LogWriter;
-  readonly flusher: LogFlusher;
-  readonly snapshots: ProducerSnapshots;
-  readonly producers: () => ProducerStates;
-  readonly logEndOffset: () => number;
-  /** Whether the log is closed or its disk has failed. */
-  readonly isUnavailable: () => boolean;
+/** Implements `PartitionLog.prepareClose`. */
+export async function prepareClose(log: LogState): Promise<void> {
+  const { disk, segments, writer, flusher, context } = log;
+  while (context.steps.settled !== undefined) await context.steps.settled;
+  if (log.isUnavailable) return;
+  const [active, endOffset] = [segments.active, log.logEndOffset];
+  writer.writeNow();
+  const areIndexesToSync = writeClosingFiles(log);
+  if (flusher.recoveryPoint < endOffset && !log.isUnavailable) await flusher.flushLater();
+  if (log.isUnavailable) return;
+  try {
+    if (areIndexesToSync) await runStepsLater(syncing(active.indexes, context.entries));
+    if (flusher.recoveryPoint === endOffset) log.closedEndOffset = endOffset;
+  } catch (error) {
+    disk.report(error);
+  }
 }
 
-/**
- * Writes and syncs the files from which the log is opened without recovery: batches, indexes, leader epochs and a producer
- * snapshot.
- */
-export class CleanClose {
-  readonly #options: CleanCloseOptions;
-  /** The log end offset for which `prepare` has completed. */
-  #preparedEndOffset: number | undefined;
+/** Does on the event loop what `prepareClose` has not done. */
+export function finishClose(log: LogState): void {
+  log.context.steps.finish();
+  if (log.isUnavailable || log.closedEndOffset === log.logEndOffset) return;
+  log.disk.attempt(() => {
+    log.flusher.flush();
+    if (!log.isUnavailable && writeClosingFiles(log)) log.segments.active.sync();
+  });
+}
 
-  constructor(options: CleanCloseOptions) {
-    this.#options = options;
-  }
-
-  /** Writes and syncs the files without blocking the event loop. Nothing may be appended to the log afterwards. */
-  async prepare(): Promise<void> {
-    const { disk, segments, writer, flusher, snapshots, producers, logEndOffset, isUnavailable } = this.#options;
-    for (const { steps } = this.#options; steps.settled !== undefined;) await steps.settled;
-    if (isUnavailable()) return;
-    const [active, endOffset] = [segments.active, logEndOffset()];
-    const areIndexesToSync = disk.attempt(() => {
-      writer.writeNow();
-      snapshots.take(producers());
-      return active.deactivate() && active.size > 0;
-    });
-    if (flusher.recoveryPoint < endOffset && !isUnavailable()) await flusher.flushLater();
-    if (isUnavailable()) return;
-    try {
-      if (areIndexesToSync === true) await active.syncIndexesLater();
-      if (flusher.recoveryPoint === endOffset) this.#preparedEndOffset = endOffset;
-    } catch (error) {
-      disk.report(error);
-    }
-  }
-
-  /** Writes the indexes and the producer snapshot of a flushed log. */
-  writeUnsynced(): void {
-    const { disk, segments, snapshots, producers } = this.#options;
-    disk.attempt(() => {
-      segments.active.deactivate();
-      snapshots.take(producers());
-    });
-  }
-
-  /** Writes and syncs the files synchronously, unless `prepare` has already done so. */
-  finish(): void {
-    const { disk, segments, flusher, snapshots, producers, logEndOffset, isUnavailable } = this.#options;
-    this.#options.steps.finish();
-    if (isUnavailable() || this.#preparedEndOffset === logEndOffset()) return;
-    disk.attempt(() => {
-      flusher.flush();
-      if (isUnavailable()) return;
-      if (segments.active.deactivate() && segments.active.size > 0) segments.active.sync();
-      snapshots.take(producers());
-    });
-  }
+/** Writes the indexes and the producer snapshot. Returns whether the indexes need a sync. */
+export function writeClosingFiles({ disk, segments: { active }, snapshots, producers }: LogState): boolean {
+  const needsSync = disk.attempt(() => {
+    snapshots.take(producers);
+    return active.deactivate() && active.size > 0;
+  });
+  return needsSync === true;
 }

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import type { FileSystem, Logger } from '../../base/index.ts';
-import { removeSegmentList } from '../damage/segment-list.ts';
 import { fileName, offsetOfFileName, SUFFIX } from '../segments/file-names.ts';
 import { HeaderScan } from '../segments/segment-scan.ts';
 
@@ -31,7 +30,6 @@ export function finishInterruptedSwap(
     // Without the `.cleaned` files, a restored `.swap` file would look complete.
     if (name === early.at(-1)) fs.syncDirectory(directory);
   }
-  if (valid.length > 0) removeSegmentList(fs, directory);
   const replaced = replacedRange(fs, directory, valid);
   for (const name of names) {
     const offset = SEGMENT_FILE.test(name) ? offsetOf(name) : -1;

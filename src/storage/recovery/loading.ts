@@ -1,8 +1,17 @@
 import { join } from 'node:path';
-import { atOnce, extended, isError, runSteps, ZERO_UUID, type FileSystem, type Logger } from '../../base/index.ts';
+import {
+  atOnce,
+  extended,
+  isError,
+  runSteps,
+  ZERO_UUID,
+  type DiskSteps,
+  type FileSystem,
+  type Logger,
+} from '../../base/index.ts';
+import { StrayFolders } from '../damage/stray-folders.ts';
 import { transactionsOf } from '../reading/aborted-transactions.ts';
-import { readEpochCheckpoint, type CheckpointError, type ListedSegments } from './checkpoint-file.ts';
-import { NOTHING_LISTED, readSegmentList, removeSegmentList, SEGMENT_LIST } from '../damage/segment-list.ts';
+import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
 import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import { restoreDeletedIndexes } from '../damage/deleted-indexes.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
@@ -17,9 +26,8 @@ import { restoreRecentBatches } from '../producers/restore-recent-batches.ts';
 import { rollJitterMs } from '../writing/rolling.ts';
 import type { SegmentContext } from '../segments/segment-context.ts';
 import { Segment } from '../segments/segment.ts';
-import { wholeScan } from '../segments/trials.ts';
 import { recover, type Recovered } from './recovery.ts';
-import { addLeaderEpoch, rebuildingTransactions, replay, verifyingBatches } from './replay.ts';
+import { addLeaderEpoch, rebuildTransactions, replay, verifyBatches } from './replay.ts';
 
 /** The folder belongs to a deleted topic of the same name, which was recreated while this broker was offline. */
 export class TopicIdMismatchError extends Error {
@@ -34,12 +42,6 @@ export interface LoadedLog {
   readonly topicId: string;
   /** In offset order, never empty; the last one is active. */
   readonly segments: Segment[];
-  /** See `readSegmentList`. */
-  readonly listed: ListedSegments | undefined;
-  /** See `FormerSegments`. */
-  readonly formerNames: readonly string[];
-  /** The high watermark before their removal. Infinity for the files of an earlier process, because it is not stored. */
-  readonly formerHighWatermark: number;
   readonly epochs: LeaderEpochs;
   readonly producers: ProducerStates;
   readonly snapshots: ProducerSnapshots;
@@ -53,11 +55,12 @@ export interface LoadedLog {
  * from the recovery point on are read and verified, the log is truncated before the first invalid batch, and indexes, leader
  * epochs and producer state are rebuilt.
  */
-export function loadLog(options: PartitionLogOptions, context: SegmentContext): LoadedLog {
+export function loadLog(options: PartitionLogOptions, context: SegmentContext, strays: StrayFolders): LoadedLog {
   const { fs, directory, logger } = options;
   const { entries } = context;
   const names = entries.folderExists ? namesAfterCleanup(fs, directory, logger) : [];
   const topicId = entries.folderExists ? checkTopicId(options) : (options.topicId ?? ZERO_UUID);
+  runSteps(savingFormerFiles(options, topicId, names, strays));
   const segments = segmentsAmong(names, context, () => rollJitterMs(options.config, options.random));
   try {
     return loadSegments(options, context, { names, topicId, segments });
@@ -65,6 +68,23 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext): 
     // An open file would keep its space on the disk after its removal.
     if (isError(error, 'CorruptSegmentError')) for (const segment of segments) segment.close();
     throw error;
+  }
+}
+
+/** Release 0.2.0 kept removed records in the log's own folder, which a move or a reassignment deletes. */
+function* savingFormerFiles(
+  { topic, partition, directory, logger }: PartitionLogOptions,
+  topicId: string,
+  names: readonly string[],
+  strays: StrayFolders,
+): DiskSteps {
+  const replica = { topic, partition, topicId };
+  for (const name of names) {
+    const offset = offsetOfFormerName(name);
+    if (offset === undefined) continue;
+    yield* strays.making(replica, false);
+    yield* strays.saving(replica, fileIn(directory, name), offset);
+    logger.warn('moved a file with records that the log may lack', { name, to: strays.folderOf(replica) });
   }
 }
 
@@ -76,14 +96,11 @@ function loadSegments(
   const { fs, clock, directory, logger } = options;
   const { entries } = context;
   const jitterMs = (): number => rollJitterMs(options.config, options.random);
-  const listed = names.includes(SEGMENT_LIST) ? readSegmentList(fs, directory, logger) : NOTHING_LISTED;
-  const formerNames = names.filter((name) => offsetOfFormerName(name) !== undefined);
-  const formerHighWatermark = formerNames.length > 0 ? Infinity : (options.highWatermark ?? 0);
   const found = segments.length;
   const snapshots = new ProducerSnapshots(context, names);
   // A crash can leave the snapshot of a deleted segment, with transactions that have ended in that segment.
   snapshots.deleteBefore(segments[0]?.baseOffset ?? options.logStartOffset ?? 0);
-  const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), listed, options);
+  const areRestored = restoreDeletedIndexes(segments, snapshots, new Set(names), options);
   if (!areRestored && !names.some((name) => name.includes(SUFFIX.transactionIndex)))
     segments.at(-1)?.indexes.startWithoutTransactions();
   const epochs = loadEpochs(fs, directory, logger, names);
@@ -97,7 +114,7 @@ function loadSegments(
   const recoveryPoint = options.recoveryPoint ?? 0;
   const { producers, logEndOffset } = entries.folderExists
     ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options, context) : undefined) ??
-      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset, listed, formerNames })))
+      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset })))
     : { producers: new ProducerStates(startOffset), logEndOffset: startOffset };
   const first = segments[0] as Segment;
   if (logEndOffset < startOffset) {
@@ -106,7 +123,6 @@ function loadSegments(
       logEndOffset,
       wantedStart: startOffset,
     });
-    removeSegmentList(fs, directory);
     for (const segment of segments.splice(0)) segment.removeFiles();
     snapshots.deleteAfter(-1);
     epochs.clear();
@@ -115,9 +131,6 @@ function loadSegments(
     return {
       topicId,
       segments,
-      listed: NOTHING_LISTED,
-      formerNames,
-      formerHighWatermark,
       epochs,
       producers: new ProducerStates(startOffset),
       snapshots,
@@ -137,9 +150,6 @@ function loadSegments(
   return {
     topicId,
     segments,
-    listed,
-    formerNames,
-    formerHighWatermark,
     epochs,
     producers,
     snapshots,
@@ -169,7 +179,7 @@ function namesAfterCleanup(fs: FileSystem, directory: string, logger: Logger): s
 function removeLeftovers(fs: FileSystem, directory: string, names: readonly string[], logger: Logger): string[] {
   const logs = new Set(names.filter((name) => offsetOfFileName(name, SUFFIX.log) !== undefined));
   return names.filter((name) => {
-    const isLeftover = name.endsWith(SUFFIX.deleted) && name !== SEGMENT_LIST;
+    const isLeftover = name.endsWith(SUFFIX.deleted);
     const index = /^(\d{20})\.(?:index|timeindex|txnindex|txnindex\.crc)$/.exec(name);
     const isOrphan = index !== null && !logs.has(`${index[1]}${SUFFIX.log}`);
     if (isOrphan) logger.warn('removing an index without a segment', { path: join(directory, name) });
@@ -224,9 +234,7 @@ function openCleanly(
       throw active.corrupt(active.end, `zeros instead of batches up to offset ${recoveryPoint}`);
     // A rebuilt index would lack the abort markers of a lost end, and a repair would commit their transactions.
     if (logEndOffset >= (recoveryPoint ?? 0))
-      transactionsOf(active, () =>
-        runSteps(wholeScan(rebuildingTransactions(context, segments, segments.length - 1, snapshots))),
-      );
+      transactionsOf(active, () => runSteps(rebuildTransactions(context, segments, segments.length - 1, snapshots)));
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
     if (!isError(error, 'CorruptSegmentError') || !hasNoSyncedBatch) throw error;
@@ -236,7 +244,7 @@ function openCleanly(
   // The log was shortened after the shutdown, so its index may list aborted transactions at offsets that will be used again.
   if (recoveryPoint !== undefined && logEndOffset < recoveryPoint) {
     // Recovery would take a damaged batch for a torn end, and remove all later ones.
-    wholeScan(verifyingBatches(active));
+    verifyBatches(active);
     return undefined;
   }
   if (recoveryPoint !== undefined && logEndOffset > recoveryPoint) {

@@ -1,15 +1,12 @@
 import { runSteps } from '../../base/index.ts';
-import type { ListedSegments } from './checkpoint-file.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
-import { findMisnumberedBatch } from '../damage/misnumbered-batch.ts';
 import { OnlyCopyGuard } from '../damage/only-copy.ts';
 import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerStates } from '../producers/producer-state.ts';
+import { isGapExpected } from '../segments/lost-end.ts';
 import { addLeaderEpoch, producerStateAt, replay } from './replay.ts';
 import { SUFFIX } from '../segments/file-names.ts';
-import { kindOfGap } from '../segments/gaps.ts';
-import { keepAsFormer, keepEndAsFormer } from '../segments/keep-as-former.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import { MAX_RELATIVE_OFFSET } from '../segments/segment-context.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -22,16 +19,15 @@ export interface Recovered {
 /**
  * Recovers a log after an unclean shutdown (Kafka's LogLoader.recoverLog): reads and verifies all batches from the recovery point
  * on, truncates the log before the first invalid one, and rebuilds indexes, leader epochs and producer state.
- * Adds the files that it keeps to `formerNames`.
  * @throws FileError, CorruptSegmentError
  */
 export function recover(
   segments: Segment[],
   snapshots: ProducerSnapshots,
   epochs: LeaderEpochs,
-  options: PartitionLogOptions & { readonly listed: ListedSegments | undefined; readonly formerNames: string[] },
+  options: PartitionLogOptions,
 ): Recovered {
-  const { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, onGap, config, logger, listed } = options;
+  const { recoveryPoint = 0, firstDirtyOffset = 0, logStartOffset = 0, onGap, config, logger } = options;
   let index = segments.length - 1;
   while (index > 0 && (segments[index] as Segment).baseOffset > recoveryPoint) index--;
   const from = (segments[index] as Segment).baseOffset;
@@ -42,15 +38,10 @@ export function recover(
     replay(segments, start, from, (batch) => addLeaderEpoch(epochs, batch));
   let producers = producerStateAt(segments, snapshots, from);
 
-  const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options, listed);
-  const { fs, directory, isReplicated = false, formerNames } = options;
-  const noteKept = (name: string | undefined): void => {
-    if (name !== undefined) formerNames.push(name);
-  };
+  const guard = options.onlyCopy === undefined ? undefined : new OnlyCopyGuard(options);
   const removeFrom = (first: number): void => {
     for (const later of segments.splice(first)) {
       logger.warn('removing a segment after a truncated one', { path: later.path(SUFFIX.log) });
-      if (isReplicated) noteKept(keepAsFormer(fs, directory, later.baseOffset));
       later.removeFiles();
     }
   };
@@ -60,15 +51,10 @@ export function recover(
   let [nextOffset, hasGap] = [from, false];
   for (; index < segments.length; index++) {
     const segment = segments[index] as Segment;
-    // Recovering an emptied segment would erase the indexes from which a repair restores its markers.
-    const resumesAt = (segment.size === 0 ? (segments[index + 1] ?? segment) : segment).baseOffset;
-    const isSyncedGap = resumesAt > nextOffset && nextOffset < (listed?.syncedOffset ?? 0);
-    if (isSyncedGap && onGap !== undefined && kindOfGap(nextOffset, resumesAt, { gapsEndOffset }) !== 'expected')
-      guard?.atKeptGap(segment, nextOffset, resumesAt, producers);
     // A segment starts where the previous one ended, also after a truncation within a batch.
     const isIncomplete =
       segment.baseOffset > nextOffset &&
-      kindOfGap((segments[index - 1] as Segment).baseOffset, segment.baseOffset, { gapsEndOffset }) !== 'expected';
+      !isGapExpected((segments[index - 1] as Segment).baseOffset, segment.baseOffset, gapsEndOffset);
     if (isIncomplete && onGap !== undefined) onGap(nextOffset);
     else if (isIncomplete) {
       const previous = segments[index - 1] as Segment;
@@ -93,10 +79,8 @@ export function recover(
     // Retention does not sync the segments that it deletes, so one can return torn.
     const isDeleted = (segments[index + 1]?.baseOffset ?? Infinity) <= logStartOffset;
     const firstOffset = Math.max(nextOffset, segment.baseOffset);
-    const recovered = recoverSegment(segment, firstOffset, epochs, producers, options, (damage) => {
-      if (isDeleted) return;
-      guard?.beforeTruncation(segment, segments[index + 1]);
-      if (isReplicated) noteKept(keepEndAsFormer(fs, directory, segment.file(), damage));
+    const recovered = recoverSegment(segment, firstOffset, epochs, producers, () => {
+      if (!isDeleted) guard?.beforeTruncation(segment, segments[index + 1]);
     });
     nextOffset = recovered.nextOffset;
     const { truncatedAt, reason } = recovered;
@@ -106,7 +90,6 @@ export function recover(
     removeFrom(index + 1);
   }
   const last = segments.at(-1) as Segment;
-  guard?.atEnd(last, nextOffset, producers);
   // After retention, these states cannot be rebuilt. They are written after the checks, because a repair trusts each snapshot.
   for (const [offset, content] of missingSnapshots) runSteps(snapshots.storing(offset, content));
   // Removes torn snapshots that no rolled segment has synced: those after deleted segments, and that of the last stop.
@@ -126,30 +109,19 @@ function recoverSegment(
   from: number,
   epochs: LeaderEpochs,
   producers: ProducerStates,
-  { fs, directory, recoveryPoint, onlyCopy }: PartitionLogOptions,
-  beforeRemoval: (damage: { readonly position: number; readonly offset: number }) => void,
+  beforeRemoval: () => void,
 ): ReturnType<Segment['recover']> & { readonly nextOffset: number } {
   let nextOffset = from;
-  const outcome = segment.recover(
-    (batch) => {
-      const { baseOffset, lastOffset } = batch;
-      const isSuspect = baseOffset !== nextOffset && nextOffset + batch.lastOffsetDelta + 1 === recoveryPoint;
-      const misnumbered = isSuspect ? findMisnumberedBatch(fs, directory, recoveryPoint) : undefined;
-      if (misnumbered !== undefined) {
-        // A repair keeps the batch, and a follower copies it again.
-        if (onlyCopy !== undefined) throw segment.corrupt(misnumbered.position, misnumbered.problem);
-        return misnumbered.problem;
-      }
-      if (baseOffset < nextOffset) return `offset ${baseOffset} follows ${nextOffset - 1}`;
-      if (lastOffset - segment.baseOffset > MAX_RELATIVE_OFFSET)
-        return `offset ${lastOffset} is too far from the segment's base offset`;
-      nextOffset = lastOffset + 1;
-      addLeaderEpoch(epochs, batch);
-      const completed = producers.update(batch);
-      if (completed?.isAborted === true) segment.indexes.transactions().append(completed);
-      return undefined;
-    },
-    (position) => beforeRemoval({ position, offset: nextOffset }),
-  );
+  const outcome = segment.recover((batch) => {
+    const { baseOffset, lastOffset } = batch;
+    if (baseOffset < nextOffset) return `offset ${baseOffset} follows ${nextOffset - 1}`;
+    if (lastOffset - segment.baseOffset > MAX_RELATIVE_OFFSET)
+      return `offset ${lastOffset} is too far from the segment's base offset`;
+    nextOffset = lastOffset + 1;
+    addLeaderEpoch(epochs, batch);
+    const completed = producers.update(batch);
+    if (completed?.isAborted === true) segment.indexes.transactions().append(completed);
+    return undefined;
+  }, beforeRemoval);
   return { ...outcome, nextOffset };
 }

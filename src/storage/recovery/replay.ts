@@ -1,12 +1,11 @@
 import type { SegmentContext } from '../segments/segment-context.ts';
-import type { DiskSteps, FileSystem } from '../../base/index.ts';
+import { syncing, type DiskSteps, type FileSystem } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { LeaderEpochs } from '../leader-epochs.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import { ProducerStates, type CompletedTransaction } from '../producers/producer-state.ts';
 import { hasLostEnd } from '../segments/lost-end.ts';
 import type { Segment } from '../segments/segment.ts';
-import { wholeScan, type Scan } from '../segments/trials.ts';
 
 /** Calls `visit` for each whole batch between the two offsets. */
 export function replay(
@@ -15,19 +14,14 @@ export function replay(
   to: number,
   visit: (batch: RecordBatch) => void,
 ): void {
-  wholeScan(replaying(segments, from, to, visit));
-}
-
-function* replaying(segments: readonly Segment[], from: number, to: number, visit: (batch: RecordBatch) => void): Scan {
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1]?.baseOffset ?? Infinity;
     if (next <= from || segment.baseOffset >= to) continue;
-    yield () => segment.positionOf(from, segment.size);
     const scan = segment.scan(segment.positionOf(from, segment.size), segment.size);
-    yield* scan.visiting((batch) => {
+    for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
       if (batch.nextOffset <= to) visit(batch);
-      return batch.nextOffset < to;
-    });
+      if (batch.nextOffset >= to) break;
+    }
     if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
   }
 }
@@ -38,19 +32,9 @@ export function producerStateAt(
   snapshots: ProducerSnapshots,
   offset: number,
 ): ProducerStates {
-  return wholeScan(replayingProducers(segments, snapshots, offset));
-}
-
-/** Like `producerStateAt`. The list of segments must not change between the steps. */
-export function* replayingProducers(
-  segments: readonly Segment[],
-  snapshots: ProducerSnapshots,
-  offset: number,
-): Scan<ProducerStates> {
   const start = (segments[0] as Segment).baseOffset;
-  yield () => snapshots.beforeRead(offset);
   const producers = snapshots.latestAtMost(offset) ?? new ProducerStates(start);
-  yield* replaying(segments, Math.max(producers.endOffset, start), offset, (batch) => producers.update(batch));
+  replay(segments, Math.max(producers.endOffset, start), offset, (batch) => producers.update(batch));
   producers.endOffset = offset;
   return producers;
 }
@@ -59,13 +43,13 @@ export function* replayingProducers(
  * Checks the crc of each batch of a segment, and then calls `visit` for it.
  * @throws FileError, CorruptSegmentError
  */
-export function* verifyingBatches(segment: Segment, visit?: (batch: RecordBatch) => void): Scan {
+export function verifyBatches(segment: Segment, visit?: (batch: RecordBatch) => void): void {
   const scan = segment.scan(0, segment.size);
-  yield* scan.visiting((batch) => {
+  for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
     if (!batch.isValid())
       throw segment.corrupt(scan.position, `the crc of the batch at offset ${batch.baseOffset} does not match`);
     visit?.(batch);
-  });
+  }
   if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
 }
 
@@ -73,17 +57,17 @@ export function* verifyingBatches(segment: Segment, visit?: (batch: RecordBatch)
  * The transactions whose abort markers are in segment number `index`. Advances `producers` from its start to its end.
  * @throws FileError, CorruptSegmentError
  */
-export function* abortedIn(
+export function abortedIn(
   fs: FileSystem,
   segments: readonly Segment[],
   index: number,
   producers: ProducerStates,
-): Scan<CompletedTransaction[]> {
+): CompletedTransaction[] {
   const segment = segments[index] as Segment;
   const { baseOffset, size } = segment;
   const content = { baseOffset, size, nextOffset: baseOffset, maxTimestampMs: -1 };
   const aborted: CompletedTransaction[] = [];
-  yield* verifyingBatches(segment, (batch) => {
+  verifyBatches(segment, (batch) => {
     const completed = producers.update(batch);
     producers.forgetCompletedBefore(batch.nextOffset);
     if (completed?.isAborted === true) aborted.push(completed);
@@ -101,24 +85,21 @@ export function* abortedIn(
  * Rebuilds a segment's index of aborted transactions from the batches after the latest producer snapshot before the segment. Returns
  * the steps that sync it.
  */
-export function* rebuildingTransactions(
+export function rebuildTransactions(
   { fs, entries }: SegmentContext,
   segments: readonly Segment[],
   index: number,
   snapshots: ProducerSnapshots,
-): Scan<DiskSteps> {
+): DiskSteps {
   const segment = segments[index] as Segment;
-  const producers = yield* replayingProducers(segments, snapshots, segment.baseOffset);
-  const aborted = yield* abortedIn(fs, segments, index, producers);
+  const producers = producerStateAt(segments, snapshots, segment.baseOffset);
+  const aborted = abortedIn(fs, segments, index, producers);
   // Only now, because a damaged batch would leave an index that lacks the later transactions.
   const transactions = segment.indexes.restartTransactions();
   for (const each of aborted) transactions.append(each);
   segment.writeIndexes();
   // Recovery does not rebuild missing entries below the recovery point.
-  function* syncing(): DiskSteps {
-    yield* [segment.indexes, entries];
-  }
-  return syncing();
+  return syncing(segment.indexes, entries);
 }
 
 /** Records the leader epoch of a batch, if it is a new one. */

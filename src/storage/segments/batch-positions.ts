@@ -10,7 +10,7 @@ interface IndexedFile {
   readonly baseOffset: number;
   /** Position after the last written batch. */
   readonly end: number;
-  reader(): FileReader;
+  file(): FileReader;
   readonly indexes: { offsets(): OffsetIndex };
   path(suffix: string): string;
   rebuildIndexes(path: string, reason: string): void;
@@ -25,19 +25,10 @@ export class BatchPositions {
   readonly #segment: IndexedFile;
   /** The last batches of a segment that is still growing. */
   readonly recent: RecentBatches;
-  /** End of the last read that was limited by size: a consumer's next read starts there. */
-  #hint: Boundary | undefined;
-  /** The hint that was used last, because a read is planned again after its preparation. */
-  #usedHint: Boundary | undefined;
 
   constructor(segment: IndexedFile) {
     this.#segment = segment;
     this.recent = new RecentBatches(segment.baseOffset - 1);
-  }
-
-  /** Must be called after the file was truncated. */
-  forgetHint(): void {
-    this.#hint = this.#usedHint = undefined;
   }
 
   /** See `Segment.positionOf`. */
@@ -46,12 +37,8 @@ export class BatchPositions {
     if (offset <= baseOffset) return 0;
     const recent = this.recent.positionOf(offset, end);
     if (recent >= 0) return Math.min(recent, end);
-    if (this.#hint?.offset === offset) this.#usedHint = this.#hint;
-    if (this.#usedHint?.offset === offset && this.#usedHint.position <= end) return this.#usedHint.position;
     if (end === 0) return 0;
     const index = this.#segment.indexes.offsets();
-    const indexed = index.positionOf(offset);
-    if (indexed !== undefined) return Math.min(indexed, end);
     const scan = this.scanFrom(Math.min(index.floor(offset), index.floorOfPosition(end - 1)), end);
     const position = positionOfOffset(scan, offset, baseOffset);
     if (position === undefined && scan.problem !== undefined)
@@ -77,20 +64,18 @@ export class BatchPositions {
     const recent = this.recent.boundaryAtMost(target);
     if (recent >= position) return { position: recent, offset: this.recent.offsetBefore(recent) + 1 };
     const index = this.#segment.indexes.offsets();
-    const indexed = index.boundaryAtMost(target);
-    if (indexed !== undefined && indexed.position > position) return (this.#hint = indexed);
     const entries = index.floorOfPosition(target);
     const isIndexed = entries > 0 && index.positionAt(entries - 1) > position;
-    const scan = isIndexed ? this.scanFrom(entries, end) : new HeaderScan(this.#segment.reader(), position, end);
+    const scan = isIndexed ? this.scanFrom(entries, end) : new HeaderScan(this.#segment.file(), position, end);
     const boundary = lastBoundary(scan, position, target, this.#segment.baseOffset);
     if (scan.problem !== undefined) throw this.#segment.corrupt(scan.problem.position, scan.problem.message);
-    return (this.#hint = boundary);
+    return boundary;
   }
 
   /** The batch boundary after the batch at `position`. */
   boundaryAfter(position: number, end: number): Boundary {
     const segment = this.#segment;
-    const scan = new HeaderScan(segment.reader(), position, end);
+    const scan = new HeaderScan(segment.file(), position, end);
     const header = scan.next();
     if (header === undefined) throw segment.corrupt(position, scan.problem?.message ?? 'there is no batch');
     return { position: scan.end, offset: header.nextOffset };
@@ -100,16 +85,16 @@ export class BatchPositions {
   scanFrom(entries: number, end: number): HeaderScan {
     const segment = this.#segment;
     const index = segment.indexes.offsets();
-    if (entries === 0) return new HeaderScan(segment.reader(), 0, end);
+    if (entries === 0) return new HeaderScan(segment.file(), 0, end);
     const [position, offset] = [index.positionAt(entries - 1), index.offsetAt(entries - 1)];
-    const scan = new HeaderScan(segment.reader(), position, end);
+    const scan = new HeaderScan(segment.file(), position, end);
     const isIndexed =
-      scan.next()?.lastOffset === offset || endsBatch(new HeaderScan(segment.reader(), position, segment.end), offset);
+      scan.next()?.lastOffset === offset || endsBatch(new HeaderScan(segment.file(), position, segment.end), offset);
     if (isIndexed) {
       scan.restart();
       return scan;
     }
     segment.rebuildIndexes(segment.path(SUFFIX.offsetIndex), `entry ${entries - 1} does not point to its batch`);
-    return new HeaderScan(segment.reader(), 0, end);
+    return new HeaderScan(segment.file(), 0, end);
   }
 }

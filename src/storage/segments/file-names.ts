@@ -42,12 +42,10 @@ export function offsetOfFileName(name: string, suffix: string): number | undefin
 export const offsetsAmong = (names: readonly string[], suffix: string): number[] =>
   names.flatMap((name) => offsetOfFileName(name, suffix) ?? []);
 
-/** Ends the name of a former segment whose records were all above the high watermark. */
-export const UNCONFIRMED = '.unconfirmed';
-
-/** The name of one of the `FormerSegments`; Apache Kafka ignores it. `number` tells files of the same offset apart. */
+/** The name of a file with saved records. `number` tells files of the same offset apart. */
 export const formerName = (offset: number, number: number): string => `former-${fileName(offset, `.${number}`)}`;
 
+/** Release 0.2.0 could add the suffix `.unconfirmed`. */
 export function offsetOfFormerName(name: string): number | undefined {
   const match = /^former-(\d{20})\.\d+(?:\.unconfirmed)?$/.exec(name);
   return match === null ? undefined : Number(match[1]);
@@ -80,12 +78,6 @@ export function deletedDirectoryName({ topic, partition }: PartitionName, unique
 /** Name of the folder of a partition that is not assigned to this broker; `unique` consists of 32 hexadecimal digits. */
 export function strayDirectoryName({ topic, partition }: PartitionName, unique: string): string {
   return ending(topic, `-${partition}.${unique}-stray`);
-}
-
-export function parseStrayDirectoryName(name: string): (PartitionName & { readonly unique: string }) | undefined {
-  const [, folder = '', unique = ''] = /^(.+)\.([0-9a-f]{32})-stray$/.exec(name) ?? [];
-  const partition = parsePartitionDirectoryName(folder);
-  return partition && { ...partition, unique };
 }
 
 const ending = (topic: string, end: string): string => `${topic.slice(0, MAX_NAME - end.length)}${end}`;

@@ -1,6 +1,5 @@
 import { dirname } from 'node:path';
 import { runSteps, runStepsLater, syncingFile, type DiskSteps, type FileSystem } from '../../base/index.ts';
-import { fileIn } from './file-names.ts';
 import type { PartitionLogOptions } from './log-types.ts';
 import { ParentFolder } from './parent-folder.ts';
 import { topicIdPath, writeTopicId } from './partition-metadata.ts';
@@ -22,7 +21,6 @@ export class FolderEntries {
   /** Number of calls of `changed`, to detect changes during a sync. */
   #changes = 0;
   #isFolderSynced: boolean;
-  #lookUps = 0;
 
   constructor({ fs, directory, topicId, cleanShutdown, makeFolder = false, parent, found }: PartitionLogOptions) {
     this.#fs = fs;
@@ -55,22 +53,10 @@ export class FolderEntries {
     if (this.#topicId !== undefined) writeTopicId(this.#fs, this.#directory, this.#topicId);
   }
 
-  /**
-   * Await this right before the event loop changes the folder. ext4 locks the folder's block while it writes it, as for a sync, and
-   * the look-up of a name that is not cached waits for that lock. Never rejects, because the change reports a failure that lasts.
-   */
-  async untilUnlocked(): Promise<void> {
-    await this.#fs.infoLater(fileIn(this.#directory, `absent-${this.#lookUps++}`)).catch(() => undefined);
-  }
-
   /** Must be called after a file was created, renamed or removed. */
   changed(): void {
     this.#isSynced = false;
     this.#changes++;
-  }
-
-  *syncing(): DiskSteps {
-    yield this;
   }
 
   /** Without its id, a folder with synced records would count as that of a later topic of the same name. */
@@ -110,7 +96,8 @@ export class FolderEntries {
 
   /** Calls `change` for each item. Pauses in between, unless the steps must end on the event loop. */
   *changingEach<T>(items: readonly T[], change: (item: T) => void): DiskSteps {
-    const pause = { sync: () => undefined, syncLater: () => this.untilUnlocked() };
+    // Any call of the thread pool ends the turn.
+    const pause = { sync: () => undefined, syncLater: async () => void (await this.#fs.infoLater(this.#directory)) };
     for (const [index, item] of items.entries()) {
       if (index > 0 && index % CHANGES_PER_TURN === 0) yield pause;
       change(item);

@@ -1,12 +1,10 @@
-import { OffsetIndex } from './offset-index.ts';
 import { isError } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { MAX_RELATIVE_OFFSET, type SegmentContext } from './segment-context.ts';
 import type { SegmentIndexes } from './segment-indexes.ts';
-import { SegmentScan, type FileReader, type HeaderScan } from './segment-scan.ts';
-import { TimeIndex, type LargestTimestamp } from './time-index.ts';
-import type { Scan } from './trials.ts';
+import { SegmentScan, type HeaderScan } from './segment-scan.ts';
+import type { LargestTimestamp } from './time-index.ts';
 
 /** A segment's log file and its indexes. */
 interface IndexedFile {
@@ -16,7 +14,7 @@ interface IndexedFile {
   /** Position in the file after the last written batch. */
   readonly end: number;
   readonly indexes: SegmentIndexes;
-  reader(): FileReader;
+  scan(from: number, end: number): SegmentScan;
   corrupt(position: number, message: string): CorruptSegmentError;
 }
 
@@ -26,8 +24,6 @@ interface IndexedFile {
 export class IndexEntries {
   readonly #segment: IndexedFile;
   readonly #intervalBytes: SegmentContext['indexIntervalBytes'];
-  /** The new indexes of a rebuild, which the segment does not use yet. */
-  #detached: Pick<SegmentIndexes, 'offsets' | 'times'> | undefined;
   #bytesSinceLast = 0;
   /** The largest timestamp so far and the last offset of its batch; -1 if there is none. */
   #maxTimestampMs = -1;
@@ -47,12 +43,12 @@ export class IndexEntries {
   /** Counts a batch, which gets entries if the last ones are far enough away. */
   add(lastOffset: number, maxTimestampMs: number, position: number, sizeInBytes: number): void {
     this.#noteTimestamp(maxTimestampMs, lastOffset);
-    const indexes = this.#detached ?? this.#segment.indexes;
+    const { indexes } = this.#segment;
     if (this.#bytesSinceLast > this.#intervalBytes()) {
       indexes.offsets().append(lastOffset, position);
       indexes.times().append(this.#maxTimestampMs, this.#offsetOfMaxTimestamp);
       this.#bytesSinceLast = 0;
-    } else if (position > 0) indexes.offsets().skipBatch();
+    }
     this.#bytesSinceLast += sizeInBytes;
   }
 
@@ -103,55 +99,35 @@ export class IndexEntries {
   }
 
   /**
-   * Makes new indexes from the log file, which replace both in the last step. Returns the offset after its last batch.
+   * Replaces both indexes by new ones from the log file. Returns the offset after its last batch.
    * @throws FileError, CorruptSegmentError
    */
-  *rebuilding(): Scan<number> {
+  rebuild(): number {
     const segment = this.#segment;
-    const [offsets, times] = [new OffsetIndex(segment.baseOffset), new TimeIndex(segment.baseOffset)];
-    const rebuilt = new IndexEntries(segment, this.#intervalBytes);
-    rebuilt.#detached = { offsets: () => offsets, times: () => times };
+    const known = this.largestTimestamp;
+    this.restart();
+    const scan = segment.scan(0, segment.end);
     let nextOffset = segment.baseOffset;
     try {
-      nextOffset = yield* rebuilt.#addingAll();
+      for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
+        this.#assertFollows(batch, nextOffset, scan.position);
+        nextOffset = batch.nextOffset;
+        this.add(batch.lastOffset, batch.maxTimestamp, scan.position, batch.sizeInBytes);
+      }
+      if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
+      return nextOffset;
     } catch (error) {
-      if (!isError<CorruptSegmentError>(error, 'CorruptSegmentError')) throw error;
-      rebuilt.#damage = error;
+      if (isError<CorruptSegmentError>(error, 'CorruptSegmentError')) this.#damage = error;
+      throw error;
+    } finally {
+      // Queued batches, and those after a damaged one, have no entries. Their timestamps may be known from their appends.
+      if (scan.end < segment.size) this.#noteTimestamp(known.timestampMs, known.offset);
     }
-    // Queued batches, and those after a damaged one, have no entries. Their timestamps may be known from their appends.
-    if (segment.size > segment.end || rebuilt.#damage !== undefined) {
-      offsets.skipBatch();
-      rebuilt.#noteTimestamp(this.#maxTimestampMs, this.#offsetOfMaxTimestamp);
-    }
-    segment.indexes.reset(offsets, times);
-    this.#bytesSinceLast = rebuilt.#bytesSinceLast;
-    this.#maxTimestampMs = rebuilt.#maxTimestampMs;
-    this.#offsetOfMaxTimestamp = rebuilt.#offsetOfMaxTimestamp;
-    this.#damage = rebuilt.#damage;
-    if (this.#damage !== undefined) throw this.#damage;
-    return nextOffset;
   }
 
   /** The damaged batch at which the last rebuild stopped. The indexes lack the batches from there on. */
   get damage(): CorruptSegmentError | undefined {
     return this.#damage;
-  }
-
-  *#addingAll(): Scan<number> {
-    const segment = this.#segment;
-    let nextOffset = segment.baseOffset;
-    // The active segment grows between the steps.
-    for (let position = 0; position < segment.end;) {
-      const scan = new SegmentScan(() => segment.reader(), position, segment.end);
-      yield* scan.visiting((batch) => {
-        this.#assertFollows(batch, nextOffset, scan.position);
-        nextOffset = batch.nextOffset;
-        this.add(batch.lastOffset, batch.maxTimestamp, scan.position, batch.sizeInBytes);
-      });
-      if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
-      position = scan.end;
-    }
-    return nextOffset;
   }
 
   /**

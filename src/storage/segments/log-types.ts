@@ -1,5 +1,6 @@
 import type { Clock, FileSystem, Logger, Random } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
+import { StrayFolders } from '../damage/stray-folders.ts';
 import type { LogConfig } from './log-config.ts';
 import type { OpenSegments } from './open-segments.ts';
 import type { PageCache } from './page-cache.ts';
@@ -34,11 +35,9 @@ export interface PartitionLogOptions {
   readonly highWatermark?: number | undefined;
   /** The log is compacted below this offset. */
   readonly firstDirtyOffset?: number | undefined;
-  /** See `GapBounds`. Default: the base offset of the last segment. */
-  readonly gaplessOffset?: number | undefined;
   /** Set if the partition has no other replica, or none that is known to be complete. See `OnlyCopyGuard`. */
   readonly onlyCopy?: 'certain' | 'possible' | undefined;
-  /** Whether the partition has other replicas. Recovery then keeps the valid batches that it removes, as `FormerSegments`. */
+  /** Whether the partition has other replicas. */
   readonly isReplicated?: boolean | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;
@@ -47,7 +46,11 @@ export interface PartitionLogOptions {
   readonly pageCache?: PageCache | undefined;
   readonly writeScheduler?: WriteScheduler | undefined;
   readonly parent?: ParentFolder | undefined;
+  readonly strays?: StrayFolders | undefined;
 }
+
+/** A truncation can save the removed records in a stray folder. A loss also marks the partition as damaged. */
+export type Saving = 'as a copy' | 'as a loss';
 
 /**
  * The source of appended batches. Client batches are validated; coordinators of this broker may write control batches; followers

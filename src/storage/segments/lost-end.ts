@@ -1,7 +1,13 @@
 import { readFileIfThere, type FileSystem } from '../../base/index.ts';
 import { SUFFIX } from './file-names.ts';
 import { OffsetIndex } from './offset-index.ts';
+import { MAX_RELATIVE_OFFSET } from './segment-context.ts';
 import { TimeIndex } from './time-index.ts';
+
+/** Whether compaction or deletion up to `endOffset` explains a gap between the segments with these base offsets. */
+export const isGapExpected = (baseOffset: number, nextOffset: number, endOffset: number): boolean =>
+  // A follower starts a segment after a gap that is too large for one (KAFKA-4451).
+  nextOffset <= endOffset || nextOffset - baseOffset > MAX_RELATIVE_OFFSET;
 
 /** What the log file of a closed segment contains. */
 export interface SegmentContent {

@@ -1,8 +1,6 @@
 import type { File } from '../../base/index.ts';
 import { readInt32 } from '../../wire/index.ts';
-import { Bits } from './bits.ts';
 import { EntryTable } from './entry-table.ts';
-import type { Boundary } from './header-search.ts';
 
 /** Relative offset int32, position int32 (Kafka's OffsetIndex). */
 const ENTRY_BYTES = 8;
@@ -14,15 +12,10 @@ const ENTRY_BYTES = 8;
 export class OffsetIndex {
   readonly #baseOffset: number;
   readonly #entries: EntryTable;
-  /** For each entry, whether its batch directly follows that of the previous entry, so that the log has no batch between them. */
-  readonly #isNext = new Bits();
-  /** Whether the log may have batches after the batch of the last entry. */
-  #hasSkippedBatch: boolean;
 
   constructor(baseOffset: number, entries?: EntryTable) {
     this.#baseOffset = baseOffset;
     this.#entries = entries ?? EntryTable.empty(ENTRY_BYTES);
-    this.#hasSkippedBatch = entries !== undefined;
   }
 
   /** Parses the content of an index file; undefined if it is not a valid index for a log of `logBytes` bytes. */
@@ -50,7 +43,7 @@ export class OffsetIndex {
 
   /** Size in memory. */
   get sizeInBytes(): number {
-    return this.#entries.sizeInBytes + this.#isNext.sizeInBytes;
+    return this.#entries.sizeInBytes;
   }
 
   get isWritten(): boolean {
@@ -58,31 +51,9 @@ export class OffsetIndex {
   }
 
   append(lastOffset: number, position: number): void {
-    this.#isNext.set(this.count, !this.#hasSkippedBatch);
-    this.#hasSkippedBatch = false;
     const at = this.#entries.add();
     this.#entries.bytes.writeInt32BE(lastOffset - this.#baseOffset, at);
     this.#entries.bytes.writeInt32BE(position, at + 4);
-  }
-
-  /** Called for a batch that gets no entry. */
-  skipBatch(): void {
-    this.#hasSkippedBatch = true;
-  }
-
-  /** Position of the first batch whose last offset is at least `offset`; undefined if the log must be scanned. */
-  positionOf(offset: number): number | undefined {
-    const entry = this.floor(offset - 1);
-    return entry > 0 && entry < this.count && this.#isNext.has(entry) ? this.positionAt(entry) : undefined;
-  }
-
-  /** The last batch boundary at or before `position`; undefined if the log must be scanned. */
-  boundaryAtMost(position: number): Boundary | undefined {
-    const entry = this.floorOfPosition(position) - 1;
-    if (entry <= 0 || !this.#isNext.has(entry)) return undefined;
-    const isLast = entry + 1 === this.count;
-    if (isLast ? this.#hasSkippedBatch : !this.#isNext.has(entry + 1)) return undefined;
-    return { position: this.positionAt(entry), offset: this.offsetAt(entry - 1) + 1 };
   }
 
   /** Number of entries with an offset of at most `offset`. */
@@ -106,10 +77,7 @@ export class OffsetIndex {
 
   /** Removes entries at or after `offset`. */
   truncateTo(offset: number): void {
-    const count = this.floor(offset - 1);
-    if (count === this.count) return;
-    this.#entries.truncate(count);
-    this.#hasSkippedBatch = true;
+    this.#entries.truncate(this.floor(offset - 1));
   }
 
   toBytes(): Buffer {

@@ -1,5 +1,4 @@
-import { Slots, systemMemoryBytes, type Clock, type FileSystem } from '../../base/index.ts';
-import { RecentRanges } from './recent-ranges.ts';
+import { Slots, systemMemoryBytes, type FileSystem } from '../../base/index.ts';
 
 /** Number of the most recently read or written bytes that are assumed to be in the operating system's page cache. */
 const WARM_BYTES = Math.max(256 * 1024 * 1024, systemMemoryBytes() / 8);
@@ -23,17 +22,12 @@ export class PageCache {
    * loaded.
    */
   #movedBytes: number;
-  readonly #clock: Clock;
   readonly #fs: FileSystem;
   readonly #warmBytes: number;
   readonly #slowReads = new Slots(MOST_SLOW_READS);
-  /** For the broker's own reads and for data that is only idle, so that coordinators and followers do not queue behind replays. */
-  readonly #urgentReads = new Slots(MOST_SLOW_READS);
   readonly #backgroundSyncs = new Slots(1);
-  readonly #smallWrites = new Slots(2);
 
-  constructor(clock: Clock, fs: FileSystem, warmBytes = WARM_BYTES) {
-    this.#clock = clock;
+  constructor(fs: FileSystem, warmBytes = WARM_BYTES) {
     this.#fs = fs;
     this.#movedBytes = this.#warmBytes = warmBytes;
   }
@@ -55,35 +49,21 @@ export class PageCache {
     return movedBytes > this.#movedBytes - this.#warmBytes;
   }
 
-  get isBusy(): boolean {
-    return this.#fs.isBusy?.() === true;
-  }
-
-  get elapsedMs(): number {
-    return this.#clock.elapsed();
-  }
-
   /** Runs reads that may wait for the disk, with limited concurrency. */
-  readWithinLimit<T>(work: () => Promise<T>, isUrgent: boolean): Promise<T> {
-    return (isUrgent ? this.#urgentReads : this.#slowReads).run(work);
+  readWithinLimit<T>(work: () => Promise<T>): Promise<T> {
+    return this.#slowReads.run(work);
   }
 
   /** Loads a whole file into the page cache. Rejects with FileError. */
-  loadFile(path: string, isUrgent: boolean): Promise<void> {
+  loadFile(path: string): Promise<void> {
     return this.readWithinLimit(async () => {
-      // The caller has just looked the file up, so this does not wait for the disk.
-      const file = this.#fs.open(path, { isReadOnly: true });
+      const file = await this.#fs.openLater(path, { isReadOnly: true });
       try {
         await file.readLater(unusedTarget(file.size()), 0);
       } finally {
         file.close();
       }
-    }, isUrgent);
-  }
-
-  /** Limits threads and open files when retention reaches thousands of logs at once. */
-  writeSmallFile(write: () => Promise<void>): Promise<void> {
-    return this.#smallWrites.run(write);
+    });
   }
 
   /**
@@ -99,86 +79,37 @@ export class CachedPieces {
   readonly #cache: PageCache;
   /** The time of each piece's last use, on the clock of the cache. */
   #times: Float64Array | undefined;
-  /** All pieces below this index were used at `#touchedSince` or later. Most files are in the page cache as a whole. */
-  #touched = 0;
-  #touchedSince = 0;
-  readonly #recent = new RecentRanges();
 
   constructor(cache: PageCache) {
     this.#cache = cache;
   }
 
   written(position: number, bytes: number): void {
-    if (bytes === 0) return;
-    this.#recent.add(position, position + bytes, this.#cache.elapsedMs);
     this.#cache.moved(bytes);
-    const last = pieceAt(position + bytes - 1);
-    const times = this.#roomFor(last);
-    const first = pieceAt(position);
-    for (let piece = first; piece <= last; piece++) times[piece] = this.#cache.movedBytes;
-    this.#noteTouched(first, last);
+    this.#touch(position, bytes);
   }
 
   read(position: number, bytes: number): void {
+    if (!this.has(position, bytes)) this.#cache.moved(bytes);
+    this.#touch(position, bytes);
+  }
+
+  #touch(position: number, bytes: number): void {
     if (bytes === 0) return;
-    const end = position + bytes;
-    this.#recent.add(position, end, this.#cache.elapsedMs);
-    const first = pieceAt(position);
-    const last = pieceAt(end - 1);
-    const times = this.#roomFor(last);
-    for (let piece = first; piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number) && !this.#wasLoadedUpTo((piece + 1) * PIECE_BYTES)) {
-        this.#cache.moved(Math.min(end, (piece + 1) * PIECE_BYTES) - Math.max(position, piece * PIECE_BYTES));
-      }
-      times[piece] = this.#cache.movedBytes;
-    }
-    this.#noteTouched(first, last);
-  }
-
-  /**
-   * Whether a read of the range probably does not block. The system can evict any idle page. Reading it again takes milliseconds,
-   * but seconds during writeback.
-   */
-  has(position: number, bytes: number): boolean {
-    if (!this.wasLoaded(position, bytes)) return false;
-    // The recent ranges come first, because the check for writeback can read a file.
-    return this.#recent.covers(position, position + bytes, this.#cache.elapsedMs) || !this.#cache.isBusy;
-  }
-
-  /** Like `has`, for everything before `end`. Also false if that would require checking each piece. */
-  hasAllUpTo(end: number): boolean {
-    return this.#wasLoadedUpTo(end) && !this.#cache.isBusy;
-  }
-
-  /** Whether the whole range is probably in the page cache, although it may be idle. */
-  wasLoaded(position: number, bytes: number): boolean {
-    if (this.#wasLoadedUpTo(position + bytes)) return true;
-    const times = this.#times;
-    if (times === undefined) return bytes === 0;
     const last = pieceAt(position + bytes - 1);
-    if (last >= times.length) return false;
-    for (let piece = pieceAt(position); piece <= last; piece++) {
-      if (!this.#cache.isWarm(times[piece] as number)) return false;
-    }
+    this.#roomFor(last).fill(this.#cache.movedBytes, pieceAt(position), last + 1);
+  }
+
+  /** Whether a read of the range probably does not block. */
+  has(position: number, bytes: number): boolean {
+    for (let piece = pieceAt(position); piece * PIECE_BYTES < position + bytes; piece++)
+      if (!this.#cache.isWarm(this.#times?.[piece] ?? 0)) return false;
     return true;
   }
 
-  #wasLoadedUpTo(end: number): boolean {
-    return end <= this.#touched * PIECE_BYTES && this.#cache.isWarm(this.#touchedSince);
-  }
-
-  /** Frees the times of single pieces. Closing a file does not remove it from the page cache, so `hasAllUpTo` stays. */
+  /** Frees the memory for the times. */
   release(): void {
     this.#times = undefined;
-  }
-
-  #noteTouched(first: number, last: number): void {
-    if (this.#touched === 0 || (first === 0 && !this.#cache.isWarm(this.#touchedSince))) {
-      if (first > 0) return;
-      this.#touched = 0;
-      this.#touchedSince = this.#cache.movedBytes;
-    }
-    if (first <= this.#touched) this.#touched = Math.max(this.#touched, last + 1);
   }
 
   #roomFor(piece: number): Float64Array {

@@ -1,4 +1,3 @@
-import type { Trials } from './trials.ts';
 import type { Clock, FileSystem, Logger, OrderedSteps } from '../../base/index.ts';
 import type { FolderEntries } from './folder-entries.ts';
 import type { OpenSegments } from './open-segments.ts';
@@ -17,7 +16,6 @@ export interface SegmentContext {
   readonly entries: FolderEntries;
   /** The changes of files that wait for a sync. */
   readonly steps: OrderedSteps;
-  readonly trials: Trials;
   readonly pageCache: PageCache;
   readonly indexIntervalBytes: () => number;
 }

@@ -1,5 +1,5 @@
 import { replacingFile, type DiskSteps, type File, type FileSystem } from '../../base/index.ts';
-import { loadOfPieces, type CachedPieces, type PageCache } from './page-cache.ts';
+import type { CachedPieces, PageCache } from './page-cache.ts';
 import { isZeroFrom } from './zeros.ts';
 
 /** An open file and its operations in progress. */
@@ -82,31 +82,15 @@ export class SegmentFile {
   }
 
   /** Like `read`, without blocking the event loop. */
-  async readLater(
-    target: Buffer,
-    position: number,
-    isUrgent = this.#warm.wasLoaded(position, target.length),
-  ): Promise<number> {
-    const bytes = await this.#using(({ file }) =>
-      this.#cache.readWithinLimit(() => file.readLater(target, position), isUrgent),
-    );
+  async readLater(target: Buffer, position: number): Promise<number> {
+    const bytes = await this.#using(({ file }) => this.#cache.readWithinLimit(() => file.readLater(target, position)));
     this.#warm.read(position, bytes);
     return bytes;
-  }
-
-  /** Loads the range into the page cache. */
-  async load(position: number, bytes: number, isUrgent: boolean): Promise<void> {
-    await this.readLater(...loadOfPieces(position, bytes), isUrgent || this.#warm.wasLoaded(position, bytes));
   }
 
   /** Whether the range is probably in the page cache. */
   isWarm(position: number, bytes: number): boolean {
     return this.#warm.has(position, bytes);
-  }
-
-  /** Whether everything before `end` is probably in the page cache; also false if that cannot be determined quickly. */
-  isWarmUpTo(end: number): boolean {
-    return this.#warm.hasAllUpTo(end);
   }
 
   sync(): void {

@@ -1,5 +1,12 @@
-import { isInterruption } from './trials.ts';
-import { isFileError, readFileIfThere, type File } from '../../base/index.ts';
+import {
+  isFileError,
+  readFileIfThere,
+  runSteps,
+  runStepsLater,
+  syncingFile,
+  type DiskSteps,
+  type File,
+} from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { SUFFIX } from './file-names.ts';
@@ -42,7 +49,7 @@ interface IndexSizes {
   readonly timeIndexBytes: number;
 }
 
-type FilesContext = Pick<SegmentContext, 'fs' | 'logger' | 'trials' | 'entries'>;
+type FilesContext = Pick<SegmentContext, 'fs' | 'logger' | 'entries'>;
 
 /** The index files of a segment. Each is loaded on first use and can be released. */
 export class SegmentIndexes {
@@ -59,7 +66,6 @@ export class SegmentIndexes {
   #isChecksumDue = false;
   /** Compaction needs the sizes for all segments at once, which may be more than stay loaded. */
   #releasedSizes: IndexSizes | undefined;
-  #creation: Promise<void> | undefined;
 
   constructor(segment: IndexedSegment, context: FilesContext) {
     this.#segment = segment;
@@ -121,7 +127,7 @@ export class SegmentIndexes {
       else if (segment.endsAfter(times.largest().timestampMs))
         segment.rebuildIndexes(segment.path(SUFFIX.timeIndex), 'its last entries are missing');
     } catch (error) {
-      if (isInterruption(error) || isFileError(error)) this.#times = undefined;
+      if (isFileError(error)) this.#times = undefined;
       throw error;
     }
   }
@@ -130,9 +136,9 @@ export class SegmentIndexes {
   transactions(): TransactionIndex {
     if (this.#transactions === undefined) {
       const segment = this.#segment;
-      const bytes = this.#readRare(SUFFIX.transactionIndex) ?? NO_BYTES;
+      const bytes = this.#read(SUFFIX.transactionIndex) ?? NO_BYTES;
       const index = TransactionIndex.from(bytes, segment.baseOffset);
-      const checksum = this.#readRare(SUFFIX.transactionChecksum);
+      const checksum = this.#read(SUFFIX.transactionChecksum);
       if (index === undefined || !this.#isAsWritten(index, checksum)) {
         this.#context.logger.warn('an index of aborted transactions is damaged, or its checksum is outdated', {
           path: segment.path(SUFFIX.transactionIndex),
@@ -176,10 +182,10 @@ export class SegmentIndexes {
     return this.#exists(SUFFIX.transactionIndex) || this.#exists(SUFFIX.transactionChecksum);
   }
 
-  /** Replaces the offset and time index, by default with empty ones. */
-  reset(offsets = new OffsetIndex(this.#segment.baseOffset), times = new TimeIndex(this.#segment.baseOffset)): void {
-    this.#offsets = offsets;
-    this.#times = times;
+  /** Replaces the offset and time index with empty ones. */
+  reset(): void {
+    this.#offsets = new OffsetIndex(this.#segment.baseOffset);
+    this.#times = new TimeIndex(this.#segment.baseOffset);
   }
 
   /** For a segment that is known to have no index of aborted transactions. */
@@ -221,24 +227,6 @@ export class SegmentIndexes {
     return this.mayHaveTransactions || (this.#hasTransactionFile ??= this.#hasTransactionFiles());
   }
 
-  /**
-   * Creates the file of the offset index in the thread pool, once. On a busy disk, the first creation of a file
-   * waits for the blocks of the folder and the inodes, and those right after it do not. An offset index without entries is valid.
-   */
-  createFileLater(): Promise<void> {
-    return (this.#creation ??= this.#createFile());
-  }
-
-  async #createFile(): Promise<void> {
-    try {
-      const file = await this.#context.fs.openLater(this.#segment.path(SUFFIX.offsetIndex), { create: true });
-      await file.closeLater();
-    } catch (error) {
-      // The roll reports a failure that lasts.
-      if (!isFileError(error)) throw error;
-    }
-  }
-
   /** Writes new entries to the index files. */
   write(): void {
     if (this.#offsets?.isWritten === false) this.#write(SUFFIX.offsetIndex, this.#offsets);
@@ -263,30 +251,19 @@ export class SegmentIndexes {
   }
 
   sync(): void {
-    this.#isSynced = true;
-    this.#wasTruncated = false;
-    for (const suffix of INDEX_SUFFIXES) {
-      if (!this.#exists(suffix)) continue;
-      const file = this.#context.fs.open(this.#segment.path(suffix));
-      file.sync();
-      file.close();
-    }
+    runSteps(this.#syncing());
   }
 
-  /** Like `sync`, without blocking the event loop. @throws FileError */
-  async syncLater(): Promise<void> {
+  syncLater(): Promise<void> {
+    return runStepsLater(this.#syncing());
+  }
+
+  *#syncing(): DiskSteps {
     this.#isSynced = true;
     this.#wasTruncated = false;
     // The look-up of a missing file can wait for the disk.
-    for (const suffix of this.#hasTransactionFile === false ? [SUFFIX.offsetIndex, SUFFIX.timeIndex] : INDEX_SUFFIXES) {
-      if (!this.#exists(suffix)) continue;
-      const file = this.#context.fs.open(this.#segment.path(suffix));
-      try {
-        await file.syncLater();
-      } finally {
-        file.close();
-      }
-    }
+    for (const suffix of this.#hasTransactionFile === false ? [SUFFIX.offsetIndex, SUFFIX.timeIndex] : INDEX_SUFFIXES)
+      if (this.#exists(suffix)) yield* syncingFile(this.#context.fs, this.#segment.path(suffix));
   }
 
   release(): void {
@@ -299,14 +276,7 @@ export class SegmentIndexes {
   }
 
   #read(suffix: string): Buffer | undefined {
-    const path = this.#segment.path(suffix);
-    this.#context.trials.beforeFileRead(path);
-    return readFileIfThere(this.#context.fs, path);
-  }
-
-  /** For the files that most segments do not have. */
-  #readRare(suffix: string): Buffer | undefined {
-    return this.#exists(suffix) ? this.#read(suffix) : undefined;
+    return readFileIfThere(this.#context.fs, this.#segment.path(suffix));
   }
 
   #write(suffix: string, index: { writeTo(file: File): void }): void {

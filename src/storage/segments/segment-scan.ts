@@ -1,6 +1,5 @@
 import type { File } from '../../base/index.ts';
 import { batchAt, FIELD, RecordBatch } from '../../wire/records/index.ts';
-import type { Scan } from './trials.ts';
 
 export type FileReader = Pick<File, 'read'>;
 
@@ -42,15 +41,6 @@ export class SegmentScan {
 
   /** The next complete batch, in a buffer that is never reused. Undefined at the end or at a problem. */
   next(): RecordBatch | undefined {
-    const batch = this.peek();
-    if (batch === undefined) return undefined;
-    this.position = this.#next;
-    this.#next += batch.sizeInBytes;
-    return batch;
-  }
-
-  /** Like `next`, without advancing. */
-  peek(): RecordBatch | undefined {
     const at = this.#next;
     const left = this.#to - at;
     if (left === 0 || this.problem !== undefined) return undefined;
@@ -64,6 +54,8 @@ export class SegmentScan {
     const size = header.sizeInBytes;
     this.#fill(at, size);
     if (!this.#has(at, size)) return this.#stop('the file was truncated during the scan');
+    this.position = at;
+    this.#next += size;
     return batchAt(this.#chunk, at - this.#chunkAt);
   }
 
@@ -72,20 +64,14 @@ export class SegmentScan {
     return this.#next;
   }
 
-  /** Whether `next` reads the file. */
-  get mustRead(): boolean {
+  /** The number of bytes from `end` on that `next` reads from the file; 0 if the next batch is in memory. */
+  get bytesToRead(): number {
     const at = this.#next;
-    if (!this.#has(at, RecordBatch.HEADER_BYTES)) return at < this.#to;
-    return !this.#has(at, RecordBatch.LOG_OVERHEAD + this.#chunk.readInt32BE(at - this.#chunkAt + FIELD.batchLength));
-  }
-
-  /** Calls `visit` for each further batch until it returns false, with a step for each chunk. */
-  *visiting(visit: (batch: RecordBatch) => unknown): Scan {
-    for (;;) {
-      if (this.mustRead) yield () => this.peek();
-      const batch = this.next();
-      if (batch === undefined || visit(batch) === false) return;
-    }
+    const hasHeader = this.#has(at, RecordBatch.HEADER_BYTES);
+    const size = hasHeader
+      ? RecordBatch.LOG_OVERHEAD + this.#chunk.readInt32BE(at - this.#chunkAt + FIELD.batchLength)
+      : 0;
+    return hasHeader && this.#has(at, size) ? 0 : Math.min(Math.max(CHUNK_BYTES, size), this.#to - at);
   }
 
   #has(at: number, bytes: number): boolean {

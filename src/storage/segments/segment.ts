@@ -3,18 +3,17 @@ import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { SUFFIX } from './file-names.ts';
-import type { GapBounds } from './gaps.ts';
+import { hasLostEnd } from './lost-end.ts';
+import { loadOfPieces } from './page-cache.ts';
 import { VerifiedRanges } from './verified-ranges.ts';
 import { IndexEntries } from './index-entries.ts';
 import type { Releasable } from './open-segments.ts';
 import type { SegmentContext } from './segment-context.ts';
-import { SegmentEnd } from './segment-end.ts';
 import { SegmentFile } from './segment-file.ts';
 import { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentNames } from './segment-names.ts';
-import { HeaderScan, SegmentScan, type FileReader } from './segment-scan.ts';
+import { HeaderScan, SegmentScan } from './segment-scan.ts';
 import type { LargestTimestamp } from './time-index.ts';
-import type { Scan } from './trials.ts';
 
 /** Limits the check of a time index if `index.interval.bytes` is large. */
 const MAX_END_HEADERS = 512;
@@ -36,9 +35,6 @@ export class Segment implements Releasable {
   #isDropped = false;
   #logIfUsed: SegmentFile | undefined;
   #indexesIfUsed: SegmentIndexes | undefined;
-  #endIfUsed: SegmentEnd | undefined;
-  /** Whether this process has appended to the segment or recovered it, and therefore knows its end. */
-  #isEndKnown = false;
   readonly #names: SegmentNames;
   /** Size of all batches in bytes, including those not yet written to the file. */
   #size: number | undefined;
@@ -134,11 +130,6 @@ export class Segment implements Releasable {
     return this.#size;
   }
 
-  /** Whether `size` needs no look-up of the file. */
-  get isSizeKnown(): boolean {
-    return this.#size !== undefined;
-  }
-
   /** Opens the segment for appending; zeros at its end are overwritten. Returns the offset after its last batch. */
   activate(size = this.#log.open().size()): number {
     this.#isActive = true;
@@ -172,7 +163,6 @@ export class Segment implements Releasable {
     const { isDurable } = this.indexes;
     this.writeIndexes();
     this.#isActive = false;
-    this.#isEndKnown = true;
     this.#context.openSegments.used(this);
     return !isDurable;
   }
@@ -218,18 +208,6 @@ export class Segment implements Releasable {
     return this.#log.open();
   }
 
-  /** The log file for scans. During a trial, its reads do not wait for the disk. */
-  reader(): FileReader {
-    const [file, { trials }] = [this.file(), this.#context];
-    if (!trials.isTrial) return file;
-    return {
-      read: (target, position) => {
-        trials.beforeRead(this.#log, position, target.length);
-        return file.read(target, position);
-      },
-    };
-  }
-
   /** Must be called when a file was opened or an index loaded, so that `OpenSegments` can release them. */
   touch(): void {
     if (!this.#isActive) this.#context.openSegments.used(this);
@@ -270,12 +248,15 @@ export class Segment implements Releasable {
 
   /** Whether these bytes are probably in the page cache, so that a read does not wait for the disk. */
   isWarm(position: number, bytes: number): boolean {
-    return this.#logIfUsed?.isWarm(position, bytes) === true;
+    const inFile = Math.min(bytes, this.end - position);
+    return inFile <= 0 || this.#logIfUsed?.isWarm(position, inFile) === true;
   }
 
-  /** Whether the whole file is probably in the page cache. */
-  get isAllWarm(): boolean {
-    return this.#log.isWarmUpTo(this.#fileSize);
+  /** Loads bytes into the page cache; undefined if they probably are there. Never rejects, because the read that follows reports a failure. */
+  load(position: number, bytes: number): Promise<void> | undefined {
+    if (this.isWarm(position, bytes)) return undefined;
+    const done = (): void => undefined;
+    return this.readLater(...loadOfPieces(position, Math.min(bytes, this.end - position))).then(done, done);
   }
 
   sync(): void {
@@ -292,11 +273,6 @@ export class Segment implements Releasable {
   async syncLogLater(): Promise<void> {
     this.touch();
     await this.#log.syncLater();
-    await this.#context.entries.syncLater();
-  }
-
-  async syncIndexesLater(): Promise<void> {
-    await this.indexes.syncLater();
     await this.#context.entries.syncLater();
   }
 
@@ -318,10 +294,9 @@ export class Segment implements Releasable {
     this.indexes.times();
     this.indexes.transactions();
     // The offset may be within a batch, and so may an entry of the time index.
-    const firstRemoved = new HeaderScan(this.reader(), position, this.#fileSize).next()?.baseOffset ?? offset;
+    const firstRemoved = new HeaderScan(this.file(), position, this.#fileSize).next()?.baseOffset ?? offset;
     this.#size = this.#fileSize = position;
     this.#indexEntries.truncateTo(Math.min(firstRemoved, offset));
-    this.batches.forgetHint();
     if (position === 0) this.#firstTimestampMs = undefined;
     this.batches.recent.clear(this.activate(position) - 1);
     return this.#truncatingFiles(position);
@@ -379,33 +354,24 @@ export class Segment implements Releasable {
 
   /** Replaces the offset and time index by new ones, made from the log file. @throws CorruptSegmentError */
   rebuildIndexes(path: string, reason: string): void {
-    this.#context.trials.runScan(this, this.#rebuildingIndexes(path, reason));
-  }
-
-  *#rebuildingIndexes(path: string, reason: string): Scan {
     this.#context.logger.warn('rebuilding the indexes of a segment from its log file', { path, reason });
-    const nextOffset = yield* this.#indexEntries.rebuilding();
+    const nextOffset = this.#indexEntries.rebuild();
     this.#largestTimestamp = undefined;
     if (!this.#isActive) {
       this.#indexEntries.complete();
       const maxTimestampMs = this.#indexEntries.largestTimestamp.timestampMs;
       const content = { baseOffset: this.baseOffset, size: this.size, nextOffset, maxTimestampMs };
-      if (!this.#isEndKnown && this.#end.compareWithIndexFiles(content)) return;
+      // The former index files stay, because they show `ottla log repair` what is lost.
+      if (hasLostEnd(this.#context.fs, (suffix) => this.path(suffix), content)) {
+        const error = this.corrupt(this.size, 'the segment is shorter than its indexes');
+        return this.#context.logger.error('a segment is damaged', {
+          path: error.path,
+          position: error.position,
+          error,
+        });
+      }
     }
     this.writeIndexes();
-  }
-
-  get #end(): SegmentEnd {
-    return (this.#endIfUsed ??= new SegmentEnd(this, this.#context));
-  }
-
-  get isEndKnown(): boolean {
-    return this.#isEndKnown;
-  }
-
-  /** See `SegmentEnd.lostFrom`. For a closed segment. */
-  lostFrom(nextOffset: number, bounds: GapBounds): number | undefined {
-    return this.#isEndKnown ? undefined : this.#end.lostFrom(nextOffset, bounds);
   }
 
   /**
@@ -416,7 +382,7 @@ export class Segment implements Releasable {
    */
   recover(
     accept: (batch: RecordBatch) => string | undefined,
-    beforeRemoval: (position: number) => void,
+    beforeRemoval: () => void,
   ): { truncatedAt: number | undefined; reason: string } {
     this.#largestTimestamp = undefined;
     this.#indexEntries.restart();
@@ -436,7 +402,7 @@ export class Segment implements Releasable {
     reason ??= scan.problem?.message;
     // Fewer zero bytes than a batch header may be the start of a batch.
     if (this.#fileSize - end >= RecordBatch.HEADER_BYTES && this.#log.endsInZeros(end)) reason = undefined;
-    if (reason !== undefined) beforeRemoval(end);
+    if (reason !== undefined) beforeRemoval();
     this.#truncateFile(end);
     return { truncatedAt: reason === undefined ? undefined : end, reason: reason ?? '' };
   }
@@ -461,11 +427,11 @@ export class Segment implements Releasable {
 
   /** The header of the first written batch whose last offset is at least `offset`. */
   headerAt(offset: number): RecordBatch | undefined {
-    return new HeaderScan(this.reader(), this.positionOf(offset, this.end), this.end).next();
+    return new HeaderScan(this.file(), this.positionOf(offset, this.end), this.end).next();
   }
 
   scan(from: number, end: number): SegmentScan {
-    return new SegmentScan(() => this.reader(), from, end);
+    return new SegmentScan(() => this.file(), from, end);
   }
 
   // Times
@@ -473,7 +439,7 @@ export class Segment implements Releasable {
   /** The maximum timestamp of the first batch; undefined if the segment is empty. */
   firstTimestampMs(): number | undefined {
     if (this.#firstTimestampMs === undefined && this.size > 0) {
-      this.#firstTimestampMs = new HeaderScan(this.reader(), 0, this.#fileSize).next()?.maxTimestamp;
+      this.#firstTimestampMs = new HeaderScan(this.file(), 0, this.#fileSize).next()?.maxTimestamp;
     }
     return this.#firstTimestampMs;
   }

@@ -154,34 +154,6 @@ describe('a log on a busy disk', () => {
     expect(values(read(log))).toEqual(['a', 'b']);
   });
 
-  test('creates the offset index before a roll, and has all batches if the process is killed then', async () => {
-    log.config = { ...log.config, segmentBytes: 100 };
-    send('a');
-    await finishWrites();
-    const index = `${kit.directory}/00000000000000000000.index`;
-    expect(fs.info(index)).toBeUndefined();
-    await log.preparationFor(kit.batch(['b']));
-    expect(fs.info(index)?.size).toBe(0);
-    log.abandon();
-    log = kit.open({}, { cleanShutdown: false });
-    await expectAppendAfter('a');
-  });
-
-  test('prepares a roll although the offset index cannot be created', async () => {
-    log.config = { ...log.config, segmentBytes: 100 };
-    send('a');
-    await finishWrites();
-    const failed: string[] = [];
-    fs.fault = (operation, path) => {
-      failed.push(path);
-      throw new FileError('EMFILE', operation, path);
-    };
-    await log.preparationFor(kit.batch(['b']));
-    fs.fault = undefined;
-    expect(failed).toEqual([`${kit.directory}/00000000000000000000.index`]);
-    await expectAppendAfter('a');
-  });
-
   test('can be truncated during a write, whose batches do not reappear', async () => {
     send('a');
     await finishWrites();
@@ -326,23 +298,6 @@ describe('a log on a busy disk', () => {
     for (let count = 0; count < 4; count++) large();
     expect(log.writtenEndOffset).toBe(0);
   });
-});
-
-test.each([
-  [4_000, true, 'the thread pool'],
-  [500, true, 'the event loop'],
-  [4_000, false, 'the event loop'],
-])('after %i idle ms, with writeback %s, %s appends to a log', async (idleMs, isBusy, writer) => {
-  const kit = new LogFixture(Object.assign(new MemoryFileSystem(), { isBusy: () => isBusy }));
-  const log = kit.open();
-  append(log, kit.batch(['a']));
-  kit.endTurn();
-  kit.clock.advance(idleMs);
-  append(log, kit.batch(['b']));
-  kit.endTurn();
-  expect(log.writtenEndOffset === 2 ? 'the event loop' : 'the thread pool').toBe(writer);
-  await later();
-  expect(values(read(log))).toEqual(['a', 'b']);
 });
 
 describe('the write scheduler', () => {

@@ -34,22 +34,12 @@ export function* survivingBatches(
   baseOffset: number,
   endOffset = Infinity,
 ): Generator<SegmentSection, void, undefined> {
-  for (const section of survivingBatchesInSteps(file, baseOffset, endOffset)) if (section !== undefined) yield section;
-}
-
-/** Like `survivingBatches`. Yields undefined while it searches damaged bytes, so that the caller can pause. */
-export function* survivingBatchesInSteps(
-  file: File,
-  baseOffset: number,
-  endOffset: number,
-  fromPosition = 0,
-): Generator<SegmentSection | undefined, void, undefined> {
   const size = file.size();
   let nextOffset = baseOffset;
   // The CRC does not cover the base offset, so each batch waits here until the next one shows whether its base offset is
   // plausible.
   let pending: { readonly kind: 'batch'; readonly position: number; readonly batch: RecordBatch } | undefined;
-  for (let from = fromPosition; from < size;) {
+  for (let from = 0; from < size;) {
     const scan = new SegmentScan(file, from, size);
     let problem: string | undefined;
     for (let batch = scan.next(); batch !== undefined; batch = scan.next()) {
@@ -79,7 +69,7 @@ export function* survivingBatchesInSteps(
     const position = scan.problem?.position ?? scan.position;
     const isLast = endOffset === Infinity && size - position >= RecordBatch.HEADER_BYTES;
     if (isLast && isZeroFrom(file, position)) return yield { kind: 'zeros', position, bytes: size - position };
-    const resumed = yield* nextBatch(file, position + 1, size, { nextOffset, endOffset });
+    const resumed = nextBatch(file, position + 1, size, { nextOffset, endOffset });
     yield { kind: 'damage', position, bytes: resumed - position, problem: problem ?? scan.problem?.message ?? '' };
     from = resumed;
   }
@@ -88,12 +78,14 @@ export function* survivingBatchesInSteps(
 function problemOf(batch: RecordBatch, { nextOffset, endOffset }: Place): string | undefined {
   if (!batch.isValid()) return `the crc of the batch at offset ${batch.baseOffset} does not match`;
   if (batch.baseOffset < nextOffset) return `offset ${batch.baseOffset} follows ${nextOffset - 1}`;
+  if (batch.baseOffset - nextOffset > MAX_RELATIVE_OFFSET)
+    return `offset ${batch.baseOffset} is too far from ${nextOffset}`;
   if (batch.lastOffset >= endOffset) return `offset ${batch.lastOffset} in a segment that ends before ${endOffset}`;
   return undefined;
 }
 
 /** Position of the next valid batch from `from` on; the end of the file if there is none. */
-function* nextBatch(file: File, from: number, size: number, place: Place): Generator<undefined, number, undefined> {
+function nextBatch(file: File, from: number, size: number, place: Place): number {
   const chunk = Buffer.allocUnsafeSlow(CHUNK_BYTES);
   for (let chunkAt = from; chunkAt < size;) {
     const bytes = chunk.subarray(0, file.read(chunk, chunkAt));
@@ -102,14 +94,12 @@ function* nextBatch(file: File, from: number, size: number, place: Place): Gener
     const end = isLast ? bytes.length : bytes.length - RecordBatch.HEADER_BYTES;
     for (let at = 0; at < end; at++) {
       if (!canBegin(bytes, at, size - chunkAt, place)) continue;
-      yield;
       if (bytes[at + FIELD.magic] !== 2 && !hasConsistentLengths(file, bytes, chunkAt, at)) continue;
       const batch = new SegmentScan(file, chunkAt + at, size).next();
       if (batch !== undefined && problemOf(batch, place) === undefined) return chunkAt + at;
     }
     if (isLast) break;
     chunkAt += end;
-    yield;
   }
   return size;
 }

@@ -1,7 +1,5 @@
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { join } from 'node:path';
-import { setImmediate } from 'node:timers/promises';
-import { MemoryFileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { append, LogFixture } from '../log-fixture.ts';
@@ -97,28 +95,3 @@ test('batches without a leader epoch, which compaction makes from magic 0 and 1,
   const log = kit.open();
   for (const from of batches.keys()) expect(firstRead(log, from)).toBe(from);
 });
-
-test.each<[string, (log: PartitionLog) => unknown]>([
-  ['truncated', (log) => log.truncateTo(10)],
-  ['closed', (log) => log.close()],
-])(
-  'a read ends empty, without a further access to the file, if its log is %s between two slices',
-  async (_, change) => {
-    const fs = new MemoryFileSystem();
-    const kit = new LogFixture(fs);
-    const written = kit.open();
-    for (let i = 0; i < 2_000; i++) append(written, kit.batch(['x']));
-    written.close();
-    const log = kit.open();
-    const plan = log.plan({ from: 0, maxBytes: 2 ** 20, upTo: 1_900, minOneBatch: true });
-    if (plan.kind === 'refused') throw new Error('the read is refused');
-    let elapsedMs = 0;
-    jest.spyOn(kit.clock, 'elapsed').mockImplementation(() => (elapsedMs += 10));
-    const reading = log.readLater(plan);
-    await setImmediate();
-    change(log);
-    const accesses: string[] = [];
-    fs.fault = (operation, path) => void (operation === 'read' && accesses.push(path));
-    expect([(await kit.settled(reading)).length, accesses]).toEqual([0, []]);
-  },
-);

@@ -1,9 +1,5 @@
-import type { Work } from '../../base/index.ts';
 import { batchAt, type RecordBatch } from '../../wire/records/index.ts';
 import { frameProblem } from './segment-scan.ts';
-
-/** Small, because each partition of a fetch makes at least one step in a turn. */
-const STEP_BYTES = 16 * 1024;
 
 /** Information about the rest of the segment, to check the offsets and epochs of a batch. */
 export interface SegmentPositions {
@@ -79,9 +75,9 @@ export class VerifiedRanges {
 
   /**
    * Verifies bytes that start with the batch at `position`; the last batch may be incomplete. Returns how many of them may be
-   * served. Must not continue after a truncation.
+   * served.
    */
-  *checking(bytes: Buffer, position: number, segment: SegmentPositions): Work<number> {
+  check(bytes: Buffer, position: number, segment: SegmentPositions): number {
     const end = position + bytes.length;
     if (this.covers(position, end)) return bytes.length;
     const isKnown = position >= this.#from && position <= this.#to;
@@ -91,7 +87,6 @@ export class VerifiedRanges {
     // verified.
     let isSure = isKnown || position === 0;
     let isWhole = true;
-    let stepAt = at;
     while (isWhole && position + at < this.#trustedFrom) {
       const batch = batchAt(bytes, at);
       if (batch === undefined) break;
@@ -108,9 +103,6 @@ export class VerifiedRanges {
       atLeast = batch.nextOffset;
       isSure = true;
       at += batch.sizeInBytes;
-      if (at - stepAt < STEP_BYTES) continue;
-      stepAt = at;
-      yield;
     }
     this.#note(position, position + at, atLeast);
     return bytes.length;

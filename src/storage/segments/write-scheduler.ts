@@ -18,7 +18,7 @@ const STALLED_MS = 50;
 /** The scheduler asks after this many bytes whether the system is writing back: that takes longer than a small write. */
 const CHECK_BYTES = 256 * 1024;
 
-type Disk = Pick<FileSystem, 'isWritingBack' | 'isBusy' | 'isKnownSlow'>;
+type Disk = Pick<FileSystem, 'isWritingBack' | 'isKnownSlow'>;
 
 /**
  * Decides for each write whether it runs synchronously, which is cheapest, or in the thread pool: while the disk is slow, and while the
@@ -42,12 +42,11 @@ export class WriteScheduler {
   }
 
   /** Whether the thread pool should do a write of this size. */
-  isLater(bytes: number, needsRead = false): boolean {
+  isLater(bytes: number): boolean {
     return (
       bytes > LARGEST_WRITE_BYTES ||
       this.#clock.elapsed() < this.#slowUntilMs ||
       this.#isStalled ||
-      (needsRead && this.#fs.isBusy?.() === true) ||
       this.#fs.isKnownSlow?.() === true
     );
   }

@@ -1,4 +1,4 @@
-import { type DiskSteps, isFileError, type Syncable } from '../../base/index.ts';
+import { isFileError, syncing, type DiskSteps, type Syncable } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt, type RecordBatch } from '../../wire/records/index.ts';
 import type { LogState } from '../log-state.ts';
@@ -82,10 +82,6 @@ function addBatch(log: LogState, batch: RecordBatch, leaderEpoch: number): void 
   const completed = producers.update(batch);
   if (completed?.isAborted === true) segments.active.indexes.transactions().append(completed);
   log.writer.add(batch.bytes, log.logEndOffset, batch.recordCount);
-}
-
-function* syncing(segment: Segment): DiskSteps {
-  yield segment;
 }
 
 function appended(
@@ -175,8 +171,9 @@ function* creatingAfter(unsynced: readonly Syncable[], segment: Segment): DiskSt
 /** A promise to await before this batch is appended, if its roll would otherwise wait for the disk. */
 export function rollPreparation(log: LogState, records: Buffer): Promise<void> | undefined {
   const { segments, config, writer, context } = log;
-  if (segments.active.size > config.segmentBytes - records.length && !log.isUnavailable)
-    return prepareRoll(log, records);
+  // Another request may roll the segment meanwhile, and the next one may be full too.
+  if (segments.active.size > config.segmentBytes - records.length && writer.wouldBlock)
+    return writer.untilInFile()?.then(() => rollPreparation(log, records));
   if (context.steps.released !== undefined) return writer.untilInFile();
   const batch = writer.isBehind ? batchAt(records) : undefined;
   return batch !== undefined && mustRoll(log, batch, log.logEndOffset) ? writer.untilInFile() : undefined;
@@ -191,13 +188,3 @@ export function replicaRollPreparation(log: LogState, records: Buffer): Promise<
 /** A roll writes the queued batches on the event loop. */
 const wouldRollBlock = (log: LogState, batch: RecordBatch): boolean =>
   log.writer.wouldBlock && mustRoll(log, batch, batch.lastOffset);
-
-async function prepareRoll(log: LogState, records: Buffer): Promise<void> {
-  const { segments, writer, context } = log;
-  const { active } = segments;
-  await active.indexes.createFileLater();
-  await writer.untilInFile();
-  await context.entries.untilUnlocked();
-  // Another request may have rolled the segment, and the next one may be full too.
-  await (segments.active === active ? writer.untilInFile() : rollPreparation(log, records));
-}

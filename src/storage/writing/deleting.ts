@@ -1,5 +1,5 @@
 /** Deletes the oldest records of a log: by retention, by local retention, or up to an offset. */
-import { isError, type WaitingWork } from '../../base/index.ts';
+import { isError, type Work } from '../../base/index.ts';
 import { roll } from './appending.ts';
 import type { LogState } from '../log-state.ts';
 import type { ProducerStates } from '../producers/producer-state.ts';
@@ -17,22 +17,17 @@ export function raiseLogStart(log: LogState, offset: number): void {
   log.readableListeners.forEach((listener) => listener(log.writer.writtenEndOffset));
 }
 
-/** Implements `PartitionLog.preparingRetention`, with a step for each expired segment. */
-export function* preparingRetention(log: LogState, now: number): WaitingWork {
-  yield* log.loadingSizes();
+/** Implements `PartitionLog.preparingRetention`, with a step for each segment. */
+export function* preparingRetention(log: LogState, now: number): Work {
   const { cleanupPolicy, tiering, retentionMs } = log.config;
   const limitMs = tiering?.isCopying === true ? tiering.localRetentionMs : retentionMs;
   let isExpired = cleanupPolicy.delete && limitMs >= 0;
-  for (let index = 0; isExpired; index++) {
-    isExpired = false;
-    yield log.context.trials.preparation(() => {
-      const segment = log.segments.all[index];
-      isExpired = segment !== undefined && segment.size > 0 && now - retentionTimestamp(segment) > limitMs;
-    });
+  for (const segment of [...log.segments.all]) {
+    if (log.isUnavailable || segment.isMarkedDeleted) return;
+    isExpired =
+      log.disk.attempt(() => segment.size > 0 && isExpired && now - retentionTimestamp(segment) > limitMs) === true;
+    yield;
   }
-  // The config may have changed in the meantime.
-  const rebuilding = log.context.trials.preparation(() => segmentsPastRetention(log, log.segments.all, now, Infinity));
-  if (rebuilding !== undefined) yield rebuilding;
 }
 
 /** While writes wait for syncs, a roll would run these on the event loop. Retention leaves it to its next check. */
@@ -54,15 +49,13 @@ export function deleteOldSegments(log: LogState, now: number, upTo: number, maxC
 }
 
 /** The local start offset after the local retention of a tiered log; -1 if that is unavailable. */
-export async function nextLocalStart(log: LogState, now: number): Promise<number> {
-  const preparation = log.context.trials.preparation(() => segmentsPastLocalRetention(log, log.segments.all, now));
-  if (preparation !== undefined) await preparation;
+export function nextLocalStart(log: LogState, now: number): number {
   return log.isUnavailable ? -1 : (log.disk.attempt(() => localStartAfterRetention(log, now)) ?? -1);
 }
 
 /** Applies the local retention to the segments that are in remote storage and end at `upTo` at the latest. Resolves to their number. */
-export async function deleteCopied(log: LogState, now: number, upTo: number): Promise<number> {
-  const end = Math.min(await nextLocalStart(log, now), upTo);
+export function deleteCopied(log: LogState, now: number, upTo: number): Promise<number> {
+  const end = Math.min(nextLocalStart(log, now), upTo);
   const localStart = log.segments.all.findLast(({ baseOffset }) => baseOffset <= end)?.baseOffset ?? -1;
   return deleteLocalBefore(log, localStart, () => log.copiedEndOffset >= localStart);
 }
@@ -76,18 +69,12 @@ export async function deleteLocalBefore(
   localStart: number,
   isCopied = (): boolean => true,
 ): Promise<number> {
-  const { segments, snapshots, compaction, context } = log;
-  const { truncations } = compaction;
+  const { segments, snapshots, truncations, context } = log;
   const isDue = (): boolean =>
-    !log.isUnavailable &&
-    truncations === compaction.truncations &&
-    isCopied() &&
-    segments.first.baseOffset < localStart;
+    log.isUnchangedSince(truncations) && isCopied() && segments.first.baseOffset < localStart;
   let count = 0;
   for (; isDue(); count++) {
     const [first, { baseOffset }] = segments.all as [Segment, Segment];
-    await snapshots.preparation(baseOffset);
-    if (!isDue() || segments.first !== first) break;
     const producers = producersAt(log, baseOffset);
     if (producers === undefined) break;
     void log.epochCheckpoint.sync();

@@ -15,7 +15,7 @@ class Disk {
     [];
   readonly synced: string[] = [];
   readonly failures: unknown[] = [];
-  readonly #cache = new PageCache(new SimulatedClock(), new MemoryFileSystem());
+  readonly #cache = new PageCache(new MemoryFileSystem());
 
   log(): { readonly flusher: LogFlusher; readonly roll: (name: string) => void } {
     const segments: Segment[] = [];
@@ -31,7 +31,6 @@ class Disk {
       epochs: { write: () => undefined } as EpochCheckpoint,
       snapshots: { syncing: () => [].values() } as unknown as ProducerSnapshots,
       isUnavailable: () => hasFailed,
-      onSegmentSynced: () => undefined,
       onFailed: (error) => {
         hasFailed = true;
         this.failures.push(error);

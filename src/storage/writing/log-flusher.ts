@@ -26,8 +26,6 @@ export interface LogFlusherOptions {
   readonly snapshots: ProducerSnapshots;
   /** Whether the log is closed or its disk has failed. */
   readonly isUnavailable: () => boolean;
-  /** Called when the thread pool has synced a rolled segment. */
-  readonly onSegmentSynced: () => void;
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -139,7 +137,6 @@ export class LogFlusher {
     this.#rolled.shift();
     const next = this.#after(segment);
     if (next !== undefined) this.#advance(next.baseOffset);
-    this.#options.onSegmentSynced();
   }
 
   #after(segment: Segment): Segment | undefined {

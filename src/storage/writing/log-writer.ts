@@ -105,10 +105,8 @@ export class LogWriter {
     return this.#writing !== undefined || (this.#queue.length > 0 && this.#isLater);
   }
 
-  /** A write first reads the last page of its file if the system has evicted it. */
   get #isLater(): boolean {
-    const needsRead = this.#fileEnd > 0 && !this.#active.isWarm(this.#fileEnd - 1, 1);
-    return this.#options.scheduler.isLater(this.#queuedBytes, needsRead);
+    return this.#options.scheduler.isLater(this.#queuedBytes);
   }
 
   /** Whether `writeAll` or a roll may wait for the disk: for earlier writes, or for the syncs that hold them. */

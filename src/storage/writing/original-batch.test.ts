@@ -17,10 +17,12 @@ function producing(fs?: MemoryFileSystem) {
 }
 
 /** The base offset that a retry gets: -1 if it is stored at an unknown offset, undefined if it is refused, NaN if the search fails. */
-async function retry(log: PartitionLog, records: Buffer): Promise<number | undefined> {
+async function retry(log: PartitionLog, records: Buffer, kit?: LogFixture): Promise<number | undefined> {
   const outcome = log.append(records, { leaderEpoch: 0, origin: 'client' });
   if (outcome.kind === 'refused') {
-    const original = outcome.outOfOrder && (await log.findOriginal(outcome.outOfOrder));
+    const search = outcome.outOfOrder && log.findOriginal(outcome.outOfOrder);
+    // A long search pauses.
+    const original = search && (await (kit?.settled(search) ?? search));
     return original === 'unknown' ? NaN : original?.baseOffset;
   }
   expect(outcome.isDuplicate).toBe(true);
@@ -49,7 +51,7 @@ describe('the retry of a batch before the last five', () => {
         for (let others = random.chance(5) ? 150 : 0; others > 0; others--) append(log, kit.batch(['other']));
       }
       const expectOffsets = async (): Promise<void> => {
-        for (const { records, offset } of sent) expect(await retry(log, Buffer.from(records))).toBe(offset);
+        for (const { records, offset } of sent) expect(await retry(log, Buffer.from(records), kit)).toBe(offset);
       };
       await expectOffsets();
       log.close();

@@ -2,7 +2,7 @@
  * Recognizes the retry of a batch that is older than the five remembered ones. Java's producer limits its requests for each
  * connection, so it sends any number of batches to a new leader while a stored batch waits at a frozen one.
  */
-import { inSlices, isError, isFileError, type WaitingWork } from '../../base/index.ts';
+import { isError, isFileError, pauseIfDue } from '../../base/index.ts';
 import { batchesOf, type RecordBatch } from '../../wire/records/index.ts';
 import type { LogState } from '../log-state.ts';
 import { sequenceDistance } from '../producers/sequences.ts';
@@ -127,10 +127,11 @@ class SequenceSearch {
   /** The producer's first batch of records that has an offset from `from` on, and begins below `to`. */
   async #firstOfProducer(from: number, to: number): Promise<RecordBatch | undefined> {
     const cursor: Cursor = { offset: from, to, batch: undefined };
-    while (this.#isOpen(cursor))
-      await (this.#isRemote(cursor)
-        ? this.#scanRemote(cursor)
-        : inSlices(this.#log.context.clock, this.#scanLocal(cursor)));
+    while (this.#isOpen(cursor)) {
+      if (this.#isRemote(cursor)) await this.#scanRemote(cursor);
+      else this.#scanLocal(cursor);
+      if (this.#isOpen(cursor)) await pauseIfDue(this.#log.context.clock);
+    }
     return cursor.batch;
   }
 
@@ -142,7 +143,7 @@ class SequenceSearch {
     return this.#readRemote !== undefined && offset < this.#localStart;
   }
 
-  /** Moves the cursor past the batch. If it is the wanted one, `read` comes first, because it can end a trial. */
+  /** Moves the cursor past the batch. */
   #pass(cursor: Cursor, header: RecordBatch, read: () => RecordBatch | undefined): void {
     if (header.baseOffset < cursor.to && header.producerId === this.#retry.producerId && !header.isControl)
       cursor.batch = read();
@@ -157,22 +158,11 @@ class SequenceSearch {
       if (this.#isOpen(cursor)) this.#pass(cursor, batch, () => batch);
   }
 
-  *#scanLocal(cursor: Cursor): WaitingWork {
-    const isLocal = (): boolean => this.#isOpen(cursor) && !this.#isRemote(cursor);
-    while (isLocal()) {
-      const { offset } = cursor;
-      const step = (): void => void (cursor.offset === offset && isLocal() && this.#advance(cursor));
-      yield this.#log.context.trials.preparation(step);
-      // Throws the error of a trial that has not advanced.
-      step();
-    }
-  }
-
-  #advance(cursor: Cursor): void {
+  #scanLocal(cursor: Cursor): void {
     const segments = this.#log.segments.all;
     const index = floorSegment(segments, cursor.offset);
     const segment = segments[index] as Segment;
-    const scan = new HeaderScan(segment.reader(), segment.positionOf(cursor.offset, segment.end), segment.end);
+    const scan = new HeaderScan(segment.file(), segment.positionOf(cursor.offset, segment.end), segment.end);
     for (let left = HEADERS_PER_STEP; left > 0 && this.#isOpen(cursor); left--) {
       const header = scan.next();
       if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);

@@ -132,7 +132,7 @@ describe('a truncation on a disk with slow syncs', () => {
     void slow.log.syncTruncation();
     slow.log.truncateTo(6);
     slow.send('X'.repeat(300));
-    await slow.log.planPreparation(0, 100_000);
+    await slow.log.prepareRead(0, 100_000);
     await slow.outcomes();
     slow.log.close();
     expect(await slow.outcomes()).toEqual([`abcdef${'X'.repeat(300)}`]);
@@ -198,17 +198,4 @@ describe('a roll with flush.messages=1 on a disk with slow syncs', () => {
     await slow.outcomes();
     expect([slow.log.isOffline, slow.log.writtenEndOffset]).toEqual([true, 6]);
   });
-});
-
-test('the first roll of a log that has filled gradually waits for no sync', async () => {
-  const fs = new MemoryFileSystem({ simulateCrashes: true });
-  const kit = new LogFixture(fs);
-  const log = kit.open({ segmentBytes: 4 * kit.batch(['a']).length });
-  for (const letter of 'abcde') {
-    if (letter === 'e') fs.slowSync = () => new Promise(() => {});
-    append(log, kit.batch([letter]));
-    kit.endTurn();
-    for (let turns = 0; turns < 5; turns++) await turn();
-  }
-  expect([log.segmentCount, values(read(log)).join('')]).toEqual([2, 'abcde']);
 });

@@ -1,47 +1,46 @@
 /** Removes the newest records of a log, or all of them. */
-import { assert, atOnce, inSlices, type DiskSteps } from '../../base/index.ts';
+import { assert, atOnce, inSlices, isError, type DiskSteps, type WaitingWork } from '../../base/index.ts';
 import type { EpochStart } from '../leader-epochs.ts';
 import type { LogState } from '../log-state.ts';
 import { ProducerStates } from '../producers/producer-state.ts';
+import { loadingBatches } from '../reading/batch-scan.ts';
 import { floorSegment } from '../reading/read-plan.ts';
-import { producerStateAt, replayingProducers } from '../recovery/replay.ts';
-import { UNCONFIRMED } from '../segments/file-names.ts';
-import type { EpochEnd } from '../segments/log-types.ts';
+import { producerStateAt } from '../recovery/replay.ts';
+import { SUFFIX } from '../segments/file-names.ts';
+import type { EpochEnd, Saving } from '../segments/log-types.ts';
 import type { Segment } from '../segments/segment.ts';
-import type { Scan } from '../segments/trials.ts';
 
 /** Implements `PartitionLog.truncationPreparation`. */
 export function truncationPreparation(log: LogState, offset: number): Promise<void> | undefined {
-  const { segments, snapshots, context, writer } = log;
+  const { segments, context, writer } = log;
   if (offset >= log.logEndOffset || log.isUnavailable) return undefined;
-  const again = (): Promise<void> | undefined => truncationPreparation(log, offset);
-  const pending = context.steps.settled ?? writer.untilInFile() ?? inSlices(context.clock, log.loadingSizes());
-  if (pending !== undefined) return pending.then(again);
-  function* replaying(): Scan {
-    log.producersAtTruncation = yield* replayingProducers([...segments.all], snapshots, offset);
-  }
-  const scanning = context.trials.preparation(() => {
-    const isInFile = offset >= segments.first.baseOffset && offset < writer.fileEnd.writtenEndOffset;
-    if (!isInFile || log.producersAtTruncation?.endOffset === offset) return;
-    const index = floorSegment(segments.all, offset);
-    const segment = segments.all[index] as Segment;
-    if (segment.baseOffset < offset) {
-      // Loads and checks the indexes and headers that the truncation uses.
-      segment.batches.readOffsetAt(segment.positionOf(offset, segment.end));
-      segment.headerAt(offset);
-      segment.firstTimestampMs();
-      segment.indexes.times();
-      log.checkTransactions(index);
+  const pending = context.steps.settled ?? writer.untilInFile();
+  if (pending !== undefined) return pending.then(() => truncationPreparation(log, offset));
+  if (offset < segments.first.baseOffset || log.producersAtTruncation?.endOffset === offset) return undefined;
+  return inSlices(context.clock, replayingProducers(log, offset))?.then(() => context.steps.settled);
+}
+
+/** Like `producerStateAt`, which may read a whole segment. */
+function* replayingProducers(log: LogState, offset: number): WaitingWork {
+  const start = log.segments.first.baseOffset;
+  try {
+    const producers = log.snapshots.latestAtMost(offset) ?? new ProducerStates(start);
+    for (const batch of loadingBatches(log, Math.max(producers.endOffset, start), offset)) {
+      if ('then' in batch) yield batch;
+      else yield void producers.update(batch);
     }
-    context.trials.runScan(segment, replaying());
-  });
-  return scanning?.then(() => context.steps.settled);
+    producers.endOffset = offset;
+    log.producersAtTruncation = producers;
+  } catch (error) {
+    // The truncation reports it, if it needs these batches.
+    if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
+  }
 }
 
 /** Implements `PartitionLog.truncateTo`. @throws FileError */
-export function truncateTo(log: LogState, offset: number, keptBefore: number): void {
+export function truncateTo(log: LogState, offset: number, saving: Saving | undefined): void {
   assert(offset >= 0, 'the truncation offset is not negative');
-  const { context, highWatermark } = log;
+  const { segments, snapshots, context, highWatermark } = log;
   if (offset >= log.logEndOffset) {
     // Removes an epoch without records at the end of the log, because the leader may have another epoch at this offset.
     log.epochs.truncateFromEnd(log.logEndOffset);
@@ -53,43 +52,71 @@ export function truncateTo(log: LogState, offset: number, keptBefore: number): v
       offset,
       highWatermark,
     });
-  if (offset >= keptBefore) return removeFrom(log, offset, false);
-  log.formerHighWatermark = highWatermark;
-  try {
-    removeFrom(log, offset, true);
-  } finally {
-    void context.steps.add(forgettingHighWatermark(log));
-  }
-}
-
-function* forgettingHighWatermark(log: LogState): DiskSteps {
-  log.formerHighWatermark = undefined;
-}
-
-function removeFrom(log: LogState, offset: number, keepsRecords: boolean): void {
-  const { segments, snapshots, context } = log;
-  const suffix = offset >= log.highWatermark ? UNCONFIRMED : '';
-  if (keepsRecords) segments.keepFrom(offset, suffix);
   // A tiered log starts again from the beginning: only the leader can tell which remote records belong to it.
   const emptyStart = log.config.tiering === undefined ? offset : Math.min(offset, log.logStartOffset);
-  if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart);
+  if (offset < segments.first.baseOffset) return truncateFullyAndStartAt(log, emptyStart, saving);
   const prepared = log.producersAtTruncation;
   completeWrites(log);
   const last = floorSegment(segments.all, offset);
   // If nothing of this segment remains, it is not read: it may be damaged.
   if (segments.all[last]?.baseOffset === offset) {
-    const deleting = log.deleteNewestSegments(segments.all.splice(last));
-    truncated(log, offset, deleting, creating(segments.add(offset)));
+    const removed = segments.all.splice(last);
+    truncated(
+      log,
+      offset,
+      savingRecords(log, saving, removed),
+      log.deleteNewestSegments(removed),
+      creating(segments.add(offset)),
+    );
   } else {
     log.checkTransactions(last);
-    const later = segments.all.slice(last + 1);
-    const truncating = segments.truncate(segments.all[last] as Segment, offset, keepsRecords, suffix);
-    segments.all.length = last + 1;
-    truncated(log, offset, log.deleteNewestSegments(later), ...truncating);
+    const shortened = segments.all[last] as Segment;
+    const truncating = shortened.truncateTo(offset);
+    const removed = segments.all.splice(last + 1);
+    truncated(
+      log,
+      offset,
+      savingRecords(log, saving, removed, shortened),
+      log.deleteNewestSegments(removed),
+      truncating,
+    );
   }
   log.logStartOffset = Math.min(log.logStartOffset, offset);
   log.producers = prepared?.endOffset === offset ? prepared : producerStateAt(segments.all, snapshots, offset);
   atOnce(log.producers.expiring(context.clock.now(), log.producerIdExpirationMs()));
+}
+
+/** Saves whole segments, and the end that a shortened one still has in its file. The newest comes first, so that a crash leaves no gap. */
+function savingRecords(
+  log: LogState,
+  saving: Saving | undefined,
+  whole: readonly Segment[],
+  shortened?: Segment,
+): DiskSteps {
+  const { strays, topic, partition, logEndOffset: endOffset, context } = log;
+  const parts = whole
+    .filter(({ size }) => size > 0)
+    .map((segment) => ({ segment, position: 0 }))
+    .reverse();
+  if (shortened !== undefined) parts.push({ segment: shortened, position: shortened.size });
+  function* steps(): DiskSteps {
+    if (saving === undefined || parts.length === 0) return;
+    yield* strays.making(log, saving === 'as a loss');
+    for (const { segment, position } of parts)
+      yield* strays.saving(log, segment.path(SUFFIX.log), segment.baseOffset, position);
+    const fields = { topic, partition, endOffset, path: strays.folderOf(log) };
+    if (saving === 'as a loss')
+      context.logger.error(
+        "saved records that the leader's log lacks: health checks fail, run `ottla cluster damage`",
+        fields,
+      );
+    else
+      context.logger.warn(
+        'saved the records of a damaged log before copying them again: remove the folder when the cluster is healthy',
+        fields,
+      );
+  }
+  return steps();
 }
 
 /** Implements `PartitionLog.syncTruncation`. */
@@ -105,12 +132,18 @@ export function syncTruncation({ segments, context }: LogState): Promise<void> {
 }
 
 /** Implements `PartitionLog.truncateFullyAndStartAt`. @throws FileError */
-export function truncateFullyAndStartAt(log: LogState, offset: number): void {
+export function truncateFullyAndStartAt(log: LogState, offset: number, saving?: Saving): void {
   completeWrites(log);
   deleteSnapshotsAfter(log, -1);
-  const deleting = log.deleteNewestSegments(log.segments.all.splice(0));
+  const removed = log.segments.all.splice(0);
   log.logStartOffset = offset;
-  truncated(log, offset, deleting, creating(log.segments.add(offset)));
+  truncated(
+    log,
+    offset,
+    savingRecords(log, saving, removed),
+    log.deleteNewestSegments(removed),
+    creating(log.segments.add(offset)),
+  );
   log.highWatermark = offset;
   log.epochs.clear();
   log.producers = new ProducerStates(offset);
@@ -176,7 +209,7 @@ function truncated(log: LogState, offset: number, ...steps: readonly DiskSteps[]
     yield log.context.entries;
   }
   log.copiedEndOffset = Math.min(log.copiedEndOffset, offset);
-  log.gaplessOffset = Math.min(log.gaplessOffset, offset);
+  log.truncations++;
   log.compaction.truncated(offset);
   log.producersAtTruncation = undefined;
   log.logEndOffset = offset;

@@ -4,7 +4,7 @@ import type { Broker } from '../../../src/broker/index.ts';
 import { DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
-import { CHECKED_MS, formerFiles, savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 const GIVES_UP = 'a crashed leader may lead again without its last records';
 const HIGH_WATERMARKS = '/a/replication-offset-checkpoint';
@@ -119,14 +119,13 @@ describe('a late broker fails health checks for records above its stored high wa
       expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
     }));
 
-  test('if it is killed between its truncation and the comparison', () =>
+  test('if it is killed right after its truncation', () =>
     staged(async (stage, first, second) => {
       await loseLastRecord(stage);
       await leadAlone(stage, first);
       await stage.cluster.up(second);
-      await stage.cluster.time.until('the log is truncated', () => formerFiles(second).length > 0);
+      await stage.cluster.time.until('the log is truncated', () => savedValues(second).length > 0);
       await crash(stage, second);
-      expect(savedValues(second)).toEqual([]);
       expect(await savedAtReturn(stage, second)).toEqual([['record 3'], true]);
     }));
 
@@ -174,32 +173,33 @@ test.each([{}, EACH_CHANGE_IN_A_SNAPSHOT])(
       cluster.network.heal();
       await stage.start(second, third);
       await stage.produce();
-      expect(await savedAtReturn(stage, first)).toEqual([['record 99'], false]);
+      expect(await savedAtReturn(stage, first)).toEqual([[], false]);
     }, configs),
 );
 
-test.each(['a power loss of the others', 'a metadata snapshot'])(
-  'records that an ordinary failover has replaced are no loss after %s',
-  (event) =>
-    staged(
-      async (stage, first, second, third) => {
-        const { cluster, client } = stage;
-        await stage.create();
-        cluster.network.separate(first.host, [second.host, third.host]);
-        await client.produceAttempt(0, 'record 99', {}, 50)(1);
-        await crash(stage, Object.assign(first, { reboots: 1 }));
-        cluster.network.heal();
-        await cluster.time.sleep(6_000);
-        await stage.produce();
-        if (event === 'a metadata snapshot') await stage.configure('topic', TOPIC, 'retention.ms', '-1', 2);
-        else {
-          await crash(stage, ...[third, second].map((each) => Object.assign(each, { reboots: 1 })));
-          await stage.start(second, third);
-        }
-        expect(await savedAtReturn(stage, first)).toEqual([['record 99'], false]);
-      },
-      event === 'a metadata snapshot' ? EACH_CHANGE_IN_A_SNAPSHOT : {},
-    ),
+test.each([
+  ['no loss', 'a metadata snapshot', [[], false]],
+  ['saved and reported', 'a power loss of the others', [['record 99'], true]],
+])('records that an ordinary failover has replaced are %s after %s', (_, event, expected) =>
+  staged(
+    async (stage, first, second, third) => {
+      const { cluster, client } = stage;
+      await stage.create();
+      cluster.network.separate(first.host, [second.host, third.host]);
+      await client.produceAttempt(0, 'record 99', {}, 50)(1);
+      await crash(stage, Object.assign(first, { reboots: 1 }));
+      cluster.network.heal();
+      await cluster.time.sleep(6_000);
+      await stage.produce();
+      if (event === 'a metadata snapshot') await stage.configure('topic', TOPIC, 'retention.ms', '-1', 2);
+      else {
+        await crash(stage, ...[third, second].map((each) => Object.assign(each, { reboots: 1 })));
+        await stage.start(second, third);
+      }
+      expect(await savedAtReturn(stage, first)).toEqual(expected);
+    },
+    event === 'a metadata snapshot' ? EACH_CHANGE_IN_A_SNAPSHOT : {},
+  ),
 );
 
 test('if an eligible replica stays down, an unclean election can take the last leader after that minute', () =>

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { SeededRandom, sleep, type Clock, type MemoryFileSystem } from '../../../src/base/index.ts';
+import { SeededRandom, sleep, type MemoryFileSystem } from '../../../src/base/index.ts';
 import type { Process } from './process.ts';
 
 /** A broker that stops by itself, because another process has replaced it, serves no partition any more. */
@@ -8,10 +8,6 @@ const STOPPING = /Replicas\.close/;
 const CHANGING = /Replicas\.end|PartitionLeader\.update|ReplicaMove\.#tryToReplace/;
 /** So does a roll, for the batches that have overtaken its preparation. Random delays cause that. */
 const OVERTAKEN = /rollIfDue.*PartitionLeader\.append/;
-/** A log is opened on the event loop, and so is the list of compared logs. */
-const OPENING = /LogOpener\.open|ComparedLogs\./;
-/** Accidents and commands read the files of a running node from another process. */
-const OUTSIDE = /Accidents\.|readSource/;
 
 /** Most slow syncs take up to the first time, and one in twenty up to the second, ms. */
 const SYNC_MS = [30, 600] as const;
@@ -20,17 +16,12 @@ const WRITE_MS = [10, 300] as const;
 /** A slow disk is busy in some phases, which repeat. Logs then write in the thread pool. */
 const [PHASES, PHASE_MS, BUSY_PERCENT] = [50, 250, 70];
 
-/** Simulated logs are small, and so are their pages. */
-const PAGE_BYTES = 256;
-/** A slow disk evicts each page that was not used for this long. */
-const EVICTION_MS = 4_000;
-
 /** A temporary segment is empty. */
 const SEGMENT = /\d\.log\b(?!\.tmp)/;
 
 /**
- * Notes the calls that would block the event loop of a node that serves clients: each sync, each write of records to a busy
- * disk, and each read of a page that a slow disk has evicted. Can make the calls in the thread pool slow.
+ * Notes the calls that would block the event loop of a node that serves clients: each sync, and each write of records to a
+ * busy disk. Can make the calls in the thread pool slow.
  */
 export class Disks {
   readonly #random: SeededRandom | undefined;
@@ -55,23 +46,7 @@ export class Disks {
     if (random === undefined) return;
     const phases = Array.from({ length: PHASES }, () => random.chance(BUSY_PERCENT));
     fs.isKnownSlow = () => phases[Math.floor(clock.elapsed() / PHASE_MS) % PHASES] === true;
-    this.#evictIdlePages(fs, clock, isServing);
     fs.busy = () => sleep(clock, random.below(WRITE_MS[random.chance(5) ? 1 : 0]));
-  }
-
-  #evictIdlePages(fs: MemoryFileSystem, clock: Clock, isServing: () => boolean): void {
-    Object.assign(fs, { isBusy: () => true });
-    const usedMs = new WeakMap<object, number[]>();
-    fs.onUse = ({ file, path, position, bytes, isBlockingRead }) => {
-      const [pages, now] = [usedMs.get(file) ?? [], clock.elapsed()];
-      usedMs.set(file, pages);
-      let isEvicted = false;
-      for (let page = Math.floor(position / PAGE_BYTES); bytes > 0 && page * PAGE_BYTES < position + bytes; page++) {
-        isEvicted ||= now - (pages[page] ?? -Infinity) > EVICTION_MS;
-        pages[page] = now;
-      }
-      if (isEvicted && isBlockingRead && isServing()) this.#note(`read ${path}`, [STOPPING, OPENING, OUTSIDE]);
-    };
   }
 
   #note(call: string, allowedCallers: readonly RegExp[]): void {

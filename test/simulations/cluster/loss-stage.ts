@@ -15,10 +15,8 @@ export const TIMEOUT = { timeoutMs: 1_000 };
 
 export const FOLDER = '/a/orders-0';
 export const segment = (offset: number): string => `${FOLDER}/${String(offset).padStart(20, '0')}.log`;
-/** Two periods of the check. */
+/** Long enough for an election and the truncations after it. */
 export const CHECKED_MS = 11_000;
-
-export const formerFiles = ({ fs }: Machine): string[] => fs.list(FOLDER).filter((name) => name.startsWith('former-'));
 
 export const savedValues = ({ fs }: Machine): string[] =>
   DISKS.flatMap((disk) => (fs.info(disk) === undefined ? [] : fs.list(disk).map((name) => `${disk}/${name}`)))

@@ -27,17 +27,6 @@ test('a replica with a gap serves no consumer before it has copied the lost reco
     await stage.expectAllRecords();
   }));
 
-test('a first segment that is deleted after a crash is copied again, and the other replicas keep it', () =>
-  staged(async (stage, first, ...others) => {
-    await stage.create();
-    for (const broker of others) await stage.cluster.down(broker);
-    stage.cluster.kill(first);
-    first.fs.remove('/a/orders-0/00000000000000000000.log');
-    await stage.start(first);
-    await stage.start(...others);
-    await stage.expectAllRecords();
-  }));
-
 test('followers catch up with a compacted log of which a power loss has kept a roll, but not the batches before it', () =>
   staged(
     async (stage, first, ...others) => {
@@ -238,7 +227,8 @@ describe('after a crash, a replica with a damaged synced batch', () => {
       repairDisk(cluster, first.fs, '/a');
       await stage.start(first);
       await cluster.untilInSync();
-      expect(await stage.valuesOn(stage.partition?.leader ?? -1)).toEqual(stage.sent);
+      expect([await stage.valuesOn(1), await stage.reportsDamage(1)]).toEqual([stage.sent.slice(1), true]);
+      expect(await stage.valuesOn(2)).toEqual(stage.sent);
     }));
 
   test('lets no shorter replica lead if its last leader epoch is damaged too', () =>
@@ -591,7 +581,6 @@ describe('a broker with three disks', () => {
   test.each<[string, 'kill' | 'down', number, (bytes: Buffer) => Buffer | undefined]>([
     ['a power loss has emptied a segment', 'kill', 1, () => Buffer.alloc(0)],
     ['the first segment was deleted', 'down', 0, () => undefined],
-    ['a later segment was deleted', 'down', 1, () => undefined],
     ['a record is damaged', 'down', 0, spoil(70)],
     ['the last header is damaged', 'down', 2, spoil(FIELD.batchLength)],
     ['nothing is damaged', 'down', 0, (bytes) => bytes],

@@ -1,6 +1,5 @@
-import { describe, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { EndTxn, InitProducerId } from '../../../src/wire/messages/index.ts';
-import type { Machine } from './cluster.ts';
 import { repairDisk } from './damage.ts';
 import { staged, type Stage } from './loss-stage.ts';
 
@@ -37,39 +36,3 @@ test('a repair after a crash during a compaction loses no record or marker', () 
     await stage.start(first);
     await stage.expectAllRecords();
   }));
-
-describe.each(['at the end of its log', 'in a part with unexplained gaps'])(
-  'a last leader that has lost an abort marker %s',
-  (place) => {
-    async function loseMarker(stage: Stage, { fs }: Machine): Promise<void> {
-      await transact(stage, 'aborted');
-      if (place !== 'at the end of its log') await stage.produce();
-      await stage.stopAll();
-      for (const name of fs.list('/a/orders-0')) if (name.startsWith(MARKER_SEGMENT)) fs.remove(`/a/orders-0/${name}`);
-      if (place !== 'at the end of its log') fs.remove('/a/gapless-offset-checkpoint');
-      await stage.start(...stage.cluster.brokers);
-    }
-
-    test('lets a complete replica lead, and copies the marker', () =>
-      staged(async (stage, first) => {
-        await stage.create([1, 2]);
-        await loseMarker(stage, first);
-        expect(stage.partition?.leader).toBe(2);
-        await transact(stage, 'committed');
-        await stage.expectAllRecords();
-      }));
-
-    test('leads only after a repair if no other replica has the transaction', () =>
-      staged(async (stage, first, second) => {
-        await stage.create([1, 2]);
-        await stage.cluster.down(second);
-        await loseMarker(stage, first);
-        expect(stage.partition?.leader).toBe(-1);
-        await stage.cluster.down(first);
-        repairDisk(stage.cluster, first.fs, '/a');
-        await stage.start(first);
-        await transact(stage, 'committed');
-        await stage.expectAllRecords();
-      }));
-  },
-);

@@ -1,11 +1,10 @@
 /** A follower has records that its new leader lacks. */
-import { dirname } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { FileError, sleep } from '../../../src/base/index.ts';
-import { AlterReplicaLogDirs, DeleteRecords, ElectLeaders, UpdateFeatures } from '../../../src/wire/messages/index.ts';
+import { AlterReplicaLogDirs, ElectLeaders } from '../../../src/wire/messages/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
-import { CHECKED_MS, formerFiles, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
+import { CHECKED_MS, savedValues, segment, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 /** Broker 1 leads without the records 3 to 5. Broker 2 has them, and is stopped. */
 async function electShorter(
@@ -53,7 +52,6 @@ describe.each([
       await electShorter(stage, configs);
       await follow(stage);
       expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
-      expect(formerFiles(follower)).toEqual([]);
       expect(await stage.valuesOn(2)).toEqual(stage.sent.toSpliced(3, 3));
     }));
 
@@ -99,39 +97,15 @@ describe('acknowledged records above the stored high watermark are saved', () =>
     ),
   );
 
-  test.each([{}, { 'segment.ms': '1' }])(
-    'and count as damage after a restart before their comparison (%j)',
-    (configs) =>
-      staged(async (stage, _leader, follower) => {
-        const { cluster } = stage;
-        await electShorter(stage, configs, 'kill');
-        await stage.start(follower);
-        await cluster.down(follower);
-        expect(formerFiles(follower)).not.toEqual([]);
-        await follow(stage);
-        await cluster.time.sleep(60_000);
-        expect([savedValues(follower), await stage.reportsDamage(2)]).toEqual([stage.sent.slice(3, 6), true]);
-      }, RARE_CHECKPOINTS),
-  );
-
-  test.each([0, 1])('after a power loss of all replicas, with eligible.leader.replicas.version %i', (level) =>
-    staged(async (stage, leader, follower) => {
-      const { cluster, client } = stage;
-      const featureUpdates = [{ feature: 'eligible.leader.replicas.version', maxVersionLevel: level, upgradeType: 2 }];
-      expect(await client.send(1, UpdateFeatures, { featureUpdates, ...TIMEOUT })).toMatchObject({ errorCode: 0 });
-      await client.createTopic([[1, 2]]);
-      await stage.produce();
-      const writtenBack = leader.fs.readFile(segment(0));
-      await stage.produce();
-      cluster.kill(follower);
-      await cluster.time.until('broker 2 is fenced', () => stage.partition?.isr.length === 1);
-      cluster.kill(leader);
-      leader.fs.replaceFile(segment(0), writtenBack);
+  test.each([{}, { 'segment.ms': '1' }])('and count as damage after a restart (%j)', (configs) =>
+    staged(async (stage, _leader, follower) => {
+      const { cluster } = stage;
+      await electShorter(stage, configs, 'kill');
       await stage.start(follower);
-      await stage.start(leader);
-      await cluster.untilInSync();
+      await cluster.down(follower);
+      await follow(stage);
       await cluster.time.sleep(60_000);
-      expect(savedValues(follower)).toEqual(stage.sent.slice(3));
+      expect([savedValues(follower), await stage.reportsDamage(2)]).toEqual([stage.sent.slice(3, 6), true]);
     }, RARE_CHECKPOINTS),
   );
 });
@@ -146,7 +120,6 @@ test('a follower without space for committed records does not truncate them', ()
     await stage.start(follower);
     stage.cluster.network.heal();
     await stage.cluster.time.until('the broker stops', () => follower.running === undefined);
-    expect(formerFiles(follower)).toEqual([]);
     follower.fs.fault = () => undefined;
     await follow(stage);
     expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
@@ -187,17 +160,13 @@ test('a move to another disk does not end before the records are saved', () =>
     { 'replica.high.watermark.checkpoint.interval.ms': '30000' },
   ));
 
-test('saved records outlast their replica, and are deleted with their topic', () =>
+test('saved records outlast their replica and their topic', () =>
   staged(async (stage, _leader, follower) => {
     await electShorter(stage);
     await follow(stage);
-    // With offsets from before the election, the whole folder would stay too.
-    const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, offset: 6 }] }];
-    await stage.client.send(1, DeleteRecords, { topics, ...TIMEOUT });
     await stage.reassign([1, 3]);
-    expect(savedValues(follower)).toHaveLength(3);
     await stage.deleteTopic();
-    expect(savedValues(follower)).toEqual([]);
+    expect(savedValues(follower)).toHaveLength(3);
   }));
 
 describe('nothing is kept', () => {
@@ -205,7 +174,7 @@ describe('nothing is kept', () => {
     staged(async (stage, _leader, follower) => {
       await electShorter(stage, { 'unclean.leader.election.enable': 'true' });
       await follow(stage);
-      expect([...formerFiles(follower), ...savedValues(follower)]).toEqual([]);
+      expect(savedValues(follower)).toEqual([]);
     }));
 
   test('of the uncommitted records of a failed leader', () =>
@@ -213,7 +182,7 @@ describe('nothing is kept', () => {
       await failBeforeCommit(stage, failed, next);
       await follow(stage);
       expect(stage.cluster.log.join()).toContain('truncated a log');
-      expect([...formerFiles(failed), ...savedValues(failed)]).toEqual([]);
+      expect(savedValues(failed)).toEqual([]);
     }));
 
   test('of uncommitted records from after an earlier time without a leader', () =>
@@ -227,7 +196,7 @@ describe('nothing is kept', () => {
       await failBeforeCommit(stage, failed, next);
       await follow(stage);
       expect(stage.cluster.log.join()).toContain('truncated a log');
-      expect([...formerFiles(failed), ...savedValues(failed)]).toEqual([]);
+      expect(savedValues(failed)).toEqual([]);
     }));
 });
 
@@ -254,29 +223,3 @@ describe('in a compacted topic,', () => {
       expect(await stage.reportsDamage(2)).toBe(false);
     }));
 });
-
-test('uncommitted records that recovery has kept are saved, but are no damage', () =>
-  staged(async (stage, next, failed) => {
-    await failBeforeCommit(stage, failed, next);
-    spoil(failed, 2);
-    await follow(stage);
-    expect(savedValues(failed)).toEqual(['record 3']);
-    expect(await stage.reportsDamage(2)).toBe(false);
-  }));
-
-test('a folder that is moved away while records are saved does not take the directory offline', () =>
-  staged(async (stage, leader, follower) => {
-    await electShorter(stage);
-    stage.cluster.network.separate(follower.host, [leader.host]);
-    await stage.start(follower);
-    const { fs } = follower;
-    fs.slowSync = (path) => {
-      if (path.includes('-stray/') && fs.info('/moved') === undefined) fs.rename(dirname(path), '/moved');
-      return undefined;
-    };
-    stage.cluster.network.heal();
-    await stage.cluster.time.until('the folder is moved', () => fs.info('/moved') !== undefined);
-    await stage.cluster.time.sleep(CHECKED_MS);
-    expect(follower.failure).toBeUndefined();
-    expect(savedValues(follower)).toEqual(stage.sent.slice(3, 6));
-  }));

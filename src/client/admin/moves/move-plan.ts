@@ -6,11 +6,12 @@ import { allSucceeded } from '../../kafka-error.ts';
 import { byPartition, partitionName, type TopicPartition } from '../../partitions.ts';
 import { describeLogDirs } from '../cluster.ts';
 import { describeConfigs } from '../configs.ts';
+import { refuseDamaged } from '../damage.ts';
 import { readLayout, type BrokerLoad, type Layout } from '../layout.ts';
 import { listReassignments } from '../reassignments.ts';
 import { canBeHidden } from '../rights.ts';
 import { checkSameTopics, type WithTopicId } from '../same-topics.ts';
-import { describeTopics } from '../topics.ts';
+import { describeTopics, type PartitionDescription } from '../topics.ts';
 import { planBalance, planDrain, planReplicationFactor, type Move, type Targets } from './placement.ts';
 import { addedBy } from './throttle.ts';
 
@@ -44,7 +45,12 @@ export async function planMoves(client: Client, goal: MoveGoal): Promise<MovePla
   if ('topic' in goal) checkSameTopics(client, [goal]);
   const { moves, elections } = draftOf(layout, goal);
   if ('topic' in goal) await checkMinInSync(client, goal.topic, moves);
-  return { moves: await withSizes(client, layout, moves), elections };
+  const sized = await withSizes(client, layout, moves);
+  const moveOf = byPartition(moves);
+  const removesFollower = (each: PartitionDescription): boolean =>
+    each.replicas.some((id) => id !== each.leader && moveOf(each)?.to.includes(id) === false);
+  await refuseDamaged(client, layout.partitions.filter(removesFollower));
+  return { moves: sized, elections };
 }
 
 function draftOf(layout: Layout, goal: MoveGoal): MovePlan<Move> {

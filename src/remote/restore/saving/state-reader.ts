@@ -40,7 +40,7 @@ export async function readClusterState(
     nextProducerId: image.producerIds.next,
     schemas,
     ...groups,
-    users: [...image.scramCredentials.users()].sort(),
+    users: image.scramCredentials.users().sort(),
     unavailable: [...unavailable],
   };
 }

@@ -375,7 +375,7 @@ export class StoreOwnership implements Ownership {
     const { cluster, replicas, origin } = this.#options;
     const { hasUsedStoreFolder } = origin;
     const [remote, metadata] = [this.#options.remote(), this.#options.metadata()];
-    const hasRemoteRecords = [...replicas.logs()].some((log) => log.logStartOffset < log.localStartOffset);
+    const hasRemoteRecords = replicas.logs().some((log) => log.logStartOffset < log.localStartOffset);
     const view: ClusterView = { remote, image: cluster.image(), metadata, hasRemoteRecords, hasUsedStoreFolder };
     if (claim === undefined) return checkContent(view);
     if (claim.clusterId !== view.image.clusterId) return ofOtherCluster(view, claim.clusterId);

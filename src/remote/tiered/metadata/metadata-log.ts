@@ -239,7 +239,7 @@ export class MetadataLog {
   }
 
   async #readOnce(leader: PartitionLeader, position: Position): Promise<boolean> {
-    await leader.log.planPreparation(position.offset, FETCH_BYTES);
+    await leader.log.prepareRead(position.offset, FETCH_BYTES);
     if (this.#isClosed || leader.checkEpoch(-1) !== ErrorCode.NONE) return true;
     const from = position.offset;
     const plan = leader.plan({ from, maxBytes: FETCH_BYTES, isolation: 'read uncommitted', minOneBatch: true });

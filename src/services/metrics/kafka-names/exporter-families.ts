@@ -39,10 +39,12 @@ export function exporterFamilies(sources: MetricsSources, allGroups: () => reado
 }
 
 /** A topic with an unknown value has no sum. */
-function* sumsByTopic(groups: readonly GroupFigures[], valueOf: (offset: GroupOffset) => number | undefined): Series {
-  for (const { groupId, offsets } of groups) {
+function sumsByTopic(groups: readonly GroupFigures[], valueOf: (offset: GroupOffset) => number | undefined): Series {
+  return groups.flatMap(({ groupId, offsets }) => {
     const sums = new Map<string, number>();
     for (const offset of offsets) sums.set(offset.topic, (sums.get(offset.topic) ?? 0) + (valueOf(offset) ?? NaN));
-    for (const [topic, sum] of sums) if (!Number.isNaN(sum)) yield [{ consumergroup: groupId, topic }, sum];
-  }
+    return [...sums]
+      .filter(([, sum]) => !Number.isNaN(sum))
+      .map(([topic, sum]) => [{ consumergroup: groupId, topic }, sum] as const);
+  });
 }

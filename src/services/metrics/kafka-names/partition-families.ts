@@ -13,7 +13,7 @@ const labelsOf = ({ topic, partition }: PartitionLog) => ({ topic, partition: St
 export function partitionFamilies(sources: MetricsSources, counts: () => PartitionCounts): Family[] {
   const problem = (isPresent: boolean): number | undefined => knownCount(Number(isPresent), sources);
   const ofLogs = (valueOf: (log: PartitionLog) => number) => (): Series =>
-    [...sources.replicas.logs()].map((log) => [labelsOf(log), valueOf(log)]);
+    sources.replicas.logs().map((log) => [labelsOf(log), valueOf(log)]);
   const ofLeaders = (valueOf: (led: LedPartition) => number | undefined) => (): Series =>
     counts().led.map((led) => [labelsOf(led.leader.log), valueOf(led)]);
   /** The leader reports a partition, and the first broker those without one. */

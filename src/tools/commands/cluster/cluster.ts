@@ -17,6 +17,7 @@ import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { listOf, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
+import { damage } from './damage.ts';
 import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
 import { balance, drain, moveFlags, noteVoters } from './moving.ts';
@@ -27,6 +28,9 @@ export function clusterCommand(define: Define): Command {
   define(defaultCommand(cluster, 'health'), health)
     .description('show the brokers and the partitions with problems; exit with 1 if there is a problem')
     .option('--wait', 'wait until there is none, at most for --timeout');
+  define(cluster.command('damage'), damage).description(
+    'show the damaged partitions, with the choices and what each loses; exit with 1 if there is one',
+  );
   for (const command of [
     define(cluster.command('balance'), balance).description(
       'preview or spread replicas and leaders evenly over the running brokers',

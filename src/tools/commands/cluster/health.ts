@@ -1,6 +1,7 @@
+import { groupBy } from '../../../base/index.ts';
 import { asValue, canBeHidden, examineHealth, isKafkaError, type Health } from '../../../client/index.ts';
 import { isRetriable } from '../../../wire/index.ts';
-import { counted } from '../output/text.ts';
+import { bytesText, counted } from '../output/text.ts';
 import type { Session } from '../session/session.ts';
 
 const SHOWN_PARTITIONS = 20;
@@ -35,8 +36,17 @@ export async function health(session: Session, { wait = false }: { readonly wait
     found.brokers.map(({ id, isUp, ...broker }) => ({ broker: id, state: isUp ? 'up' : 'down', ...broker })),
     found.partitions.slice(0, SHOWN_PARTITIONS).map(({ leader: _, ...row }) => row),
     hidden > 0 ? `--json lists ${hidden} more.` : '',
+    found.strayFolders.length === 0 ? '' : straysOf(found),
     verdictOf(found),
   );
+}
+
+function straysOf({ strayFolders }: Health): string {
+  const lines = [...groupBy(strayFolders, ({ broker }) => broker)].map(([broker, folders]) => {
+    const bytes = folders.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    return `Broker ${broker} has ${counted(folders.length, 'stray folder')} with ${bytesText(bytes)}.`;
+  });
+  return [...lines, 'Nothing deletes them; --json lists their paths.'].join('\n');
 }
 
 function verdictOf({ isHealthy, problems, skipped }: Health): string {

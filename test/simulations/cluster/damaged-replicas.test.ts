@@ -1,34 +1,21 @@
 import { describe, expect, test } from '@jest/globals';
-import { FileError } from '../../../src/base/index.ts';
-import { AlterPartitionReassignments, AlterReplicaLogDirs, DeleteRecords } from '../../../src/wire/messages/index.ts';
+import { AlterPartitionReassignments, DeleteRecords } from '../../../src/wire/messages/index.ts';
 import { FIELD } from '../../../src/wire/records/index.ts';
 import { TOPIC } from './client.ts';
 import type { Machine } from './cluster.ts';
 import { repairDisk } from './damage.ts';
-import {
-  CHECKED_MS,
-  FOLDER,
-  formerFiles,
-  savedValues,
-  segment,
-  spoil,
-  staged,
-  TIMEOUT,
-  type Stage,
-} from './loss-stage.ts';
+import { CHECKED_MS, FOLDER, savedValues, segment, spoil, staged, TIMEOUT, type Stage } from './loss-stage.ts';
 
 async function createSixRecords(stage: Stage): Promise<void> {
   await stage.create([1, 2]);
   await stage.produce();
 }
 
-describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', (end) => {
+describe('a follower that has lost a segment', () => {
   async function damage(stage: Stage, follower: Machine): Promise<void> {
     await createSixRecords(stage);
-    if (end === 'a crash') stage.cluster.kill(follower);
-    else await stage.cluster.down(follower);
-    if (end === 'a crash') spoil(follower, 1);
-    else follower.fs.remove(segment(1));
+    await stage.cluster.down(follower);
+    follower.fs.remove(segment(1));
     await stage.produce();
   }
 
@@ -50,19 +37,12 @@ describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', 
     await stage.cluster.time.sleep(CHECKED_MS);
   }
 
-  test('keeps nothing that it has copied again', () =>
+  test('copies its log again, saves the later segments, and does not count as damaged', () =>
     staged(async (stage, _, follower) => {
       await damage(stage, follower);
       await stage.start(follower);
       await stage.expectAllRecords();
-      await stage.cluster.time.sleep(CHECKED_MS);
-      expect([...formerFiles(follower), ...savedValues(follower)]).toEqual([]);
-    }));
-
-  test('frees the space of each copied segment before it is in sync', () =>
-    staged(async (stage, leader, follower) => {
-      await damageBoth(stage, leader, follower);
-      expect(formerFiles(follower)).toEqual(['former-00000000000000000004.1', 'former-00000000000000000005.1']);
+      expect([savedValues(follower), await stage.reportsDamage(2)]).toEqual([stage.sent.slice(2, 6), false]);
     }));
 
   test('saves a record that its leader has lost, also after a power loss', () =>
@@ -71,11 +51,10 @@ describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', 
       stage.cluster.kill(follower, { powerLoss: true });
       await stage.start(follower);
       await repair(stage, leader);
-      expect(savedValues(follower)).toEqual(['record 4']);
-      expect(formerFiles(follower)).toEqual([]);
+      expect(savedValues(follower)).toContain('record 4');
     }));
 
-  test('keeps that record if a reassignment removes the replica, until the topic is deleted', () =>
+  test('keeps that record if a reassignment removes the replica, or the topic is deleted', () =>
     staged(async (stage, leader, follower) => {
       await damageBoth(stage, leader, follower);
       await stage.client.send(1, AlterPartitionReassignments, {
@@ -85,18 +64,7 @@ describe.each(['a shutdown', 'a crash'])('a follower that is damaged after %s', 
       expect(follower.fs.list('/a')).not.toContain('orders-0');
       expect(savedValues(follower)).toContain('record 4');
       await stage.deleteTopic();
-      expect(savedValues(follower)).toEqual([]);
-    }));
-
-  test('saves that record before it moves to another disk', () =>
-    staged(async (stage, leader, follower) => {
-      await damageBoth(stage, leader, follower);
-      await stage.client.send(2, AlterReplicaLogDirs, {
-        dirs: [{ path: '/b', topics: [{ name: TOPIC, partitions: [0] }] }],
-      });
-      await repair(stage, leader);
-      expect(follower.fs.list('/b')).toContain('orders-0');
-      expect(savedValues(follower)).toEqual(['record 4']);
+      expect(savedValues(follower)).toContain('record 4');
     }));
 });
 
@@ -110,7 +78,8 @@ test('of two logs with gaps, the one with the later gap leads, and the other sav
     await stage.start(first, second);
     await stage.cluster.time.sleep(CHECKED_MS);
     expect(stage.partition?.leader).toBe(1);
-    expect([...(await stage.valuesOn(1)), ...savedValues(second)].sort()).toEqual(stage.sent);
+    expect(new Set([...(await stage.valuesOn(1)), ...savedValues(second)])).toEqual(new Set(stage.sent));
+    expect(await stage.reportsDamage(1)).toBe(true);
   }));
 
 test.each(['known', 'lost'])(
@@ -138,18 +107,6 @@ describe('with a follower that has the first three of six records,', () => {
     await stage.cluster.down(stage.cluster.brokers[1]);
     await stage.produce();
   }
-
-  test('no replica leads if the leader has lost its first segment in a crash', () =>
-    staged(async (stage, first, second) => {
-      await create(stage);
-      stage.cluster.kill(first);
-      first.fs.remove(segment(0));
-      await stage.start(first, second);
-      expect(stage.partition?.leader).toBe(-1);
-      await stage.cluster.down(first);
-      await stage.start(first);
-      expect(stage.partition?.leader).toBe(-1);
-    }));
 
   test.each(['missing', 'repaired'])('a %s segment of deleted records is no lost start', (state) =>
     staged(
@@ -195,6 +152,17 @@ test('a damaged last segment of the last leader needs no repair after a shutdown
     await stage.expectAllRecords();
   }));
 
+test('a file that release 0.2.0 has kept in the folder of a log outlasts that log', () =>
+  staged(async (stage, _, follower) => {
+    await stage.create([1, 2]);
+    await stage.cluster.down(follower);
+    follower.fs.replaceFile(`${FOLDER}/former-00000000000000000001.1.unconfirmed`, follower.fs.readFile(segment(1)));
+    await stage.start(follower);
+    await stage.expectAllRecords();
+    await stage.deleteTopic();
+    expect(savedValues(follower)).toEqual(['record 1']);
+  }));
+
 describe('in a log of one segment', () => {
   async function create(stage: Stage): Promise<void> {
     await stage.client.createTopic([[1, 2]]);
@@ -203,39 +171,6 @@ describe('in a log of one segment', () => {
 
   const spoilRecord = (broker: Machine, offset: number): void =>
     spoil(broker, 0, broker.fs.readFile(segment(0)).indexOf(`record ${offset}`));
-
-  test('recovery leaves the records before the damage in the log, and keeps those after it', () =>
-    staged(async (stage, leader, follower) => {
-      await create(stage);
-      stage.cluster.kill(follower);
-      await stage.produce();
-      await stage.cluster.down(leader);
-      spoilRecord(follower, 1);
-      spoilRecord(leader, 2);
-      repairDisk(stage.cluster, leader.fs, '/a');
-      await stage.start(follower);
-      expect(formerFiles(follower)).toEqual(['former-00000000000000000001.1']);
-      await stage.start(leader);
-      await stage.cluster.time.sleep(CHECKED_MS);
-      expect(savedValues(follower)).toEqual(['record 2']);
-    }));
-
-  test('recovery without space for those records leaves only that log closed', () =>
-    staged(async (stage, _, follower) => {
-      await create(stage);
-      stage.cluster.kill(follower);
-      spoilRecord(follower, 1);
-      follower.fs.fault = (operation, path) => {
-        if (operation === 'write' && path.includes('former-')) throw new FileError('ENOSPC', operation, path);
-      };
-      await stage.start(follower);
-      expect(stage.cluster.log.join()).toContain('free bytes to keep the later batches');
-      expect(formerFiles(follower)).toEqual([]);
-      await stage.cluster.down(follower);
-      follower.fs.fault = () => undefined;
-      await stage.start(follower);
-      await stage.expectAllRecords();
-    }));
 
   test('deleted records are no lost start', () =>
     staged(async (stage, first, second) => {

@@ -1,0 +1,190 @@
+/** The partitions that brokers report as damaged, with what an operator can do. The texts are sentences for the user. */
+import { ErrorCode } from '../../wire/index.ts';
+import { DescribeLogDirs, type DescribeLogDirsResponse } from '../../wire/messages/index.ts';
+import type { Client } from '../client.ts';
+import { checked, isKafkaError } from '../kafka-error.ts';
+import type { Send } from '../lane.ts';
+import { partitionName, type TopicPartition } from '../partitions.ts';
+import { readLayout } from './layout.ts';
+import { listOffsetsFrom } from './log-offsets.ts';
+import type { PartitionDescription } from './topics.ts';
+
+/** A folder with records that no log uses. Only Ottla's brokers report them. */
+export interface StrayFolder {
+  readonly broker: number;
+  readonly path: string;
+  readonly sizeBytes: number;
+  /** Whether it has the file `loss`, with which its partition counts as damaged. */
+  readonly marksLoss: boolean;
+}
+
+interface ReplicaState {
+  readonly broker: number;
+  readonly state: 'in sync' | 'out of sync' | 'down' | 'damaged' | 'unreadable' | 'held back' | 'marks a loss';
+  /** Null if the replica does not tell it. */
+  readonly endOffset: number | null;
+  /** The folders with the file `loss`. */
+  readonly marks: readonly StrayFolder[];
+}
+
+interface Choice {
+  readonly action: string;
+  readonly loses: string;
+}
+
+export interface DamagedPartition extends TopicPartition {
+  readonly leader: number;
+  readonly replicas: readonly ReplicaState[];
+  readonly choices: readonly Choice[];
+}
+
+export const strayFoldersIn = (broker: number, { results }: DescribeLogDirsResponse): StrayFolder[] =>
+  results.flatMap(({ logDir, strayFolders }) =>
+    strayFolders.map(({ name, ...folder }) => ({ broker, path: `${logDir}/${name}`, ...folder })),
+  );
+
+/** The error code with which a broker answers for each of its replicas. CORRUPT_MESSAGE shows damage or the mark of a loss. */
+export async function replicaErrors(
+  client: Client,
+  broker: number,
+  partitions: readonly TopicPartition[],
+  timeoutMs = client.requestTimeoutMs,
+): Promise<number[]> {
+  const send: Send = (api, body) => client.toBroker(broker, api, body, { timeoutMs });
+  const results = await listOffsetsFrom(send, partitions, 'earliest', { timeoutMs, ofAnyReplica: true });
+  return results.map((result) => (isKafkaError(result) ? result.code : ErrorCode.NONE));
+}
+
+/** Rejects with KafkaError if a running broker does not answer, because its replicas would count as intact. */
+export async function examineDamage(client: Client): Promise<{ damaged: DamagedPartition[]; down: number[] }> {
+  const { brokers, partitions } = await readLayout(client);
+  const running = brokers.flatMap(({ id, isUp }) => (isUp ? id : []));
+  const states = new Map(
+    await Promise.all(running.map(async (id) => [id, await statesOn(client, id, partitions)] as const)),
+  );
+  const damaged = partitions.flatMap((each): DamagedPartition | [] => {
+    const replicas = each.replicas.map(
+      (broker): ReplicaState => states.get(broker)?.get(each) ?? { broker, state: 'down', endOffset: null, marks: [] },
+    );
+    const choices = choicesFor(each, replicas);
+    return choices.length === 0
+      ? []
+      : { topic: each.topic, partition: each.partition, leader: each.leader, replicas, choices };
+  });
+  return { damaged, down: brokers.flatMap(({ id, isUp, replicas }) => (!isUp && replicas > 0 ? id : [])) };
+}
+
+async function statesOn(
+  client: Client,
+  broker: number,
+  all: readonly PartitionDescription[],
+): Promise<Map<PartitionDescription, ReplicaState>> {
+  const hosted = all.filter(({ replicas }) => replicas.includes(broker));
+  const send: Send = (api, body) => client.toBroker(broker, api, body);
+  const marked = strayFoldersIn(broker, checked(await send(DescribeLogDirs, { topics: [] }))).filter(
+    (each) => each.marksLoss,
+  );
+  const errors = await replicaErrors(client, broker, hosted);
+  const ends = await listOffsetsFrom(send, hosted, 'latest', {
+    timeoutMs: client.requestTimeoutMs,
+    ofAnyReplica: true,
+  });
+  return new Map(
+    hosted.map((each, at) => {
+      const end = ends[at];
+      const marks = marked.filter(({ path }) => isFolderOf(each, path));
+      const state = stateOf(each, broker, errors[at], marks);
+      return [each, { broker, state, endOffset: end === undefined || isKafkaError(end) ? null : end.offset, marks }];
+    }),
+  );
+}
+
+/** The name of the folder can have only the start of a long topic name. */
+function isFolderOf({ topic, partition }: TopicPartition, path: string): boolean {
+  const [name = '', start = '', index] = /([^/]+)-(\d+)\.\w+-stray$/.exec(path) ?? [];
+  return Number(index) === partition && (name.length === 255 ? topic.startsWith(start) : topic === start);
+}
+
+function stateOf(
+  { leader, isr, offlineReplicas }: PartitionDescription,
+  broker: number,
+  errorCode: number | undefined,
+  marks: readonly StrayFolder[],
+): ReplicaState['state'] {
+  if (errorCode === ErrorCode.CORRUPT_MESSAGE) return marks.length > 0 ? 'marks a loss' : 'damaged';
+  if (errorCode === ErrorCode.KAFKA_STORAGE_ERROR) return 'unreadable';
+  if (leader < 0 && offlineReplicas.includes(broker)) return 'held back';
+  return isr.includes(broker) ? 'in sync' : 'out of sync';
+}
+
+/** The choice that loses least comes first. */
+function choicesFor({ topic }: TopicPartition, replicas: readonly ReplicaState[]): Choice[] {
+  const having = (...states: ReplicaState['state'][]): ReplicaState[] =>
+    replicas.filter(({ state }) => states.includes(state));
+  const broken = having('damaged', 'unreadable');
+  const [complete] = having('in sync');
+  const choices: Choice[] = [];
+  if (having('damaged', 'unreadable', 'held back', 'marks a loss').length === 0) return choices;
+  for (const { broker } of complete === undefined ? having('down') : [])
+    choices.push({ action: `Start broker ${broker}, which may have a complete copy.`, loses: 'nothing' });
+  for (const { broker, state } of broken) {
+    if (state === 'unreadable')
+      choices.push({
+        action: `If a disk of broker ${broker} is full or has failed, correct that, and restart the broker.`,
+        loses: 'nothing',
+      });
+    choices.push({
+      action: `Stop broker ${broker}, run \`ottla log repair\` on its data folder, and start it.`,
+      loses:
+        complete === undefined
+          ? 'the damaged batches, unless another replica has them. `ottla log verify` lists them first, and the repair saves their bytes'
+          : `nothing: it copies the records from broker ${complete.broker}`,
+    });
+  }
+  if (having('held back').length > 0)
+    choices.push(
+      {
+        action:
+          'Wait. When the brokers of all replicas run, the most complete log leads; their warnings name any obstacle.',
+        loses: 'only what that log lacks',
+      },
+      {
+        action: `Accept a loss: run \`ottla configs set --topic ${topic} unclean.leader.election.enable=true\`, and undo that when the partition has a leader.`,
+        loses: 'the records that the new leader lacks, which the other replicas then delete',
+      },
+    );
+  return choices.concat(replicas.flatMap(({ marks }) => marks).flatMap((mark) => choicesAt(mark, replicas.length > 1)));
+}
+
+function choicesAt({ broker, path, sizeBytes }: StrayFolder, isReplicated: boolean): Choice[] {
+  const accept = `remove ${path}/loss on broker ${broker}`;
+  const choices: Choice[] = [];
+  if (sizeBytes > 0)
+    choices.push({
+      action: `Send the saved records in ${path} again (docs/operating/storage.md), and ${accept}.`,
+      loses: 'their offsets and order',
+    });
+  else if (isReplicated)
+    choices.push({
+      action: `Copy this partition's folders on the other brokers, send the missing records again, and ${accept}.`,
+      loses: 'their offsets and order, and records that no replica has',
+    });
+  else
+    choices.push({
+      action: `Stop broker ${broker}, bring back its disk or a backup of its data folder, and start it.`,
+      loses: 'the records that were written since, unless you copy the present folder first',
+    });
+  return [...choices, { action: `Accept the loss: ${accept}.`, loses: 'the missing records; no file is deleted' }];
+}
+
+/** A follower may have the only copy of records that its leader has lost, and a reassignment would delete them. */
+export async function refuseDamaged(client: Client, partitions: readonly PartitionDescription[]): Promise<void> {
+  for (const leader of new Set(partitions.map((each) => each.leader))) {
+    const led = partitions.filter((each) => each.leader === leader);
+    const damaged = led[(await replicaErrors(client, leader, led)).indexOf(ErrorCode.CORRUPT_MESSAGE)];
+    if (damaged !== undefined)
+      throw new Error(
+        `${partitionName(damaged)} is damaged, and a replica that would be deleted may have its lost records; run \`ottla cluster damage\``,
+      );
+  }
+}

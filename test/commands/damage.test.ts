@@ -1,0 +1,78 @@
+/** `ottla cluster damage` shows what an operator can do about a damaged partition, and its advice works. */
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
+import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startBrokerIn } from '../kit/broker-in.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { COMMAND } from '../kit/command.ts';
+import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
+import { WireClient } from '../kit/wire-client.ts';
+
+const SEGMENT = `orders-0/${'0'.repeat(20)}.log`;
+let folder: string;
+let cluster: TestCluster | undefined;
+
+beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'ottla-damage-'))));
+afterEach(async () => {
+  await cluster?.stop();
+  cluster = undefined;
+  rmSync(folder, { recursive: true, force: true });
+});
+
+test('an only replica that has lost its records names the file whose removal accepts that', async () => {
+  const fs = new MemoryFileSystem();
+  const first = await startBrokerIn({ fs, clock: systemClock }, {});
+  const wire = await WireClient.connect(first.port);
+  await createTopic(wire, 'orders');
+  await produceTo(wire, 'orders', batchOf(['a']));
+  wire.close();
+  await first.broker.close();
+  fs.remove(`/data/${SEGMENT}`);
+
+  const { broker, port } = await startBrokerIn({ fs, clock: systemClock }, {});
+  const { run } = commandsFor(`127.0.0.1:${port}`);
+  const [health, damage] = [await run('cluster health'), await run('cluster damage')];
+  fs.remove(/Accept the loss: remove (\S+) on broker 1/.exec(damage.out)?.[1] ?? '');
+  const after = [await run('cluster health'), await run('cluster damage')];
+  await broker.close();
+  expect(health).toMatchObject({ code: 1, out: expect.stringContaining('orders-0: run `ottla cluster damage`') });
+  expect(damage).toMatchObject({ code: 1, out: expect.stringContaining('bring back its disk or a backup') });
+  expect(after.map(({ code }) => code)).toEqual([0, 0]);
+});
+
+test('a damaged leader beside a complete replica loses nothing in a repair, and is not drained before', async () => {
+  const dataDir = join(folder, 'data');
+  const start = async () => {
+    cluster = await startCluster({ brokers: 3, dataDir });
+    const commands = commandsFor(cluster.bootstrapServers);
+    await commands.run('cluster health --wait');
+    return commands;
+  };
+  const { json } = await start();
+  await json('topics create orders --partitions 1 --replication-factor 2');
+  await json('topics move orders -p 0 --to 1,2 --execute');
+  for (const value of ['first', 'second', 'third']) await cluster?.produce('orders', { value });
+  await cluster?.stop();
+  const path = join(dataDir, 'broker1', SEGMENT);
+  writeFileSync(path, readFileSync(path, 'latin1').replace('second', 'secand'), 'latin1');
+
+  let { run } = await start();
+  await run('topics move orders -p 0 --to 1,2 --execute');
+  expect((await run('consume orders --timeout 2s')).code).toBe(1);
+  expect((await run('cluster damage')).out).toContain('Loses nothing: it copies the records from broker 2');
+  expect(await run('cluster drain 2')).toMatchObject({ code: 1, err: expect.stringContaining('orders-0 is damaged') });
+  await cluster?.stop();
+  expect(spawnSync(process.execPath, [COMMAND, 'log', 'repair', join(dataDir, 'broker1')]).status).toBe(0);
+
+  ({ run } = await start());
+  expect(await run('cluster health --wait')).toMatchObject({
+    code: 0,
+    out: expect.stringMatching(/Broker 1 has 1 stray folder with \d+ B/),
+  });
+  expect((await run('cluster damage')).code).toBe(0);
+  expect((await cluster?.records('orders'))?.map(({ value }) => value)).toEqual(['first', 'second', 'third']);
+});
