@@ -324,6 +324,8 @@ test('an older copy of the store that is swapped in during a heartbeat gets no s
       return (store.fault = undefined);
     };
     await time.until('the store is swapped', () => store.fault === undefined);
+    // A broker's last check of the store is valid for this time.
+    await time.sleep(1_000);
     await stage.produce();
     await time.sleep(10_000);
     expect([hasSegments(cluster, 2), cluster.log.join().includes('is an older copy')]).toEqual([true, true]);
