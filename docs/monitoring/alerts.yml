@@ -90,7 +90,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} cannot use the logs of {{ $value }} replicas'
-          description: A disk has failed, or a log is damaged. The broker's log names it; see `ottla log verify`.
+          description: A disk has failed, or a log is damaged. The broker's log names it; see `ottla cluster damage`.
       - alert: OttlaLogDamaged
         expr: ottla_damaged_logs > 0
         labels: { severity: critical }

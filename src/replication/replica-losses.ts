@@ -51,7 +51,7 @@ export class ReplicaLosses {
     const { isStarting, withheld } = this.#logs;
     // The log of an only replica may be opened after the start.
     if ((isStarting || partition.replicas.length === 1) && this.#isMarked(log))
-      this.#reportDamage(log, 'a -stray folder still has saved records that the leader lacks, or marks a loss');
+      this.#reportDamage(log, 'a stray folder marks a loss');
     if (!isStarting) return;
     withheld.check(log, partition, image);
     if (log.config.tiering !== undefined && withheld.knownLoss(log, partition) !== undefined)

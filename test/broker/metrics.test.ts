@@ -314,7 +314,7 @@ test('a log that cannot be opened degrades /health, and the broker becomes ready
   const [health, ready] = [await getPage(second.metricsPort, '/health'), await getPage(second.metricsPort, '/ready')];
   await second.close();
   expect([health.status, ready.status]).toEqual([503, 200]);
-  expect(JSON.parse(health.body)).toEqual({ status: 'degraded', reasons: [expect.stringContaining('log verify')] });
+  expect(JSON.parse(health.body)).toEqual({ status: 'degraded', reasons: [expect.stringContaining('cluster damage')] });
 });
 
 test('damage that a read has found degrades /health until retention deletes its segment', async () => {

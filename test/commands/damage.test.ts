@@ -44,6 +44,25 @@ test('an only replica that has lost its records names the file whose removal acc
   expect(after.map(({ code }) => code)).toEqual([0, 0]);
 });
 
+test('a disk that is missing at the start gets the choice that loses nothing', async () => {
+  const [fs, configs] = [new MemoryFileSystem(), { 'log.dirs': '/a,/b' }];
+  const first = await startBrokerIn({ fs, clock: systemClock }, configs);
+  const wire = await WireClient.connect(first.port);
+  await createTopic(wire, 'orders', 2);
+  for (const partition of [0, 1]) await produceTo(wire, 'orders', batchOf(['a']), { partition });
+  wire.close();
+  await first.broker.close();
+  fs.rename('/b', '/away');
+  fs.replaceFile('/b', '');
+
+  const { broker, port } = await startBrokerIn({ fs, clock: systemClock }, configs);
+  const { code, out } = await commandsFor(`127.0.0.1:${port}`).run('cluster damage');
+  await broker.close();
+  expect(code).toBe(1);
+  expect(out).toContain('1. If a disk of broker 1 is full, not mounted or failing');
+  expect(out).not.toContain('unclean');
+});
+
 test('a damaged leader beside a complete replica loses nothing in a repair, and is not drained before', async () => {
   const dataDir = join(folder, 'data');
   const start = async () => {

@@ -20,7 +20,8 @@ export interface StrayFolder {
 
 interface ReplicaState {
   readonly broker: number;
-  readonly state: 'in sync' | 'out of sync' | 'down' | 'damaged' | 'unreadable' | 'held back' | 'marks a loss';
+  readonly state:
+    'in sync' | 'out of sync' | 'down' | 'damaged' | 'unreadable' | 'disk offline' | 'held back' | 'marks a loss';
   /** Null if the replica does not tell it. */
   readonly endOffset: number | null;
   /** The folders with the file `loss`. */
@@ -40,7 +41,9 @@ export interface DamagedPartition extends TopicPartition {
 
 export const strayFoldersIn = (broker: number, { results }: DescribeLogDirsResponse): StrayFolder[] =>
   results.flatMap(({ logDir, strayFolders }) =>
-    strayFolders.map(({ name, ...folder }) => ({ broker, path: `${logDir}/${name}`, ...folder })),
+    strayFolders
+      .filter(({ sizeBytes, marksLoss }) => sizeBytes > 0 || marksLoss)
+      .map(({ name, ...folder }) => ({ broker, path: `${logDir}/${name}`, ...folder })),
   );
 
 /** The error code with which a broker answers for each of its replicas. CORRUPT_MESSAGE shows damage or the mark of a loss. */
@@ -81,9 +84,9 @@ async function statesOn(
 ): Promise<Map<PartitionDescription, ReplicaState>> {
   const hosted = all.filter(({ replicas }) => replicas.includes(broker));
   const send: Send = (api, body) => client.toBroker(broker, api, body);
-  const marked = strayFoldersIn(broker, checked(await send(DescribeLogDirs, { topics: [] }))).filter(
-    (each) => each.marksLoss,
-  );
+  const directories = checked(await send(DescribeLogDirs, { topics: [] }));
+  const hasOfflineDisk = directories.results.some(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  const marked = strayFoldersIn(broker, directories).filter((each) => each.marksLoss);
   const errors = await replicaErrors(client, broker, hosted);
   const ends = await listOffsetsFrom(send, hosted, 'latest', {
     timeoutMs: client.requestTimeoutMs,
@@ -93,7 +96,8 @@ async function statesOn(
     hosted.map((each, at) => {
       const end = ends[at];
       const marks = marked.filter(({ path }) => isFolderOf(each, path));
-      const state = stateOf(each, broker, errors[at], marks);
+      const isOffline = errors[at] === ErrorCode.KAFKA_STORAGE_ERROR || each.offlineReplicas.includes(broker);
+      const state = hasOfflineDisk && isOffline ? 'disk offline' : stateOf(each, broker, errors[at], marks);
       return [each, { broker, state, endOffset: end === undefined || isKafkaError(end) ? null : end.offset, marks }];
     }),
   );
@@ -124,15 +128,23 @@ function choicesFor({ topic }: TopicPartition, replicas: readonly ReplicaState[]
   const broken = having('damaged', 'unreadable');
   const [complete] = having('in sync');
   const choices: Choice[] = [];
-  if (having('damaged', 'unreadable', 'held back', 'marks a loss').length === 0) return choices;
+  if (having('damaged', 'unreadable', 'disk offline', 'held back', 'marks a loss').length === 0) return choices;
   for (const { broker } of complete === undefined ? having('down') : [])
     choices.push({ action: `Start broker ${broker}, which may have a complete copy.`, loses: 'nothing' });
-  for (const { broker, state } of broken) {
-    if (state === 'unreadable')
-      choices.push({
-        action: `If a disk of broker ${broker} is full or has failed, correct that, and restart the broker.`,
-        loses: 'nothing',
-      });
+  for (const { broker } of having('disk offline', 'unreadable'))
+    choices.push({
+      action: `If a disk of broker ${broker} is full, not mounted or failing, correct that, and restart the broker.`,
+      loses: 'nothing',
+    });
+  for (const { broker } of having('disk offline'))
+    choices.push({
+      action: `Replace that disk of broker ${broker} with an empty one, and restart the broker.`,
+      loses:
+        complete === undefined
+          ? 'the records that no other replica has'
+          : `nothing: it copies the records from broker ${complete.broker}`,
+    });
+  for (const { broker } of broken) {
     choices.push({
       action: `Stop broker ${broker}, run \`ottla log repair\` on its data folder, and start it.`,
       loses:
@@ -171,10 +183,13 @@ function choicesAt({ broker, path, sizeBytes }: StrayFolder, isReplicated: boole
     });
   else
     choices.push({
-      action: `Stop broker ${broker}, bring back its disk or a backup of its data folder, and start it.`,
+      action: `Stop broker ${broker}, bring back its disk or a backup of its data folder, and start it. When the records are back, remove the file \`loss\` that this command still names.`,
       loses: 'the records that were written since, unless you copy the present folder first',
     });
-  return [...choices, { action: `Accept the loss: ${accept}.`, loses: 'the missing records; no file is deleted' }];
+  return [
+    ...choices,
+    { action: `Accept the loss: ${accept}.`, loses: 'the records that are still missing; no file is deleted' },
+  ];
 }
 
 /** A follower may have the only copy of records that its leader has lost, and a reassignment would delete them. */

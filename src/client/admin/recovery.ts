@@ -65,7 +65,7 @@ export async function planRecovery(client: Client): Promise<Recovery[]> {
     );
     if (best?.isOffline === false)
       return { topic, partition, replicas, down, leader: best.id, endOffset: best.offset, error: undefined };
-    const why = `the longest log is offline on broker ${best?.id}, as in the first minute after a power loss; try again`;
+    const why = `the longest log is offline on broker ${best?.id}, as in the first minute after a power loss; try again, or run \`ottla cluster damage\``;
     return refused(ErrorCode.REPLICA_NOT_AVAILABLE, why);
   });
 }

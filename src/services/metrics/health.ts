@@ -23,7 +23,8 @@ export interface HealthSources {
   readonly standbyProblem: () => string | undefined;
 }
 
-const DAMAGED_LOGS = 'a log is damaged or cannot be opened: see the errors of the broker, and run `ottla log verify`';
+const DAMAGED_LOGS =
+  'a log is damaged or cannot be opened: see the errors of the broker, and run `ottla cluster damage`';
 
 export function health(sources: HealthSources): Health {
   const failure = sources.lost();

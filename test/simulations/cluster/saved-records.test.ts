@@ -136,7 +136,7 @@ test('saved records count as damage until their folder is removed, also after a 
     await stage.cluster.down(follower);
     await stage.start(follower);
     expect(await stage.reportsDamage(2)).toBe(true);
-    expect(stage.cluster.log.join()).toContain('still has saved records');
+    expect(stage.cluster.log.join()).toContain('a stray folder marks a loss');
     for (const name of follower.fs.list('/a')) if (name.endsWith('-stray')) follower.fs.removeTree(`/a/${name}`);
     expect(await stage.reportsDamage(2)).toBe(false);
     await stage.deleteTopic();

@@ -6,7 +6,7 @@ const SHOWN_PARTITIONS = 10;
 export async function damage(session: Session): Promise<void> {
   const client = await session.client();
   const { damaged, down } = await examineDamage(client);
-  if (down.length > 0) session.output.fail(`not checked: the replicas of broker ${down.join(', ')}, which is down`);
+  for (const id of down) session.output.fail(`not checked: the replicas of broker ${id}, which is down`);
   if (await canBeHidden(client, 'Topic'))
     session.output.fail('not checked: the topics that this user may not describe');
   if (damaged.length > 0) session.terminal.exitCode = 1;
