@@ -180,7 +180,7 @@ function partitionAnswer(
         ? { divergingEpoch: { epoch: outcome.epoch, endOffset: outcome.endOffset } }
         : { preferredReadReplica: outcome.brokerId }),
     };
-  let { plan } = outcome;
+  const { plan } = outcome;
   const failed = (error: unknown): PartitionAnswer => {
     if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
     const errorCode = isFileError(error) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE;
