@@ -1,5 +1,7 @@
 /** `ottla hunt` with small programs of kafkajs. compat-tests/hunt has other libraries, and long searches. */
+import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
@@ -81,6 +83,22 @@ const LIMIT_MS = 300_000;
       const app = ['--app', shop('billing').join(' '), ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' })];
       const story = /bills is lost[^]*"order 1"[^]*commits offset 2[^]*starts again[^]*committed before its result/;
       expect(await hunt(app, ...shop('careful'))).toEqual([3, expect.stringMatching(story)]);
+    },
+    LIMIT_MS,
+  );
+
+  test(
+    'ends an application that ignores SIGTERM after Ctrl-C',
+    async () => {
+      const server = createServer().listen(0, '127.0.0.1');
+      await once(server, 'listening');
+      const { port } = server.address() as AddressInfo;
+      const script = `process.on('SIGTERM', () => {}); require('node:net').connect(${port}, '127.0.0.1');`;
+      const run = ottla(['hunt', '--app', `${process.execPath} ${saved('stubborn.cjs', script)}`, '--', 'true']);
+      const [socket] = (await once(server, 'connection')) as [Socket];
+      server.close();
+      run.process.kill('SIGINT');
+      await expect(once(socket.resume(), 'close')).resolves.toEqual([false]);
     },
     LIMIT_MS,
   );

@@ -7,6 +7,8 @@ import { printError } from './print-error.ts';
 
 /** As in a shell. */
 const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
+/** The time between the guard's SIGTERM and its SIGKILL. */
+const GRACE_S = 2;
 
 /** On Windows, `npm` and `mvn` are batch files, which Node neither finds nor runs without a shell and its quoting. */
 const spawner = (): typeof spawn =>
@@ -32,7 +34,7 @@ export class UserCommand {
     if (onOutput !== undefined)
       for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.setEncoding('utf8').on('data', onOutput);
     this.closed = new Promise((resolve) => this.#child.once('close', () => resolve()));
-    const guard = this.#startGuard();
+    const guard = this.#startGuard(onOutput !== undefined);
     this.ended = new Promise((resolve) => {
       this.#child.once('error', ({ code, message }: NodeJS.ErrnoException) => {
         printError(new Error(`cannot run ${program}: ${code === 'ENOENT' ? 'there is no such command' : message}`));
@@ -64,10 +66,14 @@ export class UserCommand {
     return pid !== undefined && this.#hasGroup ? -pid : pid;
   }
 
-  /** Starts a shell that ends the command if this process is killed, which closes the input of the shell. */
-  #startGuard(): ChildProcess | undefined {
+  /**
+   * Starts a shell that ends the command if this process is killed, which closes the input of the shell.
+   * @param isHidden whether the user cannot see the command, and so would not notice if its shutdown waited for the brokers for ever
+   */
+  #startGuard(isHidden: boolean): ChildProcess | undefined {
     if (process.platform === 'win32' || this.#target === undefined) return undefined;
-    const script = `read _; kill -s TERM -- ${this.#target}`;
+    const force = isHidden ? ` && sleep ${GRACE_S} && kill -s KILL -- ${this.#target}` : '';
+    const script = `read _; kill -s TERM -- ${this.#target}${force}`;
     // An image without a shell does without the guard.
     return spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true }).on(
       'error',
