@@ -21,7 +21,10 @@ const program = saved(
   'shop.cjs',
   `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
   const mode = process.argv[2];
-  const retry = { retries: mode === 'billing' ? 20 : 0 };
+  const isService = mode === 'billing' || mode === 'filing';
+  const fs = require('node:fs');
+  const file = __filename + process.env.KAFKA_BROKERS.replace(/\\D/g, '');
+  const retry = { retries: isService ? 20 : 0 };
   const kafka = new Kafka({ clientId: mode, brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0, connectionTimeout: 30000, retry });
   const producer = kafka.producer();
   const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ key: 'shop', value }] }));
@@ -34,16 +37,24 @@ const program = saved(
       });
     }
     await producer.disconnect();
+    if (mode !== 'checking') return;
+    const rows = () => fs.readFileSync(file, { encoding: 'utf8', flag: 'a+' });
+    const check = () => {
+      if (!rows().includes('order 3')) return;
+      console.log(rows().includes('order 1') ? 'all rows' : 'a row is missing');
+      process.exit(rows().includes('order 1') ? 0 : 1);
+    };
+    setInterval(check, 50);
   }
   async function billing() {
     const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
     await consumer.run({ autoCommit: false, eachMessage: async ({ topic, partition, message }) => {
       await consumer.commitOffsets([{ topic, partition, offset: String(+message.offset + 1) }]);
-      await send('bills', message.value);
+      await (mode === 'filing' ? fs.appendFileSync(file, message.value) : send('bills', message.value));
     } });
   }
-  mode === 'billing' ? billing() : shop();`,
+  isService ? billing() : shop();`,
 );
 
 async function hunt(flags: readonly string[], ...words: string[]): Promise<[number | null, string]> {
@@ -88,6 +99,16 @@ const LIMIT_MS = 300_000;
   );
 
   test(
+    'fails if the command misses a result outside Kafka after a kill',
+    async () => {
+      const app = ['--app', shop('filing').join(' '), ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' })];
+      const story = /FOUND: the command exited with 1[^]*is killed[^]*a row is missing[^]*Commit an offset only after/;
+      expect(await hunt(app, ...shop('checking'))).toEqual([3, expect.stringMatching(story)]);
+    },
+    LIMIT_MS,
+  );
+
+  test(
     'ends an application that ignores SIGTERM after Ctrl-C',
     async () => {
       const server = createServer().listen(0, '127.0.0.1');
@@ -104,6 +125,7 @@ const LIMIT_MS = 300_000;
   );
 
   test.each([
+    ['does not pass if the application never connects', 'careful', ['--app', 'true'], REFUSAL, 1, /was not tested/],
     ['compares numbers by key if values vary', 'stamping', [], REFUSAL, 3, /numbers for each key[^]*"order 1 at /],
     ['counts a duplicate', 'careful', [], { api: 'Produce', call: 2, close: 'after' }, 0, /had 1 duplicate/],
     [

@@ -124,6 +124,13 @@ export const CAUSES = {
     text: 'The application wrote the record again, as it does if it repeats a send or processes its input again.',
     fix: { other: 'Write results and offsets in one transaction, or let consumers drop repeated records.' },
   },
+  failureAfterKill: {
+    text: 'The application has lost or repeated work when it was killed, or a test does not allow for its restart.',
+    fix: {
+      other:
+        'Commit an offset only after its result is stored, and store results so that a repetition changes nothing.',
+    },
+  },
   failure: {
     text: 'A client did not get over a fault that a cluster can have at any time, or a test does not allow for its effect.',
     fix: {

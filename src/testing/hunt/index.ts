@@ -9,7 +9,7 @@ import { checkHuntRule, type HuntRule } from './rules.ts';
 import { shrink } from './shrinking.ts';
 import { outputOf, tell } from './story.ts';
 import { Trial, type Calm, type Plan } from './trial.ts';
-import { findingIn, judge, type Problem, type Verdict } from './verdict.ts';
+import { comparesResults, findingIn, judge, type Problem, type Verdict } from './verdict.ts';
 
 export type { HuntFlags } from './options.ts';
 
@@ -104,15 +104,24 @@ class Hunt {
   }
 
   /** What the hunt cannot see. */
-  #limits({ expected: { topics, varying }, trial }: Calm): string[] {
-    const lines = varying.map(
+  #limits(calm: Calm): string[] {
+    const lines = calm.expected.varying.map(
       (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
     );
-    if (this.#options.app !== undefined && !topics.some(({ name }) => trial.application.writes.has(name)))
+    if (this.#missesApplication(calm))
+      lines.push(
+        'The application had no connection that reads or writes when a calm run ended. Use the address in KAFKA_BOOTSTRAP_SERVERS.',
+      );
+    else if (this.#options.app !== undefined && !comparesResults(calm))
       lines.push(
         'No results of the application are compared. For those outside Kafka, the command must check them and fail.',
       );
     return lines;
+  }
+
+  #missesApplication({ trial }: Calm): boolean {
+    const { reads, writes, callers } = trial.application;
+    return this.#options.app !== undefined && reads.size + writes.size + callers.length === 0;
   }
 
   async #try(plan: Plan, calm: Calm, label: string): Promise<Verdict> {
@@ -198,6 +207,7 @@ class Hunt {
     if (skippedOutages > 0)
       lines.push(`The time was too short for ${counted(skippedOutages, 'outage')}; raise --time.`);
     if (compared === 0) return inconclusive('No run with a fault was compared.', ...lines);
+    if (this.#missesApplication(calm)) return inconclusive('The application was not tested.', ...lines);
     return { outcome: 'clean', headline: `No record was lost in ${counted(compared, 'run')} with faults.`, lines };
   }
 }

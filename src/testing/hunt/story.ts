@@ -242,6 +242,8 @@ function failureOf(trial: Trial): Story {
       cause: CAUSES.sequenceGap,
       clients: [last.request.client],
     };
+  if (ending === 'ended' && rules.some(({ kill }) => kill !== undefined))
+    return { opening: [], events: [], closing, cause: CAUSES.failureAfterKill };
   const closes = (api: string): boolean =>
     rules.some((rule) => rule.close !== undefined && (rule.api === api || isOwnRule(rule)));
   const bugs = [

@@ -250,7 +250,7 @@ export class Trial {
     if (this.#calm === undefined) {
       const { reads } = this.#observedApplication();
       const isIdle = reads.size > 0 && bookkeeper.isFetched(reads) && !isJoining && !bookkeeper.hasOpenTransaction;
-      return quietMs > (isIdle ? QUIET.calm : QUIET.unsure);
+      return quietMs > (isIdle || (reads.size === 0 && this.#app?.exitCode === 0) ? QUIET.calm : QUIET.unsure);
     }
     const { reads, hasCommitted } = this.#calm.trial.application;
     const isFetched = this.#app?.exitCode === 0 || (this.#app?.exitCode === undefined && bookkeeper.isFetched(reads));

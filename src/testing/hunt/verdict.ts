@@ -4,7 +4,7 @@ import type { Finding } from '../api/index.ts';
 import { differences, reorderings, type Difference, type Reordering } from './comparing.ts';
 import { idOf, type Ledger, type Written } from './ledger.ts';
 import type { HuntFlags } from './options.ts';
-import { isOwnRule } from './rules.ts';
+import type { HuntRule } from './rules.ts';
 import type { Calm, Trial } from './trial.ts';
 
 export type Problem = { readonly headline: string } & (
@@ -39,11 +39,18 @@ export function judge(trial: Trial, calm: Calm, flags: HuntFlags): Verdict {
   const failure =
     failureOf(trial) + (lacking ? `, and ${lacking.topic.name} lacks ${counted(lacking.lost, 'record')}` : '');
   // A command may give up in an outage or after a kill, if it says so. It must not hang, nor fail where the cluster is healthy.
-  const mayFail = ending === 'ended' && trial.rules.some(isOwnRule);
+  // If the results of the application are outside Kafka, a failure after a kill is the only sign of a loss.
+  const excuses = ({ kill, outage }: HuntRule): boolean =>
+    outage !== undefined || (kill !== undefined && comparesResults(calm));
+  const mayFail = ending === 'ended' && trial.rules.some(excuses);
   return mayFail
     ? { trial, duplicates, uncompared: failure }
     : { trial, duplicates, problem: { kind: 'failure', headline: failure } };
 }
+
+/** Whether `--app` writes to a topic that is compared. */
+export const comparesResults = ({ expected, trial }: Calm): boolean =>
+  expected.topics.some(({ name }) => trial.application.writes.has(name));
 
 function failureOf({ ending, exitCode }: Trial): string {
   if (ending === 'ended') return `the command exited with ${exitCode}`;
