@@ -1,4 +1,4 @@
-import { every, inSlices, nextTurn, type Clock, type Work } from '../base/index.ts';
+import { every, forEachInSlices, inSlices, nextTurn, type Clock } from '../base/index.ts';
 import { LogCleaner, type LogDirectories } from '../storage/index.ts';
 import type { BrokerContext } from './context.ts';
 import { cleanerConfig } from './effective-configs.ts';
@@ -14,9 +14,8 @@ async function startDueFlushes(directories: LogDirectories, clock: Clock): Promi
     if (log.flushIfDue() && ++started % FLUSHES_PER_TURN === 0) await nextTurn(clock);
 }
 
-function* expiringProducers(directories: LogDirectories, clock: Clock): Work {
-  for (const log of directories.logs()) yield* log.expiringProducers(clock.now());
-}
+const expireProducers = (directories: LogDirectories, clock: Clock): Promise<void> | undefined =>
+  forEachInSlices(clock, directories.logs(), (log) => inSlices(clock, log.expiringProducers(clock.now())));
 
 /** Starts the periodic work on logs: flushing, retention, checkpoints, expiry of producers. */
 export function scheduleLogWork(directories: LogDirectories, { current, clock, cleanups }: BrokerContext): void {
@@ -45,7 +44,7 @@ export function scheduleLogWork(directories: LogDirectories, { current, clock, c
     () => void directories.checkpointLogStartsLater(),
   );
   repeat(started.get('producer.id.expiration.check.interval.ms'), () => {
-    void inSlices(clock, expiringProducers(directories, clock));
+    void expireProducers(directories, clock);
   });
 }
 

@@ -158,7 +158,7 @@ export class LocalController {
     this.#startFailed = undefined;
     // Tells later starts that the log has the bootstrap records.
     if (!hasBootstrapFile(fs, dirname(directory))) {
-      const records = [...featureRecords(store.publisher.image.features)];
+      const records = featureRecords(store.publisher.image.features);
       writeBootstrapFiles(fs, dirname(directory), { records, voters: [], now: clock.now() });
     }
     this.#shard = await Shard.load({

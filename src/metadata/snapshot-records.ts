@@ -40,16 +40,21 @@ function quotaRecords(quotas: ClientQuotas): MetadataRecord[] {
   });
 }
 
-export function* credentialRecords(credentials: ScramCredentials): Generator<MetadataRecord> {
-  for (const name of credentials.users())
-    for (const { user: _, ...credential } of credentials.of(name).values())
-      yield { type: 'UserScramCredentialRecord', value: { name, ...credential } };
-}
+export const credentialRecords = (credentials: ScramCredentials): MetadataRecord[] =>
+  credentials
+    .users()
+    .flatMap((name) =>
+      [...credentials.of(name).values()].map(({ user: _, ...credential }) => ({
+        type: 'UserScramCredentialRecord',
+        value: { name, ...credential },
+      })),
+    );
 
-export function* featureRecords(features: Features): Generator<MetadataRecord> {
+export function featureRecords(features: Features): MetadataRecord[] {
   const first = (name: string): number => (name === METADATA_VERSION ? 0 : 1);
-  for (const [name, featureLevel] of [...features].sort(([a], [b]) => first(a) - first(b)))
-    yield { type: 'FeatureLevelRecord', value: { name, featureLevel } };
+  return [...features]
+    .sort(([a], [b]) => first(a) - first(b))
+    .map(([name, featureLevel]) => ({ type: 'FeatureLevelRecord', value: { name, featureLevel } }));
 }
 
 function registration(broker: Broker): (MetadataRecord & { type: 'RegisterBrokerRecord' })['value'] {
