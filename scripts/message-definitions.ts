@@ -107,12 +107,27 @@ const POSITIONS: readonly JsonField[] = [
   },
 ];
 
+/** Ottla adds this to each directory of a DescribeLogDirsResponse. */
+const STRAY_FOLDERS: JsonField = {
+  name: 'StrayFolders',
+  type: '[]StrayFolder',
+  taggedVersions: '2+',
+  tag: 15_000,
+  ignorable: true,
+  fields: [
+    { name: 'Name', type: 'string', versions: '0+' },
+    { name: 'SizeBytes', type: 'int64', versions: '0+' },
+    { name: 'MarksLoss', type: 'bool', versions: '0+' },
+  ],
+};
+
 function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
   const has = (field: string): boolean => fields.some(({ name }) => name === field);
   const noStateId = withStateId.get(message);
   if (withDataEpoch.has(message) && has('StartOffset'))
     return noStateId === undefined ? [DATA_EPOCH] : [DATA_EPOCH, { ...STATE_ID, default: noStateId }];
   if (message === 'PartitionRecord') return [COMPLETE_SINCE];
+  if (message === 'DescribeLogDirsResponse' && has('LogDir')) return [STRAY_FOLDERS];
   return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
 }
 
