@@ -41,14 +41,12 @@ function quotaRecords(quotas: ClientQuotas): MetadataRecord[] {
 }
 
 export const credentialRecords = (credentials: ScramCredentials): MetadataRecord[] =>
-  credentials
-    .users()
-    .flatMap((name) =>
-      [...credentials.of(name).values()].map(({ user: _, ...credential }) => ({
-        type: 'UserScramCredentialRecord',
-        value: { name, ...credential },
-      })),
-    );
+  credentials.users().flatMap((name) =>
+    [...credentials.of(name).values()].map(({ user: _, ...credential }) => ({
+      type: 'UserScramCredentialRecord',
+      value: { name, ...credential },
+    })),
+  );
 
 export function featureRecords(features: Features): MetadataRecord[] {
   const first = (name: string): number => (name === METADATA_VERSION ? 0 : 1);
