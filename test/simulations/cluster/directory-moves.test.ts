@@ -375,8 +375,9 @@ test.each(['stop', 'power loss'])('a moved log knows a producer without remainin
     const [broker] = brokers;
     const admin = new SimulatedClient(cluster);
     await admin.createTopic([[broker.nodeId]], { 'min.insync.replicas': '1' });
-    await cluster.untilInSync();
     const produce = async (): Promise<number | undefined> => {
+      // The controller knows the leader before the broker has opened the log.
+      await time.until('the broker has the log', () => logOf(broker) !== undefined);
       const record = { timestampMs: time.clock.now(), key: null, value: Buffer.from('once') };
       const records = buildBatch({
         baseOffset: 0,
