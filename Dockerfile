@@ -1,7 +1,7 @@
 # Builds the broker, then keeps only what it needs to run. The image's scripts are in docker/. The user is not root.
 FROM node:24-alpine AS build
 WORKDIR /app
-COPY package.json package-lock.json tsconfig.json tsconfig.build.json ./
+COPY package.json package-lock.json .npmrc tsconfig.json ./
 COPY scripts scripts
 COPY src src
 RUN npm ci && npm prune --omit=dev --ignore-scripts && chmod +x dist/cli/main.js

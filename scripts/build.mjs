@@ -1,45 +1,31 @@
 // Builds dist/ from src/: the command and the test harness, bundled so that a start reads only a few files, with type
-// declarations and licences. Runs on `npm ci` (script `prepare`). Does nothing if the compiler is not installed.
-import { spawn, spawnSync } from 'node:child_process';
+// declarations and licences. Does nothing if the bundler is not installed.
+// `npm ci` runs it as the script `postprepare`: npm warns of a tarball with `prepare`, and runs that twice for a package from git.
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
-import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { MARK_EXTERNAL } from './bundles.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const tsc = `${root}node_modules/typescript-native/bin/tsc`;
-if (!existsSync(tsc)) {
+if (!existsSync(`${root}node_modules/esbuild`)) {
   // For `npm install --global git+URL`, npm installs no dependencies in its clone. The package would have no command.
   if (process.env.npm_config_global === 'true' && !existsSync(`${root}dist`)) {
     console.error('ottla: npm cannot build a global package from git; run: npm install --global "$(npm pack git+URL)"');
     process.exit(1);
   }
-  console.log('ottla: the compiler is not installed (production install), so dist/ is not rebuilt');
+  console.log('ottla: the bundler is not installed (production install), so dist/ is not rebuilt');
   process.exit(0);
 }
-const { writeBundles } = await import('./bundles.mjs');
+const { MARK_EXTERNAL, writeBundles } = await import('./bundles.mjs');
+const { writeDeclarations } = await import('./declarations.mjs');
 const { bundledPackages, licencesText } = await import('./licences.mjs');
 
 // Build in a separate directory and rename it at the end, so that a command that starts meanwhile finds a complete
 // dist/.
 const fresh = `${root}.dist-${process.pid}`;
-const declarations = `${fresh}-types`;
-const types = spawnSync(process.execPath, [tsc, '-p', `${root}tsconfig.build.json`, '--outDir', declarations], {
-  stdio: 'inherit',
-});
 const metafiles = await writeBundles(fresh);
 writeFileSync(`${fresh}/LICENSES.txt`, licencesText(root, bundledPackages(metafiles)));
 // The ES module and the CommonJS module share one instance of the code.
@@ -51,38 +37,13 @@ if (!import.meta.url?.includes('/testing/index.js')) throw new Error(${MARK_EXTE
 export const { ${exported.join(', ')} } = createRequire(import.meta.url)('./index.cjs');
 `,
 );
-for (const name of publicDeclarations(`${declarations}/testing`)) {
-  const text = readFileSync(`${declarations}/testing/${name}.d.ts`, 'utf8');
-  mkdirSync(posix.dirname(`${fresh}/testing/${name}`), { recursive: true });
-  for (const extension of ['js', 'cjs'])
-    writeFileSync(
-      `${fresh}/testing/${name}.d.${extension.replace('js', 'ts')}`,
-      text.replaceAll(/(?<=(?:from |import\()["']\.[\w./-]+\.)ts(?=["'])/g, extension),
-    );
-}
-rmSync(declarations, { recursive: true });
+writeDeclarations(`${root}src/testing`, `${fresh}/testing`);
 
 const old = `${fresh}-old`;
 if (existsSync(`${root}dist`)) renameSync(`${root}dist`, old);
 renameSync(fresh, `${root}dist`);
 rmSync(old, { recursive: true, force: true });
 await makeCodeCache(`${root}dist/cli`);
-process.exitCode = types.status ?? 1;
-
-/** Names of the declaration files that users need: `index` and what it imports, which must be in `folder` or below. */
-function publicDeclarations(folder) {
-  const names = new Set(['index']);
-  for (const name of names) {
-    const text = readFileSync(`${folder}/${name}.d.ts`, 'utf8');
-    for (const [, path] of text.matchAll(/(?:from|import\()\s*["']([^"']+)["']/g)) {
-      const next = posix.join(posix.dirname(name), path.replace(/\.ts$/, ''));
-      if (!path.startsWith('.') || next.startsWith('..'))
-        throw new Error(`testing/${name}.d.ts refers to ${path}, which is not published`);
-      names.add(next);
-    }
-  }
-  return names;
-}
 
 /** Starts a broker until it has written V8's code cache. The cache contains the functions that this start has called. */
 async function makeCodeCache(folder) {

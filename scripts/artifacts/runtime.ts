@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { root } from './checkout.ts';
 
 interface LockedPackage {
+  readonly link?: true;
   readonly dev?: true;
   readonly optional?: true;
   readonly devOptional?: true;
@@ -33,7 +34,7 @@ export function runtimeFiles(target: 'any machine' | 'this machine'): string[] {
   };
   const machine = `${process.platform}-${process.arch}`;
   const ofPackages = Object.entries(lock.packages)
-    .filter(([folder, { dev }]) => folder !== '' && dev !== true)
+    .filter(([folder, { dev, link }]) => folder.startsWith('node_modules/') && dev !== true && link !== true)
     .filter(([folder, each]) => !(each.optional ?? each.devOptional) || (!isPortable && existsSync(join(root, folder))))
     .flatMap(([folder]) => filesIn(folder))
     .filter((path) => !UNUSED.test(path) && (PREBUILD.exec(path)?.[1] ?? machine) === machine);

@@ -98,7 +98,12 @@ const listed = (records: readonly ReceivedRecord[]): string => describeRecords(r
 
 /** For `expect.extend(matchers)` of Jest and Vitest. */
 export const matchers = {
-  toHaveTopic(this: MatcherContext, broker: Subject, topic: string, options: MatcherOptions = {}) {
+  toHaveTopic(
+    this: MatcherContext,
+    broker: Subject,
+    topic: string,
+    options: MatcherOptions = {},
+  ): Promise<MatcherResult> {
     return resultOf(this, broker, options, (wait) => broker.waitForTopic(topic, wait).then(() => `topic ${topic}`));
   },
   toHaveRecord(
@@ -107,7 +112,7 @@ export const matchers = {
     topic: string,
     match: RecordMatch = {},
     options: RecordOptions = {},
-  ) {
+  ): Promise<MatcherResult> {
     return resultOf(this, broker, options, async (wait) => {
       if (Array.isArray(match)) throw new Error('toHaveRecord takes one match; toHaveRecords takes a list');
       const found = await broker.waitForRecords(topic, match, unwatched(this, wait));
@@ -120,7 +125,7 @@ export const matchers = {
     topic: string,
     matches: readonly RecordMatch[],
     options: ListOptions = {},
-  ) {
+  ): Promise<MatcherResult> {
     return resultOf(this, broker, options, async (wait) => {
       checkType('the matches of toHaveRecords', matches, ['array']);
       const found = await broker.waitForRecords(topic, matches, {
@@ -130,10 +135,20 @@ export const matchers = {
       return `these ${found.length} records in ${topic}${listed(found)}`;
     });
   },
-  toHaveGroup(this: MatcherContext, broker: Subject, group: string, options: GroupOptions = {}) {
+  toHaveGroup(
+    this: MatcherContext,
+    broker: Subject,
+    group: string,
+    options: GroupOptions = {},
+  ): Promise<MatcherResult> {
     return resultOf(this, broker, options, (wait) => broker.waitForGroup(group, wait).then(() => `group ${group}`));
   },
-  toHaveZeroLag(this: MatcherContext, broker: Subject, group: string, options: LagOptions = {}) {
+  toHaveZeroLag(
+    this: MatcherContext,
+    broker: Subject,
+    group: string,
+    options: LagOptions = {},
+  ): Promise<MatcherResult> {
     return resultOf(this, broker, options, (wait) =>
       broker.waitForZeroLag(group, wait).then(() => `no lag of ${group}`),
     );
