@@ -122,5 +122,5 @@ export async function install(): Promise<void> {
 /** Puts the jars into Maven's local repository. Returns the options with which the examples select them. */
 export function installJars(): string[] {
   cpSync(join(artifacts, 'maven'), join(homedir(), '.m2/repository'), { recursive: true });
-  return [`-Dottla.version=${version}`, `-Dottla.platform=${platform}`];
+  return [`-Dottla.version=${version}`, `-Dottla.artifact=ottla-${platform}`];
 }

@@ -5,15 +5,20 @@ import { parseArgs } from 'node:util';
 import { install, LIMIT_MS } from '../installed.ts';
 import { Tally } from '../tally.ts';
 import { executableChecks } from './executable.ts';
+import { cloneChecks } from './from-clone.ts';
 import { packageChecks } from './packages.ts';
 
-const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
+const { values: options } = parseArgs({
+  options: { only: { type: 'string', default: '' }, long: { type: 'boolean' } },
+});
 
 const home = mkdtempSync(join(tmpdir(), 'ottla-artifacts-'));
 const tally = new Tally('artifacts');
-const waiting = Object.entries({ ...packageChecks, ...executableChecks }).filter(([name]) =>
-  new RegExp(options.only).test(name),
-);
+const waiting = Object.entries({
+  ...(options.long === true && cloneChecks),
+  ...packageChecks,
+  ...executableChecks,
+}).filter(([name]) => new RegExp(options.only).test(name));
 
 async function worker(): Promise<void> {
   for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {

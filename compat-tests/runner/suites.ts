@@ -15,6 +15,7 @@ const LONGEST = [
 const LONG: Readonly<Record<string, readonly string[]>> = {
   'apache-tests': ['admin', 'requests', 'groups', 'rights'],
   arm64: ['--long'],
+  artifacts: ['--long'],
   behaviours: ['--long'],
   clone: ['--long'],
   cluster: ['--all'],

@@ -11,14 +11,19 @@ import (
 type overlaps struct {
 	mutex sync.Mutex
 	// isAffected has an entry for each test until its cleanup.
-	isAffected map[*testing.TB]bool
+	isAffected map[*testWithContext]bool
 }
 
-func (o *overlaps) watch(t testing.TB) {
+func (o *overlaps) watch(test testing.TB) {
+	// Only its context tells whether a test has returned.
+	t, hasContext := test.(testWithContext)
+	if !hasContext {
+		return
+	}
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
 	if o.isAffected == nil {
-		o.isAffected = map[*testing.TB]bool{}
+		o.isAffected = map[*testWithContext]bool{}
 	}
 	o.isAffected[&t] = false
 	t.Cleanup(func() {
@@ -36,7 +41,7 @@ func (o *overlaps) watch(t testing.TB) {
 func (o *overlaps) noteClear(ctx context.Context) {
 	o.mutex.Lock()
 	defer o.mutex.Unlock()
-	paths := map[*testing.TB]string{}
+	paths := map[*testWithContext]string{}
 	for test := range o.isAffected {
 		// A test that has returned may have released its lock, so it counts only if its cleanup is the caller.
 		if t := *test; t.Context().Err() == nil || t.Context().Done() == ctx.Done() {

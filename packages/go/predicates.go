@@ -2,9 +2,9 @@ package ottla
 
 import (
 	"bytes"
-	"crypto/rand"
 	"encoding/json"
 	"fmt"
+	"math/rand/v2"
 	"reflect"
 	"regexp"
 )
@@ -32,7 +32,7 @@ type question struct {
 }
 
 func (p predicates) put(kind, description string, answer func(question) verdict) string {
-	name := rand.Text()
+	name := fmt.Sprintf("%016x%016x", rand.Uint64(), rand.Uint64())
 	p[name] = predicate{kind, description, answer}
 	return name
 }

@@ -61,10 +61,11 @@ type process struct {
 
 func startProcess(ctx context.Context, flags []string) (*process, error) {
 	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"}
-	command := exec.Command("ottla", append(fixed, flags...)...)
-	if command.Err != nil {
-		return nil, fmt.Errorf("ottla: put the executable on the path, under the name ottla: %w", command.Err)
+	executable, err := findExecutable()
+	if err != nil {
+		return nil, err
 	}
+	command := exec.Command(executable, append(fixed, flags...)...)
 	command.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		return brokerVariable.MatchString(variable) && !strings.HasPrefix(variable, "OTTLA_CACHE_DIR=")
 	})

@@ -26,7 +26,7 @@ func readSecurity(folder string) (*Security, error) {
 		return nil, fmt.Errorf("ottla: the settings for clients: %w", err)
 	}
 	settings := map[string]string{}
-	for line := range strings.Lines(string(text)) {
+	for _, line := range strings.Split(string(text), "\n") {
 		name, value, _ := strings.Cut(strings.TrimSpace(line), "=")
 		settings[name] = value
 	}

@@ -98,7 +98,7 @@ func (s settings) allFlags() []string {
 // requests of clients.
 func Start(t testing.TB, options ...Option) *Broker {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), startLimit)
+	ctx, cancel := context.WithTimeout(contextOf(t), startLimit)
 	defer cancel()
 	broker, err := run(ctx, options, func(warning string) { t.Log("ottla: warning: " + warning) })
 	if err != nil {
@@ -126,14 +126,14 @@ func (b *Broker) ReportTo(t testing.TB) {
 		defer b.process.reporters.Add(-1)
 		_ = b.checkAtEnd()
 		// The test may have closed the broker.
-		_, _ = b.Warnings(t.Context())
+		_, _ = b.Warnings(contextOf(t))
 		if mistake := b.process.mistake.Swap(nil); mistake != nil {
 			t.Error(mistake)
 		}
 		if !t.Failed() {
 			return
 		}
-		if text, _ := b.Transcript(t.Context(), 0); text != "" {
+		if text, _ := b.Transcript(contextOf(t), 0); text != "" {
 			t.Logf("The last requests to %s:\n%s", b.BootstrapServers, text)
 		}
 	})

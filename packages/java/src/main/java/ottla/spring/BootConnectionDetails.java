@@ -10,13 +10,16 @@ import org.springframework.util.ClassUtils;
 final class BootConnectionDetails {
     private BootConnectionDetails() {}
 
-    static Object of(List<String> addresses, ClassLoader loader) {
-        Class<?> type = Stream.of("autoconfigure.kafka", "kafka.autoconfigure")
+    static Class<?> type(ClassLoader loader) {
+        return Stream.of("autoconfigure.kafka", "kafka.autoconfigure")
                 .map(part -> "org.springframework.boot." + part + ".KafkaConnectionDetails")
                 .filter(name -> ClassUtils.isPresent(name, loader))
                 .map(name -> ClassUtils.resolveClassName(name, loader))
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("serviceConnection needs Spring Boot with Kafka"));
+                .orElseThrow(() -> new IllegalStateException("A service connection needs Spring Boot with Kafka"));
+    }
+
+    static Object of(List<String> addresses, ClassLoader loader) {
         InvocationHandler handler = (proxy, method, arguments) -> switch (method.getName()) {
             case "getBootstrapServers" -> addresses;
             case "toString" -> "Ottla on " + addresses;
@@ -24,6 +27,6 @@ final class BootConnectionDetails {
             case "equals" -> proxy == arguments[0];
             default -> InvocationHandler.invokeDefault(proxy, method, arguments);
         };
-        return Proxy.newProxyInstance(loader, new Class<?>[] {type}, handler);
+        return Proxy.newProxyInstance(loader, new Class<?>[] {type(loader)}, handler);
     }
 }

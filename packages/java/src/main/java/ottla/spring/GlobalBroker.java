@@ -1,5 +1,9 @@
 package ottla.spring;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Properties;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.platform.engine.ConfigurationParameters;
@@ -16,6 +20,8 @@ public final class GlobalBroker implements TestExecutionListener {
     private static final String OF_SPRING = "spring.kafka.global.embedded.enabled";
     private static final String ENABLED = "ottla.global.embedded.enabled";
     private static final String REGISTRY = "ottla.global.embedded.schema-registry";
+    /** Missing in the old launcher of Maven Surefire 2, which Spring Boot 3.0 uses. */
+    private static final String PARAMETERS = "getConfigurationParameters";
 
     private OttlaKafkaBroker own;
     private boolean hasFailed;
@@ -36,13 +42,31 @@ public final class GlobalBroker implements TestExecutionListener {
     @Override
     public void testPlanExecutionStarted(TestPlan plan) {
         try {
-            startIfEnabled(plan.getConfigurationParameters());
+            if (Stream.of(TestPlan.class.getMethods()).anyMatch(it -> it.getName().equals(PARAMETERS))) {
+                startIfEnabled(plan.getConfigurationParameters());
+            } else {
+                refuseIfEnabled();
+            }
         } catch (RuntimeException | LinkageError error) {
             // JUnit only logs it, and the application would use the address in its own properties.
             hasFailed = true;
             GlobalState.failure = error;
             UncheckedReads.keep(GlobalState.notStarted());
             throw error;
+        }
+    }
+
+    private static void refuseIfEnabled() {
+        Properties parameters = new Properties();
+        try (InputStream file = GlobalBroker.class.getResourceAsStream("/junit-platform.properties")) {
+            if (file != null) {
+                parameters.load(file);
+            }
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
+        if (Boolean.parseBoolean(System.getProperty(ENABLED, parameters.getProperty(ENABLED, "")).trim())) {
+            throw new IllegalStateException(ENABLED + " needs version 3 of maven-surefire-plugin");
         }
     }
 

@@ -12,8 +12,8 @@ final class SpringKafkaVersion {
         ClassLoader loader = SpringKafkaVersion.class.getClassLoader();
         // Before 3.1, it is a class that needs Apache Kafka's broker.
         if (!ClassUtils.isPresent(BROKER, loader) || !ClassUtils.resolveClassName(BROKER, loader).isInterface()) {
-            throw new IllegalStateException("ottla.spring needs spring-kafka-test 3.1 or newer (Spring Boot 3.2). "
-                    + "With an older one, use ottla.OttlaExtension, or run the tests with: ottla run -- mvn test");
+            throw new IllegalStateException("ottla.spring needs spring-kafka-test 3.1 or newer. "
+                    + "Before Spring Boot 3.2, set the version of that dependency to 3.1.10");
         }
     }
 }

@@ -1,0 +1,42 @@
+/** The one step for each language, as the README gives it, from the last commit. Each builds Ottla anew, so they are in the long form. */
+import { equal, match } from 'node:assert/strict';
+import { cpSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { version } from '../../scripts/artifacts/checkout.ts';
+import { repository } from '../brokers.ts';
+import { downloadVariables } from '../extra-certificates.ts';
+import { run, withoutNode } from '../installed.ts';
+import type { Checks } from './packages.ts';
+
+const url = `git+${pathToFileURL(repository).href}`;
+
+/** Runs the script in a new clone, and copies an example beside it. Resolves to the script's output. */
+async function installFromClone(folder: string, script: string, example: string): Promise<string> {
+  await run(['git', 'clone', '-q', repository, 'a clone'], folder);
+  cpSync(join(repository, 'docs/examples', example), join(folder, 'shop'), { recursive: true });
+  return run(['npm', 'run', script], join(folder, 'a clone'), { ...downloadVariables(), GOBIN: join(folder, 'bin') });
+}
+
+export const cloneChecks: Checks = {
+  'npm installs from git': async (folder) => {
+    writeFileSync(join(folder, 'package.json'), '{}');
+    await run(['npm', 'install', url], folder, downloadVariables());
+    equal(await run([join(folder, 'node_modules/.bin/ottla'), '--version'], folder), `${version}\n`);
+  },
+  'pip installs from git, without Node': async (folder) => {
+    const env = { ...downloadVariables(), ...withoutNode(join(folder, 'python/bin')) };
+    await run(['python3', '-m', 'venv', 'python'], folder);
+    await run(['pip', 'install', '-q', `${url}#subdirectory=packages/python`], folder, env);
+    await run(['ottla', 'run', '--', 'ottla', 'topics', 'create', 'orders'], folder, env);
+  },
+  'install:java prints a dependency with which the example passes': async (folder) => {
+    const printed = await installFromClone(folder, 'install:java', 'junit5');
+    match(printed, new RegExp(`<artifactId>ottla</artifactId>\\s+<version>${version}<`));
+    await run(['mvn', '-q', '-B', 'test'], join(folder, 'shop'));
+  },
+  'install:go prints a command with which the example passes': async (folder) => {
+    const [command = 'false'] = /go mod edit .*/.exec(await installFromClone(folder, 'install:go', 'go')) ?? [];
+    await run(['sh', '-c', `${command} && go test -count=1 .`], join(folder, 'shop'), { GOBIN: join(folder, 'bin') });
+  },
+};

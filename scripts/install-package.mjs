@@ -1,0 +1,22 @@
+// `npm run install:java` and `npm run install:go` in a clone. It is plain JavaScript, because it runs before `npm ci`.
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+const root = fileURLToPath(new URL('..', import.meta.url));
+
+/** Runs a script of Node, or ends with its status. */
+function run(...args) {
+  const { status } = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' });
+  if (status !== 0) process.exit(status ?? 1);
+}
+
+const [language] = process.argv.slice(2);
+const tool = { java: 'mvn --version', go: 'go version' }[language];
+if (spawnSync(tool, { shell: true }).status !== 0) {
+  console.error(`ottla: "${tool}" fails; the package for ${language} needs that program on the path`);
+  process.exit(1);
+}
+if (!existsSync(`${root}node_modules/tsx`)) run(process.env.npm_execpath, 'ci', '--include=dev', '--ignore-scripts');
+run('scripts/build.mjs');
+run('--import', 'tsx', 'scripts/artifacts/install.ts', language);
