@@ -1,4 +1,4 @@
-# Makes a draft release from a tag. It publishes to no registry: see docs/design/releasing.md.
+# Publishes a tag: see docs/design/releasing.md.
 name: Release
 on:
   push:
@@ -21,18 +21,18 @@ jobs:
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: 24
-      - uses: actions/setup-java@v5
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165 # v5.0.0
         with:
           distribution: temurin
           java-version: 17
-      - uses: actions/setup-python@v6
+      - uses: actions/setup-python@e797f83bcb11b83ae66e0230d6156d7c80228e7c # v6.0.0
         with:
           python-version: '3.11'
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@44694675825211faa026b3c33043df3e48a5fa00 # v6.0.0
         with:
           go-version: '1.26'
           cache: false
@@ -53,19 +53,77 @@ jobs:
           cp "artifacts/ottla-$version-$platform$suffix" "bin/ottla$suffix"
           PATH="$PWD/bin:$PATH" go test -C packages/go .
           cp -r artifacts/maven/ottla ~/.m2/repository
-          mvn -B -f docs/examples/junit5 test "-Dottla.version=$version" "-Dottla.platform=$platform"
-      - uses: actions/upload-artifact@v4
+          mvn -B -f docs/examples/junit5 test "-Dottla.version=$version" "-Dottla.artifact=ottla-$platform"
+      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
         with:
           name: ${{ matrix.os }}
           path: artifacts
 
-  draft:
+  # Each on its own processor, because emulation would take an hour to compile etcd.
+  image:
     needs: [ci, build]
+    strategy:
+      matrix:
+        include:
+          - { os: ubuntu-latest, arch: amd64 }
+          - { os: ubuntu-24.04-arm, arch: arm64 }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    permissions:
+      contents: read
+      packages: write
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - name: Build, try and push the image
+        run: |
+          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$ARCH
+          docker build --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" -t "$image" .
+          docker run -d --name ottla "$image"
+          timeout 60 sh -c 'until docker exec ottla ottla cluster health; do sleep 1; done'
+          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+          docker push "$image"
+        env:
+          ARCH: ${{ matrix.arch }}
+          TOKEN: ${{ github.token }}
+
+  chart:
+    needs: image
     runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      packages: write
+    env:
+      TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - name: Give both images one name
+        run: |
+          name=ghcr.io/${GITHUB_REPOSITORY,,} version=${GITHUB_REF_NAME#v}
+          tags=(-t "$name:$version")
+          [[ $version == *-* ]] || tags+=(-t "$name:latest")
+          docker login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+          docker buildx imagetools create "${tags[@]}" "$name:$version-amd64" "$name:$version-arm64"
+      - name: Push the chart, with that image as its default
+        run: |
+          name=${GITHUB_REPOSITORY,,} version=${GITHUB_REF_NAME#v}
+          sed -i "/^image:/,/^$/{s|^  registry: .*|  registry: ghcr.io|;s|^  repository: .*|  repository: $name|}" charts/ottla/values.yaml
+          helm package charts/ottla --version "$version" --app-version "$version"
+          helm template "ottla-$version.tgz" | grep -F "ghcr.io/$name:$version"
+          helm registry login ghcr.io -u "$GITHUB_ACTOR" --password-stdin <<< "$TOKEN"
+          helm push "ottla-$version.tgz" "oci://ghcr.io/$name/charts"
+
+  release:
+    needs: chart
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
     permissions:
       contents: write
+    env:
+      GH_TOKEN: ${{ github.token }}
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
         with:
           path: built
       - name: Take the files for all platforms from Linux
@@ -76,7 +134,44 @@ jobs:
           tar -czf "ottla-maven-${GITHUB_REF_NAME#v}.tar.gz" -C maven ottla
           rm -r maven
           sha256sum ottla* > SHA256SUMS
-      - run: gh release create "$GITHUB_REF_NAME" release/* --draft --verify-tag --notes 'See CHANGELOG.md.'
-        env:
-          GH_TOKEN: ${{ github.token }}
-          GH_REPO: ${{ github.repository }}
+      # Go finds a module in a folder by a tag with that folder. Forced, so that the job can be repeated.
+      - run: git push --force origin "HEAD:refs/tags/packages/go/$GITHUB_REF_NAME"
+      - name: Publish the release, with its section of the changelog
+        run: |
+          awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { on = $0 == title; next } on' CHANGELOG.md |
+            sed "s|](docs/|]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/|g" > notes.md
+          flags=(--verify-tag --notes-file notes.md)
+          [[ $GITHUB_REF_NAME != *-* ]] || flags+=(--prerelease)
+          gh release create "$GITHUB_REF_NAME" release/* "${flags[@]}"
+
+  # Both registries trust this workflow by OpenID Connect, so there is no secret.
+  npm:
+    needs: release
+    if: vars.PUBLISH_TO_NPM == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
+        with:
+          name: ubuntu-latest
+      - run: npm publish ./*.tgz --access public --tag "$([[ $GITHUB_REF_NAME == *-* ]] && echo next || echo latest)"
+
+  pypi:
+    needs: release
+    if: vars.PUBLISH_TO_PYPI == 'true'
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    permissions:
+      id-token: write
+    steps:
+      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
+        with:
+          name: ubuntu-latest
+      - run: mkdir dist && mv ./*.whl dist
+      - uses: pypa/gh-action-pypi-publish@ed0c53931b1dc9bd32cbe73a98c7f6766f8a527e # v1.13.0
