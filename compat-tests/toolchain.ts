@@ -473,6 +473,16 @@ export const kubernetesSchemas = once(() =>
   ),
 );
 
+/** The folder with the command `duckdb`. */
+export const duckdb = once(() =>
+  orMissing('duckdb-cli from PyPI', async () => {
+    const python = await pythonWith('duckdb', 'duckdb-cli', '2.0.1');
+    // The script in `bin` names the place of the environment before it was moved.
+    const { stdout } = await run(python, ['-c', 'import duckdb_cli; print(duckdb_cli.__path__[0])']);
+    return stdout.trim();
+  }),
+);
+
 export const actionlint = once(() =>
   orMissing('actionlint (micromamba with conda-forge)', () => condaProgram('actionlint', '1.7.12', 'actionlint')),
 );

@@ -51,10 +51,12 @@ async function install(): Promise<void> {
   const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
   writeFileSync(join(projects, 'package.json'), '{ "private": true }');
   const flags = ['--no-audit', '--no-fund', '--prefer-offline'];
-  await run('npm', ['install', ...flags, join(projects, filename), ...TOOLS], {
-    cwd: projects,
-    env: downloadVariables(),
-  });
+  const settings = { cwd: projects, env: downloadVariables() };
+  const { stderr } = await run('npm', ['install', ...flags, join(projects, filename)], settings);
+  await tally.check('the tarball installs without a warning of scripts or deprecations', () =>
+    assert.doesNotMatch(stderr, /warn.*(script|deprecated)/i),
+  );
+  await run('npm', ['install', ...flags, ...TOOLS], settings);
 }
 
 /**

@@ -20,6 +20,11 @@ export interface Sample {
 const jest = ['../node_modules/jest/bin/jest.js'];
 const tsc = ['../node_modules/typescript/bin/tsc', '--noEmit'];
 
+const readmeTest =
+  readFileSync(join(repository, 'README.md'), 'utf8')
+    .split(/```(?:js)?\n/)
+    .find((part) => part.startsWith('import')) ?? '';
+
 const commonJsImports = `
 const assert = require('node:assert/strict');
 const { Kafka } = require('kafkajs');
@@ -302,6 +307,19 @@ export const samples: readonly Sample[] = [
     },
     command: tsc,
     isForNewestNode: true,
+  },
+  {
+    name: 'the test in the README',
+    short: 'oldest',
+    files: { 'orders.test.mjs': readmeTest },
+    command: ['orders.test.mjs'],
+  },
+  {
+    name: 'the test in the README, without idempotence',
+    short: 'newest',
+    files: { 'orders.test.mjs': readmeTest.replace('idempotent: true', 'idempotent: false') },
+    command: ['orders.test.mjs'],
+    failure: '2 == 1',
   },
   {
     ...unstopped,

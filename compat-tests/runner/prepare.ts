@@ -28,6 +28,7 @@ const LANES: readonly Steps[] = [
     etcd: toolchain.etcdProgram,
     helm: toolchain.helm,
     'the schemas of Kubernetes': toolchain.kubernetesSchemas,
+    DuckDB: toolchain.duckdb,
     MinIO: toolchain.minioProgram,
     'confluent-kafka': toolchain.confluentPython,
     'the serializers of confluent-kafka': toolchain.confluentRegistryPython,

@@ -1,5 +1,5 @@
 /**
- * Follows the tutorial in a new folder. A block `sh` is run, a block `text` has lines that the block before it must
+ * Follows the tutorial, and then the page on SQL, in a new folder. A block `sh` is run, a block `text` has lines that the block before it must
  * print, and a block `js` is saved under the name in its first line. Two things differ from a reader's run: all ports
  * are free ones, and links to this checkout replace the section "Install", which would build the package again.
  */
@@ -10,6 +10,7 @@ import { delimiter, join } from 'node:path';
 import { repository } from '../brokers.ts';
 import { Program } from '../program.ts';
 import { Tally } from '../tally.ts';
+import { duckdb } from '../toolchain.ts';
 
 const COMMAND_MS = 120_000;
 const FREE_PORTS = '--port 0 --metrics-port 0 --schema-registry-port 0 --console-port 0';
@@ -21,11 +22,12 @@ const programs = join(folder, 'node_modules/.bin');
 /** The broker or cluster in the reader's first terminal, and the variables that lead commands to its ports. */
 let running: { program: Program; env: { KAFKA_BOOTSTRAP_SERVERS: string; SCHEMA_REGISTRY_URL: string } } | undefined;
 
-function install(): void {
+async function install(): Promise<void> {
   mkdirSync(programs, { recursive: true });
   symlinkSync(repository, join(folder, 'node_modules/ottla'));
   symlinkSync(join(repository, 'node_modules/kafkajs'), join(folder, 'node_modules/kafkajs'));
   symlinkSync(join(repository, 'dist/cli/main.js'), join(programs, 'ottla'));
+  symlinkSync(join(await duckdb(), 'duckdb'), join(programs, 'duckdb'));
 }
 
 function startShell(script: string, onLine?: (line: string) => void): Program {
@@ -85,12 +87,15 @@ async function follow(blocks: readonly RegExpMatchArray[]): Promise<void> {
 }
 
 const tally = new Tally('tutorial');
-const page = readFileSync(join(repository, 'docs/starting/tutorial.md'), 'utf8');
+const sectionsOf = (page: string): string[] =>
+  readFileSync(join(repository, `docs/starting/${page}.md`), 'utf8')
+    .split(/^## /m)
+    .slice(1);
 try {
-  for (const section of page.split(/^## /m).slice(1)) {
+  for (const section of ['tutorial', 'sql'].flatMap(sectionsOf)) {
     const title = section.slice(0, section.indexOf('\n'));
     const blocks = [...section.matchAll(/^```(\w*)\n([^]*?)^```$/gm)];
-    if (title === 'Install') install();
+    if (title === 'Install') await install();
     else if (blocks.length > 0 && !(await tally.check(title, () => follow(blocks)))) break;
   }
 } finally {
