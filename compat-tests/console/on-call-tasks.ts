@@ -59,6 +59,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
         'kafka_dlt-original-topic': text('sales'),
         'kafka_dlt-original-partition': Buffer.from('00000002', 'hex'),
         'kafka_dlt-original-offset': Buffer.from('000000000001e240', 'hex'),
+        'kafka_dlt-exception-message': text('Listener failed'),
         'kafka_dlt-exception-stacktrace': text(trace),
       }).map(([key, value]) => ({ key, value }));
       const values = [
@@ -76,6 +77,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.click('Show all of kafka_dlt-exception-stacktrace');
       await visitor.sees('the total is negative');
       await visitor.page.getByLabel('Select 0-3').check();
+      await visitor.seesRow('Records', 'other', 'Listener failed');
       await visitor.shoot('dead-letter');
       await visitor.click('Send 1 back');
       await visitor.submit('Sent 1 of 1 record back.');
@@ -92,6 +94,26 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.seesRow('Preview', 'sales', '3');
       await visitor.open('topics/sales?partition=2&q=failed');
       await visitor.sees('3 found');
+    },
+  ],
+  [
+    'sends dead letters without known headers to a chosen topic',
+    async ({ visitor, client }) => {
+      allSucceeded(await createTopics(client, [{ name: 'parked' }, { name: 'retries' }]));
+      const headers = [{ key: 'error', value: text('the bank timed out') }];
+      await new Producer(client).send([{ topic: 'parked', key: null, value: text('payment 7'), headers }]);
+      await visitor.open('topics/parked');
+      await visitor.click('Treat as dead letters');
+      await visitor.seesRow('Records', 'UTC', 'payment 7', 'the bank timed out');
+      await visitor.shoot('own-dead-letters');
+      await visitor.click('Send back');
+      await visitor.sees('no header names the original topic');
+      await visitor.fill({ 'Topic for records whose headers name none': 'retries' });
+      await visitor.seesRow('Preview', 'retries', '1');
+      await visitor.shoot('send-to-topic');
+      await visitor.submit('Sent 1 of 1 record back.');
+      await visitor.open('topics/retries');
+      await visitor.seesOnly('Records', 'payment 7');
     },
   ],
   [
@@ -117,6 +139,30 @@ export const ON_CALL_TASKS: readonly Task[] = [
       const consumer = kafka.consumer({ groupId: 'workers', maxWaitTimeInMs: 300, sessionTimeout: 60_000 });
       await consumer.subscribe({ topic: 'jobs' });
       await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+      const newcomer = kafka.consumer({ groupId: 'newcomers', maxWaitTimeInMs: 300, sessionTimeout: 60_000 });
+      await newcomer.subscribe({ topic: 'jobs', fromBeginning: true });
+      await newcomer.run({ autoCommit: false, eachMessage: async () => {} });
+      await visitor.open('');
+      await visitor.sees('stuck (1), no commit (1)');
+      await visitor.sees('Healthy cluster');
+      await visitor.seesFirst('Groups, the worst first', 'Stuck', 'up to 3');
+      await visitor.shoot('groups-in-trouble');
+      for (const path of ['groups', 'topics/jobs/consumers']) {
+        await visitor.open(path);
+        await visitor.seesFirst('Groups', 'Stuck', 'No commit');
+        await visitor.shoot(`verdicts-${path.slice(0, 5)}`);
+      }
+      await visitor.open('groups/newcomers');
+      await visitor.sees('3 records are in jobs-0, and none is committed');
+      await visitor.shoot('no-commit');
+      await newcomer.disconnect();
+      await visitor.sees('The group has no members');
+      await visitor.click('Skip a record');
+      await visitor.fill({ Topic: 'jobs' });
+      await visitor.sees('fine', visitor.dialog.getByLabel('Record to skip'));
+      await visitor.dialog.getByLabel('First copy the skipped records').uncheck();
+      await visitor.submit('continues at offset 1 of jobs-0');
+      await visitor.open('groups/workers');
       await visitor.sees('may be stuck on the record at offset 1');
       await visitor.page.getByRole('link', { name: 'Open the record' }).click();
       await visitor.sees('poison', visitor.page.getByLabel('Record', { exact: true }));
@@ -129,13 +175,22 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.shoot('diagnosis');
       await visitor.click('Skip a record');
       await visitor.sees('Stop its consumers');
+      await visitor.sees('poison', visitor.dialog.getByLabel('Record to skip'));
       await visitor.fill({ 'Offset of the record that fails': '2' });
       await visitor.sees('This also skips 1 offset before it');
       await visitor.shoot('skip');
       await visitor.fill({ 'Offset of the record that fails': '1' });
       await visitor.seesRow('Uncommitted records', 'poison', 'Skipped');
       await consumer.disconnect();
-      await visitor.submit('continues at offset 2 of jobs-0');
+      await visitor.click('Cancel');
+      await visitor.sees('The group has no members');
+      await visitor.click('Skip a record');
+      await visitor.seesRow('Uncommitted records', 'poison', 'Skipped');
+      await visitor.shoot('skip-stopped');
+      await visitor.submit('Copied 1 record to jobs.DLT. The group continues at offset 2 of jobs-0');
+      await visitor.open('topics/jobs.DLT');
+      await visitor.seesRow('Records', 'poison', 'Skipped for the group workers');
+      await visitor.open('groups/workers');
       await visitor.click('Reset jobs-0');
       await visitor.fill({ 'Reset to': { choose: 'The earliest offset' } });
       await visitor.seesOnly('Preview', 'reads 2 again');

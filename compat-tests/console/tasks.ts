@@ -265,7 +265,7 @@ export const TASKS: readonly Task[] = [
       await visitor.seesRow('Preview', 'orders-2', 'reads 15 again');
       await visitor.submit('Reset 1 offset.');
       await visitor.open('groups');
-      await visitor.seesRow('Groups', MARKUP, 'classic', 'Empty', '26');
+      await visitor.seesRow('Groups', MARKUP, 'No members', 'classic', 'Empty', '26');
       await visitor.open('');
       await visitor.sees('26', visitor.page.locator('.legend'));
     },

@@ -74,9 +74,11 @@ export {
   type PartitionLag,
   type TotalLag,
 } from './admin/lag.ts';
-export { diagnoseLag, type LagDiagnosis } from './admin/lag-diagnosis/diagnose-lag.ts';
+export { diagnoseLag, judgeGroups, type LagDiagnosis } from './admin/lag-diagnosis/diagnose-lag.ts';
 export { durationText } from './admin/lag-diagnosis/lag-causes.ts';
 export { isReset, LagWatch, MIN_WATCH_MS } from './admin/lag-diagnosis/lag-watch.ts';
+export type { Verdict } from './admin/lag-diagnosis/verdict.ts';
+export { spareReplicaWarning } from './admin/moves/move-plan.ts';
 export {
   deleteRecords,
   epochEnds,

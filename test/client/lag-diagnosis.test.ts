@@ -60,7 +60,7 @@ async function started(...counts: number[]) {
         lag: end - offset,
         member: hasMember ? MEMBER : undefined,
       };
-      const total = { lag: end - offset, error: undefined };
+      const total = { lag: end - offset, atMost: end - offset, error: undefined };
       group = { ...real, state, members: hasMember ? [MEMBER] : [], partitions: [changed, ...others], total };
       watch.add(group, second * 1000);
     }
@@ -87,9 +87,13 @@ test('a group that commits in bursts has a trend, and a time when it is done', a
     trend: 'falling behind',
     doneInMs: null,
   });
+  expect(await after(20, (second) => ({ offset: inBursts(10, second), end: 20 + 10 * second }))).toMatchObject({
+    verdict: 'keeping up',
+  });
   // A reset is no progress.
   expect(await after(20, (second) => ({ offset: second < 15 ? 0 : 1_000, hasMember: false }))).toMatchObject({
-    trend: 'unknown',
+    verdict: 'no members',
+    doneInMs: null,
   });
   client.close();
 });
@@ -104,6 +108,10 @@ test('a member that commits nothing is stuck on its next record, and a group tha
       record: { topic: 'orders', partition: 0, offset: 3 },
     },
   ]);
+  expect(await after(6, (second) => ({ state: second % 2 ? 'PreparingRebalance' : 'Stable' }))).toMatchObject({
+    verdict: 'rebalancing',
+    causes: [{ record: { offset: 0 } }],
+  });
   expect(
     kinds(await after(6, (second) => ({ offset: second, state: second % 2 ? 'PreparingRebalance' : 'Stable' }))),
   ).toEqual(['rebalance loop']);
@@ -128,9 +136,11 @@ test('an open transaction is named, and its marker alone is no lag', async () =>
   const transactions = await Transactions.start(client, 'checkout-7');
   await new Producer(client, { transactions }).send([{ topic: 'orders', key: null, value: Buffer.from('b') }]);
   expect(kinds(await after(10, () => ({ offset: 0 })))).toEqual(['stuck']);
-  expect((await after(10, () => ({ offset: 1 }))).causes).toMatchObject([
-    { kind: 'open transaction', text: expect.stringContaining('checkout-7') },
-  ]);
+  expect(await after(10, () => ({ offset: 1 }))).toMatchObject({
+    verdict: 'blocked',
+    causes: [{ kind: 'open transaction', text: expect.stringContaining('checkout-7') }],
+  });
+  expect(await after(3, () => ({ offset: 1 }))).toMatchObject({ verdict: 'behind' });
   await abortTransaction(client, 'checkout-7');
   await until(async () => (await groupLags(client, ['billing']))[0]?.total.lag === 3);
   expect(await after(10, () => ({ offset: 2 }))).toMatchObject({ trend: 'caught up', behindMs: 0, causes: [] });

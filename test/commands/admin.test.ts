@@ -54,7 +54,9 @@ describe('ottla groups', () => {
       executed: false,
       offsets: [{ old: 0, new: 3 }, { new: 0 }],
     });
-    expect(await json('groups')).toEqual([{ group: 'g', type: 'classic', state: 'Empty', members: 0, lag: 3 }]);
+    expect(await json('groups')).toEqual([
+      { group: 'g', type: 'classic', state: 'Empty', members: 0, lag: 3, verdict: 'no members' },
+    ]);
     await json('groups reset g --to-time 2020-01-02T12:00:00Z --execute');
     expect(await json('groups describe g')).toMatchObject({ lag: 1 });
     await json('groups reset g -t orders:0 --shift-by -1 --execute');

@@ -19,7 +19,7 @@ test('topics move and replicate change the replicas after a preview, and keep th
     expect(await partitions()).toEqual(before);
     await json('topics replicate orders -r 3 --execute');
     expect((await partitions()).map(({ isr }) => isr.length)).toEqual([3, 3, 3]);
-    await json('topics replicate orders -r 2 --execute');
+    expect(await run('topics replicate orders -r 2 --execute')).toMatchObject({ code: 0, err: '' });
     const fewer = await partitions();
     expect(fewer.map(({ leader }) => leader)).toEqual(before.map(({ leader }) => leader));
     expect(fewer.map(({ replicas }) => replicas.length)).toEqual([2, 2, 2]);
@@ -29,6 +29,12 @@ test('topics move and replicate change the replicas after a preview, and keep th
     expect(await cluster.records('orders')).toHaveLength(30);
 
     await json('configs set -t orders min.insync.replicas=2');
+    await json('topics create three -r 3');
+    for (const line of ['create pair -r 2', 'replicate three -r 2', 'replicate three -r 2 --execute'])
+      expect(await run(`topics ${line}`)).toMatchObject({
+        code: 0,
+        err: expect.stringContaining('has no replica to spare'),
+      });
     for (const [line, cause] of [
       ['replicate orders -r 1', 'min.insync.replicas is 2'],
       ['replicate orders -r 4', '4 replicas need 4 brokers'],

@@ -100,3 +100,48 @@ test('a user without rights on the notes sends dead letters only after a confirm
   });
   expect(await call('resend', { topic: 'dead', again: true })).toMatchObject({ sent: [['orders', 1]] });
 });
+
+test('dead letters of Kafka Streams and Quarkus go back, others go to a chosen topic, and the list has their reasons', async () => {
+  const { own, call } = await started({ topics: ['orders', 'retries', 'dead'] });
+  const exception = 'java.lang.IllegalStateException';
+  await own.produce('dead', [
+    {
+      value: 'streams',
+      headers: {
+        '__streams.errors.topic': 'orders',
+        '__streams.errors.exception': exception,
+        '__streams.errors.message': 'no stock',
+      },
+    },
+    { value: 'quarkus', headers: { 'dead-letter-topic': 'orders', 'dead-letter-reason': 'refused', trace: '1' } },
+    { value: 'own', headers: { error: 'timeout' } },
+  ]);
+  const { rows } = await call('records', { topic: 'dead', order: 'oldest', limit: 10 });
+  expect(rows.map(({ reason }) => reason)).toEqual(['IllegalStateException: no stock', 'refused', 'timeout']);
+  expect((await call('planResend', { topic: 'dead', to: 'typo' })).skipped).toEqual([
+    [expect.stringContaining('typo'), 1],
+  ]);
+  await call('resend', { topic: 'dead', to: 'retries' });
+  const { run } = commandsFor(own.bootstrapServers);
+  expect((await run('consume orders --format %v,%h;')).out).toBe('streams,;quarkus,trace=1;');
+  expect((await run('consume retries')).out).toBe('own\n');
+  expect((await run('consume dead --columns header:Dead-Letter-Reason,header:error')).out).toMatch(
+    /,,\r\n.*,"refused",\r\n.*,,"timeout"\r\n$/,
+  );
+});
+
+test('a skip copies the skipped records first, and moves no offset if the copy fails', async () => {
+  const { own, call } = await started({
+    records: { orders: ['done', 'a', 'b'.repeat(2_000), 'later'] },
+    groups: { billing: { orders: 1 } },
+  });
+  const skip = { group: 'billing', topic: 'orders', partition: 0, offset: 2, current: 1 };
+  await call('createTopic', { topic: 'small', configs: { 'max.message.bytes': '1000' } });
+  await expect(call('skip', { ...skip, copyTo: 'small' })).rejects.toThrow(/large/i);
+  await expect(call('skip', { ...skip, offset: 4 })).rejects.toThrow('no uncommitted record');
+  expect(await call('skip', { ...skip, copyTo: 'orders.DLT' })).toEqual({ copied: 2 });
+  await expect(call('skip', { ...skip, copyTo: 'orders.DLT' })).rejects.toThrow('has changed since the preview');
+  expect(await own.records('orders.DLT')).toHaveLength(2);
+  expect(await call('group', { group: 'billing' })).toMatchObject({ partitions: [{ offset: 3, lag: 1 }] });
+  expect(await call('planResend', { topic: 'orders.DLT' })).toMatchObject({ sent: [['orders', 2]] });
+});

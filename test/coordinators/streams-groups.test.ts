@@ -77,7 +77,9 @@ describe('a streams group', () => {
         topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }],
       });
     await commit(1);
-    expect(await json('groups')).toEqual([{ group: 'shop', type: 'streams', state: 'Stable', members: 1, lag: 1 }]);
+    expect(await json('groups')).toEqual([
+      { group: 'shop', type: 'streams', state: 'Stable', members: 1, lag: 1, verdict: 'behind' },
+    ]);
     expect(await json('groups describe shop')).toMatchObject({
       assignor: 'sticky',
       members: [{ processId: 'process-a', activeTasks: ['0_0', '0_1'], standbyTasks: [] }],

@@ -21,7 +21,10 @@ export interface Lag extends Outcome {
   readonly lag: number | undefined;
 }
 
-export interface PartitionLag extends Progress, Lag {}
+export interface PartitionLag extends Progress, Lag {
+  /** Without a committed offset, all records of the partition; otherwise 0. How many are lag depends on `auto.offset.reset`. */
+  readonly uncommitted: number;
+}
 
 export interface GroupLag extends GroupDescription {
   /** The partitions that have a committed offset or an error, or are assigned, sorted. */
@@ -29,14 +32,17 @@ export interface GroupLag extends GroupDescription {
   readonly total: TotalLag;
 }
 
-/** `lag` is undefined without any committed offset, and with the error of a part: a sum without that part would look too good. */
-export type TotalLag = Pick<Lag, 'lag' | 'error'>;
+export interface TotalLag extends Pick<Lag, 'lag' | 'error'> {
+  /** The known lags and the records of partitions without a committed offset; undefined if no limit is known. */
+  readonly atMost: number | undefined;
+}
 
-/** Adds up the lags of partitions, or other totals. */
-export function totalLag(parts: readonly TotalLag[]): TotalLag {
-  const error = parts.find((part) => part.error !== undefined)?.error;
-  const isKnown = error === undefined && parts.some(({ lag }) => lag !== undefined);
-  return { lag: isKnown ? parts.reduce((sum, { lag = 0 }) => sum + lag, 0) : undefined, error };
+/** `lag` is undefined without any committed offset, and if that of a part is unknown: a sum without that part would look too good. */
+export function totalLag(parts: readonly PartitionLag[], groupError?: Outcome['error']): TotalLag {
+  const error = groupError ?? parts.find((part) => part.error !== undefined)?.error;
+  const atMost = error ? undefined : parts.reduce((sum, { lag, uncommitted }) => sum + (lag ?? uncommitted), 0);
+  const isKnown = parts.some(({ lag }) => lag !== undefined) && parts.every(({ uncommitted }) => uncommitted === 0);
+  return { lag: isKnown ? atMost : undefined, atMost, error };
 }
 
 /** The error says that the list can lack groups. */
@@ -76,25 +82,37 @@ export async function groupLags(
   );
   const starts = shares.map((each) => (isKafkaError(each) ? [] : each));
   const distinct = new Map<string, TopicPartition>();
+  const unbegun = new Map<string, TopicPartition>();
   const progress = await mapInSlices(client.clock, groups.entries(), ([index, { members }]) => {
     const asCommitted = (starts[index] ?? []).map((each) => ({ ...each, leaderEpoch: -1, metadata: '' }));
     const ofGroup = progressOf(members, [...(offsets[index]?.offsets ?? []), ...asCommitted]);
-    for (const [name, each] of ofGroup) distinct.set(name, each);
+    for (const [name, each] of ofGroup) {
+      distinct.set(name, each);
+      if (each.committed === undefined) unbegun.set(name, each);
+    }
     return [...ofGroup.values()].sort(comparePartitions);
   });
-  const lagOf = await measureLag(client, [...distinct.values()], {
-    timeoutMs: Math.min(client.timeoutMs, endOffsetsMs),
-  });
+  const options = { timeoutMs: Math.min(client.timeoutMs, endOffsetsMs) };
+  const [lagOf, logStartOf] = await Promise.all([
+    measureLag(client, [...distinct.values()], options),
+    listOffsets(client, [...unbegun.values()], 'earliest', options).then(byPartition),
+  ]);
   return mapInSlices(client.clock, groups.entries(), ([index, group]) => {
     const [share, startOf] = [shares[index], byPartition(starts[index] ?? [])];
     const partitions = (progress[index] ?? []).map((each) => {
       const measured = lagOf(each, each.committed?.offset);
       // A share group has finished some records after its start offset.
       const { lag = measured.lag, error = measured.error } = startOf(each) ?? {};
-      return extended(each, { end: measured.end, lag, error });
+      const first = each.committed === undefined ? logStartOf(each) : undefined;
+      const failure = error ?? first?.error;
+      const uncommitted = first === undefined || failure ? 0 : Math.max(0, (measured.end ?? 0) - first.offset);
+      return extended(each, { end: measured.end, lag, uncommitted, error: failure });
     });
     const error = group.error ?? (isKafkaError(share) ? share : offsets[index]?.error);
-    return { ...group, partitions, total: totalLag([{ lag: undefined, error }, ...partitions]), error };
+    const total = totalLag(partitions, error);
+    // Consumers that end before their first commit leave no sign of what they had to read.
+    const isUntraced = partitions.length === 0 && group.members.length === 0 && group.type !== 'share';
+    return { ...group, partitions, total: isUntraced ? { ...total, atMost: undefined } : total, error };
   });
 }
 

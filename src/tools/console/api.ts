@@ -14,7 +14,7 @@ import type {
 } from './api-types/cluster.ts';
 import type { ConnectorCheck, ConnectorConfig, ConnectorInput, ConnectorRow } from './api-types/connect.ts';
 import type { ControlState, FindingRow } from './api-types/control.ts';
-import type { Diagnosis, Group, GroupChange, PlannedReset, Reset, Transaction } from './api-types/groups.ts';
+import type { Diagnosis, Group, GroupChange, PlannedReset, Reset, Skip, Transaction } from './api-types/groups.ts';
 import type { MoveGoal, MoveProgress, PlannedMoves, ReassignmentRow } from './api-types/moves.ts';
 import type {
   NewRecord,
@@ -71,7 +71,8 @@ export interface Calls {
       readonly partitions?: number | undefined;
       readonly replicas?: number | undefined;
       readonly configs: Readonly<Record<string, string>>;
-    }
+    },
+    { readonly warning: string } | null
   >;
   growTopic: Call<OfTopic & SameTopic & { readonly partitions: number }>;
   emptyTopic: Call<OfTopic & SameTopic>;
@@ -98,7 +99,7 @@ export interface Calls {
   produce: Call<NewRecord, RecordPlace>;
   groups: Call<Nothing, readonly (GroupRow & { readonly trend: History['values'] })[]>;
   groupsGap: Call<Nothing, string | null>;
-  group: Call<OfGroup, Group & { readonly history: History }>;
+  group: Call<OfGroup, Group & { readonly history: History; readonly atMost: History }>;
   diagnosis: Call<OfGroup, Diagnosis>;
   rebalances: Call<OfGroup, readonly GroupChange[]>;
   planReset: Call<Reset, readonly PlannedReset[]>;
@@ -106,6 +107,7 @@ export interface Calls {
   reset: Call<
     OfGroup & { readonly offsets: readonly (RecordPlace & SameTopic & { readonly current?: number | null })[] }
   >;
+  skip: Call<Skip, { readonly copied: number }>;
   deleteGroup: Call<OfGroup>;
   transactions: Call<Nothing, readonly Transaction[]>;
   transactionsGap: Call<Nothing, string | null>;

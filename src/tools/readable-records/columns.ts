@@ -1,7 +1,7 @@
 /** Fields of records as columns, and as CSV. */
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../base/index.ts';
-import { textOf } from './filter/conditions.ts';
+import { headersNamed, textOf } from './filter/conditions.ts';
 import { FilterError, readPath, valuesAt } from './filter/field-path.ts';
 import { contentOf, type ShownRecord } from './shown-record.ts';
 
@@ -15,15 +15,28 @@ export interface Column {
   readonly cell: (record: ShownRecord) => string | null;
 }
 
-/** Reads fields that are separated by commas or spaces, such as `$.id, $.items[0].sku`. Throws FilterError. */
+function readColumn(text: string): [cell: Column['cell'], rest: string] {
+  const [header, quoted, plain] = /^header:(?:"([^"]+)"|([^\s,"]+))?/i.exec(text) ?? [];
+  if (header !== undefined) {
+    const name = quoted ?? plain;
+    if (name === undefined) throw new FilterError('header: needs a name, such as header:trace');
+    const valuesOf = headersNamed(name);
+    // Frameworks append a header again at each failure, so the last one counts.
+    return [(record) => textOrBase64(valuesOf(record).at(-1) ?? null), text.slice(header.length)];
+  }
+  const [path, rest] = readPath(text);
+  const cell: Column['cell'] = (record) => {
+    const values = valuesAt(record, path);
+    return values.length === 0 ? null : (textOf(values.length === 1 ? values[0] : values) ?? null);
+  };
+  return [cell, rest];
+}
+
+/** Reads fields and headers that are separated by commas or spaces, such as `$.items[0].sku, header:trace`. Throws FilterError. */
 export function parseColumns(list: string): Column[] {
   const columns: Column[] = [];
   for (let text = list; (text = text.replace(/^[\s,]+/, '')) !== '';) {
-    const [path, rest] = readPath(text);
-    const cell: Column['cell'] = (record) => {
-      const values = valuesAt(record, path);
-      return values.length === 0 ? null : (textOf(values.length === 1 ? values[0] : values) ?? null);
-    };
+    const [cell, rest] = readColumn(text);
     if (columns.push({ title: text.slice(0, text.length - rest.length), cell }) > MAX_COLUMNS)
       throw new FilterError(`there can be at most ${MAX_COLUMNS} columns`);
     text = rest;

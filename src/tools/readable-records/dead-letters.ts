@@ -1,19 +1,25 @@
-/** Dead letters of Spring for Apache Kafka, Spring Cloud Stream, Kafka Connect (KIP-298) and share groups (KIP-1191). */
+/** Dead letters of Spring for Apache Kafka, Spring Cloud Stream, Kafka Connect (KIP-298), Kafka Streams (KIP-1034), Quarkus and share groups (KIP-1191). */
 import { offsetsAt, readRanges, type Client, type ConsumedRecord, type ProducerRecord } from '../../client/index.ts';
 import type { RecordHeader } from '../../wire/records/index.ts';
 
 const SHARE_GROUPS = '__dlq.errors.';
+const QUARKUS = 'dead-letter-';
 /** The headers have these prefixes, followed by `topic`, `partition` and `offset`. Spring's numbers are binary. */
 const ORIGINS = new Map([
   ['kafka_dlt-original-', 'binary'],
   ['kafka_original-', 'binary'],
   ['x-original-', 'binary'],
   ['__connect.errors.', 'text'],
+  ['__streams.errors.', 'text'],
+  [QUARKUS, 'text'],
   [SHARE_GROUPS, 'text'],
 ]);
 /** With these headers, a record that fails again would count its earlier attempts, or name an outdated place. */
 const FAILURE_HEADER =
-  /^(kafka_dlt-|kafka_original-|kafka_(key-)?exception-|retry_topic-|x-original-|x-exception-|__connect\.errors\.|__dlq\.errors\.)/;
+  /^(kafka_dlt-|kafka_original-|kafka_(key-)?exception-|retry_topic-|x-original-|x-exception-|__(connect|streams|dlq)\.errors\.|dead-letter-|deserialization-failure-)/;
+/** These match the headers of the frameworks above, and common names such as `error`. */
+const MESSAGE_HEADER = /(exception|errors?)[-._]?message$|(^|[-._])(reason|error)$/i;
+const CLASS_HEADER = /exception([-._](cause-)?(fqcn|class[-._]name))?$/i;
 
 export interface Origin {
   readonly topic: string;
@@ -44,6 +50,23 @@ export function originOf({ headers }: ConsumedRecord): Origin | undefined {
   };
 }
 
+/** Why a dead letter last failed, as far as its headers tell. */
+export function reasonOf({ headers }: ConsumedRecord): string | undefined {
+  const textOf = (name: RegExp): string => headers.findLast(({ key }) => name.test(key))?.value?.toString() ?? '';
+  const exception = textOf(CLASS_HEADER).replace(/^[a-z][\w.]*\.(?=[A-Z])/, '');
+  return [exception, textOf(MESSAGE_HEADER)].filter(Boolean).join(': ') || undefined;
+}
+
+/** A copy of the record with the headers of Quarkus, whose names mention no framework. */
+export function deadLetterOf(record: ConsumedRecord, to: string, reason: string): ProducerRecord {
+  const { topic, partition, offset, key, value } = record;
+  const ofFailure = Object.entries({ topic, partition, offset, reason }).map(([name, text]) => ({
+    key: QUARKUS + name,
+    value: Buffer.from(String(text)),
+  }));
+  return { topic: to, key, value, headers: [...record.headers, ...ofFailure] };
+}
+
 /**
  * The record that a dead letter stands for, or the reason why there is none. By default a share group copies nothing of
  * the record, so its original is read again.
@@ -59,6 +82,8 @@ export async function revived(
   if (origin.isOfShareGroup && original === undefined && letter.key === null && letter.value === null)
     return 'the dead letter has no copy of the record, and the original is deleted';
   const { key, value, headers } = original ?? letter;
+  if (value === null && headers.some((each) => each.key.startsWith('deserialization-failure-')))
+    return 'the value could not be deserialized, and the dead letter would arrive as a tombstone';
   const partition = (origin.partition ?? partitions) < partitions ? origin.partition : undefined;
   return {
     topic: origin.topic,

@@ -1,6 +1,6 @@
 /** Records for people: files of them, their JSON form, filters, and the search for the newest. */
 export { csvOf, parseColumns, type Column } from './columns.ts';
-export { originOf, revived } from './dead-letters.ts';
+export { deadLetterOf, originOf, reasonOf, revived } from './dead-letters.ts';
 export { parseFilter } from './filter/filter.ts';
 export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
 export { sieveOf } from './filter/sieve.ts';

@@ -1,129 +1,161 @@
-import { counted } from '../../../base/index.ts';
+import { counted, mapInSlices } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
 import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../../partitions.ts';
-import type { GroupLag } from '../lag.ts';
+import type { GroupLag, PartitionLag } from '../lag.ts';
 import { listOffsets, type Isolation } from '../log-offsets.ts';
 import { describeProducers, listTransactions } from '../transactions.ts';
-import { causesOf, durationText, type ExaminedPartition, type LagCause } from './lag-causes.ts';
-import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
+import { causesOf, durationText, isBehind, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import type { LagWatch } from './lag-watch.ts';
 import { nextRecords } from './next-records.ts';
+import { verdictOf, type Verdict } from './verdict.ts';
 
-export interface LagDiagnosis {
+export type LagDiagnosis = Verdict & {
   /** The age of the oldest record that the group has not committed; null if one is unknown. */
   readonly behindMs: number | null;
-  readonly trend: 'caught up' | 'keeping up' | 'catching up' | 'steady' | 'falling behind' | 'standing' | 'unknown';
-  /** Only while it is catching up. */
-  readonly doneInMs: number | null;
-  /** The three above as sentences. */
-  readonly summary: string;
   readonly causes: readonly LagCause[];
   /** What could not be examined, as sentences. */
   readonly unchecked: readonly string[];
   readonly partitions: readonly (TopicPartition & { readonly behindMs: number | null })[];
-}
+};
 
 /** Limit of the partitions whose next record is read: those with the most lag. */
 const MAX_READ = 500;
 const OFFSETS_MS = 2_000;
-/** Rates that differ by less than this share count as equal. */
-const STEADY_SHARE = 0.1;
+const READ_MS = 3_000;
+/** For a list of groups: the limit of its requests for offsets, and of all its reads, ms. */
+const LIST_MS = 1_000;
+/** A list reads only where at most this many offsets wait, because they can all be transaction markers. */
+const MAX_MARKERS = 100;
 
 /** Says how far a group is behind, whether it is catching up, and why not. @param watch has got `group` */
 export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWatch): Promise<LagDiagnosis> {
-  const unchecked: string[] = [];
-  const examined = await examine(client, group, unchecked);
+  const measured = group.partitions.filter(({ end }) => end !== undefined);
+  const bounds = await boundsOf(client, measured, OFFSETS_MS);
+  const errors = new Set([group.partitions.find(({ error }) => error)?.error?.message ?? [], bounds.errors].flat());
+  const unchecked = [...errors].map((message) => `Some partitions were not examined: ${message}.`);
+  const lagging = measured
+    .filter((each) => (each.lag ?? each.uncommitted) > 0 && bounds.startOf(each) !== undefined)
+    .sort((one, other) => (other.lag ?? other.uncommitted) - (one.lag ?? one.uncommitted));
+  if (lagging.length > MAX_READ)
+    unchecked.push(`Only the ${MAX_READ} partitions with the most lag have a lag as time.`);
+  const problems = await readNext(client, lagging.slice(0, MAX_READ), bounds, watch, READ_MS);
+  for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
+  const unnamed = examine(group, bounds, watch);
+  const firsts = unnamed.flatMap(({ topic, partition, transaction }) =>
+    transaction === undefined ? [] : [{ topic, partition, offset: transaction.offset }],
+  );
+  const transactionOf = byPartition(await named(client, firsts));
+  const examined = unnamed.map((each) => ({ ...each, transaction: transactionOf(each) }));
   const nowMs = client.clock.now();
   const partitions = examined.map(({ topic, partition, lag, next }) => {
     if (lag === 0 || next === null) return { topic, partition, behindMs: 0 };
-    const isKnown = next !== undefined && next.timestampMs >= 0;
+    const isKnown = lag !== undefined && next !== undefined && next.timestampMs >= 0;
     return { topic, partition, behindMs: isKnown ? Math.max(0, nowMs - next.timestampMs) : null };
   });
-  // The group has not begun these, and its auto.offset.reset decides whether their records count.
-  const isUnread = ({ committed, error, start, end }: ExaminedPartition): boolean =>
-    committed === undefined && error === undefined && start !== end;
-  const unread = examined.filter(isUnread).length;
-  if (unread > 0)
-    unchecked.push(`The lag leaves out ${counted(unread, 'partition')} with records but no committed offset.`);
   const times = partitions.filter((_, at) => examined[at]?.committed !== undefined).map(({ behindMs }) => behindMs);
-  const { lag } = group.total;
-  const behindMs =
-    lag === undefined || times.includes(null) ? null : times.reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0);
-  const isDone = lag !== undefined && examined.every(({ lag = 0, next }) => lag === 0 || next === null);
+  const isKnown = group.total.lag !== undefined && !times.includes(null);
+  const behindMs = isKnown ? times.reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0) : null;
   const causes = causesOf(group, examined, watch);
-  const isReliable = unread === 0 && !causes.some(({ kind }) => kind === 'beyond the end');
-  const course = isDone && isReliable ? CAUGHT_UP : courseOf(isDone ? undefined : lag, behindMs, watch);
-  const age = behindMs === null || isDone ? [] : [`The oldest unread record is ${durationText(behindMs)} old.`];
-  const { trend, doneInMs = null, text } = course;
-  return { behindMs, trend, doneInMs, summary: [...age, text].join(' '), causes, unchecked, partitions };
+  const verdict = verdictOf(group, examined, causes, watch);
+  const hasAge = behindMs !== null && examined.some(isBehind);
+  const age = hasAge ? [`The oldest unread record is ${durationText(behindMs)} old.`] : [];
+  const summary = [...age, ...uncommittedText(examined), verdict.summary].join(' ');
+  return { ...verdict, behindMs, summary, causes, unchecked, partitions };
 }
 
-interface Course extends Pick<LagDiagnosis, 'trend'> {
-  readonly doneInMs?: number;
-  readonly text: string;
+/** The verdicts of `diagnoseLag` by group id, with few requests. @param watchOf its watches have got the groups */
+export async function judgeGroups(
+  client: Client,
+  groups: readonly GroupLag[],
+  watchOf: (group: GroupLag) => LagWatch,
+): Promise<Map<string, Verdict>> {
+  const distinct = new Map<string, TopicPartition>();
+  const waiting = await mapInSlices(client.clock, groups, (group) => {
+    const lagging = group.partitions.filter((each) => (each.lag ?? each.uncommitted) > 0);
+    for (const each of lagging) distinct.set(partitionName(each), each);
+    return { group, lagging, watch: watchOf(group) };
+  });
+  const bounds = await boundsOf(client, [...distinct.values()], LIST_MS);
+  const deadline = client.deadline(LIST_MS);
+  for (const { lagging, watch } of waiting) {
+    if (deadline.leftMs === 0) break;
+    const doubtful = lagging.filter(
+      (each) =>
+        (watch.standsForMs(each) > 0 || watch.paceOf(each) === undefined) &&
+        (bounds.stableEndOf(each) ?? Infinity) - firstOffset(each, bounds) <= MAX_MARKERS &&
+        watch.readingOf(each) === undefined,
+    );
+    if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
+  }
+  return new Map(
+    await mapInSlices(client.clock, waiting, ({ group, watch }) => {
+      const examined = examine(group, bounds, watch);
+      return [group.groupId, verdictOf(group, examined, causesOf(group, examined, watch), watch)] as const;
+    }),
+  );
 }
 
-const CAUGHT_UP: Course = { trend: 'caught up', text: 'The group has read all records.' };
-
-function courseOf(lag: number | undefined, behindMs: number | null, { rates }: LagWatch): Course {
-  if (lag === undefined) return { trend: 'unknown', text: 'The lag is unknown.' };
-  if (rates === undefined)
-    return {
-      trend: 'unknown',
-      text: `Whether the group is catching up shows after ${durationText(MIN_WATCH_MS)} of watching.`,
-    };
-  const { produced, consumed } = rates;
-  const perSecond = (rate: number): number => Number(rate.toPrecision(rate < 1 ? 1 : 3));
-  const figures = `it commits ${perSecond(consumed)} records per second, and ${perSecond(produced)} arrive`;
-  if (consumed > 0 && behindMs !== null && behindMs < MIN_WATCH_MS)
-    return { trend: 'keeping up', text: `The group is keeping up: ${figures}.` };
-  if (consumed === 0 && produced === 0)
-    return { trend: 'standing', text: 'The group commits nothing, and no records arrive.' };
-  if (Math.abs(consumed - produced) <= STEADY_SHARE * produced)
-    return { trend: 'steady', text: `The lag stays about the same: ${figures}.` };
-  if (consumed < produced) return { trend: 'falling behind', text: `The group is falling behind: ${figures}.` };
-  const doneInMs = Math.round((lag / (consumed - produced)) * 1000);
-  return {
-    trend: 'catching up',
-    doneInMs,
-    text: `The group is catching up, and will be done in about ${durationText(doneInMs)}: ${figures}.`,
-  };
+function uncommittedText(partitions: readonly ExaminedPartition[]): string[] {
+  const unread = partitions.filter((each) => each.uncommitted > 0 && isBehind(each));
+  if (unread[0] === undefined) return [];
+  const records = unread.reduce((sum, { uncommitted }) => sum + uncommitted, 0);
+  const place = unread.length === 1 ? partitionName(unread[0]) : counted(unread.length, 'partition');
+  const amount = records === 1 ? '1 record is' : `${records.toLocaleString('en')} records are`;
+  return [`${amount} in ${place}, and none is committed.`];
 }
 
-async function examine(client: Client, { partitions }: GroupLag, unchecked: string[]): Promise<ExaminedPartition[]> {
-  const measured = partitions.filter(({ end }) => end !== undefined);
-  const errors = new Set(partitions.flatMap(({ error }) => error?.message ?? []).slice(0, 1));
+interface Bounds {
+  readonly startOf: (partition: TopicPartition) => number | undefined;
+  readonly stableEndOf: (partition: TopicPartition) => number | undefined;
+  readonly errors: readonly string[];
+}
+
+async function boundsOf(client: Client, partitions: readonly TopicPartition[], timeoutMs: number): Promise<Bounds> {
+  const errors: string[] = [];
   const list = async (at: 'earliest' | 'latest', isolation?: Isolation) => {
-    const listed = await listOffsets(client, measured, at, { isolation, timeoutMs: OFFSETS_MS });
-    for (const message of listed.flatMap(({ error }) => error?.message ?? []).slice(0, 1)) errors.add(message);
-    return byPartition(listed.filter(({ error }) => error === undefined));
+    const listed = await listOffsets(client, partitions, at, { isolation, timeoutMs });
+    errors.push(...listed.flatMap(({ error }) => error?.message ?? []).slice(0, 1));
+    const listedOf = byPartition(listed.filter(({ error }) => error === undefined));
+    return (partition: TopicPartition) => listedOf(partition)?.offset;
   };
   const [startOf, stableEndOf] = await Promise.all([list('earliest'), list('latest', 'read_committed')]);
-  const lagging = measured
-    .filter((each) => (each.lag ?? 0) > 0 && startOf(each) !== undefined)
-    .sort((one, other) => (other.lag ?? 0) - (one.lag ?? 0))
-    .map(({ topic, partition, committed, end = 0 }) => {
-      const offset = Math.max(committed?.offset ?? 0, startOf({ topic, partition })?.offset ?? 0);
-      return { topic, partition, offset, end };
-    });
-  if (lagging.length > MAX_READ)
-    unchecked.push(`Only the ${MAX_READ} partitions with the most lag have a lag as time.`);
-  const { found, problems } = await nextRecords(client, lagging.slice(0, MAX_READ));
-  for (const message of errors) unchecked.push(`Some partitions were not examined: ${message}.`);
-  for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
-  const blocked = lagging.flatMap((each) => {
-    const stableEnd = stableEndOf(each)?.offset ?? Infinity;
-    // A group with an offset after the last stable one reads uncommitted records.
-    const waits = each.offset <= stableEnd && stableEnd <= (found.get(partitionName(each))?.offset ?? each.offset);
-    return waits && stableEnd < each.end ? [{ ...each, offset: stableEnd }] : [];
+  return { startOf, stableEndOf, errors };
+}
+
+const firstOffset = (each: PartitionLag, { startOf }: Bounds): number =>
+  Math.max(each.committed?.offset ?? 0, startOf(each) ?? 0);
+
+/** Notes the next record of each partition in the watch. Resolves to the reasons why some are missing. */
+async function readNext(
+  client: Client,
+  partitions: readonly PartitionLag[],
+  bounds: Bounds,
+  watch: LagWatch,
+  timeoutMs: number,
+): Promise<string[]> {
+  const deadline = client.deadline(timeoutMs);
+  const ranges = partitions.map((each) => {
+    const { topic, partition, end = 0 } = each;
+    return { topic, partition, offset: firstOffset(each, bounds), end };
   });
-  const transactionOf = byPartition(await named(client, blocked));
-  return partitions.map((each) => ({
-    ...each,
-    start: startOf(each)?.offset,
-    next: found.get(partitionName(each)),
-    transaction: transactionOf(each),
-  }));
+  const { found, problems } = await nextRecords(client, ranges, timeoutMs);
+  // A list repeats a read that was late, but none that was refused: brokers log each denial.
+  for (const each of partitions)
+    if (found.has(partitionName(each)) || deadline.leftMs > 0) watch.noteReading(each, found.get(partitionName(each)));
+  return problems;
+}
+
+function examine({ partitions }: GroupLag, bounds: Bounds, watch: LagWatch): ExaminedPartition[] {
+  return partitions.map((each) => {
+    const [offset, stableEnd = Infinity, end] = [firstOffset(each, bounds), bounds.stableEndOf(each), each.end];
+    const next = end !== undefined && offset >= end ? null : watch.readingOf(each)?.next;
+    // A group with an offset after the last stable one reads uncommitted records.
+    const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);
+    if (waits) watch.noteBlocked(each);
+    const transaction = waits ? { offset: stableEnd, name: 'A transaction' } : undefined;
+    return { ...each, start: bounds.startOf(each), next, transaction };
+  });
 }
 
 /** Names the transactions that begin at these offsets. */

@@ -2,7 +2,7 @@
 import { counted, groupBy } from '../../../base/index.ts';
 import { partitionName, type PartitionOffset } from '../../partitions.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
-import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
+import { isRebalancing, MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
 import type { NextRecord } from './next-records.ts';
 
 export interface LagCause {
@@ -11,6 +11,8 @@ export interface LagCause {
     | 'rebalance loop'
     | 'open transaction'
     | 'stuck'
+    | 'no commit'
+    | 'unassigned'
     | 'hot partition'
     | 'deleted records'
     | 'beyond the end';
@@ -48,19 +50,32 @@ export function durationText(ms: number): string {
 }
 
 /** Two default intervals between commits: 30 s in Kafka Streams, 60 s in the sinks of Kafka Connect. */
-const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
+export const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
   groupId.startsWith('connect-') ? 120_000 : type === 'streams' || assignor === 'stream' ? 60_000 : MIN_WATCH_MS;
 
+/** A lag of only transaction markers or deleted records does not count. */
+export const isBehind = ({ lag, uncommitted, next }: ExaminedPartition): boolean =>
+  (lag ?? uncommitted) > 0 && next !== null;
+
+const nextPlace = ({ topic, partition, next, committed, start = 0 }: ExaminedPartition): PartitionOffset => ({
+  topic,
+  partition,
+  offset: next?.offset ?? Math.max(start, committed?.offset ?? 0),
+});
+
 export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition[], watch: LagWatch): LagCause[] {
-  const behind = partitions.filter(({ lag = 0, next }) => lag > 0 && next !== null);
+  const behind = partitions.filter(isBehind);
+  // A consumer that crashes on a record is probably at the largest lag.
+  const [worst] = behind.toSorted((one, other) => (other.lag ?? 0) - (one.lag ?? 0));
+  const atWorst = (cause: LagCause): LagCause => (worst === undefined ? cause : { ...cause, record: nextPlace(worst) });
   const waiting = behind.flatMap((each) => waitingCause(group, each, watch) ?? []);
   const explained = new Set(waiting.flatMap(({ record }) => (record === undefined ? [] : partitionName(record))));
   const hot = [...groupBy(partitions, ({ topic }) => topic).values()].flatMap(
     (all) => hotCause(all, explained, watch) ?? [],
   );
   return [
-    ...(behind.length > 0 ? noMembers(group, watch) : []),
-    ...rebalanceLoop(watch),
+    ...(behind.length > 0 || partitions.length === 0 ? noMembers(group, watch).map(atWorst) : []),
+    ...rebalanceLoop(watch).map(atWorst),
     ...waiting,
     ...hot,
     ...partitions.flatMap(deletedRecords),
@@ -68,9 +83,9 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
   ];
 }
 
-function noMembers({ members }: GroupLag, { rates }: LagWatch): LagCause[] {
-  if (members.length > 0 || (rates?.consumed ?? 0) > 0) return [];
-  return [{ kind: 'no members', text: 'The group has no members. Start its consumers.' }];
+function noMembers({ members, error }: GroupLag, { hasOutsideCommits }: LagWatch): LagCause[] {
+  if (members.length > 0 || hasOutsideCommits || error !== undefined) return [];
+  return [{ kind: 'no members', text: 'The group has no members. Start its consumers, or see why they have ended.' }];
 }
 
 function rebalanceLoop({ rebalances, watchedMs, rebalancingMs }: LagWatch): LagCause[] {
@@ -83,19 +98,28 @@ function rebalanceLoop({ rebalances, watchedMs, rebalancingMs }: LagWatch): LagC
 }
 
 function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch): LagCause | undefined {
-  const { topic, partition, transaction, member, next, committed } = each;
+  const { topic, partition, transaction, member, committed } = each;
   if (transaction !== undefined) {
     const { name, offset } = transaction;
     const text = `${name} is open in ${partitionName(each)} from offset ${offset}. Consumers with read_committed wait there until it ends.`;
     return { kind: 'open transaction', text, record: { topic, partition, offset } };
   }
-  const standsMs = watch.standsForMs(each);
-  if (member === undefined || standsMs < stuckMsOf(group)) return undefined;
-  const offset = next?.offset ?? committed?.offset ?? 0;
+  const standsMs = Math.min(watch.standsForMs(each), watch.freeForMs(each));
+  if (standsMs < stuckMsOf(group)) return undefined;
+  if (member === undefined) {
+    const text = `No member is assigned to ${partitionName(each)}. If the group no longer reads ${topic}, delete its offsets there.`;
+    return isRebalancing(group.state) ? undefined : { kind: 'unassigned', text };
+  }
+  const record = nextPlace(each);
   const text =
     `${member.clientId || member.memberId} on ${member.clientHost.replace(/^\//, '')} has committed nothing in ${partitionName(each)} ` +
-    `for at least ${durationText(standsMs)}. It may be stuck on the record at offset ${offset}, or on a later one of the same poll.`;
-  return { kind: 'stuck', text, record: { topic, partition, offset } };
+    `for at least ${durationText(standsMs)}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`;
+  if (committed !== undefined) return { kind: 'stuck', text, record };
+  return {
+    kind: 'no commit',
+    text: `${text} With auto.offset.reset=latest, it may only wait for new records.`,
+    record,
+  };
 }
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);

@@ -1,17 +1,26 @@
 import { partitionName, type TopicPartition } from '../../partitions.ts';
-import type { GroupLag } from '../lag.ts';
+import type { GroupLag, PartitionLag } from '../lag.ts';
+import type { NextRecord } from './next-records.ts';
 
 /** Two intervals of `auto.commit.interval.ms`. An offset that stands for a shorter time means nothing. */
 export const MIN_WATCH_MS = 10_000;
 /** Rates and rebalances are those of this last time, ms. */
 const WINDOW_MS = 120_000;
 
-/** The sums count the offsets that were added or committed since the first point. */
-interface Point {
+/** Of the commits of a partition, the last one and one in each such time are kept, ms. */
+const COMMIT_STEP_MS = 20_000;
+
+/** The state of a partition when a commit was seen. */
+interface Commit {
   readonly atMs: number;
-  readonly produced: number;
-  readonly consumed: number;
-  readonly rebalances: number;
+  readonly offset: number;
+  readonly end: number;
+}
+
+/** What a read at the committed offset has found; `next` is undefined if it was refused. */
+interface Reading {
+  readonly end: number | undefined;
+  readonly next: NextRecord | undefined;
 }
 
 interface PartitionState {
@@ -19,83 +28,123 @@ interface PartitionState {
   readonly end: number | undefined;
   /** Since then the partition has had members, lag and this offset. */
   readonly standsSinceMs: number | undefined;
+  /** When it last had no lag. */
+  readonly clearMs: number;
+  readonly commits: readonly Commit[];
   readonly produced: number;
+  reading: Reading | undefined;
+  /** When it was last seen to wait for an open transaction. */
+  blockedMs: number | undefined;
 }
 
 /** Records per second. */
-export interface Rates {
+export interface Pace {
   readonly produced: number;
   readonly consumed: number;
 }
 
-const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Reconciling/.test(state);
+export const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Reconciling/.test(state);
 
 /** Remembers how a group has changed. Kafka's APIs tell only its present state. */
 export class LagWatch {
-  #points: Point[] = [];
+  #firstMs: number | undefined;
+  #nowMs = -Infinity;
+  #rebalanceTimes: number[] = [];
+  #outsideCommitMs = -Infinity;
   #partitions = new Map<string, PartitionState>();
   #last: { readonly state: string; readonly members: string; readonly epoch: number | undefined } | undefined;
   #rebalancesSinceMs: number | undefined;
 
   /** @param atMs `Clock.elapsed` before the group was read */
   add(group: GroupLag, atMs: number): void {
-    const before = this.#points.at(-1) ?? { atMs, produced: 0, consumed: 0, rebalances: 0 };
-    if (atMs < before.atMs) return;
+    if (atMs < this.#nowMs) return;
+    this.#nowMs = atMs;
+    this.#firstMs ??= atMs;
+    const hasMembers = group.members.length > 0;
+    const hadMembers = (this.#last?.members ?? '') !== '';
+    if (hasMembers) this.#outsideCommitMs = -Infinity;
     const states = new Map<string, PartitionState>();
-    let { produced, consumed } = before;
-    // An unknown offset or a reset would look like a burst.
-    let isBroken = group.total.error !== undefined;
     for (const each of group.partitions) {
       const old = this.#partitions.get(partitionName(each));
-      const offset = each.committed?.offset;
-      const added = difference(old?.end, each.end);
-      const committed = difference(old?.offset, offset);
-      isBroken ||=
-        added < 0 || committed < 0 || (committed > 0 && this.#mayBeReset(group, each.committed?.leaderEpoch));
-      produced += added;
-      consumed += committed;
-      const stands = (each.lag ?? 0) > 0 && group.members.length > 0;
-      const since = old?.offset === offset ? old?.standsSinceMs : undefined;
+      const { end, committed: { offset, leaderEpoch = -1 } = {} } = each;
+      const [added, advance] = [difference(old?.end, end), difference(old?.offset, offset)];
+      const wasReset = advance < 0 || (advance > 0 && isReset(hadMembers && hasMembers, leaderEpoch));
+      if (advance > 0 && !wasReset && !hadMembers && !hasMembers) this.#outsideCommitMs = atMs;
+      // After a reset or a restart, earlier commits say nothing about the pace.
+      const isNew = wasReset || added < 0 || hadMembers !== hasMembers || end === undefined;
+      const commits = isNew ? [] : (old?.commits ?? []).filter((commit) => commit.atMs >= atMs - WINDOW_MS);
+      if (!isNew && advance > 0 && offset !== undefined) {
+        if (atMs - (commits.at(-2)?.atMs ?? -Infinity) < COMMIT_STEP_MS) commits.pop();
+        commits.push({ atMs, offset, end });
+      }
+      const same = old?.offset === offset ? old : undefined;
+      // A lag of only transaction markers is none, until the partition grows.
+      const hadOnlyMarkers = same?.reading?.next === null;
+      const reading = hadOnlyMarkers && same.reading?.end !== end ? undefined : same?.reading;
+      const waiting = hadOnlyMarkers ? 0 : (each.lag ?? each.uncommitted);
       states.set(partitionName(each), {
-        offset,
-        end: each.end,
-        standsSinceMs: stands ? (since ?? atMs) : undefined,
+        ...{ offset, end, commits, reading, blockedMs: same?.blockedMs },
+        standsSinceMs: waiting > 0 && hasMembers ? (same?.standsSinceMs ?? atMs) : undefined,
+        clearMs: waiting === 0 && end !== undefined ? atMs : isNew ? -Infinity : (old?.clearMs ?? -Infinity),
         produced: (old?.produced ?? 0) + Math.max(0, added),
       });
     }
     this.#partitions = states;
-    const rebalances = before.rebalances + Number(this.#beginsRebalance(group, atMs));
-    const kept = isBroken ? [] : this.#points.filter((point) => point.atMs >= atMs - WINDOW_MS);
-    this.#points = [...kept, { atMs, produced, consumed, rebalances }];
+    this.#rebalanceTimes = this.#rebalanceTimes.filter((ms) => ms >= atMs - WINDOW_MS);
+    if (this.#beginsRebalance(group, atMs)) this.#rebalanceTimes.push(atMs);
   }
 
   get watchedMs(): number {
-    return this.#nowMs - (this.#points[0]?.atMs ?? 0);
+    return Math.min(WINDOW_MS, this.#nowMs - (this.#firstMs ?? 0));
   }
 
   /** The number of rebalances that were seen to begin in `watchedMs`. */
   get rebalances(): number {
-    return (this.#points.at(-1)?.rebalances ?? 0) - (this.#points[0]?.rebalances ?? 0);
+    return this.#rebalanceTimes.length;
+  }
+
+  /** Whether consumers commit that assign partitions themselves, and so are no members. */
+  get hasOutsideCommits(): boolean {
+    return this.#nowMs - this.#outsideCommitMs < WINDOW_MS;
   }
 
   get rebalancingMs(): number {
     return this.#nowMs - (this.#rebalancesSinceMs ?? this.#nowMs);
   }
 
-  /** Undefined before MIN_WATCH_MS. Offsets advance in bursts, so the rates are those between two commits if it can. */
-  get rates(): Rates | undefined {
-    if (this.watchedMs < MIN_WATCH_MS) return undefined;
-    const commits = this.#points.filter((point, at) => point.consumed > (this.#points[at - 1] ?? point).consumed);
-    const spanMs = (commits.at(-1)?.atMs ?? 0) - (commits[0]?.atMs ?? 0);
-    const isSteady = spanMs >= MIN_WATCH_MS / 3 && this.#nowMs - (commits.at(-1)?.atMs ?? 0) < MIN_WATCH_MS;
-    const points = isSteady ? commits : this.#points;
-    const first = points[0] as Point;
-    const last = points.at(-1) as Point;
+  /** Offsets advance in bursts, so the rates are those between two commits. Undefined until two were seen. */
+  paceOf(partition: TopicPartition): Pace | undefined {
+    const commits = this.#partitions.get(partitionName(partition))?.commits ?? [];
+    const [first, last] = [commits[0], commits.at(-1)];
+    if (first === undefined || last === undefined || last.atMs - first.atMs < MIN_WATCH_MS / 3) return undefined;
     const seconds = (last.atMs - first.atMs) / 1000;
-    return {
-      produced: (last.produced - first.produced) / seconds,
-      consumed: (last.consumed - first.consumed) / seconds,
-    };
+    return { produced: (last.end - first.end) / seconds, consumed: (last.offset - first.offset) / seconds };
+  }
+
+  /** The time since the partition was seen without lag; Infinity if it never was. */
+  lagsForMs(partition: TopicPartition): number {
+    return this.#nowMs - (this.#partitions.get(partitionName(partition))?.clearMs ?? -Infinity);
+  }
+
+  /** The result of an earlier read at the committed offset, while it is valid. */
+  readingOf(partition: PartitionLag): Reading | undefined {
+    const reading = this.#stateAt(partition)?.reading;
+    return reading?.next === null && reading.end !== partition.end ? undefined : reading;
+  }
+
+  noteReading(partition: PartitionLag, next: NextRecord | undefined): void {
+    const state = this.#stateAt(partition);
+    if (state !== undefined) state.reading = { end: partition.end, next };
+  }
+
+  noteBlocked(partition: PartitionLag): void {
+    const state = this.#stateAt(partition);
+    if (state !== undefined) state.blockedMs = this.#nowMs;
+  }
+
+  /** The time since the partition waited for an open transaction at its offset; Infinity if it never did. */
+  freeForMs(partition: PartitionLag): number {
+    return this.#nowMs - (this.#stateAt(partition)?.blockedMs ?? -Infinity);
   }
 
   /** For how long the partition has had members and lag, but no commit. */
@@ -108,12 +157,9 @@ export class LagWatch {
     return this.#partitions.get(partitionName(partition))?.produced ?? 0;
   }
 
-  get #nowMs(): number {
-    return this.#points.at(-1)?.atMs ?? 0;
-  }
-
-  #mayBeReset({ members }: GroupLag, leaderEpoch = -1): boolean {
-    return isReset(this.#last?.members !== '' && members.length > 0, leaderEpoch);
+  #stateAt(partition: PartitionLag): PartitionState | undefined {
+    const state = this.#partitions.get(partitionName(partition));
+    return state?.offset === partition.committed?.offset ? state : undefined;
   }
 
   #beginsRebalance({ state, epoch, ...group }: GroupLag, atMs: number): boolean {

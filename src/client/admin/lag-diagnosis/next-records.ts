@@ -5,7 +5,6 @@ import { Reader } from '../../consumer/reader.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
 import { partitionName } from '../../partitions.ts';
 
-const READ_MS = 3_000;
 /** A broker returns a larger first batch too. */
 const PARTITION_BYTES = 16 * 1024;
 
@@ -16,10 +15,11 @@ export type NextRecord = { readonly offset: number; readonly timestampMs: number
 export async function nextRecords(
   client: Client,
   ranges: readonly OffsetRange[],
+  timeoutMs: number,
 ): Promise<{ readonly found: Map<string, NextRecord>; readonly problems: string[] }> {
   const found = new Map<string, NextRecord>();
   const problems: string[] = [];
-  const deadline = client.deadline(READ_MS);
+  const deadline = client.deadline(timeoutMs);
   // An error ends a reader, and rights are those of a topic.
   for (const [topic, ofTopic] of groupBy(ranges, (range) => range.topic)) {
     const reader = new Reader(client, { partitionMaxBytes: PARTITION_BYTES });

@@ -2,7 +2,7 @@
 import { counted } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import { missingPartition } from '../../cluster-view.ts';
-import { allSucceeded } from '../../kafka-error.ts';
+import { allSucceeded, asValue, isKafkaError } from '../../kafka-error.ts';
 import { byPartition, partitionName, type TopicPartition } from '../../partitions.ts';
 import { describeLogDirs } from '../cluster.ts';
 import { describeConfigs } from '../configs.ts';
@@ -30,6 +30,7 @@ export interface MovePlan<M extends Move = SizedMove> {
   readonly moves: readonly M[];
   /** The partitions whose first replica becomes the leader after the moves. */
   readonly elections: readonly TopicPartition[];
+  readonly warning?: string | undefined;
 }
 
 /** A broker removes the replicas of a deleted topic within this time, ms. */
@@ -44,13 +45,13 @@ export async function planMoves(client: Client, goal: MoveGoal): Promise<MovePla
   const layout = await settledLayout(client);
   if ('topic' in goal) checkSameTopics(client, [goal]);
   const { moves, elections } = draftOf(layout, goal);
-  if ('topic' in goal) await checkMinInSync(client, goal.topic, moves);
+  const warning = 'topic' in goal ? await checkMinInSync(client, goal.topic, moves) : undefined;
   const sized = await withSizes(client, layout, moves);
   const moveOf = byPartition(moves);
   const removesFollower = (each: PartitionDescription): boolean =>
     each.replicas.some((id) => id !== each.leader && moveOf(each)?.to.includes(id) === false);
   await refuseDamaged(client, layout.partitions.filter(removesFollower));
-  return { moves: sized, elections };
+  return { moves: sized, elections, warning };
 }
 
 function draftOf(layout: Layout, goal: MoveGoal): MovePlan<Move> {
@@ -161,17 +162,44 @@ async function replicaSizes(
   return (partition, broker) => sizes.get(`${partitionName(partition)} ${broker}`) ?? 0;
 }
 
-/** Fewer replicas than `min.insync.replicas` break its promise, and older brokers then refuse every record with `acks=all`. */
-async function checkMinInSync(client: Client, topic: string, moves: readonly Move[]): Promise<void> {
+/** Rejects if the user may not describe the configs. */
+async function minInSyncOf(client: Client, topic: string): Promise<number> {
+  const [described] = allSucceeded(await describeConfigs(client, [{ type: 'topic', name: topic }]));
+  return Number(described?.configs.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1);
+}
+
+const noSpareText = (topic: string, replicas: number, required: number): string =>
+  `With ${counted(replicas, 'replica')} and min.insync.replicas=${required}, ${topic} has no replica to spare: ` +
+  'writes with acks=all fail while one of its brokers is down or restarts.';
+
+/** The warning for a topic with this many replicas. A single replica that needs no other is the normal case of one broker. */
+export async function spareReplicaWarning(
+  client: Client,
+  topic: string,
+  replicas: number,
+): Promise<string | undefined> {
+  if (replicas < 2) return undefined;
+  const required = await minInSyncOf(client, topic).catch(asValue);
+  return isKafkaError(required) || replicas > required ? undefined : noSpareText(topic, replicas, required);
+}
+
+/**
+ * Fewer replicas than `min.insync.replicas` break its promise, and older brokers then refuse every record with `acks=all`.
+ * Resolves to a warning if the moves leave no replica above it.
+ */
+async function checkMinInSync(client: Client, topic: string, moves: readonly Move[]): Promise<string | undefined> {
   const fewest = moves.reduce(
     (least, { from, to }) => (to.length < from.length ? Math.min(least, to.length) : least),
     Infinity,
   );
-  if (fewest === Infinity) return;
-  const [described] = allSucceeded(await describeConfigs(client, [{ type: 'topic', name: topic }]));
-  const required = Number(described?.configs.find(({ name }) => name === 'min.insync.replicas')?.value ?? 1);
+  if (fewest === Infinity) {
+    const grown = moves.find(({ from, to }) => to.length > from.length);
+    return grown && spareReplicaWarning(client, topic, grown.to.length);
+  }
+  const required = await minInSyncOf(client, topic);
   if (required > fewest)
     throw new Error(
       `${topic} would have ${counted(fewest, 'replica')}, but its min.insync.replicas is ${required}; first run \`ottla configs set --topic ${topic} min.insync.replicas=${fewest}\``,
     );
+  return required === fewest ? noSpareText(topic, fewest, required) : undefined;
 }

@@ -1,6 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
 import {
-  allGroupLags,
   deleteGroups,
   deleteOffsets,
   deleteShareOffsets,
@@ -23,14 +22,16 @@ import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { duration, listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { emptyListNote } from './empty-list.ts';
-import { watchGroup } from './lag-watching.ts';
+import { watchGroup, watchGroups } from './lag-watching.ts';
 
 const TOPIC_FLAG = '-t, --topic <topic>';
 const TOPIC_HELP = 'a topic, or some of its partitions as orders:0,1; can be repeated';
 
 export function groupsCommand(define: Define): Command {
   const groups = new Command('groups').description('show groups of all kinds and their lag, reset their offsets');
-  define(defaultCommand(groups, 'list'), list).description('list the groups with their lag');
+  define(defaultCommand(groups, 'list'), list)
+    .description('list the groups with their lag and verdict, the worst first')
+    .option('--watch <duration>', 'time for the trends and for stuck members, such as 10s (default: 0s)', duration);
   define(groups.command('describe <group>'), describe)
     .description('show the members, the lag of each partition, and why the group lags')
     .option(
@@ -62,8 +63,8 @@ function reportUnknown({ output }: Session, { groupId, error, partitions }: Grou
     if (each.error !== undefined) output.fail(`the lag of group ${groupId} is unknown: ${each.error.message}`);
 }
 
-async function list(session: Session): Promise<void> {
-  const { groups, error } = await allGroupLags(await session.client());
+async function list(session: Session, { watch = 0 }: { readonly watch?: number }): Promise<void> {
+  const { groups, error, verdicts } = await watchGroups(session, watch);
   if (error !== undefined) session.output.fail(error.message);
   for (const group of groups) reportUnknown(session, group);
   const rows = groups.map(({ groupId, type, state, coordinator, members, total }) => ({
@@ -72,7 +73,12 @@ async function list(session: Session): Promise<void> {
     state,
     members: coordinator === undefined ? null : members.length,
     lag: total.lag ?? null,
+    verdict: verdicts.get(groupId)?.verdict,
   }));
+  const rankOf = ({ group }: { readonly group: string }): number => verdicts.get(group)?.rank ?? 0;
+  if (!session.output.isJson) rows.sort((one, other) => rankOf(one) - rankOf(other));
+  if (!session.output.isJson && watch === 0 && rows.some(({ verdict }) => verdict === 'behind'))
+    session.output.note('With --watch 10s, the list tells whether a group that is behind is stuck.');
   await session.output.list(
     rows,
     (row) => row,
@@ -96,7 +102,15 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
   }));
   await session.output.result(
     { group: groupId, type, state, assignor, coordinator, lag, members, partitions, diagnosis },
-    { Group: groupId, Type: type, State: state, Assignor: assignor, Coordinator: coordinator, Lag: lag },
+    {
+      Group: groupId,
+      Type: type,
+      State: state,
+      Assignor: assignor,
+      Coordinator: coordinator,
+      Lag: lag,
+      Verdict: diagnosis.verdict,
+    },
     members.map((each) => ({
       member: each.memberId,
       instance: each.instanceId,

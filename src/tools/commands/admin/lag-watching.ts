@@ -1,8 +1,12 @@
 import { sleep } from '../../../base/index.ts';
 import {
+  allGroupLags,
   allSucceeded,
   diagnoseLag,
   groupLags,
+  judgeGroups,
+  type AllGroupLags,
+  type Verdict,
   LagWatch,
   MIN_WATCH_MS,
   type GroupLag,
@@ -24,27 +28,56 @@ export async function watchGroup(
   const client = await session.client();
   const watch = new LagWatch();
   const firstMs = client.clock.elapsed();
-  let lastMs = firstMs;
-  const read = async (): Promise<GroupLag> => {
+  const read = async (atMs: number): Promise<GroupLag> => {
     const [group] = allSucceeded(await groupLags(client, [groupId])) as [GroupLag];
-    watch.add(group, lastMs);
+    watch.add(group, atMs);
     return group;
   };
-  let group = await read();
+  let group = await read(firstMs);
   const diagnosis = await diagnoseLag(client, group, watch);
   const isBehind =
-    group.members.length > 0 && (group.total.lag ?? 0) > 0 && (diagnosis.behindMs ?? Infinity) >= MIN_WATCH_MS;
+    group.members.length > 0 && (group.total.atMost ?? 0) > 0 && (diagnosis.behindMs ?? Infinity) >= MIN_WATCH_MS;
   const forMs = watchMs ?? (isBehind && !session.output.isJson ? MIN_WATCH_MS : 0);
   if (forMs === 0) return { group, diagnosis };
+  await repeat(session, firstMs, forMs, async (atMs) => void (group = await read(atMs)));
+  return { group, diagnosis: await diagnoseLag(client, group, watch) };
+}
+
+/** Reads all groups for this time, and judges them. */
+export async function watchGroups(
+  session: Session,
+  forMs: number,
+): Promise<AllGroupLags & { readonly verdicts: ReadonlyMap<string, Verdict> }> {
+  const client = await session.client();
+  const watches = new Map<string, LagWatch>();
+  const watchOf = ({ groupId }: GroupLag): LagWatch => {
+    const watch = watches.get(groupId) ?? new LagWatch();
+    watches.set(groupId, watch);
+    return watch;
+  };
+  const read = async (atMs: number): Promise<AllGroupLags> => {
+    const all = await allGroupLags(client);
+    for (const group of all.groups) watchOf(group).add(group, atMs);
+    return all;
+  };
+  let all = await read(client.clock.elapsed());
+  await repeat(session, client.clock.elapsed(), forMs, async (atMs) => void (all = await read(atMs)));
+  return { ...all, verdicts: await judgeGroups(client, all.groups, watchOf) };
+}
+
+async function repeat(
+  session: Session,
+  firstMs: number,
+  forMs: number,
+  read: (atMs: number) => Promise<void>,
+): Promise<void> {
+  if (forMs === 0) return;
+  const { clock } = await session.client();
   const stopped = session.stopSignal();
-  while (lastMs - firstMs < forMs && !stopped.aborted) {
-    session.progress.show(
-      `Watching the group for ${Math.ceil((firstMs + forMs - lastMs) / 1000)} s; --watch 0s answers at once`,
-    );
-    await sleep(client.clock, INTERVAL_MS);
-    lastMs = client.clock.elapsed();
-    group = await read();
+  for (let lastMs = firstMs; lastMs - firstMs < forMs && !stopped.aborted;) {
+    session.progress.show(`Watching for ${Math.ceil((firstMs + forMs - lastMs) / 1000)} s; --watch 0s answers at once`);
+    await sleep(clock, INTERVAL_MS);
+    await read((lastMs = clock.elapsed()));
   }
   session.progress.clear();
-  return { group, diagnosis: await diagnoseLag(client, group, watch) };
 }

@@ -15,6 +15,7 @@ import {
   type KafkaError,
   listOffsets,
   partitionName,
+  spareReplicaWarning,
   type TopicDescription,
 } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
@@ -157,7 +158,11 @@ async function create(session: Session, names: readonly string[], options: Creat
     replicationFactor,
     configs: Object.fromEntries(config),
   }));
-  const results = await createTopics(await session.client(), topics);
+  const client = await session.client();
+  const results = await createTopics(client, topics);
+  const created = session.output.isJson ? undefined : results.find(({ error }) => error === undefined);
+  const warning = created && (await spareReplicaWarning(client, created.name, created.replicationFactor));
+  if (warning !== undefined) session.output.note(warning);
   await session.output.changes(
     results.filter(({ error }) => !ifNotExists || error?.code !== ErrorCode.TOPIC_ALREADY_EXISTS),
     ({ name, partitions }) => `Created ${name}${partitions > 0 ? ` with ${counted(partitions, 'partition')}` : ''}.`,

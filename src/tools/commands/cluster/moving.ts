@@ -44,10 +44,12 @@ export async function drain(session: Session, brokers: readonly number[], option
 export async function carryOut(session: Session, goal: MoveGoal, options: MoveOptions): Promise<void> {
   const client = await session.client();
   if (options.execute !== true) {
-    const { moves, elections } = await previewMoves(client, goal);
+    const { moves, elections, warning } = await previewMoves(client, goal);
+    if (warning !== undefined) session.output.note(warning);
     return report(session, moves, elections.length, options);
   }
   const plan = await planMoves(client, goal);
+  if (plan.warning !== undefined) session.output.note(plan.warning);
   let noted: string | undefined;
   const { moves, elections } = await executeMoves(client, goal, plan, {
     throttle: options.throttle,

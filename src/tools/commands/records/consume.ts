@@ -66,7 +66,10 @@ export function consumeCommand(define: Define): Command {
     )
     .addOption(new Option('--csv', 'print CSV with place, time, key and value').conflicts(['json', 'long', 'format']))
     .addOption(
-      new Option('--columns <fields>', "print CSV with these fields instead of the value: '$.id, $.total'")
+      new Option(
+        '--columns <fields>',
+        "print CSV with these fields or headers instead of the value: '$.id, header:trace'",
+      )
         .argParser(asFlag(parseColumns))
         .conflicts(['json', 'long', 'format']),
     )

@@ -48,15 +48,26 @@ export interface TopicFigures {
   readonly rate: number | null;
   /** Of the group that is furthest behind. */
   readonly lag: number | null;
+  /** Tells an unknown lag from that of a topic which no group reads. */
+  readonly isLagUnknown: boolean;
 }
 
-export interface GroupRow {
+export interface Judged {
+  readonly verdict: string;
+  readonly severity: 'trouble' | 'doubt' | 'fine';
+  /** 0 is the worst. */
+  readonly rank: number;
+}
+
+export interface GroupRow extends Judged {
   readonly id: string;
   readonly kind: string;
   readonly state: string;
   readonly members: number | null;
   readonly topics: readonly string[];
   readonly lag: number | null;
+  /** With the records of partitions that have no committed offset; null if an offset is unknown. */
+  readonly atMost: number | null;
 }
 
 export interface Overview {
@@ -74,7 +85,10 @@ export interface Overview {
   /** Without internal topics. */
   readonly topics: number;
   readonly partitions: number;
+  readonly internalPartitions: number;
   readonly groups: number;
+  /** The numbers of groups in trouble by verdict, the worst first. */
+  readonly troubledGroups: readonly (readonly [verdict: string, count: number])[];
   readonly troubledCount: number;
   readonly troubled: readonly (Replicas & { readonly problem: string })[];
   readonly busiest: readonly TopicFigures[];
@@ -82,6 +96,8 @@ export interface Overview {
   readonly produced: History;
   readonly consumed: History;
   readonly lag: History;
+  /** Only where partitions without a committed offset leave the lag unknown. */
+  readonly lagAtMost: History;
 }
 
 export interface PartitionRow extends Replicas {

@@ -1,4 +1,5 @@
 /** Groups and transactions. */
+import type { Judged, SameTopic } from './cluster.ts';
 import type { RecordPlace } from './records.ts';
 
 export interface Member {
@@ -17,6 +18,8 @@ export interface Progress {
   readonly offset: number | null;
   readonly end: number | null;
   readonly lag: number | null;
+  /** The records of a partition without a committed offset. */
+  readonly uncommitted: number;
   readonly clientIds: readonly string[];
 }
 
@@ -29,7 +32,7 @@ export interface Group {
   readonly partitions: readonly Progress[];
 }
 
-export interface Diagnosis {
+export interface Diagnosis extends Judged {
   /** The age of the oldest record that the group has not committed. */
   readonly behindMs: number | null;
   readonly trend: string;
@@ -63,6 +66,15 @@ export interface PlannedReset extends RecordPlace {
   readonly topicId: string | undefined;
   readonly current: number | null;
   readonly end: number;
+}
+
+/** Moves a group past the record at `offset`. */
+export interface Skip extends RecordPlace, SameTopic {
+  readonly group: string;
+  /** The committed offset that the user saw. */
+  readonly current: number | null;
+  /** The topic that first gets a copy of each skipped record. It is created if it is missing. */
+  readonly copyTo?: string | undefined;
 }
 
 export interface Transaction {

@@ -19,7 +19,7 @@ export interface PlannedMoves {
   readonly elections: number;
   /** `startMoves` takes it, so that the user gets what was shown. */
   readonly digest: string;
-  /** What the drain of a voter means for the controllers. */
+  /** What the drain of a voter means for the controllers, or that the topic will have no replica to spare. */
   readonly note?: string | undefined;
 }
 

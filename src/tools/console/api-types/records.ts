@@ -29,6 +29,8 @@ export interface RecordRow {
   readonly fields?: readonly (string | null)[];
   /** Only for a dead letter: the topic in its headers. */
   readonly origin?: string;
+  /** The start of the failure that its headers name. */
+  readonly reason?: string;
 }
 
 export interface Content {
@@ -93,6 +95,8 @@ export interface ResendQuery extends RecordQuery {
   readonly places?: readonly (Omit<RecordPlace, 'topic'> & { readonly timestampMs?: number })[] | undefined;
   /** Includes the dead letters that were, or may have been, sent back before. */
   readonly again?: boolean;
+  /** The topic for the records whose headers name none. */
+  readonly to?: string | undefined;
   /** That of the preview. */
   readonly incarnation?: string | undefined;
 }

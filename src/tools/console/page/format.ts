@@ -56,6 +56,20 @@ export function time(ms: number): string {
   return ms < 0 || Number.isNaN(local.getTime()) ? String(ms) : local.toISOString().replace('T', ' ').slice(0, -1);
 }
 
+/** The browser's zone at that time, such as `UTC+5:30`. */
+export function zone(ms = Date.now()): string {
+  const east = -new Date(ms).getTimezoneOffset();
+  if (!east) return 'UTC';
+  const [hours, minutes] = [Math.floor(Math.abs(east) / 60), Math.round(Math.abs(east) % 60)];
+  return `UTC${east > 0 ? '+' : '-'}${hours}${minutes === 0 ? '' : `:${String(minutes).padStart(2, '0')}`}`;
+}
+
+export const zonedTime = (ms: number): string => `${time(ms)} ${zone(ms)}`;
+/** Without milliseconds. */
+export const zonedSecond = (ms: number): string => zonedTime(ms).replace(/\.\d+/, '');
+
+export const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+
 export const timeOfDay = (ms: number): string => time(ms).slice(11);
 
 /** For an input of the type `datetime-local`. */

@@ -1,5 +1,5 @@
 /** One view of the four kinds of group. */
-import { groupBy } from '../../../base/index.ts';
+import { groupBy, mapInSlices } from '../../../base/index.ts';
 import {
   allGroupLags,
   allSucceeded,
@@ -11,6 +11,7 @@ import {
   type Client,
   type GroupLag,
   type MemberDescription,
+  type Verdict,
 } from '../../../client/index.ts';
 import type { Group, GroupRow, Member } from '../api.ts';
 import { failureOf } from './refusal.ts';
@@ -40,8 +41,8 @@ export function groupOf({ groupId: id, type: kind, state, assignor, members, par
   return {
     ...{ id, kind, state, assignor },
     members: members.map(memberOf),
-    partitions: partitions.map(({ topic, partition, committed, end = null, lag = null }) => ({
-      ...{ topic, partition, offset: committed?.offset ?? null, end, lag },
+    partitions: partitions.map(({ topic, partition, committed, end = null, lag = null, uncommitted }) => ({
+      ...{ topic, partition, offset: committed?.offset ?? null, end, lag, uncommitted },
       clientIds: readers.get(partitionName({ topic, partition }))?.map(({ clientId }) => clientId) ?? [],
     })),
   };
@@ -62,15 +63,33 @@ export async function readGroup(client: Client, groupId: string): Promise<GroupL
   return group as GroupLag;
 }
 
-/** @param topic limits the lag and the topics to this one */
-export function groupRow({ groupId, type, state, members, error, ...group }: GroupLag, topic?: string): GroupRow {
+/** The worst first: by verdict, then by lag. @param topic limits the lag and the topics to this one */
+export async function groupRows(
+  { clock }: Client,
+  groups: readonly GroupLag[],
+  verdicts: ReadonlyMap<string, Verdict>,
+  topic?: string,
+): Promise<GroupRow[]> {
+  const rows = await mapInSlices(clock, groups, (group) =>
+    groupRow(group, verdicts.get(group.groupId) as Verdict, topic),
+  );
+  const size = ({ atMost }: GroupRow): number => atMost ?? Number.MAX_SAFE_INTEGER;
+  return rows.sort((one, other) => one.rank - other.rank || size(other) - size(one));
+}
+
+function groupRow(
+  { groupId, type, state, members, error, ...group }: GroupLag,
+  { verdict, severity, rank }: Verdict,
+  topic: string | undefined,
+): GroupRow {
   const partitions = group.partitions.filter((each) => each.topic === (topic ?? each.topic));
+  const { lag = null, atMost = null } = topic === undefined ? group.total : totalLag(partitions, error);
   return {
     id: groupId,
     kind: type,
     state: error === undefined ? state : 'Unavailable',
     members: error === undefined ? members.length : null,
     topics: [...new Set(partitions.map((each) => each.topic))],
-    lag: totalLag([{ lag: undefined, error }, ...partitions]).lag ?? null,
+    ...{ lag, atMost, verdict, severity, rank },
   };
 }

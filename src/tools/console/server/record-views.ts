@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { decodeTextFile } from '../../../base/index.ts';
-import { originOf, type Column } from '../../readable-records/index.ts';
+import { originOf, reasonOf, type Column } from '../../readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
 import type { ViewedRecord } from './internal-records.ts';
@@ -82,7 +82,7 @@ function partOf(record: ViewedRecord, part: 'key' | 'value'): Content | null {
 export function rowOf(record: ViewedRecord, stableEnd: number, columns: readonly Column[] = []): RecordRow {
   const { partition, offset, timestampMs, key, value, decodedKey, decodedValue, isAborted, stored = record } = record;
   const fields = columns.map(({ cell }) => cell(record)).map((text) => (text === null ? null : startOf(text)));
-  const origin = originOf(record);
+  const [origin, reason] = [originOf(record), reasonOf(record)];
   return {
     partition,
     offset,
@@ -93,6 +93,7 @@ export function rowOf(record: ViewedRecord, stableEnd: number, columns: readonly
     state: isAborted === true ? 'aborted' : offset >= stableEnd ? 'pending' : 'committed',
     ...(fields.length > 0 && { fields }),
     ...(origin && { origin: startOf(origin.topic) }),
+    ...(reason !== undefined && { reason: startOf(reason) }),
   };
 }
 

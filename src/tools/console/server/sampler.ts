@@ -3,14 +3,17 @@ import {
   byPartition,
   examineHealth,
   isReset,
+  judgeGroups,
   LagWatch,
-  totalLag,
   type Client,
   type GroupLag,
   type Health,
   type Lane,
+  type TotalLag,
+  type Verdict,
 } from '../../../client/index.ts';
-import type { History } from '../api.ts';
+import type { GroupRow, History } from '../api.ts';
+import { groupRows } from './group-kinds.ts';
 import { isInternal } from './internal-topics.ts';
 import { groupsIn, takeSample, type Sample } from './sample.ts';
 import { sumOf } from './sums.ts';
@@ -28,16 +31,16 @@ const HISTORY_MS = 15 * 60_000;
 /** Limit of the values of single topics and groups in the history. */
 const MAX_VALUES = 200_000;
 
-/** Rates are records per second since the sample before. The maps have no zeros; null is unknown. */
+/** Rates are records per second since the sample before. `rates` has no zeros; null is unknown. */
 interface Point {
   readonly atMs: number;
   readonly produced: number | null;
   readonly consumed: number | null;
   readonly lag: number | null;
+  readonly lagAtMost: number | null;
   readonly rates: ReadonlyMap<string, number | null> | undefined;
-  readonly lags: ReadonlyMap<string, number | null> | undefined;
-  /** Otherwise `lags` has zeros, and lacks the groups of a coordinator that did not answer. */
-  readonly hasAllGroups: boolean;
+  /** Lacks the groups that did not exist, or whose coordinator did not answer. */
+  readonly lags: ReadonlyMap<string, TotalLag>;
 }
 
 /** Takes samples of a cluster while a user looks at it, and keeps their history. */
@@ -47,6 +50,7 @@ export class Sampler {
   readonly #resets: () => number;
   readonly #additions = new Slots(1);
   readonly #watches = new Map<string, LagWatch>();
+  readonly #verdicts = new WeakMap<Sample, Promise<ReadonlyMap<string, Verdict>>>();
   /** The sample of the last point. */
   #plotted: { readonly sample: Sample; readonly resets: number } | undefined;
   #examining: Promise<Health> | undefined;
@@ -94,10 +98,26 @@ export class Sampler {
   }
 
   lagHistory(group: string, count?: number): History {
-    return this.history(
-      ({ lags, hasAllGroups }) => (lags?.has(group) === false && hasAllGroups ? 0 : (lags?.get(group) ?? null)),
-      count,
-    );
+    return this.history(({ lags }) => lags.get(group)?.lag ?? null, count);
+  }
+
+  /** Has values only where partitions without a committed offset leave the lag unknown. */
+  atMostHistory(group: string): History {
+    return this.history(({ lags }) => boundOf(lags.get(group)));
+  }
+
+  /** The groups of a sample with their verdicts, the worst first. @param topic limits the lag and the topics to this one */
+  async groupRows(sample: Sample, topic?: string): Promise<GroupRow[]> {
+    const groups = groupsIn(sample);
+    const judging =
+      this.#verdicts.get(sample) ??
+      judgeGroups(
+        this.#client,
+        groups,
+        (group) => this.#watches.get(group.groupId) ?? this.watch(group, sample.beganMs),
+      );
+    this.#verdicts.set(sample, judging);
+    return groupRows(this.#client, groups, await judging, topic);
   }
 
   /** Adds a newer state of a group to what the samples have shown. @param atMs `Clock.elapsed` before it was read */
@@ -147,10 +167,10 @@ export class Sampler {
     if (before !== undefined && sample.atMs - before.atMs < MIN_RATE_MS) return;
     this.#plotted = { sample, resets };
     const listed = isError(sample.groups) ? undefined : sample.groups;
-    const totals = groupsIn(sample).map(({ groupId, total }) => ({ groupId, ...total }));
     const hasAllGroups = listed !== undefined && listed.error === undefined;
-    const allLags = totals.map(({ groupId, lag = 0, error }) => [groupId, error ? null : lag] as const);
-    const lags = listed && (hasAllGroups ? withoutZeros(allLags) : new Map(allLags));
+    const lags = new Map(groupsIn(sample).map(({ groupId, total }) => [groupId, total]));
+    const atMost = hasAllGroups ? sumOf([...lags.values()].map((total) => total.atMost ?? null)) : null;
+    const isExact = [...lags.values()].every((total) => boundOf(total) === null);
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
     const consumed = before && hasAllGroups ? await consumedBetween(before, sample, clock) : null;
@@ -158,19 +178,22 @@ export class Sampler {
       atMs: sample.atMs,
       produced: rates ? sumOf([...rates].map(([name, rate]) => (internal.has(name) ? 0 : rate))) : null,
       consumed,
-      lag: listed ? (totalLag([{ lag: 0, error: listed.error }, ...totals]).lag ?? null) : null,
+      lag: isExact ? atMost : null,
+      lagAtMost: isExact ? null : atMost,
       rates,
       lags,
-      hasAllGroups,
     });
     let values = 0;
     const outdated = this.#points.findLastIndex(
       ({ atMs, rates, lags }) =>
-        atMs < sample.atMs - HISTORY_MS || (values += (rates?.size ?? 0) + (lags?.size ?? 0)) > MAX_VALUES,
+        atMs < sample.atMs - HISTORY_MS || (values += (rates?.size ?? 0) + lags.size) > MAX_VALUES,
     );
     this.#points = this.#points.slice(Math.min(outdated + 1, this.#points.length - 1));
   }
 }
+
+const boundOf = ({ lag, atMost = 0 }: Partial<TotalLag> = {}): number | null =>
+  lag === undefined && atMost > 0 ? atMost : null;
 
 const withoutZeros = <V>(entries: readonly (readonly [string, V])[]): Map<string, V> =>
   new Map(entries.filter(([, value]) => value !== 0));

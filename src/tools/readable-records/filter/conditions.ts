@@ -57,7 +57,7 @@ export function textTest(text: string, scope?: 'key' | 'value'): Test {
   );
 }
 
-const headersNamed = (name: string): ((record: ShownRecord) => (Buffer | null)[]) => {
+export const headersNamed = (name: string): ((record: ShownRecord) => (Buffer | null)[]) => {
   const wanted = name.toLowerCase();
   return ({ headers }) => headers.filter(({ key }) => key.toLowerCase() === wanted).map(({ value }) => value);
 };

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type uPlot from 'uplot';
 import type { History } from '../../api.ts';
-import { short, timeOfDay } from '../format.ts';
+import { count, short, timeOfDay, zone } from '../format.ts';
 import { systemIsDark } from '../theme.ts';
 
 const HEIGHT_PX = 170;
@@ -65,8 +65,9 @@ export function Plot({
             ...axis,
             grid: { show: false },
             size: 28,
-            space: 90,
-            values: (_, times) => times.map((s) => timeOfDay(s * 1000).slice(0, 8)),
+            space: 110,
+            values: (_, times) =>
+              times.map((s, at) => timeOfDay(s * 1000).slice(0, 8) + (at === 0 ? ` ${zone(s * 1000)}` : '')),
           },
           { ...axis, grid, size: 48, space: 34, values: (_, values) => values.map(short) },
         ],
@@ -112,6 +113,22 @@ export function Plot({
       <div class="area" role="img" aria-label={`${series.map(({ label }) => label).join(' and ')} over time`} />
     </div>
   );
+}
+
+/** A lag, and its upper limit if partitions without a committed offset have left it unknown. */
+export function LagPlot({
+  label,
+  lag,
+  atMost,
+}: {
+  readonly label: string;
+  readonly lag: History;
+  readonly atMost: History;
+}): JSX.Element {
+  const series: Series[] = [{ label, color: 'amber', history: lag }];
+  if (atMost.values.some((value) => value !== null))
+    series.push({ label: 'At most', color: 'violet', history: atMost });
+  return <Plot key={series.length} format={count} series={series} />;
 }
 
 export function Sparkline({ values }: { readonly values: History['values'] }): JSX.Element {

@@ -2,6 +2,8 @@ import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 
 const SHOWN_MS = 4_000;
+/** A long text, such as a warning, stays until it can be read. */
+const CHARACTER_MS = 70;
 
 let show: (text: string) => void = () => {};
 
@@ -14,7 +16,10 @@ export function Toast(): JSX.Element {
   useEffect(() => {
     if (shown === undefined || shown.isOver) return undefined;
     // The next confirmation can come before this effect is cleaned up.
-    const timer = setTimeout(() => setShown((now) => (now === shown ? { ...shown, isOver: true } : now)), SHOWN_MS);
+    const timer = setTimeout(
+      () => setShown((now) => (now === shown ? { ...shown, isOver: true } : now)),
+      Math.max(SHOWN_MS, CHARACTER_MS * shown.text.length),
+    );
     return () => clearTimeout(timer);
   }, [shown]);
   return (

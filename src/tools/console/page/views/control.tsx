@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { ControlState } from '../../api.ts';
 import { call, CONTROL_TOKEN, failureOf, refresh, useCall } from '../calls.ts';
-import { duration, indented, NONE, time, timeOfDay } from '../format.ts';
+import { duration, indented, NONE, timeOfDay, zonedSecond, zone } from '../format.ts';
 import { Code, highlighted } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
@@ -86,7 +86,7 @@ const Clock = ({ nowMs, aheadMs, mayChange }: PartProps): JSX.Element => (
     aside={aheadMs > 0 ? <Badge tone="warn">{duration(aheadMs)} ahead</Badge> : <Badge>Real time</Badge>}
   >
     <div class="clock">
-      <strong>{time(nowMs).slice(0, -4)}</strong>
+      <strong>{zonedSecond(nowMs)}</strong>
       {mayChange && (
         <Form
           action="Advance"
@@ -194,7 +194,7 @@ function Requests({ requests }: ControlState): JSX.Element {
             href={({ id }) => linkWith({ request: String(id) })}
             classOf={({ id }) => (String(id) === open ? 'selected' : '')}
             columns={[
-              { title: 'Time', width: 7.5, cell: ({ atMs }) => <span class="time">{timeOfDay(atMs)}</span> },
+              { title: `Time, ${zone()}`, width: 8.5, cell: ({ atMs }) => <span class="time">{timeOfDay(atMs)}</span> },
               { title: 'Client', style: 'extra', cell: ({ clientId }) => clientId ?? NONE },
               {
                 title: 'Request',

@@ -1,23 +1,17 @@
 import type { JSX } from 'preact';
 import type { Diagnosis, Group, RecordPlace } from '../../api.ts';
 import type { Loading } from '../calls.ts';
+import { capital } from '../format.ts';
 import { GapNotice, type Gap } from '../parts/gap.tsx';
-import { Badge, Button, Card, type Tone } from '../parts/layout.tsx';
+import { Badge, Button, Card } from '../parts/layout.tsx';
 import { Loaded, Notice, sentence } from '../parts/states.tsx';
 import { link } from '../route.ts';
 import { openSkip } from './skip.tsx';
 
 const MAX_CAUSES = 10;
-const TONES: Readonly<Record<string, Tone>> = {
-  'caught up': 'good',
-  'keeping up': 'good',
-  'catching up': 'info',
-  steady: 'warn',
-  standing: 'warn',
-  'falling behind': 'bad',
-};
+/** The causes that a record can have on which the consumer hangs or crashes. */
+const SKIPPABLE = new Set(['stuck', 'no commit', 'no members', 'rebalance loop']);
 
-const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 const recordLink = ({ topic, partition, offset }: RecordPlace): string =>
   link(['topics', topic], {
     partition: String(partition),
@@ -36,13 +30,8 @@ interface Props {
 
 /** How far a group is behind, whether it is catching up, and why not. */
 export function DiagnosisCard({ group, diagnosis, mayReset, gap }: Props): JSX.Element {
-  // With hidden topics, the trend is only that of the others.
-  const trend = diagnosis.failure === undefined && gap === null ? diagnosis.data?.trend : undefined;
   return (
-    <Card
-      title="Diagnosis"
-      aside={trend && trend !== 'unknown' && <Badge tone={TONES[trend] ?? 'plain'}>{capital(trend)}</Badge>}
-    >
+    <Card title="Diagnosis">
       <Loaded from={diagnosis}>
         {({ summary, causes, unchecked }) => (
           <>
@@ -55,7 +44,7 @@ export function DiagnosisCard({ group, diagnosis, mayReset, gap }: Props): JSX.E
                   {record && <a href={recordLink(record)}>Open the record</a>}
                   {kind === 'open transaction' && <a href={link(['transactions'])}>Transactions</a>}
                   {kind === 'rebalance loop' && <a href={link(['groups', group.id, 'rebalances'])}>Rebalances</a>}
-                  {record && kind === 'stuck' && mayReset && group.kind !== 'share' && (
+                  {SKIPPABLE.has(kind) && mayReset && group.kind !== 'share' && (
                     <Button label="Skip a record" onClick={() => openSkip(group, record)} />
                   )}
                 </div>

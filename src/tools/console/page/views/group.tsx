@@ -1,16 +1,17 @@
 import type { JSX } from 'preact';
-import type { Group, History } from '../../api.ts';
-import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
-import { count, counted, digits, duration, NONE, numberRuns } from '../format.ts';
+import type { Diagnosis, Group, Progress } from '../../api.ts';
+import { call, LIVE_MS, useAllowed, useCall, type Loading, type Output } from '../calls.ts';
+import { counted, digits, duration, NONE, numberRuns, words } from '../format.ts';
 import { confirm } from '../parts/dialog.tsx';
-import { None, useGap } from '../parts/gap.tsx';
-import { Badge, Button, Card, GroupState, Page, Tabs } from '../parts/layout.tsx';
-import { Bar, Plot } from '../parts/plot.tsx';
+import { None, useGap, type Gap } from '../parts/gap.tsx';
+import { Badge, Button, Card, Page, Tabs } from '../parts/layout.tsx';
+import { Bar, LagPlot } from '../parts/plot.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { go, link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { DiagnosisCard } from './diagnosis.tsx';
+import { lagColumn, Verdict } from './group-parts.tsx';
 import { Rebalances } from './rebalances.tsx';
 import { openReset } from './reset.tsx';
 
@@ -52,9 +53,14 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
   const loading = useCall('group', { group: id }, LIVE_MS);
   const group = loading.data;
   const may = useAllowed('group', id);
+  const diagnosis = useCall('diagnosis', { group: id }, LIVE_MS);
+  const gap = useGap('topicsGap');
+  const judged = diagnosis.failure === undefined ? diagnosis.data : undefined;
   const facts = group && (
     <>
-      <GroupState state={group.state} />
+      {/* Hidden topics can make a good verdict wrong. */}
+      {judged && (gap === null || judged.severity !== 'fine') && <Verdict {...judged} />}
+      <span>{words(group.state)}</span>
       <span>{group.kind} group</span>
       <span>{counted(group.members.length, 'member')}</span>
       {group.assignor !== '' && <span>assignor {group.assignor}</span>}
@@ -75,7 +81,9 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
     >
       <Tabs base={['groups', id]} tabs={TABS} current={tab} />
       {tab === 'lag' && (
-        <Loaded from={loading}>{(data) => <Lag group={data} history={data.history} mayReset={may('reset')} />}</Loaded>
+        <Loaded from={loading}>
+          {(data) => <Lag group={data} diagnosis={diagnosis} gap={gap} mayReset={may('reset')} />}
+        </Loaded>
       )}
       {tab === 'members' && (
         <Card>
@@ -90,25 +98,25 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
 
 function Lag({
   group,
-  history,
+  diagnosis,
+  gap,
   mayReset,
 }: {
-  readonly group: Group;
-  readonly history: History;
+  readonly group: Output<'group'>;
+  readonly diagnosis: Loading<Diagnosis>;
+  readonly gap: Gap;
   readonly mayReset: boolean;
 }): JSX.Element {
   const { kind, partitions } = group;
-  const diagnosis = useCall('diagnosis', { group: group.id }, LIVE_MS);
-  const gap = useGap('topicsGap');
   const times = new Map(
     diagnosis.data?.partitions.map(({ topic, partition, behindMs }) => [`${topic}-${partition}`, behindMs]),
   );
-  const most = partitions.reduce((top, { lag }) => Math.max(top, lag ?? 0), 0);
+  const most = partitions.reduce((top, { lag, uncommitted }) => Math.max(top, lag ?? uncommitted), 0);
   return (
     <>
       <DiagnosisCard group={group} diagnosis={diagnosis} mayReset={mayReset} gap={gap} />
       <Card title="Lag over time">
-        <Plot format={count} series={[{ label: 'Records behind', color: 'amber', history }]} />
+        <LagPlot label="Records behind" lag={group.history} atMost={group.atMost} />
       </Card>
       <Card title="Partitions">
         <Table
@@ -131,7 +139,10 @@ function Lag({
             },
             { title: kind === 'share' ? 'Start offset' : 'Committed', figure: ({ offset }) => offset, format: digits },
             { title: 'End offset', figure: ({ end }) => end, format: digits, style: 'number extra' },
-            { title: 'Lag', figure: ({ lag }) => lag },
+            lagColumn<Progress>(({ lag, end, uncommitted }) => ({
+              lag,
+              atMost: end === null ? null : (lag ?? uncommitted),
+            })),
             {
               title: 'Behind',
               figure: ({ topic, partition }) => times.get(`${topic}-${partition}`),
@@ -142,7 +153,7 @@ function Lag({
               title: 'Distribution',
               width: 8,
               style: 'number minor',
-              cell: ({ lag }) => <Bar share={(lag ?? 0) / most} />,
+              cell: ({ lag, uncommitted }) => <Bar share={(lag ?? uncommitted) / most} />,
             },
             {
               title: 'Actions',

@@ -1,24 +1,27 @@
 import type { JSX } from 'preact';
 import { LIVE_MS, useCall } from '../calls.ts';
-import { counted } from '../format.ts';
+import { counted, words } from '../format.ts';
 import { GapNotice, None, useGap } from '../parts/gap.tsx';
-import { Badge, Card, Filter, GroupState, Page, useFilter } from '../parts/layout.tsx';
+import { Badge, Card, Filter, Page, useFilter } from '../parts/layout.tsx';
 import { Sparkline } from '../parts/plot.tsx';
 import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
+import { LAG, VERDICT } from './group-parts.tsx';
 
 export function GroupsPage(): JSX.Element {
   const groups = useCall('groups', {}, LIVE_MS);
   const gap = useGap('groupsGap');
   const topicsGap = useGap('topicsGap');
   const matches = useFilter();
-  const rows = groups.data?.filter(({ id, kind, state, topics }) => matches(id, kind, state, ...topics));
+  const rows = groups.data?.filter(({ id, kind, state, verdict, topics }) =>
+    matches(id, kind, state, verdict, ...topics),
+  );
   return (
     <Page title="Groups" facts={rows && counted(rows.length, gap === null ? 'group' : 'visible group')}>
       <GapNotice gap={[gap, topicsGap].filter(Boolean).join('; ')} />
       <div class="toolbar">
-        <Filter label="Filter by name, kind, state or topic" />
+        <Filter label="Filter by name, verdict, kind, state or topic" />
       </div>
       <Card>
         <Loaded from={groups}>
@@ -30,6 +33,7 @@ export function GroupsPage(): JSX.Element {
               href={({ id }) => link(['groups', id])}
               columns={[
                 { title: 'Group', cell: ({ id }) => id || '(empty name)', sort: ({ id }) => id },
+                VERDICT,
                 {
                   title: 'Kind',
                   cell: ({ kind }) => <Badge>{kind}</Badge>,
@@ -39,9 +43,10 @@ export function GroupsPage(): JSX.Element {
                 },
                 {
                   title: 'State',
-                  cell: ({ state }) => <GroupState state={state} />,
+                  cell: ({ state }) => <span class="muted">{words(state)}</span>,
                   sort: ({ state }) => state,
                   width: 8,
+                  style: 'extra',
                 },
                 {
                   title: 'Topics',
@@ -49,7 +54,7 @@ export function GroupsPage(): JSX.Element {
                   style: 'extra',
                 },
                 { title: 'Members', figure: ({ members }) => members, style: 'number extra' },
-                { title: 'Lag', figure: ({ lag }) => lag },
+                LAG,
                 { title: 'Trend', cell: ({ trend }) => <Sparkline values={trend} />, width: 7, style: 'extra' },
               ]}
               empty={

@@ -3,13 +3,14 @@ import type { Overview, Status } from '../../api.ts';
 import { LIVE_MS, useAllowed, useCall } from '../calls.ts';
 import { bytes, count, counted, rate, sumOf } from '../format.ts';
 import { GapNotice, None } from '../parts/gap.tsx';
-import { Badge, Button, Card, GroupState, Page, Stat } from '../parts/layout.tsx';
-import { Plot } from '../parts/plot.tsx';
+import { Badge, Button, Card, Page, Stat } from '../parts/layout.tsx';
+import { LagPlot, Plot } from '../parts/plot.tsx';
 import { Loaded, Notice, sentence } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { FirstSteps } from './first-steps.tsx';
+import { LAG, VERDICT } from './group-parts.tsx';
 import { LeftThrottle, Moves, openBalance, openDrain } from './moves.tsx';
 import { ReplicaList } from './topic-parts.tsx';
 
@@ -19,6 +20,9 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
   const facts = data && (
     <>
       {failure === undefined && <HealthBadge {...data} />}
+      {failure === undefined && inTrouble(data) > 0 && (
+        <Badge tone="bad">{counted(inTrouble(data), 'group')} in trouble</Badge>
+      )}
       <span>
         Cluster <code>{data.clusterId}</code>
       </span>
@@ -31,6 +35,12 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
           <>
             {data.problems.length > 0 && (
               <Notice>{data.problems.map((problem) => `${sentence(problem)}.`).join(' ')}</Notice>
+            )}
+            {inTrouble(data) > 0 && (
+              <Notice tone="bad">
+                <a href={link(['groups'])}>Groups in trouble</a>:{' '}
+                {data.troubledGroups.map(([verdict, groups]) => `${verdict} (${count(groups)})`).join(', ')}.
+              </Notice>
             )}
             <GapNotice gap={[data.topicsGap, data.groupsGap].filter(Boolean).join('; ')} />
             <LeftThrottle />
@@ -48,8 +58,10 @@ export function OverviewPage({ status }: { readonly status: Status }): JSX.Eleme
   );
 }
 
+const inTrouble = ({ troubledGroups }: Overview): number => troubledGroups.reduce((sum, [, groups]) => sum + groups, 0);
+
 function HealthBadge({ isHealthy, problems, unchecked }: Overview): JSX.Element {
-  if (isHealthy) return <Badge tone="good">Healthy</Badge>;
+  if (isHealthy) return <Badge tone="good">Healthy cluster</Badge>;
   if (problems.length > 0) return <Badge tone="warn">Degraded</Badge>;
   return (
     <span title={`Not checked: ${unchecked.join('; ')}`}>
@@ -66,6 +78,8 @@ function Traffic(data: Overview): JSX.Element {
   const isOutdated = data.isControllerSilent || brokers.some(({ isSilent }) => isSilent);
   const isLimited = data.topicsGap !== null;
   const lag = data.lag.values.at(-1) ?? null;
+  const atMost = data.lagAtMost.values.at(-1) ?? null;
+  const isPartial = isLimited || data.groupsGap !== null;
   return (
     <>
       <div class="stats">
@@ -78,7 +92,7 @@ function Traffic(data: Overview): JSX.Element {
           tone={troubledCount > 0 || isOutdated ? 'warn' : 'plain'}
         >
           {troubledCount > 0
-            ? `${counted(troubledCount, 'partition')} affected`
+            ? `${count(troubledCount)} of ${counted(data.partitions + data.internalPartitions, 'partition')} affected`
             : isOutdated
               ? 'a node does not answer'
               : isLimited
@@ -87,12 +101,19 @@ function Traffic(data: Overview): JSX.Element {
         </Stat>
         <Stat label={isLimited ? 'Visible topics' : 'Topics'} value={count(data.topics)}>
           {counted(data.partitions, 'partition')}
+          {data.internalPartitions > 0 && ` and ${count(data.internalPartitions)} internal`}
           {sum('bytes') !== null && `, ${bytes(sum('bytes'))}`}
         </Stat>
-        <Stat label={data.groupsGap === null ? 'Groups' : 'Visible groups'} value={count(data.groups)}>
+        <Stat
+          label={data.groupsGap === null ? 'Groups' : 'Visible groups'}
+          value={count(data.groups)}
+          tone={inTrouble(data) > 0 ? 'bad' : 'plain'}
+        >
           {lag === null
-            ? 'lag unknown'
-            : `${isLimited || data.groupsGap !== null ? 'at least ' : ''}${counted(lag, 'record')} behind`}
+            ? atMost === null || isPartial
+              ? 'lag unknown'
+              : `up to ${counted(atMost, 'record')} behind`
+            : `${isPartial ? 'at least ' : ''}${counted(lag, 'record')} behind`}
         </Stat>
       </div>
       <div class="pair">
@@ -106,11 +127,10 @@ function Traffic(data: Overview): JSX.Element {
           />
         </Card>
         <Card title="Lag">
-          <Plot
-            format={count}
-            series={[
-              { label: data.groupsGap === null ? 'All groups' : 'Visible groups', color: 'amber', history: data.lag },
-            ]}
+          <LagPlot
+            label={data.groupsGap === null ? 'All groups' : 'Visible groups'}
+            lag={data.lag}
+            atMost={data.lagAtMost}
           />
         </Card>
         <Card title="Busiest topics" aside={<a href={link(['topics'])}>All topics</a>}>
@@ -127,17 +147,13 @@ function Traffic(data: Overview): JSX.Element {
             empty={null}
           />
         </Card>
-        <Card title="Groups by lag" aside={<a href={link(['groups'])}>All groups</a>}>
+        <Card title="Groups, the worst first" aside={<a href={link(['groups'])}>All groups</a>}>
           <Table
-            label="Groups by lag"
+            label="Groups, the worst first"
             rows={data.slowest}
             keyOf={({ id }) => id}
             href={({ id }) => link(['groups', id])}
-            columns={[
-              { title: 'Group', cell: ({ id }) => id },
-              { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 8 },
-              { title: 'Lag', figure: ({ lag }) => lag },
-            ]}
+            columns={[{ title: 'Group', cell: ({ id }) => id }, VERDICT, LAG]}
             empty={<None gap={data.groupsGap} what="groups" title="No groups yet" icon="groups" />}
           />
         </Card>

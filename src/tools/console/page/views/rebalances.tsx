@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { GroupChange } from '../../api.ts';
 import { LIVE_MS, useCall } from '../calls.ts';
-import { duration, time, timeOfDay } from '../format.ts';
+import { duration, timeOfDay, zonedSecond } from '../format.ts';
 import { Card, GroupState, toneOfState } from '../parts/layout.tsx';
 import { Empty, Loaded, sentence } from '../parts/states.tsx';
 
@@ -62,7 +62,7 @@ function Entry({ steps }: { readonly steps: Rebalance }): JSX.Element {
       <div>
         <strong>{reasonText(first.reason)}</strong>
         <div class="facts">
-          <span>{time(first.atMs).slice(0, -4)}</span>
+          <span>{zonedSecond(first.atMs)}</span>
           <span>generation {last.generation}</span>
           <span>{isSettled(last) ? `took ${duration(last.atMs - first.atMs)}` : 'in progress'}</span>
         </div>

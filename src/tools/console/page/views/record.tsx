@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import type { Content, Format, RecordDetail, RecordPlace, RecordRow } from '../../api.ts';
 import { LIVE_MS, useCall } from '../calls.ts';
-import { bytes, indented, time } from '../format.ts';
+import { bytes, indented, zonedTime } from '../format.ts';
 import { Choice, Code, Copy, saveFile } from '../parts/code.tsx';
 import { hasDialog } from '../parts/dialog.tsx';
 import { Badge, Button } from '../parts/layout.tsx';
@@ -107,7 +107,7 @@ export function RecordPanel({
         {({ timestampMs, state, key, value, headers, notes, ...rest }) => (
           <div class="panel-body">
             <div class="facts">
-              <span>{time(timestampMs)}</span>
+              <span>{zonedTime(timestampMs)}</span>
               <span>{bytes(rest.bytes)}</span>
               <RecordState state={state} />
             </div>
@@ -148,7 +148,7 @@ function headerText(name: string, content: Content): string {
   const { format, integer } = content;
   if (format !== 'binary') return asText(content);
   if (integer === undefined) return hexOf(bytesOf(content, MAX_HEADER_LENGTH));
-  return /timestamp$/i.test(name) ? `${integer} (${time(Number(integer))})` : integer;
+  return /timestamp$/i.test(name) ? `${integer} (${zonedTime(Number(integer))})` : integer;
 }
 
 function Header({
@@ -191,7 +191,7 @@ function Header({
   );
 }
 
-function Part({
+export function Part({
   title,
   content,
   file,

@@ -2,7 +2,7 @@ import type { ComponentChildren, JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import type { Preview, RecordQuery, RecordRow } from '../../api.ts';
 import { useAllowed } from '../calls.ts';
-import { bytes, count, counted, NONE, time, timeInput } from '../format.ts';
+import { bytes, count, counted, NONE, time, timeInput, zone, zonedTime } from '../format.ts';
 import { highlighted } from '../parts/code.tsx';
 import { Field, Form, openDialog, valuesOf } from '../parts/dialog.tsx';
 import { Icon } from '../parts/icon.tsx';
@@ -19,6 +19,8 @@ import { openResend } from './resend.tsx';
 const STARTS = { newest: 'Newest first', oldest: 'Oldest first', offset: 'From offset', time: 'From time' };
 /** The choices of a partition that follow from the exact key of a search. */
 const KEY_HASHES = { murmur2: 'Java, kafkajs', crc32: 'librdkafka', fnv1a: 'Sarama' };
+/** Names of topics whose records count as dead letters, whatever their headers. */
+const DEAD_LETTER_TOPIC = /(^|[-._])(dl[qt]|dead[-._]?letters?|failed|errors?)($|[-._])/i;
 const MAX_LISTED_PARTITIONS = 2_000;
 
 function shown(preview: Preview): ComponentChildren {
@@ -41,11 +43,11 @@ function shown(preview: Preview): ComponentChildren {
 const COLUMNS: readonly Column<RecordRow>[] = [
   {
     title: 'Time',
-    width: 12.25,
+    width: 15.5,
     cell: ({ timestampMs }) => (
-      <span class="time">
+      <span class="time" title={zonedTime(timestampMs)}>
         <span>{time(timestampMs).slice(0, 11)}</span>
-        {time(timestampMs).slice(11)}
+        {time(timestampMs).slice(11)} <span>{zone(timestampMs)}</span>
       </span>
     ),
   },
@@ -68,8 +70,13 @@ const COLUMNS: readonly Column<RecordRow>[] = [
   { title: 'Size', width: 5.5, style: 'number minor', cell: (each) => <span class="muted">{bytes(each.bytes)}</span> },
 ];
 
+const REASON: Column<RecordRow> = {
+  title: 'Why it failed',
+  cell: ({ reason }) => reason ?? <span class="muted">{NONE}</span>,
+};
+
 /** The fields take the place of the value. */
-function columnsOf({ columns }: RecordList): Column<RecordRow>[] {
+function columnsOf({ columns, rows }: RecordList, hasDeadLetters: boolean): Column<RecordRow>[] {
   const fields = columns.map((title, at): Column<RecordRow> => ({
     title,
     cell: ({ fields, state }) => (
@@ -79,7 +86,9 @@ function columnsOf({ columns }: RecordList): Column<RecordRow>[] {
       </>
     ),
   }));
-  return COLUMNS.flatMap((column) => (column.title === 'Value' && fields.length > 0 ? fields : [column]));
+  const all = COLUMNS.flatMap((column) => (column.title === 'Value' && fields.length > 0 ? fields : [column]));
+  const hasReasons = hasDeadLetters && rows.some(({ reason }) => reason !== undefined);
+  return hasReasons ? all.map((column) => (column.title === 'Size' ? REASON : column)) : all;
 }
 
 const openColumns = (columns: string | undefined): void =>
@@ -90,7 +99,7 @@ const openColumns = (columns: string | undefined): void =>
         label="Fields"
         name="columns"
         initial={columns}
-        placeholder="$.id, $.customer.name, $.items[0].sku"
+        placeholder="$.id, $.items[0].sku, header:trace"
         hint="Without fields, the list shows the whole value."
       />
     </Form>,
@@ -131,7 +140,7 @@ function SendBack({
 
 export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.Element {
   const { query: given } = useRoute();
-  const { q, from = 'newest', at, partition, live, record, columns } = given;
+  const { q, from = 'newest', at, partition, live, record, columns, dead } = given;
   const keyHash = Object.keys(KEY_HASHES).find((hash) => hash === partition);
   const query: RecordQuery = {
     topic,
@@ -148,7 +157,10 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
     places: [],
   });
   const places = checked.list === list ? checked.places : [];
-  const hasDeadLetters = list.rows.some(({ origin }) => origin !== undefined);
+  const hasDeadLetters =
+    dead !== undefined ||
+    (list.rows.length > 0 && DEAD_LETTER_TOPIC.test(topic)) ||
+    list.rows.some(({ origin }) => origin !== undefined);
   const selection: Column<RecordRow> = {
     title: 'Selection',
     width: 2.5,
@@ -161,15 +173,13 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
           places: places.includes(place) ? places.filter((each) => each !== place) : [...places, place],
         });
       return (
-        row.origin !== undefined && (
-          <input
-            type="checkbox"
-            aria-label={`Select ${place}`}
-            title={`From ${row.origin}`}
-            checked={places.includes(place)}
-            onChange={toggle}
-          />
-        )
+        <input
+          type="checkbox"
+          aria-label={`Select ${place}`}
+          title={row.origin && `From ${row.origin}`}
+          checked={places.includes(place)}
+          onChange={toggle}
+        />
       );
     },
   };
@@ -188,6 +198,9 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
         </button>
         <Button kind="icon" icon="refresh" label="Reload" onClick={recordsChanged} />
         <Button kind="icon" icon="columns" label="Columns" onClick={() => openColumns(columns)} />
+        {mayProduce && !hasDeadLetters && (
+          <Button kind="icon" icon="send" label="Treat as dead letters" onClick={() => replaceQuery({ dead: '1' })} />
+        )}
         <Button icon="download" label="Export" onClick={() => openExport(query)} />
         {mayProduce && <Button icon="upload" label="Import" onClick={() => openImport(topic)} />}
       </div>
@@ -205,7 +218,7 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
             keyOf={placeOf}
             href={(row) => linkWith({ record: placeOf(row) })}
             classOf={(row) => (placeOf(row) === record ? 'selected' : '')}
-            columns={[...columnsOf(list), ...(hasDeadLetters ? [selection] : [])]}
+            columns={[...columnsOf(list, hasDeadLetters), ...(hasDeadLetters ? [selection] : [])]}
             empty={<NoRecords list={list} isSearch={q !== undefined} isLive={isLive} />}
           />
           {list.rest !== undefined && <Footer list={list} isSearch={q !== undefined} />}
@@ -282,6 +295,7 @@ function Search({ given, partitions }: { readonly given: Query; readonly partiti
       {from === 'time' && (
         <input type="datetime-local" name="at" aria-label="Time" step={1} defaultValue={timeInput(Number(at))} />
       )}
+      {from === 'time' && <span class="muted zone">{zone(Number(at))}</span>}
       <select name="partition" aria-label="Partition" value={partition} onChange={changed}>
         <option value="">All partitions</option>
         {(/key\s*==/i.test(q) || partition in KEY_HASHES) &&

@@ -1,10 +1,10 @@
-/** Sends dead letters back to the topics in their headers. */
+/** Sends dead letters back to the topics in their headers, or to one that the user chooses. */
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Range, Resending, ResendQuery } from '../../api.ts';
-import { call, failureOf } from '../calls.ts';
+import { call, failureOf, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
-import { Form, openDialog } from '../parts/dialog.tsx';
+import { Field, Form, openDialog } from '../parts/dialog.tsx';
 import { Notice, sentence } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { toast } from '../parts/toast.tsx';
@@ -65,7 +65,10 @@ const Progress = ({ label, tally }: { readonly label: string; readonly tally: Ta
   <progress aria-label={label} value={tally ? 1 - offsetsIn(tally.rest) / Math.max(1, offsetsIn(tally.ranges)) : 0} />
 );
 
-function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
+function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element {
+  const [to, setTo] = useState<string>();
+  const query = { ...given, to };
+  const topics = useCall('topics', {}).data?.filter(({ isInternal }) => !isInternal);
   const [closing] = useState(() => new AbortController());
   const [plan, setPlan] = useState<Tally>();
   const [again, setAgain] = useState(false);
@@ -76,16 +79,22 @@ function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
   useEffect(() => {
     const planning = new AbortController();
     const show = (tally: Tally): void => void (planning.signal.aborted || setPlan(tally));
-    inSteps('planResend', { ...query, again }, planning.signal, show).catch((error) =>
-      setProblem(failureOf(error).message),
+    inSteps('planResend', { ...query, again }, planning.signal, show).catch(
+      (error) => void (planning.signal.aborted || setProblem(failureOf(error).message)),
     );
     return () => planning.abort();
-  }, [again]);
+  }, [again, to]);
   const isPlanned = plan?.rest.length === 0;
   const toggleAgain = (): void => {
     setPlan(undefined);
     setProblem(undefined);
     setAgain(!again);
+  };
+  const choose = (topic: string | undefined): void => {
+    if (topic === to || sending !== undefined) return;
+    setPlan(undefined);
+    setProblem(undefined);
+    setTo(topic);
   };
   const run = async (): Promise<string | undefined> => {
     if (plan === undefined) return undefined;
@@ -121,11 +130,18 @@ function Resend({ query }: { readonly query: ResendQuery }): JSX.Element {
       action={`Send ${counted(plan?.count ?? 0, 'record')}`}
       isBlocked={!isPlanned || plan.count === 0 || sending !== undefined}
       run={run}
+      onInput={({ text }) => choose(text('to').trim() || undefined)}
     >
       <p>
         {chosen} go back to their original topic and partition, without the headers about the failure. Every group of
         that topic gets them again. They also stay in <code>{query.topic}</code>.
       </p>
+      <Field
+        label="Topic for records whose headers name none"
+        name="to"
+        suggestions={topics?.map(({ name }) => name)}
+        hint="Their keys choose the partitions."
+      />
       {plan !== undefined && plan.count > 0 && (
         <div class="card preview">
           <Table

@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Group, Reset } from '../../api.ts';
 import { call, LIVE_MS, useCall } from '../calls.ts';
-import { count, counted, digits, numbersIn, timeInput } from '../format.ts';
+import { count, counted, digits, numbersIn, timeInput, zone } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { GapNotice, useGap } from '../parts/gap.tsx';
 import { Loaded, Notice } from '../parts/states.tsx';
@@ -56,7 +56,16 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
         />
         <Field label="Partitions" name="partitions" placeholder="All" initial={initial.partitions?.join(', ')} />
         <Field label="Reset to" name="to" choices={TARGETS} initial={initial.to} />
-        {reset.to === 'time' && <Field label="Time" name="time" type="datetime-local" initial={hourAgo} required />}
+        {reset.to === 'time' && (
+          <Field
+            label="Time"
+            name="time"
+            type="datetime-local"
+            initial={hourAgo}
+            hint={`In ${zone(reset.value)}`}
+            required
+          />
+        )}
         {reset.to === 'offset' && (
           <Field label="Offset" name="offset" type="number" initial={initial.value ?? 0} required />
         )}

@@ -1,15 +1,16 @@
 import type { JSX } from 'preact';
 import type { PartitionRow } from '../../api.ts';
 import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
-import { bytes, counted, digits, rate, sumOf } from '../format.ts';
+import { bytes, counted, digits, rate, sumOf, words } from '../format.ts';
 import { Field, Form, openDialog } from '../parts/dialog.tsx';
 import { GapNotice, None, useGap } from '../parts/gap.tsx';
-import { Badge, Button, Card, GroupState, Page, Tabs } from '../parts/layout.tsx';
+import { Badge, Button, Card, Page, Tabs } from '../parts/layout.tsx';
 import { Bar, Plot } from '../parts/plot.tsx';
 import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
+import { LAG, VERDICT } from './group-parts.tsx';
 import { Moves, openMove, openReplicate } from './moves.tsx';
 import { openProduce } from './produce.tsx';
 import { Records } from './records.tsx';
@@ -175,9 +176,15 @@ function Consumers({ topic }: { readonly topic: string }): JSX.Element {
               href={({ id }) => link(['groups', id])}
               columns={[
                 { title: 'Group', cell: ({ id }) => id, sort: ({ id }) => id },
-                { title: 'State', cell: ({ state }) => <GroupState state={state} />, width: 11, style: 'extra' },
+                VERDICT,
+                {
+                  title: 'State',
+                  cell: ({ state }) => <span class="muted">{words(state)}</span>,
+                  width: 11,
+                  style: 'extra',
+                },
                 { title: 'Members', figure: ({ members }) => members },
-                { title: 'Lag', figure: ({ lag }) => lag },
+                LAG,
               ]}
               empty={<None gap={gap} what="groups of this topic" title="No group reads this topic" icon="groups" />}
             />

@@ -9,6 +9,7 @@ import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import type { TopicRow } from '../../api.ts';
 import { go, link, useRoute } from '../route.ts';
+import { lagColumn } from './group-parts.tsx';
 
 const RETENTION_HOURS: Readonly<Record<string, number>> = {
   '1 hour': 1,
@@ -32,14 +33,14 @@ async function create({ text, number }: Values): Promise<string> {
   if (text('policy') !== '') configs.unshift(['cleanup.policy', text('policy')]);
   const hours = RETENTION_HOURS[text('retention')];
   if (hours !== undefined) configs.unshift(['retention.ms', String(Math.max(-1, hours * 3_600_000))]);
-  await call('createTopic', {
+  const created = await call('createTopic', {
     topic,
     partitions: number('partitions'),
     replicas: number('replicas'),
     configs: Object.fromEntries(configs),
   });
   go(link(['topics', topic]));
-  return `Created ${topic}.`;
+  return `Created ${topic}. ${created?.warning ?? ''}`.trim();
 }
 
 export const openNewTopic = (): void =>
@@ -151,7 +152,10 @@ function TopicTable({
         { title: 'Records', figure: ({ records }) => records },
         { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
         { title: 'Rate', figure: (each) => each.rate, format: rate, style: 'number extra' },
-        { title: 'Lag', figure: ({ lag }) => lag },
+        lagColumn<(typeof rows)[number]>(({ lag = null, isLagUnknown }) => ({
+          lag,
+          atMost: isLagUnknown === true ? null : (lag ?? 0),
+        })),
       ]}
       empty={
         isFiltered ? (

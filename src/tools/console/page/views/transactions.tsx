@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import type { Transaction } from '../../api.ts';
 import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
-import { counted, digits, duration, NONE, time, words } from '../format.ts';
+import { counted, digits, duration, NONE, words, zonedSecond } from '../format.ts';
 import { confirm } from '../parts/dialog.tsx';
 import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Page } from '../parts/layout.tsx';
@@ -81,7 +81,7 @@ const Open = ({ id, state, producerId, epoch, startMs, timeoutMs, blocks }: Tran
   >
     <div class="facts inset">
       <Badge tone="warn">{words(state)}</Badge>
-      {startMs !== null && <span>since {time(startMs).slice(0, -4)}</span>}
+      {startMs !== null && <span>since {zonedSecond(startMs)}</span>}
       <span>timeout {duration(timeoutMs)}</span>
       <span>
         producer {producerId}, epoch {epoch}

@@ -1,12 +1,11 @@
-import { isError, mapInSlices, occurrences } from '../../../../base/index.ts';
+import { isError, occurrences } from '../../../../base/index.ts';
 import { allSucceeded, alterConfigs, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
 import { configSource } from '../../../../config/index.ts';
 import type { BrokerRow, ConfigOwner } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
-import { groupRow } from '../group-kinds.ts';
 import { isDeletingConfig, isInternal, unprotected } from '../internal-topics.ts';
-import { groupsGapIn, groupsIn } from '../sample.ts';
+import { groupsGapIn } from '../sample.ts';
 import { sumOf } from '../sums.ts';
 import { figuresOf } from './topics.ts';
 
@@ -33,7 +32,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     return null;
   },
 
-  async overview({ client, sampler, sight }) {
+  async overview({ sampler, sight }) {
     const [health, sample, topicsGap, groupsGap] = await Promise.all([
       sampler.health(),
       sampler.current(),
@@ -54,7 +53,8 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
     });
     const topics = sample.topics.filter((topic) => !isInternal(topic));
     const figures = figuresOf({ ...sample, topics }, sampler);
-    const groups = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group));
+    const groups = await sampler.groupRows(sample);
+    const inTrouble = groups.filter(({ severity }) => severity === 'trouble');
     return {
       clusterId: health.clusterId,
       isHealthy: health.isHealthy && health.skipped.length === 0 && topicsGap === null,
@@ -70,16 +70,19 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       brokers,
       topics: topics.length,
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
+      internalPartitions: sample.topics.filter(isInternal).reduce((sum, topic) => sum + topic.partitions.length, 0),
       groups: groups.length,
+      troubledGroups: [...occurrences(inTrouble.map(({ verdict }) => verdict))],
       troubledCount: health.partitions.length,
       troubled: health.partitions.slice(0, MAX_TROUBLED),
       busiest: figures
         .sort((one, other) => (other.rate ?? 0) - (one.rate ?? 0) || (other.records ?? 0) - (one.records ?? 0))
         .slice(0, TOP),
-      slowest: groups.sort((one, other) => (other.lag ?? 0) - (one.lag ?? 0)).slice(0, TOP),
+      slowest: groups.slice(0, TOP),
       produced: sampler.history(({ produced }) => produced),
       consumed: sampler.history(({ consumed }) => consumed),
       lag: sampler.history(({ lag }) => lag),
+      lagAtMost: sampler.history(({ lagAtMost }) => lagAtMost),
     };
   },
 

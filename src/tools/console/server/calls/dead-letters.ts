@@ -26,7 +26,7 @@ const REPEATS = {
 
 /** The number of partitions, or the reason why the topic takes no records. */
 async function destination(client: Client, name: string): Promise<number | string> {
-  if (!/^[\w.-]{1,249}$/.test(name)) return 'the header names no valid topic';
+  if (!/^[\w.-]{1,249}$/.test(name)) return 'the name of the destination is no valid topic';
   const [topic] = await describeTopics(client, [name]);
   if (topic === undefined || topic.error !== undefined) return topic?.error?.message ?? `${name} does not exist`;
   if (topic.isInternal || (await stateOf(client, name)).contents !== undefined) return `${name} is an internal topic`;
@@ -54,6 +54,9 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
           ]),
       )
     : undefined;
+  const fallback = input.has('to')
+    ? { topic: input.text('to'), partition: undefined, offset: undefined, isOfShareGroup: false }
+    : undefined;
   const destinations = new Map<string, number | string>();
   const sent = new Map<string, number>();
   const skipped = new Map<string, number>();
@@ -63,9 +66,10 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
   async function recordFor(letter: ShownRecord): Promise<ProducerRecord | string> {
     const seenMs = chosen?.get(`${letter.partition} ${letter.offset}`) ?? letter.timestampMs;
     if (seenMs !== letter.timestampMs) return 'another record has replaced the selected one';
-    const origin = originOf(letter);
+    const origin = originOf(letter) ?? fallback;
     if (origin === undefined) return 'no header names the original topic';
-    if (origin.topic === letter.topic) return 'the header names this topic';
+    if (origin.topic === letter.topic)
+      return origin === fallback ? 'they are in that topic' : 'the header names this topic';
     if (!destinations.has(origin.topic)) {
       if (destinations.size === MAX_TOPICS) return `the headers name more than ${MAX_TOPICS} topics`;
       const found = await destination(client, origin.topic);

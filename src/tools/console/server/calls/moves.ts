@@ -65,7 +65,7 @@ export const moveCalls: Handlers<
   async planMoves({ actionClient: client }, input) {
     const goal = goalIn(input);
     const plan = await checking(() => previewMoves(client, goal));
-    const note = goal.kind === 'drain' ? await retiredVotersNote(client, goal.brokers) : undefined;
+    const note = goal.kind === 'drain' ? await retiredVotersNote(client, goal.brokers) : plan.warning;
     return { moves: plan.moves, elections: plan.elections.length, digest: digestOf(plan), note };
   },
 

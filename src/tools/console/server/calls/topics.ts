@@ -1,4 +1,4 @@
-import { groupBy, isError, mapInSlices, within } from '../../../../base/index.ts';
+import { groupBy, isError, within } from '../../../../base/index.ts';
 import {
   allSucceeded,
   createPartitions,
@@ -9,13 +9,13 @@ import {
   emptyTopic,
   isUnderReplicated,
   partitionName,
+  spareReplicaWarning,
   totalLag,
   type Outcome,
 } from '../../../../client/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
-import { groupRow } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
 import { failureOf, leftOut, Refusal } from '../refusal.ts';
 import { FIGURE_MS, groupsIn, measureTopics, type Sample } from '../sample.ts';
@@ -32,9 +32,9 @@ export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
   const lags = new Map<string, number | null>();
   for (const group of groupsIn(sample)) {
     for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
-      const { lag = 0, error } = totalLag(partitions);
+      const { lag = 0, atMost } = totalLag(partitions);
       const most = lags.get(topic);
-      lags.set(topic, error !== undefined || most === null ? null : Math.max(most ?? 0, lag));
+      lags.set(topic, lag !== atMost || most === null ? null : Math.max(most ?? 0, lag));
     }
   }
   // A group that is missing or cannot be read may be the one that is furthest behind.
@@ -46,6 +46,7 @@ export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
     bytes: sumOf(partitions.map(({ bytes }) => bytes)),
     rate: sampler.rateOf(name),
     lag: isKnown ? (lags.get(name) ?? null) : null,
+    isLagUnknown: !isKnown || lags.get(name) === null,
   }));
 }
 
@@ -100,11 +101,11 @@ export const topicCalls: Handlers<
     };
   },
 
-  async topicActivity({ client, sampler }, input) {
+  async topicActivity({ sampler }, input) {
     const name = input.text('topic');
     const sample = await sampler.current();
     if (isError(sample.groups)) throw sample.groups;
-    const rows = await mapInSlices(client.clock, groupsIn(sample), (group) => groupRow(group, name));
+    const rows = await sampler.groupRows(sample, name);
     // An unavailable group may read this topic.
     const groups = rows.filter(({ topics, members }) => topics.length > 0 || members === null);
     return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
@@ -117,7 +118,10 @@ export const topicCalls: Handlers<
       replicationFactor: input.optionalWhole('replicas', 1, INT16_MAX),
       configs: input.map('configs', (configs, name) => configs.text(name)),
     };
-    return changed(session, await createTopics(session.actionClient, [topic]));
+    const created = await createTopics(session.actionClient, [topic]);
+    changed(session, created);
+    const warning = await spareReplicaWarning(session.actionClient, topic.name, created[0]?.replicationFactor ?? 0);
+    return warning === undefined ? null : { warning };
   },
 
   async growTopic(session, input) {

@@ -1,0 +1,103 @@
+/** The one rule that judges a group. Sentences, colours, orders and estimates follow from its result. */
+import { counted } from '../../../base/index.ts';
+import { partitionName } from '../../partitions.ts';
+import type { GroupLag } from '../lag.ts';
+import { durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import type { LagWatch, Pace } from './lag-watch.ts';
+
+/** The worst first. `trend` is the coarser field of `groups describe --json`. */
+const VERDICTS = {
+  stuck: { severity: 'trouble', trend: 'standing' },
+  'no commit': { severity: 'trouble', trend: 'unknown' },
+  blocked: { severity: 'trouble', trend: 'standing' },
+  rebalancing: { severity: 'trouble', trend: 'standing' },
+  'no members': { severity: 'trouble', trend: 'standing' },
+  unassigned: { severity: 'trouble', trend: 'standing' },
+  'beyond the end': { severity: 'trouble', trend: 'unknown' },
+  'falling behind': { severity: 'trouble', trend: 'falling behind' },
+  unknown: { severity: 'doubt', trend: 'unknown' },
+  steady: { severity: 'doubt', trend: 'steady' },
+  behind: { severity: 'doubt', trend: 'unknown' },
+  'catching up': { severity: 'fine', trend: 'catching up' },
+  'keeping up': { severity: 'fine', trend: 'keeping up' },
+  'caught up': { severity: 'fine', trend: 'caught up' },
+  'no partitions': { severity: 'fine', trend: 'unknown' },
+} as const;
+type Name = keyof typeof VERDICTS;
+
+export type Verdict = (typeof VERDICTS)[Name] & {
+  readonly verdict: Name;
+  /** 0 is the worst. */
+  readonly rank: number;
+  /** Only while it is catching up. */
+  readonly doneInMs: number | null;
+  readonly summary: string;
+};
+
+const NAMES = Object.keys(VERDICTS);
+/** Rates that differ by less than this share count as equal. */
+const STEADY_SHARE = 0.1;
+
+const judged = (verdict: Name, summary: string, doneInMs: number | null = null): Verdict => ({
+  verdict,
+  ...VERDICTS[verdict],
+  rank: NAMES.indexOf(verdict),
+  doneInMs,
+  summary,
+});
+
+export function verdictOf(
+  group: GroupLag,
+  partitions: readonly ExaminedPartition[],
+  causes: readonly LagCause[],
+  watch: LagWatch,
+): Verdict {
+  const has = (kind: LagCause['kind']): boolean => causes.some((cause) => cause.kind === kind);
+  const behind = partitions.filter(isBehind);
+  const standing = behind.filter((each) => watch.standsForMs(each) >= stuckMsOf(group));
+  if (group.error !== undefined) return judged('unknown', 'The lag is unknown.');
+  if (has('no members')) return judged('no members', 'Nothing reads for the group.');
+  if (has('stuck')) return judged('stuck', 'The group is stuck, so no end is in sight.');
+  if (has('no commit')) return judged('no commit', 'The group may be stuck before its first commit.');
+  if (standing.some(({ transaction }) => transaction !== undefined))
+    return judged('blocked', 'The group waits for an open transaction.');
+  const course = courseOf(group, behind, watch);
+  // The rebalances of a restart stay in the watch after the group has recovered.
+  if (has('rebalance loop') && (course.verdict === 'behind' || course.verdict === 'no partitions'))
+    return judged('rebalancing', 'Rebalances keep the group from reading.');
+  if (has('unassigned')) return judged('unassigned', 'No member reads some of the records.');
+  if (has('beyond the end')) return judged('beyond the end', 'The group can skip new records.');
+  return group.total.error === undefined ? course : judged('unknown', 'The lag is unknown.');
+}
+
+/** Judges by the pace of each partition, because a sum hides one that does not advance. */
+function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: LagWatch): Verdict {
+  if (group.partitions.length === 0) return judged('no partitions', 'The group has no offsets and no assignment.');
+  if (behind.length === 0) return judged('caught up', 'The group has read all records.');
+  const commitMs = stuckMsOf(group);
+  const late: (Pace & { readonly name: string; readonly lag: number })[] = [];
+  for (const each of behind) {
+    if (watch.lagsForMs(each) < commitMs) continue;
+    const [name, lag, pace] = [partitionName(each), each.lag ?? 0, watch.paceOf(each)];
+    if (pace === undefined || watch.standsForMs(each) >= commitMs)
+      return judged('behind', `No steady commits have been seen in ${name} yet, so there is no estimate.`);
+    // Between two commits, every group has a lag.
+    if (lag > (pace.consumed * commitMs) / 1000) late.push({ ...pace, name, lag });
+  }
+  if (late.length === 0) return judged('keeping up', 'The group is keeping up.');
+  const total = (rate: keyof Pace): number => {
+    const sum = group.partitions.reduce((all, each) => all + (watch.paceOf(each)?.[rate] ?? 0), 0);
+    return Number(sum.toPrecision(sum < 1 ? 1 : 3));
+  };
+  const figures = `it commits ${counted(total('consumed'), 'record')} per second, and ${total('produced')} arrive`;
+  const growing = late.find(({ consumed, produced }) => consumed < (1 - STEADY_SHARE) * produced);
+  if (growing !== undefined)
+    return judged('falling behind', `The group is falling behind in ${growing.name}. In all, ${figures}.`);
+  const steady = late.find(({ consumed, produced }) => consumed <= (1 + STEADY_SHARE) * produced);
+  if (steady !== undefined)
+    return judged('steady', `The lag of ${steady.name} stays about the same. In all, ${figures}.`);
+  const seconds = late.reduce((most, { lag, consumed, produced }) => Math.max(most, lag / (consumed - produced)), 0);
+  const doneInMs = Math.round(seconds * 1000);
+  const summary = `The group is catching up, and will be done in about ${durationText(doneInMs)}: ${figures}.`;
+  return judged('catching up', summary, doneInMs);
+}

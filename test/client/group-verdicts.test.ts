@@ -1,0 +1,150 @@
+/** The consumers are real. The times of the watch are given, so that no test waits for them. */
+import { afterEach, expect, test } from '@jest/globals';
+import kafkajs from 'kafkajs';
+import { connectTcp } from '../../src/adapters/network/index.ts';
+import { systemClock } from '../../src/base/index.ts';
+import {
+  Client,
+  diagnoseLag,
+  type GroupLag,
+  groupLags,
+  judgeGroups,
+  LagWatch,
+  networkTransport,
+  parseBootstrapServers,
+  Producer,
+  Transactions,
+} from '../../src/client/index.ts';
+import type { TestBrokerOptions } from '../../src/testing/index.ts';
+import { broker } from '../kit/broker.ts';
+import { commandsFor } from '../kit/client-command.ts';
+import { callsTo } from '../kit/console.ts';
+import { until } from '../kit/until.ts';
+
+const endings: (() => unknown)[] = [];
+afterEach(() => Promise.all(endings.splice(0).map((end) => end())));
+
+async function started(options: TestBrokerOptions) {
+  const own = await broker(options);
+  const transport = networkTransport(parseBootstrapServers(own.bootstrapServers), connectTcp);
+  const client = new Client({ transport, clock: systemClock });
+  endings.push(() => client.close());
+  const kafka = new kafkajs.Kafka({ brokers: [own.bootstrapServers], logLevel: kafkajs.logLevel.NOTHING });
+  const read = async () => (await groupLags(client, ['billing']))[0] as GroupLag;
+  const watch = new LagWatch();
+  let nowMs = 0;
+  /** Checks that a list of groups has the same verdict. */
+  async function after(seconds: number) {
+    const group = await read();
+    watch.add(group, (nowMs += seconds * 1000));
+    const listed = (await judgeGroups(client, [group], () => watch)).get('billing');
+    const diagnosis = await diagnoseLag(client, group, watch);
+    expect(listed?.verdict).toBe(diagnosis.verdict);
+    return diagnosis;
+  }
+  /** Its test decides what it commits. It crashes on the value `crash`. */
+  async function consumer() {
+    const one = kafka.consumer({
+      groupId: 'billing',
+      maxWaitTimeInMs: 50,
+      retry: { retries: 0, restartOnFailure: async () => false },
+    });
+    endings.push(() => one.disconnect());
+    await one.subscribe({ topic: 'orders', fromBeginning: true });
+    await one.run({
+      autoCommit: false,
+      async eachMessage({ message }) {
+        if (String(message.value) === 'crash') throw new Error('crash');
+      },
+    });
+    const commit = (...offsets: number[]) =>
+      one.commitOffsets(offsets.map((offset, partition) => ({ topic: 'orders', partition, offset: String(offset) })));
+    return { commit, stop: () => one.disconnect() };
+  }
+  return { own, client, read, after, consumer };
+}
+
+test('the verdict follows a consumer that runs, hangs in one partition, is stopped, restarts and crashes', async () => {
+  const { own, read, after, consumer } = await started({
+    topics: [{ name: 'orders', partitions: 2 }],
+    records: { orders: Array.from({ length: 2_000 }, (_, at) => ({ partition: at % 2, value: 'a' })) },
+    groups: { billing: { orders: 0 } },
+  });
+  const first = await consumer();
+  expect(await after(0)).toMatchObject({ verdict: 'behind', doneInMs: null });
+  await first.commit(100, 10);
+  await after(5);
+  await first.commit(200, 20);
+  // The slower partition decides: 980 records at 2 per second.
+  expect(await after(5)).toMatchObject({ verdict: 'catching up', doneInMs: 490_000 });
+  await first.commit(400, 20);
+  expect(await after(10)).toMatchObject({
+    verdict: 'stuck',
+    doneInMs: null,
+    causes: [{ record: { partition: 1, offset: 20 } }],
+  });
+  await first.stop();
+  expect(await after(1)).toMatchObject({
+    verdict: 'no members',
+    doneInMs: null,
+    causes: [{ record: { partition: 1, offset: 20 } }],
+  });
+  const second = await consumer();
+  expect(await after(30)).toMatchObject({ verdict: 'behind', doneInMs: null });
+  await second.commit(1_000, 1_000);
+  expect(await after(5)).toMatchObject({ verdict: 'caught up', severity: 'fine' });
+  await own.produce('orders', { partition: 0, value: 'crash' });
+  await until(async () => (await read()).members.length === 0);
+  expect(await after(1)).toMatchObject({ verdict: 'no members', severity: 'trouble' });
+});
+
+test('a member that has committed none of 5,000 records has no lag of zero, in any view', async () => {
+  const { own, after, consumer } = await started({
+    records: { orders: Array(5_000).fill('a') },
+    groups: { archive: { orders: 5_000 }, audit: { orders: 1 } },
+  });
+  const { stop } = await consumer();
+  await after(0);
+  expect(await after(10)).toMatchObject({
+    verdict: 'no commit',
+    summary: expect.stringContaining('5,000 records are in orders-0, and none is committed'),
+  });
+  const { call } = callsTo(await own.openConsole());
+  expect(await call('overview', {})).toMatchObject({
+    isHealthy: true,
+    troubledGroups: [['no members', 1]],
+    slowest: [{ id: 'audit' }, { id: 'billing', lag: null, atMost: 5_000 }, { id: 'archive', verdict: 'caught up' }],
+    lag: { values: [null] },
+    lagAtMost: { values: [9_999] },
+  });
+  expect((await call('group', { group: 'billing' })).history.values).not.toContain(0);
+  expect(await call('topicFigures', {})).toContainEqual(
+    expect.objectContaining({ name: 'orders', lag: null, isLagUnknown: true }),
+  );
+  expect((await commandsFor(own.bootstrapServers).run('groups')).out).toMatch(
+    /audit .*no members\nbilling .*behind\narchive .*caught up/,
+  );
+  await stop();
+  await until(async () => (await call('overview', {})).lagAtMost.values.at(-1) === null);
+  expect(await call('groups', {})).toMatchObject([{ id: 'billing', verdict: 'no members', atMost: null }, {}, {}]);
+});
+
+test('a member that waits at a transaction is blocked, and neither its end nor its marker makes it stuck', async () => {
+  const { own, client, read, after, consumer } = await started({
+    topics: ['orders'],
+    groups: { billing: { orders: 0 } },
+  });
+  const { commit } = await consumer();
+  const transactions = await Transactions.start(client, 'checkout');
+  await new Producer(client, { transactions }).send([{ topic: 'orders', key: null, value: Buffer.from('a') }]);
+  await after(0);
+  expect(await after(60)).toMatchObject({ verdict: 'blocked' });
+  await transactions.end(true);
+  await until(async () => (await read()).total.lag === 2);
+  expect(await after(2)).toMatchObject({ verdict: 'behind' });
+  await commit(1);
+  await after(2);
+  expect(await after(60)).toMatchObject({ verdict: 'caught up' });
+  await own.produce('orders', { value: 'b' });
+  expect(await after(2)).toMatchObject({ verdict: 'keeping up' });
+});
