@@ -162,6 +162,24 @@ test('the schema registry logs writes, but no look-ups', async () => {
   ]);
 });
 
+test('the schema registry logs the new level and the new mode, but no metadata', async () => {
+  const { started, taken } = await watched({ schemaRegistry: true });
+  const put = (path: string, body: object) =>
+    fetch(`${started.schemaRegistryUrl}${path}`, {
+      method: 'PUT',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(body),
+    });
+  await put('/config', { compatibility: 'none' });
+  await put('/config/orders-value', { normalize: true, defaultMetadata: { properties: { token: 'secret-1' } } });
+  await put('/mode', { mode: 'READONLY' });
+  expect(taken()).toMatchObject([
+    { resource: 'SchemaRegistry:/config', result: 'ok', details: { compatibility: 'NONE' } },
+    { result: 'ok', details: { normalize: true, defaultMetadata: '[hidden]' } },
+    { resource: 'SchemaRegistry:/mode', result: 'ok', details: { mode: 'READONLY' } },
+  ]);
+});
+
 describe('a record that a client writes to _schemas', () => {
   const WRITTEN = { action: 'Produce', resource: 'Topic:_schemas', principal: 'User:ANONYMOUS' };
   const partitionData = () => [{ index: 0, records: batchOf([['key', 'secret-1']]) }];

@@ -1,5 +1,5 @@
 import type { Context, MiddlewareHandler } from 'hono';
-import type { AuditEvent, AuditLog } from '../../../base/index.ts';
+import type { AuditDetails, AuditEvent, AuditLog } from '../../../base/index.ts';
 import type { HttpClient } from '../../../adapters/http/index.ts';
 import { FORWARDED, isWrite } from './forwarding.ts';
 
@@ -7,6 +7,10 @@ import { FORWARDED, isWrite } from './forwarding.ts';
 const PARAMETERS = ['permanent', 'force', 'recursive', 'dryRun'];
 /** Variable of Hono's context: whether a request in a batch has failed. The status is 207 in either case. */
 export const PARTLY_FAILED = 'partlyFailed';
+/** Variable of Hono's context: the `AuditDetails` that a route takes from the body. */
+const NEW_SETTINGS = 'newSettings';
+
+export const auditSettings = (context: Context, settings: AuditDetails): void => context.set(NEW_SETTINGS, settings);
 
 /**
  * Logs each writing request with its result. A forwarded one is logged by both registries: only the first knows the client's
@@ -19,10 +23,11 @@ export function auditWrites(audit: AuditLog): MiddlewareHandler {
 function entryOf(context: Context): AuditEvent {
   const { req, res } = context;
   const { user, address } = context.env as HttpClient;
-  const details = PARAMETERS.flatMap((name) => {
+  const parameters = PARAMETERS.flatMap((name) => {
     const value = req.query(name);
     return value === undefined ? [] : [[name, value] as const];
   });
+  const details = [...parameters, ...((context.get(NEW_SETTINGS) as AuditDetails | undefined) ?? [])];
   const isUndecided = res.status >= 500;
   const isOwn = address === '';
   return {

@@ -1,9 +1,11 @@
 /** Configs and modes: global, of a context or of a subject. */
 import type { Hono } from 'hono';
+import type { AuditDetails } from '../../../base/index.ts';
 import type { Config } from '../records.ts';
 import type { SchemaRegistry } from '../registry.ts';
 import { RegistryError } from '../registry-error.ts';
 import { contextPrefix, GLOBAL_CONTEXT } from '../subject.ts';
+import { auditSettings } from './audit.ts';
 import { bodyOf, reply } from './exchange.ts';
 import { configUpdate, modeUpdate } from './json-body.ts';
 import { checkSubject, flag, scopeOf } from './parameters.ts';
@@ -15,6 +17,7 @@ export function settingRoutes(api: Hono, registry: SchemaRegistry): void {
     );
     api.put(path, async (context) => {
       const update = configUpdate(await bodyOf(context));
+      auditSettings(context, audited(update));
       const scope = scopeOf(context);
       if (scope !== null) checkSubject(scope, true);
       return reply(context, updatedBody(await registry.updateConfig(scope, update)));
@@ -30,6 +33,7 @@ export function settingRoutes(api: Hono, registry: SchemaRegistry): void {
       if (scope !== null) checkSubject(scope, true);
       const body = await bodyOf(context);
       const mode = modeUpdate(body);
+      auditSettings(context, [['mode', mode]]);
       if (mode === 'FORWARD' && scope !== contextPrefix(GLOBAL_CONTEXT))
         throw new RegistryError(42204, 'Forward mode only supported on global level');
       await registry.setMode(scope, mode, flag(context, 'force'));
@@ -40,6 +44,13 @@ export function settingRoutes(api: Hono, registry: SchemaRegistry): void {
     );
   }
 }
+
+/** Metadata and rules may contain secrets, so the audit log only names them. */
+const audited = (update: Config): AuditDetails =>
+  Object.entries(updatedBody(update)).map(([name, value]: [string, unknown]) => [
+    name,
+    typeof value === 'string' || typeof value === 'boolean' || value === null ? value : '[hidden]',
+  ]);
 
 /** The response to a change calls the level `compatibility`, as the request does. */
 const updatedBody = (config: Config): object =>
