@@ -20,13 +20,15 @@ COPY --from=etcd /out /app/etcd
 COPY LICENSE /app/
 COPY docker /app/docker
 RUN bash /app/docker/install
-USER node
+# The user `node`. Kubernetes needs the number to see that it is not root.
+USER 1000
 # As in Apache Kafka's image, whose users write `./opt/kafka/bin/…`. The command `ottla` runs in /data.
 WORKDIR /
 VOLUME /data
 EXPOSE 8081 9092 9404
 # Without other variables, clients on the host connect to localhost:9092: see docs/starting/docker.md.
 ENV OTTLA_METRICS_LISTENER=:9404 OTTLA_SCHEMA_REGISTRY_LISTENER=:8081 OTTLA_IMAGE_STATE=/dev/shm/ottla KAFKA_HOME=/opt/kafka
-HEALTHCHECK --interval=2s --timeout=5s --start-period=10m --retries=15 CMD ["/app/docker/bin/health-check"]
+ENV KAFKA_CONF_FILE=/opt/bitnami/kafka/config/server.properties
+HEALTHCHECK --interval=2s --timeout=45s --retries=15 CMD ["/app/docker/bin/engine-health-check"]
 ENTRYPOINT ["/app/docker/bin/entry-point"]
 CMD ["start"]

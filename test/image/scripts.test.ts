@@ -91,8 +91,11 @@ function run(
     expect(run('bin/ottla', files).out).toBe('starting');
   });
 
-  test('have minutes for a recovery', () => {
-    expect(source('../Dockerfile')).toMatch(/^HEALTHCHECK .*--start-period=\d+m/m);
+  test('let the check of the engine wait for a start, but not for a node that was healthy', () => {
+    const passesSecondTime = '#!/bin/sh\n[ -e tried ] || { touch tried; exit 1; }';
+    const files = { '/app/docker/bin/health-check': passesSecondTime };
+    expect(run('bin/engine-health-check', files).status).toBe(0);
+    expect(run('bin/engine-health-check', { ...files, '/state.healthy': '' }).status).toBe(1);
   });
 
   test('handle SIGTERM during the configuration', () => {
