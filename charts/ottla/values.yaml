@@ -1,5 +1,19 @@
 # docs/operating/kubernetes.md describes the common cases.
 
+# As in Bitnami's charts, a chart that includes this one can set these for all its parts.
+global:
+  # Replaces image.registry.
+  imageRegistry: ''
+  # In addition to image.pullSecrets.
+  imagePullSecrets: []
+  # The first of persistence.storageClass and these two applies.
+  storageClass: ''
+  defaultStorageClass: ''
+  compatibility:
+    openshift:
+      # Leaves the user and the groups of the pods to OpenShift: auto (on OpenShift), force or disabled.
+      adaptSecurityContext: auto
+
 # 1, or 3 and more. The first three nodes hold the metadata; further ones are only brokers.
 replicaCount: 1
 
@@ -8,6 +22,8 @@ image:
   repository: ottla
   # Empty for the version of the chart.
   tag: ''
+  # sha256:…, which replaces the tag.
+  digest: ''
   pullPolicy: IfNotPresent
   # Names of Secrets.
   pullSecrets: []
@@ -15,12 +31,18 @@ image:
 nameOverride: ''
 fullnameOverride: ''
 clusterDomain: cluster.local
+# For all objects. The pods get the labels too.
+commonLabels: {}
+commonAnnotations: {}
 
 # Configs of all nodes, such as `log.retention.hours: 24`.
 overrideConfiguration: {}
 extraEnvVars: []
 # The name of a Secret with further variables, such as the credentials for S3.
 extraEnvVarsSecret: ''
+# For the nodes, and for the job that checks their configs before an upgrade.
+extraVolumes: []
+extraVolumeMounts: []
 
 listeners:
   client:
@@ -47,6 +69,7 @@ authorization:
   superUsers: []
 
 provisioning:
+  enabled: true
   # Created after each install and upgrade unless they exist: name, partitions, replicationFactor, config.
   topics: []
 
@@ -62,6 +85,16 @@ console:
 tieredStorage:
   # s3://bucket/prefix
   location: ''
+
+# The Service through which clients find the nodes. Clients outside the cluster also need externalAccess, and use the port `external`.
+service:
+  # ClusterIP, NodePort or LoadBalancer.
+  type: ClusterIP
+  # Empty for any free one.
+  nodePorts:
+    client: ''
+    external: ''
+  annotations: {}
 
 # One Service for each node.
 externalAccess:
@@ -98,13 +131,19 @@ resources:
 # Created with 3 and more nodes.
 pdb:
   create: true
+updateStrategy:
+  # RollingUpdate, or OnDelete: an upgrade replaces only the pods that you delete.
+  type: RollingUpdate
 # hard: never two nodes on one machine. soft: preferably not. Empty: no rule.
 podAntiAffinityPreset: soft
+# A podAntiAffinity in it replaces the preset.
+affinity: {}
 # `zone` takes broker.rack from the zone of the pod, and spreads the pods over the zones. Needs Kubernetes 1.35.
 brokerRackAssignment: ''
 # The time in which a stopping node hands over its partitions.
 terminationGracePeriodSeconds: 120
 
+# `enabled: false` leaves a context out.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 1000
@@ -122,6 +161,7 @@ containerSecurityContext:
 serviceAccount:
   # An existing account, such as one with rights for S3.
   name: ''
+priorityClassName: ''
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}

@@ -89,6 +89,7 @@ export function startCommand(): Command {
     .addOption(
       new Option('--write-properties <file>', 'with --image: write the configs instead of starting').hideHelp(),
     )
+    .addOption(new Option('--check', 'check the configs instead of starting, as the Helm chart does').hideHelp())
     .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')
     .option(
       '--strict',

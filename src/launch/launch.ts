@@ -38,6 +38,7 @@ export async function launch(
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const plan = await readStartPlan(options, container, logger);
+    if (options.check === true) return;
     const environment = {
       fs: plan.fs,
       clock: systemClock,

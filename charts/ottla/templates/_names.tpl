@@ -20,19 +20,45 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 app.kubernetes.io/component: broker
 {{- end }}
 
-{{/* Takes the root and a suffix of the name. */}}
+{{/* Takes the root, a suffix of the name, and optionally a dictionary with further `labels` and `annotations`. */}}
 {{- define "ottla.metadata" -}}
-{{- $root := first . -}}
-name: {{ include "ottla.fullname" $root }}{{ last . }}
+{{- $root := first . }}
+{{- $more := index (append . dict) 2 -}}
+name: {{ include "ottla.fullname" $root }}{{ index . 1 }}
 namespace: {{ $root.Release.Namespace | quote }}
-labels:
-  app.kubernetes.io/name: {{ include "ottla.name" $root | quote }}
-  app.kubernetes.io/instance: {{ $root.Release.Name | quote }}
-  app.kubernetes.io/version: {{ $root.Chart.AppVersion | quote }}
-  app.kubernetes.io/managed-by: {{ $root.Release.Service }}
+{{- $own := dict
+  "app.kubernetes.io/name" (include "ottla.name" $root)
+  "app.kubernetes.io/instance" $root.Release.Name
+  "app.kubernetes.io/version" $root.Chart.AppVersion
+  "app.kubernetes.io/managed-by" $root.Release.Service }}
+labels: {{ merge dict ($more.labels | default dict) ($root.Values.commonLabels | default dict) $own | toJson }}
+{{- with merge dict ($more.annotations | default dict) ($root.Values.commonAnnotations | default dict) }}
+annotations: {{ toJson . }}
+{{- end }}
 {{- end }}
 
 {{/* Helm would print the number 86400000 as 8.64e+07. */}}
 {{- define "ottla.text" -}}
 {{ kindIs "string" . | ternary . (toJson .) }}
+{{- end }}
+
+{{/* Takes the root, a suffix of the name, and the events on which helm creates the object. */}}
+{{- define "ottla.hookMetadata" -}}
+{{- $annotations := dict
+  "helm.sh/hook" (last .)
+  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+  "helm.sh/hook-output-log-policy" "hook-failed" }}
+{{- include "ottla.metadata" (list (first .) (index . 1) (dict "annotations" $annotations)) }}
+{{- end }}
+
+{{/* Bitnami's `-` stands for no class. */}}
+{{- define "ottla.storageClass" -}}
+{{ coalesce .Values.persistence.storageClass (.Values.global).storageClass (.Values.global).defaultStorageClass "" | default "" }}
+{{- end }}
+
+{{/* A quantity of Kubernetes as a number. */}}
+{{- define "ottla.quantity" -}}
+{{- $text := include "ottla.text" . }}
+{{- $units := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
+{{- mulf (regexFind "^[0-9.]+" $text) (get $units (regexFind "[A-Za-z]+$" $text) | default 1) }}
 {{- end }}

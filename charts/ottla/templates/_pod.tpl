@@ -1,23 +1,40 @@
-{{/* What the pods of the nodes, of the provisioning and of the test share. */}}
+{{/* Takes the root and a security context. */}}
+{{- define "ottla.securityContext" -}}
+{{- $root := first . }}
+{{- $context := last . | default dict }}
+{{- $adapt := ((($root.Values.global).compatibility).openshift).adaptSecurityContext | default "auto" }}
+{{- if or (eq $adapt "force") (and (eq $adapt "auto") ($root.Capabilities.APIVersions.Has "security.openshift.io/v1")) }}
+{{- $context = omit $context "runAsUser" "runAsGroup" "fsGroup" }}
+{{- end }}
+{{- dig "enabled" true $context | ternary (omit $context "enabled") dict | toJson }}
+{{- end }}
+
+{{/* What the pods of the nodes, of the jobs and of the test share. Takes the root and a suffix of the ConfigMap's name. */}}
 {{- define "ottla.pod" -}}
+{{- $suffix := last . }}
+{{- with first . -}}
 enableServiceLinks: false
 automountServiceAccountToken: false
 {{- with .Values.serviceAccount.name }}
 serviceAccountName: {{ quote . }}
 {{- end }}
-securityContext: {{ toJson .Values.podSecurityContext }}
+{{- with .Values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
+securityContext: {{ include "ottla.securityContext" (list . .Values.podSecurityContext) }}
 nodeSelector: {{ toJson .Values.nodeSelector }}
 tolerations: {{ toJson .Values.tolerations }}
-{{- with .Values.image.pullSecrets }}
-imagePullSecrets:
-  {{- range . }}
-  - name: {{ quote . }}
-  {{- end }}
+{{- $secrets := list }}
+{{- range concat ((.Values.global).imagePullSecrets | default list) (.Values.image.pullSecrets | default list) }}
+{{- $secrets = append $secrets (kindIs "string" . | ternary (dict "name" .) .) }}
+{{- end }}
+{{- with $secrets }}
+imagePullSecrets: {{ uniq . | toJson }}
 {{- end }}
 volumes:
   - name: config
     configMap:
-      name: {{ include "ottla.fullname" . }}
+      name: {{ include "ottla.fullname" . }}{{ $suffix }}
   - name: tmp
     emptyDir: {}
   {{- with .Values.tls.existingSecret }}
@@ -26,12 +43,14 @@ volumes:
       secretName: {{ quote . }}
   {{- end }}
 {{- end }}
+{{- end }}
 
 {{- define "ottla.container" -}}
-{{- $image := .Values.image -}}
-image: "{{ with $image.registry }}{{ . }}/{{ end }}{{ $image.repository }}:{{ $image.tag | default .Chart.AppVersion }}"
+{{- $image := .Values.image }}
+{{- $version := empty $image.digest | ternary (print ":" ($image.tag | default .Chart.AppVersion)) (print "@" $image.digest) -}}
+image: "{{ with (.Values.global).imageRegistry | default $image.registry }}{{ . }}/{{ end }}{{ $image.repository }}{{ $version }}"
 imagePullPolicy: {{ $image.pullPolicy }}
-securityContext: {{ toJson .Values.containerSecurityContext }}
+securityContext: {{ include "ottla.securityContext" (list . .Values.containerSecurityContext) }}
 workingDir: /tmp
 volumeMounts:
   - { name: config, mountPath: /config, readOnly: true }
@@ -66,16 +85,24 @@ volumeMounts:
 {{- end }}
 {{- end }}
 
+{{/* A quota may ask for limits. Those of the nodes could be too large for what it leaves. */}}
+{{- define "ottla.jobResources" -}}
+{ requests: { cpu: 50m, memory: 128Mi }, limits: { cpu: 1, memory: 512Mi } }
+{{- end }}
+
 {{/* A pod that runs one script of the ConfigMap against the cluster. Takes the root and the name of the script. */}}
 {{- define "ottla.scriptPod" -}}
 {{- $root := first . -}}
-{{ include "ottla.pod" $root }}
+{{ include "ottla.pod" (list $root "") }}
+{{- with ($root.Values.affinity).nodeAffinity }}
+affinity: { nodeAffinity: {{ toJson . }} }
+{{- end }}
 restartPolicy: Never
 containers:
   - name: {{ last . }}
     command: [bash, /config/{{ last . }}]
     {{- include "ottla.container" $root | nindent 4 }}
-    resources: { requests: { cpu: 50m, memory: 128Mi } }
+    resources: {{ include "ottla.jobResources" . }}
     env:
       {{- $host := printf "%s-0.%s" (include "ottla.fullname" $root) (include "ottla.domain" $root) }}
       {{- include "ottla.clientVariables" (list $root $host) | nindent 6 }}

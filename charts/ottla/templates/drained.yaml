@@ -5,13 +5,12 @@
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "ottla.metadata" (list . "-drained") | nindent 2 }}
-  annotations:
-    helm.sh/hook: pre-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  {{- include "ottla.hookMetadata" (list . "-drained" "pre-upgrade") | nindent 2 }}
 spec:
   backoffLimit: 0
   template:
+    metadata:
+      labels: {{ .Values.commonLabels | default dict | toJson }}
     spec:
       {{- include "ottla.scriptPod" (list . "drained") | nindent 6 }}
             - { name: REMAINING_NODES, value: "{{ $count }}" }

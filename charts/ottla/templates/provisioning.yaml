@@ -1,14 +1,13 @@
-{{- if .Values.provisioning.topics }}
+{{- if and .Values.provisioning.topics (dig "enabled" true .Values.provisioning) }}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  {{- include "ottla.metadata" (list . "-provisioning") | nindent 2 }}
-  annotations:
-    helm.sh/hook: post-install,post-upgrade
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  {{- include "ottla.hookMetadata" (list . "-provisioning" "post-install,post-upgrade") | nindent 2 }}
 spec:
   backoffLimit: 2
   template:
+    metadata:
+      labels: {{ .Values.commonLabels | default dict | toJson }}
     spec:
       {{- include "ottla.scriptPod" (list . "provisioning") | nindent 6 }}
 {{- end }}

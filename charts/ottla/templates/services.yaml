@@ -1,12 +1,17 @@
 {{- $selector := include "ottla.selector" . | fromYaml }}
+{{- $main := .Values.service | default dict }}
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "ottla.metadata" (list . "") | nindent 2 }}
+  {{- include "ottla.metadata" (list . "" (dict "annotations" $main.annotations)) | nindent 2 }}
 spec:
+  type: {{ $main.type | default "ClusterIP" }}
   selector: {{ toJson $selector }}
   ports:
-    - { name: client, port: 9092, targetPort: client }
+    - { name: client, port: 9092, targetPort: client{{ with ($main.nodePorts).client }}, nodePort: {{ int . }}{{ end }} }
+    {{- if .Values.externalAccess.enabled }}
+    - { name: external, port: 9095, targetPort: external{{ with ($main.nodePorts).external }}, nodePort: {{ int . }}{{ end }} }
+    {{- end }}
     {{- if .Values.schemaRegistry.enabled }}
     - { name: registry, port: 8081, targetPort: registry }
     {{- end }}
@@ -38,17 +43,12 @@ spec:
 {{- end }}
 {{- if .Values.externalAccess.enabled }}
 {{- $service := .Values.externalAccess.service }}
-{{- $list := eq $service.type "NodePort" | ternary "nodePorts" "loadBalancerNames" }}
-{{- if lt (len (get $service $list)) (int .Values.replicaCount) }}
-{{- fail (printf "externalAccess.service.%s needs an entry for each node" $list) }}
-{{- end }}
 {{- range $id := until (int .Values.replicaCount) }}
 ---
 apiVersion: v1
 kind: Service
 metadata:
-  {{- include "ottla.metadata" (list $ (printf "-%d-external" $id)) | nindent 2 }}
-  annotations: {{ toJson $service.annotations }}
+  {{- include "ottla.metadata" (list $ (printf "-%d-external" $id) (dict "annotations" $service.annotations)) | nindent 2 }}
 spec:
   type: {{ $service.type }}
   # A node leads partitions before it is ready, and until it has handed them over.
@@ -59,7 +59,8 @@ spec:
     - name: external
       port: 9095
       targetPort: external
-      {{- if eq $service.type "NodePort" }}
+      {{- /* checks.yaml reports a list that is too short. */}}
+      {{- if and (eq $service.type "NodePort") (lt $id (len $service.nodePorts)) }}
       nodePort: {{ index $service.nodePorts $id | int }}
       {{- end }}
 {{- end }}

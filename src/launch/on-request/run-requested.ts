@@ -59,6 +59,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   secrets: false,
   image: false,
   writeProperties: false,
+  check: false,
   failOnFindings: false,
   allowFindings: false,
   findingsJunit: false,

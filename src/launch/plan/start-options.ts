@@ -78,6 +78,7 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
   readonly writeProperties?: string;
+  readonly check?: boolean;
 }
 
 export type LaunchOptions = StartOptions & LogOptions;

@@ -1,9 +1,7 @@
 apiVersion: v1
 kind: Pod
 metadata:
-  {{- include "ottla.metadata" (list . "-test") | nindent 2 }}
-  annotations:
-    helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation
+  {{- $annotations := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
+  {{- include "ottla.metadata" (list . "-test" (dict "annotations" $annotations)) | nindent 2 }}
 spec:
   {{- include "ottla.scriptPod" (list . "test") | nindent 2 }}
