@@ -326,6 +326,14 @@ export const busybox = once(() =>
   }),
 );
 
+/** Installs buildah and runc with apt-get if they are missing, which needs root. */
+export const containerTools = once(() =>
+  orMissing('buildah and runc (apt-get install buildah runc)', async () => {
+    await debianPackages(['buildah'], '/usr/bin/buildah');
+    await debianPackages(['runc'], '/usr/sbin/runc');
+  }),
+);
+
 /** Path of Chromium: `CHROMIUM`, or Debian's build without windows, which needs less CPU. Installs that with apt-get (as root) if it is missing. */
 export const chromium = once(() =>
   orMissing('Chromium (apt-get install chromium-headless-shell, or set CHROMIUM)', async () => {
@@ -466,10 +474,10 @@ export const helm = once(() =>
   orMissing('helm (micromamba with conda-forge)', () => condaProgram('kubernetes-helm', '4.2.0', 'helm')),
 );
 
-/** The `python` of a virtual environment with kubernetes-validate, which has the schemas of Kubernetes. */
-export const kubernetesSchemas = once(() =>
-  orMissing('Python 3 with venv, and kubernetes-validate from PyPI', () =>
-    pythonWith('kubernetes-validate', 'kubernetes-validate', '1.37.0'),
+/** Folder with kubectl and the programs of Kubernetes' control plane. */
+export const kubernetesPrograms = once(() =>
+  orMissing('Kubernetes (micromamba with conda-forge)', async () =>
+    dirname(await condaProgram('kubernetes', '1.34.3', 'kube-apiserver')),
   ),
 );
 

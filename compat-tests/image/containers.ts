@@ -35,6 +35,7 @@ let networks = 0;
 /** A bridge, on which containers find each other by name. */
 export class Network {
   readonly folder: string;
+  isClosed = false;
   readonly #image: Image;
   readonly #number = ++networks;
   readonly #containers: Container[] = [];
@@ -81,6 +82,7 @@ export class Network {
   }
 
   async close(): Promise<void> {
+    this.isClosed = true;
     await Promise.all(this.#containers.map((container) => container.stop('SIGKILL')));
   }
 }
@@ -141,11 +143,11 @@ export class Container {
     output('ip', 'link', 'add', 'name', link, 'up', 'master', bridge, 'type', 'veth', ...peer);
     const canonical = this.#spec.domain === undefined ? [] : [`${this.hostname}.${this.#spec.domain}`];
     appendFileSync(this.#hosts, `${this.address} ${[...canonical, this.hostname, ...this.#spec.names].join(' ')}\n`);
-    for (const [host, port] of this.#spec.ports ?? []) await this.#publish(host, port);
+    for (const [host, port] of this.#spec.ports ?? []) await this.publish(host, port);
     this.#process.stdin.end('eth0\n');
   }
 
-  async #publish(host: number, port: number): Promise<void> {
+  async publish(host: number, port: number): Promise<void> {
     const server = createServer((outside) => {
       const inside = connect(port, this.address);
       outside.on('error', () => inside.destroy()).pipe(inside);

@@ -19,7 +19,7 @@ export interface Image {
 export const output = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: 'utf8' });
 
 /** Stands in for node:24-alpine with bash: BusyBox, and Node and bash of this machine with their libraries. */
-export function makeBase(root: string, busybox: string): void {
+export function makeBase(root: string, busybox: string, node = process.execPath): void {
   for (const folder of [
     'bin',
     'sbin',
@@ -34,7 +34,7 @@ export function makeBase(root: string, busybox: string): void {
   ])
     mkdirSync(join(root, folder), { recursive: true });
   chmodSync(join(root, 'tmp'), 0o1777);
-  const programs = { '/bin/busybox': busybox, '/bin/bash': '/bin/bash', '/usr/local/bin/node': process.execPath };
+  const programs = { '/bin/busybox': busybox, '/bin/bash': '/bin/bash', '/usr/local/bin/node': node };
   for (const [path, source] of Object.entries(programs)) {
     cpSync(source, join(root, path), { dereference: true });
     for (const library of output('ldd', source).match(/\/\S+/g) ?? [])
@@ -66,11 +66,11 @@ export function makeImage(root: string, etcd: string): Image {
 
 export function readImage(root: string): Image {
   const dockerfile = readFileSync(join(repository, 'Dockerfile'), 'utf8');
-  const last = (instruction: string): string =>
-    [...dockerfile.matchAll(new RegExp(`^${instruction} (.*)$`, 'gm'))].at(-1)?.[1] ?? '';
+  const all = (instruction: string): string[] => dockerfile.match(new RegExp(`(?<=^${instruction} ).*`, 'gm')) ?? [];
+  const last = (instruction: string): string => all(instruction).at(-1) ?? '';
   const list = (text: string): string[] => JSON.parse(text.slice(text.indexOf('['))) as string[];
-  const env = last('ENV')
-    .split(' ')
+  const env = all('ENV')
+    .flatMap((line) => line.split(' '))
     .map((pair) => pair.split('=') as [string, string]);
   return {
     root,

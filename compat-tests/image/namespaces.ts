@@ -11,12 +11,17 @@ import { makeBase, makeImage, output, readImage } from './image.ts';
 
 const AT_ONCE = 2;
 
-/** Runs this program again with `--inside FOLDER`, and takes over its exit code. */
-export async function inNamespaces(): Promise<void> {
+/** Takes seconds, where a builder takes minutes. */
+async function copyImage(root: string): Promise<void> {
+  makeBase(root, await busybox());
+  makeImage(root, await etcdProgram());
+}
+
+/** Makes the files of the image in `FOLDER/image`, runs this program again with `--inside FOLDER`, and takes over its exit code. */
+export async function inNamespaces(make = copyImage): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'ottla-image-'));
   try {
-    makeBase(join(scratch, 'image'), await busybox());
-    makeImage(join(scratch, 'image'), await etcdProgram());
+    await make(join(scratch, 'image'));
     const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', scratch];
     const namespaces = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
     process.exitCode = spawnSync('unshare', [...namespaces, ...self], { stdio: 'inherit' }).status ?? 1;

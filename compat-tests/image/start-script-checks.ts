@@ -81,6 +81,36 @@ export const startScriptChecks: Checks = {
     assert.equal((await kafka.exec('zookeeper-shell', 'localhost:2181', 'get', '/brokers/ids/8')).code, 1);
   },
 
+  async "Bitnami's setup.sh writes a file that a script formats and extends"(network) {
+    const scripts = '/opt/bitnami/scripts/kafka';
+    const command = bash(`${scripts}/setup.sh; ${scripts}/setup.sh; echo num.partitions=7 >>$KAFKA_CONF_FILE
+      kafka-storage.sh format -t AQAAAAAAAAAAAAAAAAAAAQ -c $KAFKA_CONF_FILE; exec ${scripts}/run.sh`);
+    const env = {
+      ...{ KAFKA_CFG_NODE_ID: '3', KAFKA_CFG_PROCESS_ROLES: 'broker,controller' },
+      KAFKA_CFG_LISTENERS: 'PLAINTEXT://localhost:9092,CONTROLLER://:9093',
+      KAFKA_CFG_CONTROLLER_LISTENER_NAMES: 'CONTROLLER',
+      KAFKA_CFG_CONTROLLER_QUORUM_VOTERS: '3@localhost:9093',
+    };
+    const kafka = await network.run({ names: [], env, command });
+    await kafka.printed(/Kafka Server started/);
+    assert.match(await sh(kafka, 'cat /data/meta.properties'), /AQAAAAAAAAAAAAAAAAAAAQ/);
+    assert.match(await sh(kafka, 'ottla configs get --broker 3 num.partitions'), /7/);
+    assert.doesNotMatch(kafka.log, /KAFKA_CONF_FILE/);
+  },
+
+  async 'every link of the image can be called'(network) {
+    // With a `node` that does nothing, the several hundred calls take seconds.
+    const command = bash(`mkdir /tmp/bin; echo '#!/bin/sh' >/tmp/bin/node; chmod +x /tmp/bin/node; PATH=/tmp/bin:$PATH
+      for link in $(find / -xdev -name node_modules -prune -o -type l ! -name npm -print); do
+        [ /bin/busybox = "$(readlink $link)" ] || { $link --help &>/dev/null </dev/null && echo 0 $link || echo $? $link; }
+      done`);
+    const container = await network.run({ names: [], command });
+    await container.ended;
+    assert.match(container.log, /^0 .*setup.sh/m);
+    // These two have no --help, and print their usage.
+    assert.deepEqual(container.log.match(/^(?!0 |[12] .*(zookeeper-shell|\/c?ub$)).+/gm), null);
+  },
+
   async 'a cluster in one container is healthy with any port for metrics'(network) {
     const kafka = await network.run({
       names: [],

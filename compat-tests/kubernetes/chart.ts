@@ -1,80 +1,48 @@
-/** Renders the chart. The types have the fields of Kubernetes' objects that `release.ts` obeys. */
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
-import { parseAllDocuments } from 'yaml';
 import { repository } from '../brokers.ts';
-import { helm } from '../toolchain.ts';
+import { shell } from './control-plane.ts';
 
 export const CHART = join(repository, 'charts/ottla');
-export const [RELEASE, NAMESPACE] = ['ottla', 'shop'];
 
-export interface Variable {
-  readonly name: string;
-  readonly value?: string;
-  readonly valueFrom?: {
-    readonly fieldRef?: { readonly fieldPath: string };
-    readonly secretKeyRef?: { readonly name: string; readonly key: string };
-  };
-}
+export const SECURED = {
+  listeners: { client: { protocol: 'SASL_SSL' } },
+  tls: { existingSecret: 'tls' },
+  sasl: { existingSecret: 'users', enabledMechanisms: 'PLAIN,SCRAM-SHA-512', client: { users: ['app', 'guest'] } },
+  authorization: { enabled: true, superUsers: ['app'] },
+};
 
-export interface Probe {
-  readonly httpGet: { readonly path: string; readonly port: string };
-}
-
-export interface PodSpec {
-  readonly terminationGracePeriodSeconds?: number;
-  readonly securityContext: { readonly runAsUser: number };
-  readonly volumes: readonly {
-    readonly name: string;
-    readonly configMap?: object;
-    readonly secret?: { readonly secretName: string };
-  }[];
-  readonly containers: readonly [
-    {
-      readonly command: readonly string[];
-      readonly workingDir: string;
-      readonly env: readonly Variable[];
-      readonly securityContext: { readonly readOnlyRootFilesystem: boolean };
-      readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string }[];
-      readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];
-      readonly livenessProbe?: Probe;
-      readonly readinessProbe?: Probe;
+export const EVERYTHING = {
+  ...SECURED,
+  ...{ replicaCount: 3, brokerRackAssignment: 'zone', podAntiAffinityPreset: 'hard', extraEnvVarsSecret: 's3' },
+  image: { registry: 'registry.example', tag: '1', pullSecrets: ['pull'] },
+  provisioning: { topics: [{ name: 'orders' }] },
+  console: { enabled: true, origin: 'https://kafka.example' },
+  tieredStorage: { location: 's3://records/shop' },
+  externalAccess: { enabled: true, service: { nodePorts: [30011, 30012, 30013] } },
+  metrics: { serviceMonitor: { enabled: true, labels: { release: 'monitoring' } } },
+  extraEnvVars: [{ name: 'TZ', value: 'UTC' }],
+  serviceAccount: { name: 'records' },
+  global: { imageRegistry: 'mirror.example', imagePullSecrets: ['mirror'], defaultStorageClass: 'retained' },
+  ...{ commonLabels: { team: 'shop' }, commonAnnotations: { owner: 'shop' }, priorityClassName: 'brokers' },
+  affinity: {
+    nodeAffinity: {
+      requiredDuringSchedulingIgnoredDuringExecution: {
+        nodeSelectorTerms: [{ matchExpressions: [{ key: 'disk', operator: 'Exists' }] }],
+      },
     },
-  ];
-}
+  },
+  extraVolumes: [{ name: 'jaas', secret: { secretName: 'jaas' } }],
+  extraVolumeMounts: [{ name: 'jaas', mountPath: '/jaas' }],
+  service: { type: 'NodePort', nodePorts: { client: 30020, external: '30021' }, annotations: { internal: 'true' } },
+};
 
-interface Objects {
-  ConfigMap: { readonly data: Readonly<Record<string, string>> };
-  StatefulSet: {
-    readonly spec: {
-      readonly replicas: number;
-      readonly serviceName: string;
-      readonly template: { readonly spec: PodSpec };
-    };
-  };
-  Job: { readonly spec: { readonly template: { readonly spec: PodSpec } } };
-  Pod: { readonly spec: PodSpec };
-}
+export const OTHERS = {
+  persistence: { enabled: false },
+  image: { digest: `sha256:${'0'.repeat(64)}` },
+  podSecurityContext: { enabled: true },
+  externalAccess: { enabled: true, service: { type: 'LoadBalancer', loadBalancerNames: ['kafka.example'] } },
+};
 
-export type Rendered = Omit<Objects, 'Job'> & Partial<Objects>;
-
-/** Rejects with helm's message. */
-export async function renderText(
-  values: object,
-  kubernetes = '1.35.0',
-  { flags = [], env }: { readonly flags?: readonly string[]; readonly env?: NodeJS.ProcessEnv } = {},
-): Promise<string> {
-  const args = ['template', RELEASE, CHART, '--namespace', NAMESPACE, '--kube-version', kubernetes, '--values', '-'];
-  const rendering = promisify(execFile)(await helm(), [...args, ...flags], { env: { ...process.env, ...env } });
-  rendering.child.stdin?.end(JSON.stringify(values));
-  return (await rendering).stdout;
-}
-
-/** The last object of each kind. */
-export const render = async (values: object): Promise<Rendered> => objectsIn(await renderText(values));
-
-export function objectsIn(text: string): Rendered {
-  const objects = parseAllDocuments(text).map((each) => each.toJS() as { kind: string });
-  return Object.fromEntries(objects.map((each) => [each.kind, each])) as unknown as Rendered;
-}
+/** Renders the chart without a cluster, as Argo CD does. Rejects with helm's message. */
+export const render = (values: object, flags = '--kube-version 1.35.0'): Promise<string> =>
+  shell(`helm template ottla '${CHART}' ${flags} --values -`, JSON.stringify(values));

@@ -1,93 +1,129 @@
-/** Checks that start no node. */
+/** Checks that need no cluster. */
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parse } from 'yaml';
 import { repository } from '../brokers.ts';
-import { helm, kubernetesSchemas } from '../toolchain.ts';
-import { renderUpgrade } from './api-server.ts';
-import { CHART, render, renderText } from './chart.ts';
+import type { Checks } from '../image/compose-checks.ts';
+import { CHART, EVERYTHING, OTHERS, render, SECURED } from './chart.ts';
+import { shell } from './control-plane.ts';
 
-export const SECURED = {
-  listeners: { client: { protocol: 'SASL_SSL' } },
-  tls: { existingSecret: 'tls' },
-  sasl: { existingSecret: 'users', enabledMechanisms: 'PLAIN,SCRAM-SHA-512', client: { users: ['app', 'guest'] } },
-  authorization: { enabled: true, superUsers: ['app'] },
-};
-
-const EVERYTHING = {
-  ...SECURED,
-  ...{ replicaCount: 3, brokerRackAssignment: 'zone', podAntiAffinityPreset: 'hard', extraEnvVarsSecret: 's3' },
-  image: { registry: 'registry.example', tag: '1', pullSecrets: ['pull'] },
-  provisioning: { topics: [{ name: 'orders' }] },
-  console: { enabled: true, origin: 'https://kafka.example' },
-  tieredStorage: { location: 's3://records/shop' },
-  externalAccess: { enabled: true, service: { nodePorts: [30001, 30002, 30003] } },
-  metrics: { serviceMonitor: { enabled: true, labels: { release: 'monitoring' } } },
-  extraEnvVars: [{ name: 'TZ', value: 'UTC' }],
-  serviceAccount: { name: 'records' },
-};
-
-const OTHERS = {
-  persistence: { enabled: false },
-  externalAccess: { enabled: true, service: { type: 'LoadBalancer', loadBalancerNames: ['kafka.example'] } },
-};
-
-const MISTAKES: readonly (readonly [values: object, message: RegExp])[] = [
-  [{ replicaCount: 2 }, /replicaCount/],
-  [{ replicas: 3 }, /'replicas' not allowed/],
-  [{ persistence: { size: 'large' } }, /persistence\/size/],
-  [{ provisioning: { topics: [{ name: 'a; b' }] } }, /topics\/0\/name/],
-  [{ provisioning: { topics: [{ name: 'a', replicationFactor: 3 }] } }, /more replicas than replicaCount/],
-  [{ listeners: { client: { protocol: 'SSL' } } }, /tls.existingSecret/],
-  [{ tls: { sslClientAuth: 'required' } }, /tls.sslClientAuth needs/],
-  [{ sasl: { existingSecret: 'users' } }, /sasl.existingSecret/],
-  [{ authorization: { enabled: true } }, /authorization.enabled needs/],
-  [{ authorization: { superUsers: ['app'] } }, /superUsers needs/],
-  [{ replicaCount: 3, persistence: { enabled: false } }, /needs persistence.enabled/],
-  [{ externalAccess: { enabled: true } }, /nodePorts needs an entry/],
-  [{ overrideConfiguration: { 'advertised.listeners': 'x' } }, /cannot set advertised.listeners/],
-  [{ brokerRackAssignment: 'zone' }, /needs Kubernetes 1.35/],
+/** One message has all mistakes of a file, but those that the schema finds come first. */
+const MISTAKES: readonly (readonly [values: object, ...messages: RegExp[]])[] = [
+  [
+    { persistence: { size: 'large' }, provisioning: { topics: [{ name: 'a; b' }] } },
+    /persistence\/size/,
+    /topics\/0\/name/,
+  ],
+  [
+    {
+      ...{ replicaCount: 2, replicas: 3, persistence: { enabled: false }, brokerRackAssignment: 'zone' },
+      provisioning: { topics: [{ name: 'a', replicationFactor: 3 }] },
+      externalAccess: { enabled: true },
+    },
+    ...[/replicaCount cannot be 2/, /replicas: remove it, or correct the name/, /needs persistence.enabled/],
+    ...[/needs Kubernetes 1.35/, /more replicas than replicaCount/, /nodePorts needs an entry/],
+  ],
+  [
+    { tls: { sslClientAuth: 'required' }, sasl: { existingSecret: 'users' }, authorization: { enabled: true } },
+    ...[/tls.sslClientAuth needs/, /sasl.existingSecret/, /authorization.enabled needs/],
+  ],
+  [
+    { listeners: { client: { protocol: 'SSL' } }, authorization: { superUsers: ['app'] } },
+    ...[/tls.existingSecret/, /superUsers needs/],
+  ],
+  [
+    {
+      ...SECURED,
+      overrideConfiguration: {
+        ...{ 'advertised.listeners': 'x', 'ottla.metrics.authentication': 'required' },
+        ...{ 'super.users': 'User:app', 'num.partitions': 2 },
+      },
+      extraEnvVars: ['KAFKA_CFG_LISTENERS', 'KAFKA_NUM_PARTITIONS'].map((name) => ({ name, value: '1' })),
+    },
+    ...[/cannot set advertised.listeners/, /probes of Kubernetes cannot sign in/, /write authorization.superUsers/],
+    ...[/cannot set KAFKA_CFG_LISTENERS.*externalAccess/, /because overrideConfiguration sets num.partitions/],
+  ],
+  [
+    {
+      ...{ resources: { limits: { memory: '200Mi' } }, podSecurityContext: { runAsUser: 0 } },
+      ...{
+        podLabels: { 'app.kubernetes.io/name': 'kafka' },
+        extraVolumeMounts: [{ name: 'jaas', mountPath: '/data' }],
+      },
+    },
+    ...[/requests.memory is 256Mi, which is above its limit/, /needs runAsNonRoot: false/],
+    ...[/podLabels cannot set/, /extraVolumes lacks/, /cannot use \/data/],
+  ],
 ];
 
-export const fileChecks: Readonly<Record<string, (scratch: string) => Promise<void>>> = {
-  async 'helm finds no fault, and the objects fit the schemas of Kubernetes'(scratch) {
-    execFileSync(await helm(), ['lint', '--strict', CHART], { stdio: 'pipe' });
-    const [python, file] = [await kubernetesSchemas(), join(scratch, 'objects.yaml')];
-    const validate = (text: string): { status: number | null; stdout: string } => {
-      writeFileSync(file, text);
-      return spawnSync(python, ['-m', 'kubernetes_validate', '--strict', '-k', '1.35', file], { encoding: 'utf8' });
-    };
-    const text = `${await renderText(EVERYTHING)}\n${await renderText(OTHERS)}`;
-    const { status, stdout } = validate(text);
-    assert.equal(status, 0, stdout);
-    assert.match(stdout, /passed for resource statefulset\/ottla/);
-    assert.notEqual(validate((await renderText({})).replace('workingDir', 'workDir')).status, 0);
+/** Lines for Bitnami's chart that mean what this one does. */
+const BITNAMI = {
+  ...{ kraft: { enabled: true }, zookeeper: { enabled: false, replicaCount: 3 }, broker: { replicaCount: 0 } },
+  controller: { replicaCount: 1, persistence: { size: '8Gi' }, sidecars: [] },
+  listeners: { client: { containerPort: 9092 }, controller: { protocol: 'PLAINTEXT' } },
+  ...{ auth: { clientProtocol: 'plaintext' }, metrics: { jmx: { enabled: false } }, deleteTopicEnable: true },
+};
+
+const OTHER_BITNAMI = {
+  ...{ controller: { replicaCount: 3, heapOpts: '-Xmx1g' }, zookeeper: { enabled: true }, logRetentionHours: 24 },
+  ...{ listeners: { interbroker: { protocol: 'SSL' } }, image: { repository: 'bitnamilegacy/kafka' } },
+};
+
+const ADVICE = [
+  'controller.replicaCount: write replicaCount: 3 instead',
+  'controller.heapOpts: remove it',
+  'zookeeper: remove it',
+  'logRetentionHours: write log.retention.hours: 24 in overrideConfiguration',
+  'listeners.interbroker.protocol: remove it. All listeners have',
+  'name an image of Apache Kafka',
+];
+
+const pathsOf = (value: unknown, path: string): string[] =>
+  value instanceof Object && !Array.isArray(value) && Object.keys(value).length > 0
+    ? Object.entries(value).flatMap(([key, inner]) => pathsOf(inner, `${path}${key}.`))
+    : [path];
+
+export const fileChecks: Checks = {
+  async 'helm finds no fault, and the chart knows exactly the names of values.yaml'() {
+    await shell(`helm lint --strict '${CHART}'`);
+    const read = (file: string): unknown => parse(readFileSync(join(CHART, file), 'utf8'));
+    const paths = pathsOf(read('values.yaml'), '');
+    for (const name of (read('files/names.yaml') as { own: string }).own.split(' '))
+      assert.ok(
+        paths.some((path) => path.startsWith(`${name}.`)),
+        name,
+      );
   },
 
   async 'mistakes in the values are refused by name'() {
-    for (const [values, message] of MISTAKES) await assert.rejects(renderText(values, '1.34.0'), message);
+    for (const [values, ...messages] of MISTAKES) {
+      const refusal = await render(values, '--kube-version 1.34.0').then(() => 'accepted', String);
+      for (const message of messages) assert.match(refusal, message);
+    }
   },
 
-  async 'an upgrade between one node and a cluster is refused while the StatefulSet exists'(scratch) {
-    const [one, three] = [{}, { replicaCount: 3 }];
-    await assert.rejects(renderUpgrade(one, three, scratch), /kubectl delete statefulset -n shop ottla`/);
-    await assert.rejects(renderUpgrade({ persistence: { enabled: false } }, three, scratch), /would lose its data/);
-    await assert.rejects(renderUpgrade(three, one, scratch), /cannot go below 3/);
-    await renderUpgrade(undefined, three, scratch);
-    await renderUpgrade(one, one, scratch);
-    assert.doesNotMatch(await renderUpgrade(three, { replicaCount: 4 }, scratch), /pre-upgrade/);
-    assert.match(await renderUpgrade({ replicaCount: 4 }, three, scratch), /pre-upgrade/);
+  async "lines for Bitnami's chart change nothing, or one message says what to write for each"() {
+    assert.equal(await render(BITNAMI), await render({}));
+    const refusal = await render(OTHER_BITNAMI).catch(String);
+    for (const advice of ADVICE) assert.ok(refusal.includes(advice), advice);
   },
 
-  async 'a fourth node restarts no other'() {
-    const [three, four] = [await render({ replicaCount: 3 }), await render({ replicaCount: 4 })];
-    assert.deepEqual(four.StatefulSet.spec.template, three.StatefulSet.spec.template);
+  async 'the values that every chart has reach the objects'() {
+    const text = await render(EVERYTHING);
+    const nodes = /^kind: StatefulSet[^]*?^---/m.exec(text)?.[0] ?? '';
+    const parts = ['mirror.example/', '"mirror"', '"retained"', '"team"', '"owner"', '"brokers"', '"disk"', '"/jaas"'];
+    for (const part of [...parts, 'podAntiAffinity', 'runAsUser']) assert.ok(nodes.includes(part), part);
+    assert.match(text, /targetLabel: instance/);
+    const others = await render(OTHERS, '--kube-version 1.35.0 --api-versions security.openshift.io/v1');
+    assert.match(others, /ottla@sha256:0{64}"/);
+    assert.doesNotMatch(others, /runAsUser|runAsGroup|"fsGroup"/);
   },
 
-  async 'systemd-analyze accepts the unit'(scratch) {
+  async 'systemd-analyze accepts the unit'({ folder }) {
     const verify = (text: string): string => {
-      const file = join(scratch, 'ottla.service');
+      const file = join(folder, 'ottla.service');
       // It looks for the program.
       writeFileSync(file, text.replace('/usr/local/bin/ottla', process.execPath));
       const { status, stderr, error } = spawnSync('systemd-analyze', ['verify', file], { encoding: 'utf8' });

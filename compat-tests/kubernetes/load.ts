@@ -5,25 +5,29 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { connect as connectTls } from 'node:tls';
 import kafkajs, { type Kafka, type KafkaConfig } from 'kafkajs';
 import { until } from '../../test/kit/until.ts';
-import { DOMAIN, type Release } from './release.ts';
+import type { Release } from './release.ts';
 
 /** This process has no name server for the pods. */
 export function clientOf(release: Release, { ca, sasl }: { ca?: string } & Pick<KafkaConfig, 'sasl'> = {}): Kafka {
   return new kafkajs.Kafka({
-    brokers: () => release.pods.map(({ hostname }) => `${hostname}.${DOMAIN}:9092`),
+    brokers: () =>
+      [...release.kubelet.containers.keys()]
+        .filter((name) => /^ottla-\d+$/.test(name))
+        .map((name) => `${name}.${release.domain}:9092`),
     socketFactory({ host, port, onConnect }) {
-      const address =
-        release.pods.find(({ hostname }) => `${hostname}.${DOMAIN}` === host)?.address ?? assert.fail(host);
+      const { address } = release.kubelet.containers.get(host.replace(`.${release.domain}`, '')) ?? assert.fail(host);
       return ca === undefined
         ? connect(port, address, onConnect)
         : connectTls({ host: address, port, servername: host, ca }, onConnect);
     },
     ...(sasl && { sasl }),
-    ...{ logLevel: kafkajs.logLevel.NOTHING, connectionTimeout: 5_000, requestTimeout: 15_000, retry: { retries: 3 } },
+    ...{ logLevel: kafkajs.logLevel.NOTHING, connectionTimeout: 5_000, requestTimeout: 15_000 },
   });
 }
 
 export class Load {
+  /** The errors of writes that the client gave up. */
+  readonly failures: string[] = [];
   readonly #kafka: Kafka;
   readonly #topic: string;
   readonly #acknowledged: string[] = [];
@@ -49,7 +53,10 @@ export class Load {
         .then(() => producer.send({ topic: this.#topic, acks: -1, messages }))
         .then(
           () => void this.#acknowledged.push(...values),
-          () => producer.disconnect(),
+          (error: unknown) => {
+            this.failures.push(String(error));
+            return producer.disconnect();
+          },
         );
       await pause(50, undefined, { ref: false });
     }

@@ -1,10 +1,12 @@
 import { parseArgs } from 'node:util';
+import type { Checks } from '../image/compose-checks.ts';
 import { output } from '../image/image.ts';
 import { inNamespaces, runChecks } from '../image/namespaces.ts';
 import { Tally } from '../tally.ts';
-import { helm, kubernetesSchemas } from '../toolchain.ts';
+import { findPrograms, startControlPlane } from './control-plane.ts';
 import { fileChecks } from './file-checks.ts';
 import { longPodChecks, podChecks } from './pod-checks.ts';
+import { longRefusalChecks, refusalChecks } from './refusal-checks.ts';
 
 const LIMIT_MS = 600_000;
 
@@ -16,15 +18,17 @@ const { values } = parseArgs({
   },
 });
 
-if (values.inside === undefined) {
-  // The namespaces cannot download them.
-  await Promise.all([helm(), kubernetesSchemas()]);
-  await inNamespaces();
-} else {
+// The namespaces cannot download them.
+await findPrograms();
+if (values.inside === undefined) await inNamespaces();
+else {
   output('ip', 'link', 'set', 'lo', 'up');
-  const tally = new Tally('kubernetes');
-  for (const [name, check] of Object.entries(fileChecks))
-    if (name.includes(values.only)) await tally.check(name, () => check(values.inside ?? ''), LIMIT_MS);
-  const checks = { ...podChecks, ...(values.long && longPodChecks) };
-  await runChecks(tally, checks, { scratch: values.inside, only: values.only, limitMs: LIMIT_MS });
+  await startControlPlane(values.inside);
+  const checks: Checks = {
+    ...podChecks,
+    ...(values.long && { ...longPodChecks, ...longRefusalChecks }),
+    ...refusalChecks,
+    ...fileChecks,
+  };
+  await runChecks(new Tally('kubernetes'), checks, { scratch: values.inside, only: values.only, limitMs: LIMIT_MS });
 }

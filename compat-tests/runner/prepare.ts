@@ -27,7 +27,7 @@ const LANES: readonly Steps[] = [
     Prometheus: toolchain.prometheusPrograms,
     etcd: toolchain.etcdProgram,
     helm: toolchain.helm,
-    'the schemas of Kubernetes': toolchain.kubernetesSchemas,
+    Kubernetes: toolchain.kubernetesPrograms,
     DuckDB: toolchain.duckdb,
     MinIO: toolchain.minioProgram,
     'confluent-kafka': toolchain.confluentPython,

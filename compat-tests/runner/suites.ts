@@ -27,6 +27,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   'kafka-scripts': ['--long'],
   failover: ['--long'],
   hunt: ['--long'],
+  image: ['--long'],
   kubernetes: ['--long'],
   operations: ['--long'],
   package: ['--long'],
