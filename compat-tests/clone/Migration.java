@@ -101,7 +101,7 @@ public class Migration {
     writeMinutes(producers.get(0), 9, 11);
   }
 
-  /** Writes a record for each minute, so that every replica begins a segment at every third offset. */
+  /** Writes a record for each minute, so that the source has many small segments. */
   static void writeMinutes(KafkaProducer<String, String> producer, int from, int to) throws Exception {
     for (int minute = from; minute < to; minute++)
       producer.send(new ProducerRecord<>("segments", 0, HOUR_AGO + minute * 60_000L, "key", "minute" + minute)).get();

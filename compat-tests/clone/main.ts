@@ -3,8 +3,6 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { diskFileSystem } from '../../src/base/index.ts';
-import { storedSegments } from '../../src/storage/inspection/index.ts';
 import { until } from '../../test/kit/until.ts';
 import { freePort } from '../brokers.ts';
 import { OTTLA } from '../cluster/cluster.ts';
@@ -14,6 +12,7 @@ import { Tally } from '../tally.ts';
 import { compiledJava } from '../toolchain.ts';
 import { readOrders, writeOrders } from './avro.ts';
 import { currentKafka, zookeeperKafka, type Source } from './sources.ts';
+import { moveIntoVoters } from './voters.ts';
 
 const { values } = parseArgs({ options: { long: { type: 'boolean', default: false }, source: { type: 'string' } } });
 const SOURCES = { '4.4': currentKafka, '2.8': zookeeperKafka };
@@ -146,10 +145,17 @@ async function migrate(release: string, source: Source, folder: string, registry
     await ended(load);
     assert.doesNotMatch(await ended(clone('--execute')), /Copied again|open transaction/);
     await ended(clone('--verify'));
-    // Retention deletes whole segments. The log start offset is 1, and this run has begun at 9.
-    const segments = storedSegments(diskFileSystem, join(data, values.long ? 'broker1' : '', 'segments-0'));
-    assert.deepEqual(segments, [1, 3, 6, 9], 'segments end as at the source');
   });
+  // The chart has the ids from 0 on.
+  for (const ids of values.long
+    ? [
+        [1, 2, 3],
+        [0, 1, 2],
+      ]
+    : [[1, 2, 3]])
+    await check(`the nodes ${ids.join()} start with etcd from a clone, and outlive the first`, () =>
+      moveIntoVoters(source.addresses, ['codecs', 'readers'], ids, mkdtempSync(join(folder, 'voters'))),
+    );
   await withOttla(['-d', data, ...layout], async (address, ownRegistry) => {
     await check('the Java applications run at Ottla', async () => {
       const onLine = (line: string): void => {

@@ -63,6 +63,9 @@ if (process.argv[2] === 'start') process.env['UV_THREADPOOL_SIZE'] ??= '12';
 /** For commands that stream records: a larger young generation would keep their dead buffers longer, and save no time. */
 const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
+/** For `ottla clone`, which reads the metadata of all partitions several times: V8 would let the heap grow to four times its live objects. */
+const collectEarly = (): void => setFlagsFromString('--heap-growing-percent=50');
+
 function setFlagsOfStart(): void {
   for (const { start } of flags) setFlagsFromString(start);
   const restore = (): void => flags.forEach(({ afterwards }) => setFlagsFromString(afterwards));
@@ -94,5 +97,6 @@ else
   runCached(__dirname, createRequire(import.meta.url), {
     withTestBroker: needsTestBroker(),
     ...(startsBroker() && { onLoaded: setFlagsOfStart }),
+    ...(process.argv[2] === 'clone' && { onLoaded: collectEarly }),
     ...(hasFlag('--on-request') && { onSettled: cacheFromFirstCall }),
   });

@@ -7,7 +7,7 @@ export function encodeWithPrefix<M extends Message>(
   version: number,
   value: Input<M>,
 ): Buffer {
-  const head = Buffer.alloc(2);
+  const head = Buffer.allocUnsafe(2);
   head.writeInt16BE(prefix);
   return Buffer.concat([head, encodeMessage(message, version, value)]);
 }

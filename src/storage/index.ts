@@ -17,7 +17,7 @@ export {
 export { wasStoppedCleanly } from './directories/clean-shutdown.ts';
 export { asLogDirectoryError } from './directories/directory-claim.ts';
 export { diskNameProblem, diskNameRule, type DiskNameRule } from './directories/folder-names.ts';
-export { ownNamesIn } from './directories/own-files.ts';
+export { hasLogFiles, ownNamesIn } from './directories/own-files.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
 export { checkMetaProperties, identityOf, readMetaFields, writeMetaProperties } from './directories/meta-properties.ts';
 export { LogDirectory, type LogDirectoryOptions } from './directories/log-directory.ts';

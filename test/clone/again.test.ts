@@ -49,8 +49,6 @@ test('a second run copies only what is new', async () => {
 
 test.each([
   ['produce orders', /orders-0: the folder ends at offset 5, and the source at 6/],
-  ['topics empty orders --before 2', /orders-0: the folder starts at offset 0, and the source at 2/],
-  ['topics empty orders', /orders-0: the folder starts at offset 0, and the source at 5/],
   ['topics create later', /only the source has the topic later/],
   ['topics grow orders -p 2', /only the source has the partition orders-1/],
   [
@@ -58,7 +56,6 @@ test.each([
     /only the source has the config retention.ms=86400000 of topic orders/,
   ],
   ['groups reset kitchen --to 3 --execute', /only the source has the offset 3 of group kitchen/],
-  ['groups delete kitchen', /only the folder has the offset 1 of group kitchen/],
   ['quotas set -u alice consumer_byte_rate=5', /only the source has the quota consumer_byte_rate=5 of user alice/],
 ])('after `%s` at the source, --verify fails until the next run', async (line, expected) => {
   const { source, clone } = await cloned();
@@ -335,14 +332,14 @@ describe('an incomplete clone', () => {
     expect(await clone.run('--verify')).toMatchObject(EQUAL);
   });
 
-  test('a topic that keeps failing can be excluded, but not one of a complete folder', async () => {
-    const { source, clone } = await cloned();
+  test('a topic that keeps failing can be excluded', async () => {
+    const source = await broker({ records: { orders: numbered(0, 5) } });
+    const clone = cloneOf(source);
     await source.produce('broken', { value: 'x' });
     source.addFault({ api: 'Fetch', topic: 'broken', when: isCopying, error: 'CORRUPT_MESSAGE' });
     expect(await clone.run('--execute --timeout 1s')).toMatchObject(failure(/--exclude-topic leaves out/));
     expect(await clone.execute('--exclude-topic broken')).toMatch(/Removed from the folder.*\n {2}broken/);
     await expectEqual(clone, source);
-    expect(await clone.run('--execute --exclude-topic .*')).toMatchObject(failure(/no longer selected.*: orders/));
   });
 
   test('Ctrl-C ends the run with the exit code 130', async () => {

@@ -125,7 +125,7 @@ describe('transactions', () => {
     await end(aborted, false);
     await commandsFor(source.bootstrapServers).json('groups reset eager --topic orders --to 5 --execute');
     const clone = cloneOf(source);
-    expect(await clone.execute()).toMatch(/open transaction on: orders-0 from offset 2\n.*moved back: eager/);
+    expect(await clone.execute()).toMatch(/open transaction on: orders-0 from offset 2\n[^]*moved back: eager/);
     expect(await clone.run('--verify')).toMatchObject(
       difference(/Different:\n {2}orders-0: .* open transaction from offset 2 on\n$/),
     );

@@ -1,8 +1,15 @@
-import { Command, Option } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import type * as Commands from '../../tools/commands/index.ts';
 import { DEFAULT_DATA_DIR } from '../../launch/index.ts';
 import { parseBrokerCount } from '../start-command.ts';
 import type { CloneOptions } from './run-clone.ts';
+
+function parseVoters(text: string): number[] {
+  const ids = text.split(',').map((id) => (/^\s*\d{1,9}\s*$/.test(id) ? Number(id) : NaN));
+  if (ids.some(Number.isNaN) || new Set(ids).size < ids.length)
+    throw new InvalidArgumentError('expected different node ids with commas, such as 1,2,3');
+  return ids.sort((one, other) => one - other);
+}
 
 /** @param commands loaded by the caller, because a broker does not need them */
 export function cloneCommand(commands: typeof Commands, terminal: Commands.Terminal): Command {
@@ -20,18 +27,26 @@ export function cloneCommand(commands: typeof Commands, terminal: Commands.Termi
     ),
     new Option('--no-records', 'only topics, configs, schemas, groups, ACLs and quotas'),
     new Option('--keep-records', 'turn retention and compaction off, so that nothing expires'),
-    new Option('--split-segments', 'go on if a segment is full and the source does not show where its own ends'),
+    new Option('--split-segments', 'has no effect').hideHelp(),
     new Option('--skip-denied', 'go on without what the user may not read'),
   ];
   const command = new Command('clone')
     .description('copy any Kafka cluster into the folder of a new one, with the same offsets (docs/operating/clone.md)')
     .option('-d, --data-dir <folder>', `an empty folder, or that of an earlier run (default ${DEFAULT_DATA_DIR})`)
     .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)
+    .addOption(
+      new Option('--voters <ids>', 'make a folder for each of these nodes with both roles, such as 1,2,3')
+        .argParser(parseVoters)
+        .conflicts('brokers'),
+    )
     .option('--execute', 'write the folder; otherwise only show what would be copied')
     .addOption(
-      new Option('--verify', 'compare the folder with the source; exit with 0 only if they are equal').conflicts(
+      new Option('--verify', 'compare the folder with the source; exit with 0 only if it lacks nothing').conflicts(
         'execute',
       ),
+    )
+    .addOption(
+      new Option('--verify-all', 'the same, and also read the records that were verified before').conflicts('execute'),
     )
     .option('--throttle <bytes>', 'bytes per second to read at most', wholeNumber(1024, Number.MAX_SAFE_INTEGER));
   for (const option of part) command.addOption(option.helpGroup('What is copied:'));

@@ -1,8 +1,9 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { counted, isError, messageOf } from '../../base/index.ts';
 import {
   CloneFolder,
   executeClone,
+  layoutFlag,
   MAX_LAST,
   omissionSections,
   partFlags,
@@ -13,6 +14,7 @@ import {
   summarize,
   verifyClone,
   type CloneSource,
+  type Layout,
   type Selection,
   type TransferOptions,
 } from '../../tools/clone/index.ts';
@@ -24,8 +26,10 @@ import { shellWord } from '../shell-word.ts';
 export interface CloneOptions {
   readonly dataDir?: string;
   readonly brokers?: number;
+  readonly voters?: number[];
   readonly execute?: true;
   readonly verify?: true;
+  readonly verifyAll?: true;
   readonly throttle?: number;
   readonly topic?: string[];
   readonly excludeTopic?: string[];
@@ -35,7 +39,6 @@ export interface CloneOptions {
   readonly records: boolean;
   readonly keepRecords?: true;
   readonly skipDenied?: true;
-  readonly splitSegments?: true;
   readonly schemaRegistry?: string;
 }
 
@@ -66,7 +69,7 @@ export async function runClone(
   const path = resolve(session.terminal.cwd(), options.dataDir ?? DEFAULT_DATA_DIR);
   refuseFile(fs, path);
   const open = (): CloneFolder =>
-    new CloneFolder(session.environment, path, options.brokers, (brokers) => nodesIn(path, brokers));
+    new CloneFolder(session.environment, path, options, (layout) => nodesIn(path, layout));
   let folder = open();
   try {
     const selection = {
@@ -77,13 +80,13 @@ export async function runClone(
       // A forgotten flag must not let records expire.
       keepsRecords: options.keepRecords ?? folder.earlier?.selection.keepsRecords ?? false,
       skipsDenied: options.skipDenied ?? false,
-      splitsSegments: options.splitSegments ?? folder.earlier?.selection.splitsSegments ?? false,
     };
     const hasRegistry = (await session.properties()).has('schema.registry.url');
     const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;
     const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
-    const run = { session, commands, options, source: { client: await session.client(), registry }, folder, selection };
-    if (options.verify === true) return await verify(run);
+    const source = { client: await session.client(), registry, onThrottled: quotaNotes(session) };
+    const run = { session, commands, options, source, folder, selection };
+    if (options.verify === true || options.verifyAll === true) return await verify(run);
     let earlier = await copy(run, undefined);
     while (earlier !== undefined) {
       folder.close();
@@ -101,7 +104,22 @@ function recordsOf({ last, since, records }: CloneOptions, timeOf: (text: string
   return { kind: records ? 'all' : 'none' };
 }
 
-function nodesIn(folder: string, brokers: number | undefined): NewFolders {
+/** Returns a function that explains the pauses of a quota, at most once in each interval. */
+function quotaNotes({ environment: { clock }, output, progress }: Commands.Session): (ms: number) => void {
+  let notedMs = -Infinity;
+  return (ms) => {
+    if (clock.elapsed() - notedMs < LOG_INTERVAL_MS) return;
+    notedMs = clock.elapsed();
+    progress.clear();
+    output.note(
+      `A quota of the source pauses the reading for ${Math.ceil(ms / 1000)} s: raise consumer_byte_rate or request_percentage for this user or client id.`,
+    );
+  };
+}
+
+function nodesIn(folder: string, { brokers, voters = [] }: Layout): NewFolders {
+  const nodes = voters.map((nodeId) => ({ nodeId, folder: join(folder, `node${nodeId}`) }));
+  if (nodes[0] !== undefined) return { brokers: nodes, controller: nodes[0] };
   if (brokers === undefined) return { brokers: [{ nodeId: 1, folder }], controller: { nodeId: 1, folder } };
   const folders = newClusterFolders(folder, brokers);
   return { brokers: folders.brokers, controller: { nodeId: CONTROLLER_ID, folder: folders.controller } };
@@ -132,16 +150,23 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   }));
   const isKnown = summary.topics.every(({ newBytes }) => newBytes !== null);
   const heading = `From cluster ${plan.sourceClusterId}: ${counted(rows.length, 'topic')}, ${isKnown ? 'about' : 'at least'} ${bytesText(summary.diskBytes)} to write`;
-  const preview = [heading, rows, ...previewSections(plan)];
+  // A run on a complete folder keeps the new records once more, until it has all of them.
+  const staged = folder.isFinished ? summary.topics.reduce((sum, { newBytes }) => sum + (newBytes ?? 0), 0) : 0;
+  const [neededBytes, { freeBytes }] = [summary.diskBytes + staged, folder];
+  const preview = [`${heading}, ${bytesText(freeBytes)} free`, rows, ...previewSections(plan)];
+  const lack = `the disk has ${bytesText(freeBytes)} free, and the run needs about ${bytesText(neededBytes)}`;
   const name = shellWord(options.dataDir ?? DEFAULT_DATA_DIR);
   const flags = plan.omissions.denied.size > 0 && !selection.skipsDenied ? '--execute --skip-denied' : '--execute';
   if (options.execute !== true) {
-    await output.result(summary, ...preview, `Nothing was changed. Add ${flags} to write ${name}.`);
+    await output.result({ ...summary, freeBytes }, ...preview, `Nothing was changed. Add ${flags} to write ${name}.`);
+    if (neededBytes > freeBytes) output.fail(`${lack}: make room, or select less`);
     return undefined;
   }
   if (earlier !== undefined) preview.unshift('\nAnother pass reads the records that may have replaced compacted ones.');
   if (!output.isJson) await output.result(summary, ...preview);
   else if (plan.omissions.denied.size > 0) output.note(omissionSections(plan).join('\n'));
+  // The estimate can be too high, and a full disk loses nothing.
+  if (neededBytes > freeBytes) output.note(`Warning: ${lack}.`);
   const startedMs = earlier?.startedMs ?? environment.clock.elapsed();
   const count = (earlier?.count ?? 0) + 1;
   const pass = { ...transferOptions(run, 'Copied'), isLastPass: count === MAX_PASSES };
@@ -149,17 +174,18 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   try {
     cloned = await executeClone(source.client, plan, folder, environment, pass);
   } catch (error) {
-    if (!folder.isMarkedUnfinished || isError(error, 'InvariantError', 'TypeError')) throw error;
+    if (!(folder.isMarkedUnfinished || folder.isFinished) || isError(error, 'InvariantError', 'TypeError')) throw error;
     session.progress.clear();
-    output.fail(
-      `${messageOf(error)}\n${name} is incomplete, and no broker starts from it until a run succeeds. The same command continues; --exclude-topic leaves out a topic that keeps failing.`,
-    );
+    const state = folder.isFinished
+      ? 'is as the last complete run has left it, and a broker can start from it. The same command tries again'
+      : 'is incomplete, and no broker starts from it until a run succeeds. The same command continues';
+    output.fail(`${messageOf(error)}\n${name} ${state}; --exclude-topic leaves out a topic that keeps failing.`);
     session.reportInterruption();
     return undefined;
   }
   session.progress.clear();
   const passes = { count, bytes: (earlier?.bytes ?? 0) + cloned.bytes, startedMs };
-  if (!cloned.isFinished) return passes;
+  if (cloned.needsPass) return passes;
   await reportCopy(run, summary, cloned, passes);
   return undefined;
 }
@@ -172,10 +198,13 @@ async function reportCopy(
 ): Promise<void> {
   const name = shellWord(options.dataDir ?? DEFAULT_DATA_DIR);
   const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
-  const brokers = folder.brokers === undefined ? '' : ` --brokers ${folder.brokers}`;
+  const start =
+    folder.layout.voters === undefined
+      ? `start the cluster:\n  ottla start --data-dir ${name} ${layoutFlag(folder.layout)}`.trimEnd()
+      : `give each node its folder in ${name} (docs/operating/moving.md).`;
   await output.result(
     { ...summary, copiedBytes: bytes, unconfirmed, overtaken },
-    `\nCopied ${bytesText(bytes)} in ${seconds} s. Run the same command for newer records, or start the cluster:\n  ottla start --data-dir ${name}${brokers}`,
+    `\nCopied ${bytesText(bytes)} in ${seconds} s. Run the same command for newer records, or ${start}`,
   );
   if (unconfirmed.length > 0)
     output.fail(
@@ -188,27 +217,43 @@ async function reportCopy(
 }
 
 async function verify(run: Run): Promise<void> {
-  const { session, source, folder, commands } = run;
+  const { session, source, folder, commands, selection, options } = run;
   const { output } = session;
-  const given = partFlags(run.selection).join(' ');
-  const stored = folder.earlier === undefined ? given : partFlags(folder.earlier.selection).join(' ');
-  if (given !== '' && given !== stored)
+  const cloned = folder.earlier?.selection ?? selection;
+  const stored = partFlags(cloned).join(' ');
+  const [given, expected] = [selection, cloned].map((each) => partFlags({ ...each, excludedTopics: [] }).join(' '));
+  if (given !== '' && given !== expected)
     throw new commands.UsageError(
       `--verify compares what was cloned, which is ${stored === '' ? 'the whole source' : stored}`,
     );
-  const { plan, differences, isDamaged, bytes } = await verifyClone(
+  const { plan, differences, isDamaged, bytes, earlierOffsets } = await verifyClone(
     source,
     folder,
     session.environment,
-    transferOptions(run, 'Compared'),
+    {
+      ...transferOptions(run, 'Compared'),
+      repeatsAll: options.verifyAll === true,
+      excludedTopics: selection.excludedTopics,
+    },
   );
   session.progress.clear();
   const { missing, denied } = summarize(plan);
   const isEqual = differences.length === 0;
   const compared = `${counted(plan.topics.length, 'topic')} with ${commands.bytesText(bytes)}, and ${counted(plan.groups.length, 'group')}`;
   await output.result(
-    { isEqual, differences, comparedBytes: bytes, missing, denied },
+    {
+      isEqual,
+      differences,
+      comparedBytes: bytes,
+      earlierOffsets,
+      ignored: Object.fromEntries(plan.omissions.ignored),
+      missing,
+      denied,
+    },
     ...omissionSections(plan),
+    earlierOffsets === 0
+      ? ''
+      : `Verified before: ${counted(earlierOffsets, 'offset')}, which --verify-all reads again.`,
     isEqual
       ? `The folder equals the source${stored === '' ? '' : ` for ${stored}`}: ${compared}.`
       : section('Different:', shortened(differences)),
@@ -217,13 +262,14 @@ async function verify(run: Run): Promise<void> {
   if (!isEqual) output.fail(`the folder differs from the source${consequence} run \`ottla clone --execute\` again`);
 }
 
-function transferOptions({ session, options, commands }: Run, verb: string): TransferOptions {
+function transferOptions({ session, options, commands, source }: Run, verb: string): TransferOptions {
   const { clock } = session.environment;
   const startedMs = clock.elapsed();
   let loggedMs = startedMs;
   return {
     bytesPerSecond: options.throttle ?? Infinity,
     signal: session.stopSignal(),
+    onThrottled: source.onThrottled,
     onProgress(bytes, part) {
       const now = clock.elapsed();
       const rate = commands.bytesText((1000 * bytes) / Math.max(1, now - startedMs));

@@ -16,7 +16,8 @@ export interface FetchOptions {
 
 export interface FetchResult {
   readonly parts: (FetchedPartition & TopicPartition)[];
-  readonly isThrottled: boolean;
+  /** The pause that a quota demands; 0 for none. */
+  readonly throttleTimeMs: number;
 }
 
 const LAST_VERSION_WITH_NAMES = 12;
@@ -50,5 +51,5 @@ export async function fetchRanges(
   const parts = partitionsIn(
     responses.map(({ topic, topicId, partitions }) => ({ name: topic || (names.get(topicId) ?? ''), partitions })),
   );
-  return { parts, isThrottled: throttleTimeMs > 0 };
+  return { parts, throttleTimeMs };
 }

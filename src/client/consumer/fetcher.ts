@@ -21,8 +21,11 @@ export class Fetcher {
   readonly #options: FetchOptions;
   readonly #lane: Lane;
   readonly #size: ResponseSize;
+  readonly #onThrottled: ((ms: number) => void) | undefined;
 
-  constructor(client: Client, options: FetchOptions) {
+  /** @param onThrottled gets each pause that a quota demands */
+  constructor(client: Client, options: FetchOptions, onThrottled?: (ms: number) => void) {
+    this.#onThrottled = onThrottled;
     this.#client = client;
     this.#options = options;
     this.#lane = client.lane();
@@ -36,10 +39,11 @@ export class Fetcher {
   async fetch(send: Send, cursors: readonly Cursor[], maxWaitMs: number, limits?: FetchOptions): Promise<Fetched[]> {
     const { maxBytes = this.#size.maxBytes } = this.#options;
     const options = { ...this.#options, maxBytes, ...limits, maxWaitMs };
-    const { parts, isThrottled } = await this.#size.measure(fetchRanges(send, cursors, options, this.#lane));
+    const { parts, throttleTimeMs } = await this.#size.measure(fetchRanges(send, cursors, options, this.#lane));
+    if (throttleTimeMs > 0) this.#onThrottled?.(throttleTimeMs);
     const partOf = byPartition(parts);
     // The records of other partitions can fill a response.
-    const isEmpty = !isThrottled && parts.every(({ records }) => !records?.length);
+    const isEmpty = throttleTimeMs <= 0 && parts.every(({ records }) => !records?.length);
     const outside: Cursor[] = [];
     const stalled: Cursor[] = [];
     const results = new Map<Cursor, Fetched>();

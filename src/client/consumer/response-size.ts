@@ -34,7 +34,7 @@ export class ResponseSize {
       return (result = await fetching);
     } finally {
       const tookMs = this.#clock.elapsed() - startMs;
-      if (result === undefined || result.isThrottled || tookMs >= TOO_SLOW_MS) this.#maxBytes = MIN_BYTES;
+      if (result === undefined || result.throttleTimeMs > 0 || tookMs >= TOO_SLOW_MS) this.#maxBytes = MIN_BYTES;
       else if (tookMs < FAST_MS) this.#maxBytes = Math.max(MIN_BYTES, this.#maxBytes / 2);
       else if (tookMs >= SLOW_MS && bytesIn(result) >= BACKLOG_BYTES)
         this.#maxBytes = Math.min(MAX_BYTES, 2 * this.#maxBytes);

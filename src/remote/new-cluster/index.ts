@@ -1,4 +1,11 @@
 /** Writes the folders of a new, stopped cluster, for `ottla restore` and `ottla clone`. */
-export { appendRecord, NewBroker, type FolderServices, type NewFolders, type NodeFolder } from './new-broker.ts';
+export {
+  appendInBatches,
+  appendRecord,
+  NewBroker,
+  type FolderServices,
+  type NewFolders,
+  type NodeFolder,
+} from './new-broker.ts';
 export { configRecord, defaultRecords, metadataRecords, placement, type NewTopic } from './metadata-records.ts';
 export { offsetRecords } from './offset-records.ts';

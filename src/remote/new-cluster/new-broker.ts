@@ -44,8 +44,33 @@ export class NewBroker {
   }
 }
 
-/** Appends a record of an internal topic. */
-export function appendRecord(log: PartitionLog, leaderEpoch: number, record: RecordInput): void {
-  const outcome = log.append(buildBatch({ records: [record], baseOffset: 0 }), { leaderEpoch, origin: 'coordinator' });
+const BATCH_BYTES = 16 * 1024;
+
+/** Appends records of an internal topic as one batch. */
+export function appendRecord(log: PartitionLog, leaderEpoch: number, ...records: RecordInput[]): void {
+  const outcome = log.append(buildBatch({ records, baseOffset: 0 }), { leaderEpoch, origin: 'coordinator' });
   assert(outcome.kind === 'appended' || log.isOffline, `${log.topic}-${log.partition} accepts its records`);
+}
+
+/** Writes the records of a new internal topic. @param logs the replicas of each partition */
+export function appendInBatches(
+  logs: readonly (readonly PartitionLog[])[],
+  records: Iterable<readonly [partition: number, record: RecordInput]>,
+): void {
+  let [partition, bytes] = [0, 0];
+  const batch: RecordInput[] = [];
+  const write = (): void => {
+    for (const log of batch.length === 0 ? [] : (logs[partition] ?? [])) {
+      appendRecord(log, 0, ...batch);
+      log.writeQueued();
+    }
+    batch.length = bytes = 0;
+  };
+  for (const [next, record] of records) {
+    const size = (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    if (next !== partition || bytes + size > BATCH_BYTES) write();
+    [partition, bytes] = [next, bytes + size];
+    batch.push(record);
+  }
+  write();
 }

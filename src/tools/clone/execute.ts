@@ -1,33 +1,27 @@
 import { join } from 'node:path';
-import { isError, randomUuid } from '../../base/index.ts';
-import {
-  describeTopics,
-  partitionName,
-  type Client,
-  type OffsetRange,
-  type TopicPartition,
-} from '../../client/index.ts';
+import { isError, randomUuid, Slots } from '../../base/index.ts';
+import { describeTopics, partitionName, type Client, type OffsetRange } from '../../client/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from '../../metadata/index.ts';
-import { SKIPPED, writeFirstLog } from '../../metadata/rebuild/index.ts';
-import { appendRecord, NewBroker, type FolderServices } from '../../remote/new-cluster/index.ts';
+import { markAsController, SKIPPED, writeFirstLog } from '../../metadata/rebuild/index.ts';
+import { appendInBatches, NewBroker, type FolderServices } from '../../remote/new-cluster/index.ts';
 import {
   checkMetaProperties,
-  defaultLogConfig,
-  ownNamesIn,
+  hasLogFiles,
   parsePartitionDirectoryName,
-  type LogConfig,
   type PartitionLog,
 } from '../../storage/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { CloneError } from './clone-error.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
-import type { CloneProgress, PartitionProgress } from './folder/progress-file.ts';
+import { forgetCopies, type CloneProgress, type PartitionProgress } from './folder/progress-file.ts';
+import { LOG_CONFIG, ReplicaLogs, type Destination } from './folder/replica-logs.ts';
+import { StagedPartition, StagingFile } from './folder/staging.ts';
+import type { PlacedPartition } from './folder/stored-logs.ts';
 import { metadataDigest } from './folder/stored-metadata.ts';
 import { generatedTopics, newMetadata, offsetsExpireAt, type GeneratedTopic } from './new-metadata.ts';
-import { INT32_MAX, PartitionCopy, type CopyContext } from './partition-copy.ts';
-import type { ClonePlan, PlannedPartition } from './plan.ts';
+import { PartitionCopy, type CopyContext } from './partition-copy.ts';
+import type { ClonePlan, PlannedPartition, PlannedTopic } from './plan.ts';
 import { readBatches } from './source/read-batches.ts';
-import { hasRetention, numberOf } from './source/topic-configs.ts';
 import { idOf, offsetsOf } from './source/topics.ts';
 import { Transfer, type TransferOptions } from './transfer.ts';
 
@@ -35,18 +29,10 @@ import { Transfer, type TransferOptions } from './transfer.ts';
 const SAVE_INTERVAL_MS = 1_000;
 /** Leaves room for the ids of new producers among the integers that a number holds exactly. */
 const MAX_PRODUCER_ID = 2 ** 52;
-/**
- * Retention deletes whole segments, so a record would expire earlier if its segment ended earlier than at the source. A log therefore
- * rolls only where the source did, or, if the user accepts it, at the largest size that a segment can have.
- */
-const LOG_CONFIG: LogConfig = {
-  ...defaultLogConfig,
-  segmentBytes: INT32_MAX,
-  segmentMs: Number.MAX_SAFE_INTEGER,
-  maxMessageBytes: defaultLogConfig.segmentBytes,
-  retentionMs: -1,
-  cleanupPolicy: { delete: false, compact: false },
-};
+/** The logs that wait for their syncs at the same time. */
+const CLOSING_LOGS = 32;
+/** The blocks of the indexes and other small files of a log. */
+const LOG_BYTES = 32 * 1024;
 
 export const newOffsets = ({ kept, start, lastStable }: PlannedPartition): number => lastStable - (kept?.end ?? start);
 
@@ -57,8 +43,22 @@ interface Cloned {
   readonly unconfirmed: readonly string[];
   /** The compacted partitions that may lack keys, because their new values are after the end of the copy. */
   readonly overtaken: readonly string[];
-  /** False if the folder stays marked for another pass. */
-  readonly isFinished: boolean;
+  readonly needsPass: boolean;
+}
+
+type Received = Pick<Cloned, 'bytes' | 'overtaken'>;
+
+/** A partition whose logs this run changes. */
+interface Work {
+  readonly topic: PlannedTopic;
+  readonly planned: PlannedPartition;
+  readonly progress: PartitionProgress;
+}
+
+interface StagedWork extends Work {
+  readonly staged: StagedPartition;
+  /** The progress that the logs have, until they get the staged batches. */
+  readonly saved: PartitionProgress;
 }
 
 interface PassOptions extends TransferOptions {
@@ -66,8 +66,8 @@ interface PassOptions extends TransferOptions {
 }
 
 /**
- * Makes the folder a cluster with the content of the plan. After a failure, no broker
- * starts from the folder, and the next run continues. Rejects with CloneError, KafkaError, FileError or LogDirectoryError.
+ * Makes the folder a cluster with the content of the plan. A complete folder changes only after the last response of the source.
+ * No broker starts from an incomplete one, and the next run continues there. Rejects with CloneError, KafkaError, FileError or LogDirectoryError.
  */
 export async function executeClone(
   client: Client,
@@ -93,6 +93,7 @@ class CloneWriter {
   readonly #logEnds: Record<string, number> = {};
   readonly #unconfirmed: string[] = [];
   readonly #compacted: OffsetRange[] = [];
+  readonly #work: Work[] = [];
   #leaderEpoch = 0;
   #savedAt = 0;
 
@@ -105,7 +106,7 @@ class CloneWriter {
       version: 1,
       sourceClusterId: plan.sourceClusterId,
       clusterId: folder.earlier?.clusterId ?? randomUuid(services.random),
-      brokers: folder.brokers,
+      ...folder.layout,
       selection: plan.selection,
       usesRegistry: plan.schemas !== undefined,
       usedProducerIds: folder.earlier?.usedProducerIds ?? 0,
@@ -121,9 +122,89 @@ class CloneWriter {
         })),
       })),
     };
+    for (const [at, topic] of plan.topics.entries())
+      for (const planned of topic.partitions) {
+        const progress = this.#progress.topics[at]?.partitions[planned.partition] as PartitionProgress;
+        if (planned.isUnchanged) this.#keep(planned, progress);
+        else this.#work.push({ topic, planned, progress });
+      }
   }
 
   async write(options: PassOptions): Promise<Cloned> {
+    const folder = this.#folder;
+    if (!folder.isFinished)
+      return this.#change(options, true, () =>
+        this.#receive(
+          this.#work,
+          (each) => this.#replicaLogs(each),
+          () => this.#save(),
+          options,
+        ),
+      );
+    const file = new StagingFile(folder.fs, folder.path);
+    try {
+      const work = this.#work.map(({ topic, planned, progress: saved }) => {
+        return {
+          topic,
+          planned,
+          saved,
+          progress: { ...saved },
+          staged: new StagedPartition(partitionName(planned), file),
+        };
+      });
+      const received = await this.#stage(work, options);
+      return await this.#change(options, false, () => this.#writeStaged(work).then(() => received));
+    } finally {
+      file.close();
+    }
+  }
+
+  async #stage(work: readonly StagedWork[], options: TransferOptions): Promise<Received> {
+    const folder = this.#folder;
+    const received = await this.#receive(
+      work,
+      ({ staged }) => staged,
+      () => {},
+      options,
+    ).catch((error: unknown) => {
+      const discarded = work.filter(({ planned, progress }) => planned.kept && progress.copied === undefined);
+      if (discarded.length > 0)
+        folder.save(
+          forgetCopies(
+            folder.earlier as CloneProgress,
+            discarded.map(({ planned }) => partitionName(planned)),
+          ),
+        );
+      throw error;
+    });
+    const bytes = work.reduce(
+      (sum, { staged, planned }) => sum + (staged.bytes + LOG_BYTES) * planned.replicas.length,
+      0,
+    );
+    if (bytes > folder.freeBytes)
+      throw new CloneError(`the new records need ${bytes} more bytes, and the disk has ${folder.freeBytes} free`);
+    return received;
+  }
+
+  async #writeStaged(work: readonly StagedWork[]): Promise<void> {
+    const slots = new Slots(CLOSING_LOGS);
+    const write = async (each: StagedWork): Promise<void> => {
+      const logs = this.#replicaLogs(each);
+      if (!each.staged.writeTo(logs)) {
+        each.saved.copied = undefined;
+        throw new CloneError(
+          `${partitionName(each.planned)} has lost records; the next run copies this partition again`,
+        );
+      }
+      await logs.finish(each.progress);
+      Object.assign(each.saved, each.progress);
+    };
+    const ends = await Promise.allSettled(work.map((each) => slots.run(() => write(each))));
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  }
+
+  /** @param mayWait whether the folder stays incomplete if it needs another pass */
+  async #change({ isLastPass }: PassOptions, mayWait: boolean, writeRecords: () => Promise<Received>): Promise<Cloned> {
     const { fs, clock, random } = this.#services;
     const folder = this.#folder;
     const { brokers, controller } = folder.nodes;
@@ -137,17 +218,14 @@ class CloneWriter {
       random,
       now,
     );
-    let bytes: number;
-    let overtaken: string[];
+    let received: Received;
     try {
       for (const node of brokers)
         this.#brokers.set(
           node.nodeId,
           folder.handOver(node.folder, () => new NewBroker(this.#services, node, clusterId)),
         );
-      bytes = await this.#copyRecords(options);
-      await this.#refuseRecreated();
-      overtaken = await this.#overtaken();
+      received = await writeRecords();
       for (const topic of generated) this.#writeGenerated(topic);
       // Every log is complete again, also one whose files were lost.
       for (const { directory } of this.#brokers.values()) directory.incomplete.remove(() => true);
@@ -157,10 +235,10 @@ class CloneWriter {
       this.#save();
     }
     this.#checkDisks();
-    const result = { bytes, unconfirmed: this.#unconfirmed, overtaken };
     // Another pass would copy an unconfirmed partition again from its start.
-    if (overtaken.length > 0 && this.#unconfirmed.length === 0 && !options.isLastPass)
-      return { ...result, isFinished: false };
+    const needsPass = received.overtaken.length > 0 && this.#unconfirmed.length === 0 && !isLastPass;
+    const result = { ...received, unconfirmed: this.#unconfirmed, needsPass };
+    if (needsPass && mayWait) return result;
     const directories = new Map([...this.#brokers].map(([nodeId, { directory }]) => [nodeId, directory.directoryId]));
     const written = {
       generated,
@@ -171,6 +249,7 @@ class CloneWriter {
     const records = newMetadata(this.#plan, written, random);
     checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
     writeFirstLog(fs, controller.folder, records, clock.now());
+    if (folder.layout.voters !== undefined) markAsController(fs, controller.folder, controller.nodeId);
     const topics = [...generated, ...this.#plan.topics].map(({ name }) => name);
     const finished = {
       metadataEndOffset: metadataEndOffset(fs, controller.folder),
@@ -178,9 +257,10 @@ class CloneWriter {
       topics,
       offsetsExpireAt: offsetsExpireAt(this.#plan, now),
       logEnds: this.#logEnds,
+      refused: [...this.#plan.omissions.refused],
     };
     folder.markFinished({ ...this.#progress, finished });
-    return { ...result, isFinished: true };
+    return result;
   }
 
   /** Removes the metadata log, its copies, and every log that is not continued. */
@@ -189,62 +269,60 @@ class CloneWriter {
     const { brokers, controller } = this.#folder.nodes;
     const kept = new Set(
       this.#plan.topics.flatMap(({ partitions }) =>
-        partitions.filter((each) => each.kept !== undefined).map(partitionName),
+        partitions.filter((each) => each.kept !== undefined || each.isUnchanged).map(partitionName),
       ),
     );
     for (const { folder } of [controller, ...brokers]) {
-      for (const name of ownNamesIn(fs, folder))
-        if (name === METADATA_FOLDER || (parsePartitionDirectoryName(name) !== undefined && !kept.has(name)))
+      for (const name of fs.list(folder).filter((each) => !kept.has(each)))
+        if (
+          name === METADATA_FOLDER ||
+          (parsePartitionDirectoryName(name) !== undefined && hasLogFiles(fs, join(folder, name)))
+        )
           fs.removeTree(join(folder, name));
       fs.syncDirectory(folder);
     }
   }
 
-  async #copyRecords(options: TransferOptions): Promise<number> {
+  /** Makes all requests to the source. @param save stores the progress */
+  async #receive<W extends Work>(
+    work: readonly W[],
+    destinationOf: (work: W) => Destination,
+    save: () => void,
+    options: TransferOptions,
+  ): Promise<Received> {
     const { clock } = this.#services;
-    const all = this.#plan.topics.flatMap(({ id, configs, mayBeCompacted, partitions }, at) => {
-      const progress = this.#progress.topics[at]?.partitions ?? [];
-      return partitions.map((each) => ({
-        ...each,
-        id,
-        mayBeCompacted,
-        deleteRetentionMs: numberOf(configs, 'delete.retention.ms'),
-        maySplit: this.#plan.selection.splitsSegments || !hasRetention(configs),
-        progress: progress[each.partition] as PartitionProgress,
-      }));
-    });
     const transfer = new Transfer(
-      all.reduce((sum, each) => sum + newOffsets(each), 0),
+      work.reduce((sum, { planned }) => sum + newOffsets(planned), 0),
       options,
       clock,
     );
     const context: CopyContext = {
       clock,
       askedAt: this.#plan.askedAt,
-      beforeAppend: (batches) => this.#reserveProducerIds(batches),
+      beforeAppend: (batches) => this.#reserveProducerIds(batches, save),
       advanced: (offsets) => {
         transfer.offsets += offsets;
-        if (clock.elapsed() - this.#savedAt >= SAVE_INTERVAL_MS) this.#save();
+        if (clock.elapsed() - this.#savedAt >= SAVE_INTERVAL_MS) save();
       },
-      finished: (log) => this.#finished(log),
       unconfirmed: (name) => this.#unconfirmed.push(name),
       compacted: (range) => this.#compacted.push(range),
-      checkDisks: () => this.#checkDisks(),
     };
-    const open = (each: (typeof all)[number]): PartitionCopy =>
-      new PartitionCopy(each, each.progress, this.#openLogs(each, each.id), context);
-    await readBatches(this.#client, all, open, transfer.readOptions);
-    return transfer.bytes;
+    const copies = work.map((each) => ({ topic: each.planned.topic, partition: each.planned.partition, each }));
+    const open = ({ each }: (typeof copies)[number]): PartitionCopy =>
+      new PartitionCopy(each.planned, each.topic, each.progress, destinationOf(each), context);
+    await readBatches(this.#client, copies, open, transfer.readOptions);
+    await this.#refuseRecreated();
+    return { bytes: transfer.bytes, overtaken: await this.#overtaken() };
   }
 
   /** The limit is saved before the batches, and well above their ids, so that it rarely changes. */
-  #reserveProducerIds(batches: readonly RecordBatch[]): void {
+  #reserveProducerIds(batches: readonly RecordBatch[], save: () => void): void {
     for (const { producerId } of batches) {
       if (producerId < this.#progress.usedProducerIds) continue;
       if (producerId > MAX_PRODUCER_ID)
         throw new CloneError(`the source has producer ids above ${MAX_PRODUCER_ID}, which Ottla cannot store`);
       this.#progress.usedProducerIds = producerId + SKIPPED.producerIds;
-      this.#save();
+      save();
     }
   }
 
@@ -263,11 +341,7 @@ class CloneWriter {
 
   #writeGenerated({ name: topic, id, partitions, records }: GeneratedTopic): void {
     const logs = partitions.map(({ replicas }, partition) => this.#openLogs({ topic, partition, replicas }, id));
-    for (const [partition, record] of records)
-      for (const log of logs[partition] ?? []) {
-        appendRecord(log, 0, record);
-        log.writeQueued();
-      }
+    appendInBatches(logs, records);
     for (const log of logs.flat()) {
       log.flush();
       log.setHighWatermark(log.logEndOffset);
@@ -275,10 +349,15 @@ class CloneWriter {
     }
   }
 
-  #openLogs(
-    { topic, partition, replicas }: TopicPartition & { readonly replicas: readonly number[] },
-    topicId: string,
-  ): PartitionLog[] {
+  #replicaLogs({ planned, topic }: Work): ReplicaLogs {
+    return new ReplicaLogs(this.#openLogs(planned, topic.id), {
+      askedAt: this.#plan.askedAt,
+      finished: (log) => this.#finished(log),
+      checkDisks: () => this.#checkDisks(),
+    });
+  }
+
+  #openLogs({ topic, partition, replicas }: PlacedPartition, topicId: string): PartitionLog[] {
     try {
       return replicas.map((nodeId) =>
         (this.#brokers.get(nodeId) as NewBroker).directory.openLog({ topic, topicId, partition, config: LOG_CONFIG }),
@@ -294,6 +373,15 @@ class CloneWriter {
   #finished(log: PartitionLog): void {
     if (log.logEndOffset > 0) this.#logEnds[partitionName(log)] = log.logEndOffset;
     this.#leaderEpoch = Math.max(this.#leaderEpoch, log.latestEpoch);
+  }
+
+  /** Like `#finished`, for logs that stay closed. */
+  #keep(planned: PlannedPartition, progress: PartitionProgress): void {
+    const name = partitionName(planned);
+    const logEnd = this.#folder.earlier?.finished?.logEnds[name];
+    if (logEnd !== undefined) this.#logEnds[name] = logEnd;
+    this.#leaderEpoch = Math.max(this.#leaderEpoch, planned.kept?.last.leaderEpoch ?? 0);
+    progress.copied &&= { ...progress.copied, behindSince: this.#plan.askedAt };
   }
 
   #checkDisks(): void {

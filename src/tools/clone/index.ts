@@ -1,6 +1,6 @@
 /** `ottla clone`: copies any Kafka cluster, as a client, into the folder of a new one. */
 export { executeClone } from './execute.ts';
-export { CloneFolder } from './folder/clone-folder.ts';
+export { CloneFolder, layoutFlag, type Layout } from './folder/clone-folder.ts';
 export { shortened } from './omissions.ts';
 export { planClone, type CloneSource } from './plan.ts';
 export { omissionSections, previewSections, section, summarize } from './preview.ts';

@@ -10,14 +10,16 @@ import {
   type NewTopic,
 } from '../../remote/new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import { GROUPS_TOPIC } from '../../server/index.ts';
+import { GROUPS_TOPIC, SHARE_STATE_TOPIC } from '../../server/index.ts';
 import type { RecordInput } from '../../wire/records/index.ts';
 import type { ClonePlan } from './plan.ts';
+import { shareGroupRecord, shareStateRecords } from './share-records.ts';
 import { DEFAULT_OFFSETS_RETENTION_MS } from './source/settings.ts';
 
 /** Apache Kafka's defaults. */
 const GROUPS_PARTITIONS = 50;
 const GROUPS_CONFIGS = { 'cleanup.policy': 'compact', 'compression.type': 'producer', 'segment.bytes': '104857600' };
+const SHARE_CONFIGS = { ...GROUPS_CONFIGS, 'cleanup.policy': 'delete', 'retention.ms': '-1' };
 export const INTERNAL_REPLICAS = 3;
 
 /** A topic whose records each run writes anew. */
@@ -47,12 +49,24 @@ export function generatedTopics(
     return { name, id: randomUuid(random), configs, partitions, records };
   };
   const expireTimestamp = selection.keepsRecords || offsetsRetentionMs !== undefined ? offsetsExpireAt(plan, now) : -1;
-  const offsets = offsetRecords(groups, { partitions: GROUPS_PARTITIONS, topics, now, expireTimestamp });
+  const shareGroups = groups.filter(({ isShare }) => isShare);
+  const ids = new Map(topics.map(({ name, id }) => [name, id]));
+  const target = { partitions: GROUPS_PARTITIONS, idOf: (name: string) => ids.get(name) ?? '', now };
+  function* ofGroups(): GeneratedTopic['records'] {
+    yield* offsetRecords(
+      groups.filter(({ isShare }) => !isShare),
+      { ...target, topics, expireTimestamp },
+    );
+    for (const group of shareGroups) yield shareGroupRecord(group, target);
+  }
   const ofSchemas = schemas?.records.map(
     (record) => [0, { ...record, timestampMs: record.timestampMs ?? now }] as const,
   );
   return [
-    ...(groups.length === 0 ? [] : [topic(GROUPS_TOPIC, GROUPS_PARTITIONS, GROUPS_CONFIGS, offsets)]),
+    ...(groups.length === 0 ? [] : [topic(GROUPS_TOPIC, GROUPS_PARTITIONS, GROUPS_CONFIGS, ofGroups())]),
+    ...(shareGroups.length === 0
+      ? []
+      : [topic(SHARE_STATE_TOPIC, GROUPS_PARTITIONS, SHARE_CONFIGS, shareStateRecords(shareGroups, target))]),
     ...(ofSchemas === undefined ? [] : [topic(SCHEMAS_TOPIC, 1, { 'cleanup.policy': 'compact' }, ofSchemas)]),
   ];
 }

@@ -1,5 +1,5 @@
 /** Compares the source with what the folder has, and changes neither. */
-import { randomUuid } from '../../base/index.ts';
+import { extended, randomUuid } from '../../base/index.ts';
 import { byPartition, partitionName, type Client, type CommittedOffset } from '../../client/index.ts';
 import { placement, type FolderServices } from '../../remote/new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
@@ -8,6 +8,7 @@ import { diskNameProblem } from '../../storage/index.ts';
 import { CloneError } from './clone-error.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';
 import type { Copied, TopicProgress } from './folder/progress-file.ts';
+import type { StoredLogs } from './folder/stored-logs.ts';
 import { Omissions, shortened } from './omissions.ts';
 import { isRecreated, RECREATED, resumable, whyRecopied } from './resumption.ts';
 import { matcher, recordsFlag, type Selection } from './selection.ts';
@@ -16,13 +17,15 @@ import { lastBatches, type LastBatch } from './source/last-batches.ts';
 import { sampleStarts } from './source/sample.ts';
 import { readSchemas, type RegistrySchemas } from './source/schemas.ts';
 import { readSettings, type Settings } from './source/settings.ts';
-import { clonedConfigs, isCompacted, numberOf } from './source/topic-configs.ts';
+import { clonedConfigs, deleteRetentionMsOf, isCompacted } from './source/topic-configs.ts';
 import { readTopics, stillExisting, type SourcePartition, type SourceTopic } from './source/topics.ts';
 
 export interface CloneSource {
   readonly client: Client;
   /** Its schemas replace the source's `_schemas`, or with `isFallback` are read only if there is no such topic. */
   readonly registry: { readonly client: RegistryClient; readonly isFallback: boolean } | undefined;
+  /** Called with each pause that a quota of the source demands. */
+  readonly onThrottled: (ms: number) => void;
 }
 
 export interface PlannedPartition extends SourcePartition {
@@ -33,6 +36,8 @@ export interface PlannedPartition extends SourcePartition {
   readonly kept: Copied | undefined;
   /** Why the batches of the last run do not stay. */
   readonly recopied: string | undefined;
+  /** Whether the logs are as this run would leave them, so that it need not open them. */
+  readonly isUnchanged: boolean;
 }
 
 export interface PlannedTopic {
@@ -42,6 +47,8 @@ export interface PlannedTopic {
   readonly configs: Readonly<Record<string, string>>;
   /** Also true if the configs are unknown. */
   readonly mayBeCompacted: boolean;
+  /** That of the source. */
+  readonly deleteRetentionMs: number;
   readonly partitions: readonly PlannedPartition[];
 }
 
@@ -51,7 +58,7 @@ export interface ClonePlan extends Settings {
   readonly askedAt: number;
   readonly selection: Selection;
   readonly topics: readonly PlannedTopic[];
-  /** The topics of the last run that the source has deleted, or that are now excluded from an incomplete folder. */
+  /** The topics of the last run that the source has deleted, or that are now excluded. */
   readonly deleted: readonly string[];
   readonly groups: readonly Group[];
   /** Undefined unless the schemas come over HTTP. */
@@ -59,31 +66,27 @@ export interface ClonePlan extends Settings {
   readonly omissions: Omissions;
 }
 
-/**
- * Throws CloneError, KafkaError and the errors of the registry.
- * @param purpose for `verify`, a sample keeps the start that it has in the folder
- */
+/** `--verify` compares the `records`, and asks again for the `state` afterwards. For both, a sample keeps the start that it has in the folder. */
+type Purpose = 'copy' | 'records' | 'state';
+
+/** Throws CloneError, KafkaError and the errors of the registry. */
 export async function planClone(
-  { client, registry }: CloneSource,
+  source: CloneSource,
   folder: CloneFolder,
   selection: Selection,
-  { clock, random }: FolderServices,
-  purpose: 'copy' | 'verify',
+  services: FolderServices,
+  purpose: 'copy' | 'state',
 ): Promise<ClonePlan> {
-  const omissions = new Omissions();
-  const askedAt = clock.now();
-  const { clusterId } = await client.metadata([]);
-  const sourceClusterId = clusterId ?? '';
-  refuseOtherClone(folder, sourceClusterId, selection, registry !== undefined);
-  const settings = await readSettings(client, omissions);
+  const { client, registry } = source;
+  const omissions = new Omissions(folder.earlier?.finished?.refused);
+  const askedAt = services.clock.now();
+  const sourceClusterId = await sameSource(source, folder, selection);
+  const settings = await readSettings(client, folder.nodes.brokers.length, omissions);
   // In this order, no committed offset is beyond the end of its log, and no record is newer than the schemas.
-  const groups = await readGroups(client, selection.groups, purpose === 'verify', omissions);
-  const excludedTopics = [...selection.excludedTopics, ...(registry?.isFallback === false ? [SCHEMAS_TOPIC] : [])];
-  const sources = await readTopics(client, { ...selection, excludedTopics }, omissions);
-  const nameProblem = diskNameProblem(folder.fs, folder.path, sources);
-  if (nameProblem !== undefined) throw new CloneError(`${nameProblem}: leave it out with --exclude-topic`);
+  const groups = await readGroups(client, selection.groups, purpose === 'state', omissions);
+  const topics = await planTopics(source, folder, { selection, askedAt, omissions, purpose, random: services.random });
   const wantsSchemas =
-    !sources.some(({ name }) => name === SCHEMAS_TOPIC) && !matcher(selection.excludedTopics)(SCHEMAS_TOPIC);
+    !topics.some(({ name }) => name === SCHEMAS_TOPIC) && !matcher(selection.excludedTopics)(SCHEMAS_TOPIC);
   const schemas = wantsSchemas && registry !== undefined ? await readSchemas(registry.client) : undefined;
   if (wantsSchemas && schemas === undefined)
     omissions.miss(
@@ -91,26 +94,7 @@ export async function planClone(
     );
   if (schemas !== undefined)
     omissions.miss('associations, aliases and other settings of subjects without versions, if the registry has any');
-  const deleted = await deletedTopics(client, folder, selection, sources, schemas !== undefined);
-  const earlier = new Map(folder.earlier?.topics.map((topic) => [topic.name, topic]));
-  const startOf = await startsOf(client, sources, selection, purpose === 'verify' ? earlier : undefined);
-  const lasts = await lastBatches(
-    client,
-    sources.flatMap((topic) => resumable(topic, earlier.get(topic.name), startOf)),
-  );
-  const place = placement(folder.nodes.brokers.map(({ nodeId }) => nodeId));
-  const context = {
-    selection,
-    askedAt,
-    brokers: folder.nodes.brokers.length,
-    place,
-    startOf,
-    lasts,
-    purpose,
-    random,
-    omissions,
-  };
-  const topics = sources.map((topic) => planTopic(topic, earlier.get(topic.name), context));
+  const deleted = await deletedTopics(client, folder, selection, topics, schemas !== undefined);
   return {
     ...settings,
     sourceClusterId,
@@ -124,30 +108,89 @@ export async function planClone(
   };
 }
 
-interface TopicContext extends Pick<ClonePlan, 'selection' | 'askedAt' | 'omissions'>, Pick<FolderServices, 'random'> {
+interface Asking extends Pick<ClonePlan, 'selection' | 'askedAt' | 'omissions'>, Pick<FolderServices, 'random'> {
+  readonly purpose: Purpose;
+}
+
+/** The part of the plan that `--verify` needs to compare records. */
+export async function planRecords(
+  source: CloneSource,
+  folder: CloneFolder,
+  selection: Selection,
+  { clock, random }: FolderServices,
+): Promise<PlannedTopic[]> {
+  await sameSource(source, folder, selection);
+  return planTopics(source, folder, {
+    selection,
+    askedAt: clock.now(),
+    omissions: new Omissions(),
+    purpose: 'records',
+    random,
+  });
+}
+
+async function planTopics(
+  { client, registry, onThrottled }: CloneSource,
+  folder: CloneFolder,
+  asking: Asking,
+): Promise<PlannedTopic[]> {
+  const { selection, omissions, purpose } = asking;
+  const excludedTopics = [...selection.excludedTopics, ...(registry?.isFallback === false ? [SCHEMAS_TOPIC] : [])];
+  const sources = await readTopics(client, { ...selection, excludedTopics }, omissions);
+  const nameProblem = diskNameProblem(folder.fs, folder.path, sources);
+  if (nameProblem !== undefined) throw new CloneError(`${nameProblem}: leave it out with --exclude-topic`);
+  const earlier = new Map(folder.earlier?.topics.map((topic) => [topic.name, topic]));
+  const startOf = await startsOf(client, sources, selection, purpose === 'copy' ? undefined : earlier);
+  const ends =
+    purpose === 'state' ? [] : sources.flatMap((topic) => resumable(topic, earlier.get(topic.name), startOf));
+  const { brokers } = folder.nodes;
+  const context = {
+    ...asking,
+    brokers: brokers.length,
+    place: placement(brokers.map(({ nodeId }) => nodeId)),
+    startOf,
+    lasts: await lastBatches(client, ends, onThrottled),
+    logsOf: purpose === 'copy' && folder.isFinished ? folder.logsOf.bind(folder) : undefined,
+    isUntouched: folder.isUntouched,
+  };
+  return sources.map((topic) => planTopic(topic, earlier.get(topic.name), context));
+}
+
+interface TopicContext extends Asking {
   readonly brokers: number;
   readonly place: (replicationFactor: number) => number[];
   readonly startOf: (partition: SourcePartition) => number;
   readonly lasts: ReadonlyMap<string, LastBatch>;
-  readonly purpose: 'copy' | 'verify';
+  /** Only for a run on a complete folder, which must know what the logs lack before it opens them. */
+  readonly logsOf: StoredLogs | undefined;
+  readonly isUntouched: boolean;
 }
 
 function planTopic(topic: SourceTopic, before: TopicProgress | undefined, context: TopicContext): PlannedTopic {
-  const { selection, askedAt, brokers, place, startOf, lasts, purpose, random, omissions } = context;
+  const { selection, askedAt, brokers, place, startOf, lasts, logsOf, isUntouched, purpose, random, omissions } =
+    context;
   const { name, id: sourceId, replicationFactor } = topic;
   const replicas = Math.min(brokers, before?.partitions[0]?.replicas.length ?? replicationFactor);
   if (replicas < replicationFactor) omissions.miss(`replicas beyond the first ${replicas} (--brokers)`, name);
   const cloned = { name, replicas, brokers, keepsRecords: selection.keepsRecords };
   const configs = clonedConfigs(topic.configs, cloned, omissions);
   const mayBeCompacted = isCompacted(configs) || topic.configs === undefined;
-  const tombstonesSince = askedAt - numberOf(configs, 'delete.retention.ms');
+  const deleteRetentionMs = deleteRetentionMsOf(topic.configs, configs);
+  const isSameTopic = !isRecreated(topic, before);
   const partitions = topic.partitions.map((each): PlannedPartition => {
-    const { copied, replicas: placed } = before?.partitions[each.partition] ?? {};
+    const { copied, replicas: placed, ...range } = before?.partitions[each.partition] ?? { start: -1, end: -1 };
     const start = startOf(each);
     const last = lasts.get(partitionName(each));
-    const resumed = copied && { ...each, start, copied, last, mayBeCompacted, purpose };
-    const recopied = resumed && (isRecreated(topic, before) ? RECREATED : whyRecopied(resumed, tombstonesSince));
-    const kept = recopied === undefined && last !== undefined ? copied : undefined;
+    const logs = (placed && logsOf?.({ topic: name, partition: each.partition, replicas: placed })) ?? [];
+    const resumed = copied && extended(each, { start, copied, last, mayBeCompacted, isCopying: purpose === 'copy' });
+    let recopied = resumed && (isSameTopic ? whyRecopied(resumed, askedAt - deleteRetentionMs) : RECREATED);
+    let kept = recopied === undefined && last !== undefined ? copied : undefined;
+    const keptEnd = kept?.end ?? start;
+    if (kept !== undefined && !logs.every((log) => log.covers(start, keptEnd)))
+      [recopied, kept] = ['the folder no longer has all copied records', undefined];
+    const hasRange = range.start === start && range.end === each.lastStable && keptEnd === each.lastStable;
+    const isUnchanged =
+      isUntouched && isSameTopic && hasRange && kept === copied && logs.every((log) => log.start === start);
     if (each.highWatermark > each.lastStable)
       omissions.miss(
         'the records from an open transaction on',
@@ -155,10 +198,21 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
       );
     // The turn passes also for a partition that has its replicas, so that new partitions are spread evenly.
     const next = place(replicas);
-    return { ...each, replicas: placed ?? next, start, kept, recopied };
+    return extended(each, { replicas: placed ?? next, start, kept, recopied, isUnchanged });
   });
   const id = sourceId ?? before?.id ?? randomUuid(random);
-  return { name, id, sourceId, configs, mayBeCompacted, partitions };
+  return { name, id, sourceId, configs, mayBeCompacted, deleteRetentionMs, partitions };
+}
+
+/** Resolves to the id of the source's cluster. */
+async function sameSource(
+  { client, registry }: CloneSource,
+  folder: CloneFolder,
+  selection: Selection,
+): Promise<string> {
+  const clusterId = (await client.metadata([])).clusterId ?? '';
+  refuseOtherClone(folder, clusterId, selection, registry !== undefined);
+  return clusterId;
 }
 
 /** A forgotten flag must not remove what an earlier run has copied. */
@@ -191,22 +245,21 @@ function refuseOtherClone(
 
 async function deletedTopics(
   client: Client,
-  { earlier, path, isFinished }: CloneFolder,
+  { earlier, path }: CloneFolder,
   { excludedTopics }: Selection,
-  sources: readonly SourceTopic[],
+  sources: readonly PlannedTopic[],
   replacesSchemas: boolean,
 ): Promise<string[]> {
   const names = new Set([...sources.map(({ name }) => name), ...(replacesSchemas ? [SCHEMAS_TOPIC] : [])]);
   const absent = (earlier?.topics ?? []).map(({ name }) => name).filter((name) => !names.has(name));
-  // Otherwise, one topic that cannot be copied would keep the folder incomplete forever.
-  const isGivenUp = matcher(isFinished ? [] : excludedTopics);
+  const isGivenUp = matcher(excludedTopics);
   const existing = await stillExisting(
     client,
     absent.filter((name) => !isGivenUp(name)),
   );
   if (existing.length === 0) return absent;
   throw new CloneError(
-    `${path} has topics that are no longer selected, or that the user may no longer read: ${shortened(existing).join(', ')}. Select them again, or choose another --data-dir`,
+    `${path} has topics that are no longer selected, or that the user may no longer read: ${shortened(existing).join(', ')}. Select them again, remove them with --exclude-topic, or choose another --data-dir`,
   );
 }
 
@@ -229,14 +282,14 @@ async function startsOf(
 /** Keeps the offsets of copied partitions, and moves those that the copy does not reach to its nearer end. */
 function fitted(groups: readonly Group[], topics: readonly PlannedTopic[], omissions: Omissions): Group[] {
   const partitionOf = byPartition(topics.flatMap(({ partitions }) => partitions));
-  return groups.flatMap(({ id, offsets: all }) => {
+  return groups.flatMap(({ id, isShare, offsets: all }) => {
     const moves = new Set<string>();
     const offsets = all.flatMap((committed): CommittedOffset[] => {
       const partition = partitionOf(committed);
       if (partition === undefined) return [];
       const { start, logStart, lastStable } = partition;
       const offset = Math.min(lastStable, start > logStart ? Math.max(start, committed.offset) : committed.offset);
-      if (offset === committed.offset) return [committed];
+      if (offset === committed.offset || committed.offset < 0) return [committed];
       moves.add(
         offset < committed.offset
           ? 'offsets after the end of the copy; these groups are moved back'
@@ -245,6 +298,6 @@ function fitted(groups: readonly Group[], topics: readonly PlannedTopic[], omiss
       return [{ ...committed, offset, leaderEpoch: -1 }];
     });
     for (const move of moves) omissions.miss(move, id);
-    return offsets.length === 0 ? [] : { id, offsets };
+    return offsets.length === 0 ? [] : { id, isShare, offsets };
   });
 }

@@ -75,6 +75,7 @@ export const section = (title: string, lines: readonly string[]): string =>
   lines.length === 0 ? '' : [title, ...lines.map((line) => `  ${line.replaceAll('\n', '\\n')}`)].join('\n');
 
 export const omissionSections = ({ omissions }: ClonePlan): string[] => [
+  section('No difference:', linesOf(omissions.ignored)),
   section('Missing:', linesOf(omissions.missing)),
   section('Missing, because the user may not read them:', linesOf(omissions.denied)),
 ];

@@ -28,7 +28,7 @@ interface Resumed extends SourcePartition {
   /** Undefined if the copied batches are outside the range to copy. */
   readonly last: LastBatch | undefined;
   readonly mayBeCompacted: boolean;
-  readonly purpose: 'copy' | 'verify';
+  readonly isCopying: boolean;
 }
 
 /**
@@ -36,14 +36,14 @@ interface Resumed extends SourcePartition {
  * @param tombstonesSince the source still has the tombstones and markers that were written since this time
  */
 export function whyRecopied(
-  { start, lastStable, topicId, copied, last: batch, mayBeCompacted, purpose }: Resumed,
+  { start, lastStable, topicId, copied, last: batch, mayBeCompacted, isCopying }: Resumed,
   tombstonesSince: number,
 ): string | undefined {
   if (copied.end > lastStable) return TRUNCATED;
   if (batch === undefined) return undefined;
   if (start < copied.start) return 'older records are selected';
   // A verification compares the records instead.
-  if (copied.mayLackTombstones && purpose === 'copy')
+  if (copied.mayLackTombstones && isCopying)
     return 'the last run took longer than delete.retention.ms, so tombstones may be missing';
   if (mayBeCompacted && copied.end < lastStable && copied.behindSince < tombstonesSince)
     return 'the last run was more than delete.retention.ms ago, so tombstones may be gone';

@@ -19,8 +19,6 @@ export const SELECTION = v.object({
   keepsRecords: v.boolean(),
   /** Whether the clone goes on without what the user may not read. */
   skipsDenied: v.boolean(),
-  /** Whether a segment may end where the source shows no end, although retention applies. */
-  splitsSegments: v.boolean(),
 });
 
 export type Selection = v.InferOutput<typeof SELECTION>;

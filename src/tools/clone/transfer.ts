@@ -6,6 +6,7 @@ export interface TransferOptions {
   /** Infinity for no limit. */
   readonly bytesPerSecond: number;
   readonly signal: AbortSignal;
+  readonly onThrottled: ReadOptions['onThrottled'];
   /** Called after each response with the bytes received so far, and the part of the offsets that is done, from 0 to 1. */
   readonly onProgress: (bytes: number, part: number) => void;
 }
@@ -14,6 +15,8 @@ export interface TransferOptions {
 const SLICE_MS = 200;
 /** Each open log holds its indexes in memory. */
 const OPEN_PARTITIONS = 8;
+/** Apache Kafka cuts the last batch of a response at the limit, and sends it again. With this many batches, that adds at most 6%. */
+const BATCHES_PER_RESPONSE = 16;
 
 /** Counts what is read from the source, and limits its rate. */
 export class Transfer {
@@ -33,15 +36,22 @@ export class Transfer {
 
   get readOptions(): ReadOptions {
     // Small responses keep a low rate even.
-    const partitionMaxBytes = Math.ceil(Math.min(RESPONSE_BYTES, this.#options.bytesPerSecond / 8));
-    return { width: OPEN_PARTITIONS, partitionMaxBytes, pace: (...bytes) => this.#pace(...bytes) };
+    const most = Math.ceil(Math.min(4 * RESPONSE_BYTES, this.#options.bytesPerSecond / 8));
+    const limitsFor: ReadOptions['limitsFor'] = (batchBytes) => {
+      const wanted = BATCHES_PER_RESPONSE * batchBytes;
+      // A broker sends one whole batch even if that exceeds the limit.
+      const maxBytes = wanted > most ? 1 : Math.min(most, Math.max(RESPONSE_BYTES, wanted));
+      return { maxBytes, partitionMaxBytes: maxBytes };
+    };
+    const { onThrottled } = this.#options;
+    return { width: OPEN_PARTITIONS, limitsFor, onThrottled, pace: (bytes) => this.#pace(bytes) };
   }
 
-  async #pace(bytes: number, repeatedBytes: number): Promise<void> {
+  async #pace(bytes: number): Promise<void> {
     const { bytesPerSecond, signal, onProgress } = this.#options;
     this.bytes += bytes;
     onProgress(this.bytes, Math.min(1, this.offsets / Math.max(1, this.#total)));
-    this.#bucket.take(bytes + repeatedBytes, bytesPerSecond, this.#clock.elapsed());
+    this.#bucket.take(bytes, bytesPerSecond, this.#clock.elapsed());
     for (;;) {
       if (signal.aborted) throw new CloneError('interrupted');
       const waitMs = this.#bucket.excessMs(bytesPerSecond, this.#clock.elapsed());

@@ -1,39 +1,48 @@
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { isFileError, makeDurableDirectory, type DirectoryLock, type FileSystem } from '../../../base/index.ts';
-import { metadataEndOffset } from '../../../metadata/index.ts';
-import type { FolderServices, NewFolders } from '../../../remote/new-cluster/index.ts';
-import { UNFINISHED_CLONE } from '../../../storage/index.ts';
+import { hasCandidateFolder, metadataEndOffset } from '../../../metadata/index.ts';
+import type { FolderServices, NewFolders, NodeFolder } from '../../../remote/new-cluster/index.ts';
+import { parsePartitionDirectoryName, UNFINISHED_CLONE } from '../../../storage/index.ts';
+import { storedBatches } from '../../../storage/inspection/index.ts';
+import type { RecordBatch } from '../../../wire/records/index.ts';
 import { CloneError } from '../clone-error.ts';
 import { PROGRESS_FILE, readProgress, writeProgress, type CloneProgress } from './progress-file.ts';
 import { servedWrite } from './served-writes.ts';
+import { storedLogs, type PlacedPartition, type StoredLogs } from './stored-logs.ts';
 
-/** Names the folders of the nodes inside a data folder. @param brokers undefined for a single node */
-export type Layout = (brokers: number | undefined) => NewFolders;
+/** The nodes of the new cluster. */
+export type Layout = Pick<CloneProgress, 'brokers' | 'voters'>;
+
+/** Empty for a single node. */
+export const layoutFlag = ({ brokers, voters }: Layout): string =>
+  voters === undefined ? (brokers === undefined ? '' : `--brokers ${brokers}`) : `--voters ${voters.join()}`;
 
 /** The data folder of a clone. No broker and no other run can use it while it is open. */
 export class CloneFolder {
   readonly fs: FileSystem;
   readonly path: string;
-  /** Undefined for a single node. */
-  readonly brokers: number | undefined;
+  readonly layout: Layout;
   readonly nodes: NewFolders;
   /** That of the last run. */
   readonly earlier: CloneProgress | undefined;
+  #logsOf: StoredLogs | undefined;
   readonly #locks = new Map<string, DirectoryLock>();
 
   /**
    * Changes nothing but lock files. Throws CloneError if the folder has other content or has served writes, and FileError.
-   * @param brokers by default as in the last run
+   * @param layout if it is empty, that of the last run
+   * @param nodesOf names the folders of the nodes inside the data folder
    */
-  constructor({ fs, clock }: FolderServices, path: string, brokers: number | undefined, layout: Layout) {
+  constructor({ fs, clock }: FolderServices, path: string, layout: Layout, nodesOf: (layout: Layout) => NewFolders) {
     this.fs = fs;
     this.path = path;
     if (fs.info(join(path, PROGRESS_FILE)) === undefined) this.#refuseContent();
     else this.#lock(path);
     try {
       this.earlier = readProgress(fs, path);
-      this.brokers = brokers ?? this.earlier?.brokers;
-      this.nodes = layout(this.brokers);
+      const { brokers, voters } = layoutFlag(layout) === '' ? (this.earlier ?? layout) : layout;
+      this.layout = { brokers, voters };
+      this.nodes = nodesOf(this.layout);
       if (this.earlier !== undefined) this.#check(this.earlier, clock.now());
     } catch (error) {
       this.close();
@@ -47,6 +56,31 @@ export class CloneFolder {
 
   get isMarkedUnfinished(): boolean {
     return this.fs.info(join(this.path, UNFINISHED_CLONE)) !== undefined;
+  }
+
+  /** Whether the files are as a complete run has left them, because no broker has started from the folder. */
+  get isUntouched(): boolean {
+    const endOffset = metadataEndOffset(this.fs, this.nodes.controller.folder);
+    return this.isFinished && endOffset === this.earlier?.finished?.metadataEndOffset;
+  }
+
+  /** Of the disk on which the folder is, or will be. */
+  get freeBytes(): number {
+    let path = this.path;
+    while (this.fs.info(path) === undefined && dirname(path) !== path) path = dirname(path);
+    return this.fs.space(path).freeBytes;
+  }
+
+  /** The replicas of a partition, as they were before this run. */
+  logsOf(partition: PlacedPartition): ReturnType<StoredLogs> {
+    return (this.#logsOf ??= storedLogs(this.fs, this.nodes.brokers))(partition);
+  }
+
+  /** The valid batches that a broker has of an internal topic. */
+  *batchesOf({ folder }: NodeFolder, topic: string): Generator<RecordBatch> {
+    for (const name of this.fs.list(folder))
+      if (parsePartitionDirectoryName(name)?.topic === topic)
+        for (const batch of storedBatches(this.fs, join(folder, name), 0)) if (batch.isValid()) yield batch;
   }
 
   /** From now on, no broker starts from the folder. */
@@ -99,11 +133,13 @@ export class CloneFolder {
 
   #check(earlier: CloneProgress, now: number): void {
     const { fs, path } = this;
-    if (this.brokers !== earlier.brokers) {
-      const flag = earlier.brokers === undefined ? 'without --brokers' : `with --brokers ${earlier.brokers}`;
+    if (layoutFlag(this.layout) !== layoutFlag(earlier)) {
+      const flag = layoutFlag(earlier) === '' ? 'without --brokers or --voters' : `with ${layoutFlag(earlier)}`;
       throw new CloneError(`${path} was cloned ${flag}: do the same again, or choose another --data-dir`);
     }
     for (const folder of this.#folders) if (fs.info(folder) !== undefined) this.#lock(folder);
+    if (this.#folders.some((folder) => hasCandidateFolder(fs, folder)))
+      throw new CloneError(`voters have run on ${path}, and etcd has its metadata now: choose another --data-dir`);
     const wasStartable = !this.isMarkedUnfinished && metadataEndOffset(fs, this.nodes.controller.folder) > 0;
     if (earlier.finished === undefined && wasStartable)
       throw new CloneError(

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import * as v from 'valibot';
 import type { FileSystem } from '../../../base/index.ts';
+import { partitionName } from '../../../client/index.ts';
 import { isValidTopicName } from '../../../metadata/index.ts';
 import { CloneError } from '../clone-error.ts';
 import { SELECTION } from '../selection.ts';
@@ -31,6 +32,8 @@ const COPIED = v.object({
   mayLackTombstones: v.boolean(),
   /** The producers whose transaction at `end` was aborted. */
   abortedProducerIds: v.array(v.number()),
+  /** The offset up to which `--verify` has found all replicas equal to the source. */
+  verifiedEnd: v.optional(offset),
 });
 
 const PARTITION = v.object({
@@ -52,8 +55,9 @@ const PROGRESS = v.object({
   version: v.literal(VERSION),
   sourceClusterId: v.string(),
   clusterId: v.string(),
-  /** Absent for a single node. */
+  /** A single node has neither of these two. */
   brokers: v.optional(v.number()),
+  voters: v.optional(v.array(v.number())),
   selection: SELECTION,
   /** Whether the schemas were read over HTTP. */
   usesRegistry: v.boolean(),
@@ -71,6 +75,8 @@ const PROGRESS = v.object({
       offsetsExpireAt: v.number(),
       /** By partition; absent for 0. */
       logEnds: v.record(v.string(), offset),
+      /** What the source has refused to describe. */
+      refused: v.optional(v.array(v.string()), []),
     }),
   ),
 });
@@ -87,6 +93,15 @@ export function readProgress(fs: FileSystem, folder: string): CloneProgress | un
   const parsed = v.safeParse(v.pipe(v.string(), v.parseJson(), PROGRESS), fs.readFile(path).toString());
   if (parsed.success) return parsed.output;
   throw new CloneError(`${path} is damaged, or of another release: clone into an empty folder`);
+}
+
+/** Makes the next run copy these partitions again. Returns `progress`. */
+export function forgetCopies(progress: CloneProgress, names: Iterable<string>): CloneProgress {
+  const forgotten = new Set(names);
+  for (const { name: topic, partitions } of progress.topics)
+    for (const [partition, each] of partitions.entries())
+      if (forgotten.has(partitionName({ topic, partition }))) each.copied = undefined;
+  return progress;
 }
 
 export const writeProgress = (fs: FileSystem, folder: string, progress: CloneProgress): void =>

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import type { FileSystem } from '../../../base/index.ts';
 import { groupRecordSerializer, type GroupRecord } from '../../../groups/index.ts';
 import {
@@ -8,13 +7,14 @@ import {
   type MetadataRecord,
 } from '../../../metadata/index.ts';
 import type { NewFolders } from '../../../remote/new-cluster/index.ts';
-import { GROUPS_TOPIC } from '../../../server/index.ts';
-import { CHECKPOINT, ownNamesIn, parsePartitionDirectoryName, readOffsetCheckpoint } from '../../../storage/index.ts';
-import { storedBatches, storedSegments } from '../../../storage/inspection/index.ts';
+import { GROUPS_TOPIC, SHARE_STATE_TOPIC } from '../../../server/index.ts';
+import { ownNamesIn, parsePartitionDirectoryName } from '../../../storage/index.ts';
+import { shareGroupStateLog } from '../../../wire/messages/logs/index.ts';
 import type { RecordBatch } from '../../../wire/records/index.ts';
 import { decoded } from '../decoded.ts';
 import { numberOf } from '../source/topic-configs.ts';
 import type { CloneProgress } from './progress-file.ts';
+import { logsIn } from './stored-logs.ts';
 import { metadataDigest, storedMetadata } from './stored-metadata.ts';
 
 /** Names something that clients have written since the last run, which another run would undo. A start alone writes nothing. */
@@ -29,37 +29,30 @@ export function servedWrite(
   const metadata = storedMetadata(fs, controller, clusterId);
   const partitionsOf = new Map(topics.map(({ name, partitions }) => [name, partitions]));
   for (const { folder } of brokers) {
-    const logStartOf = storedLogStarts(fs, folder);
+    const logOf = logsIn(fs, folder);
     for (const name of ownNamesIn(fs, folder)) {
       const { topic, partition = 0 } = parsePartitionDirectoryName(name) ?? {};
       if (topic === undefined || name === METADATA_FOLDER) continue;
-      const path = join(folder, name);
+      const { segments, start, batchesFrom } = logOf(name);
       const end = finished.logEnds[name] ?? 0;
-      if (topic === GROUPS_TOPIC) {
-        const write = offsetsWrite(storedBatches(fs, path, end), finished.offsetsExpireAt);
+      if (topic === GROUPS_TOPIC || topic === SHARE_STATE_TOPIC) {
+        const batches = batchesFrom(end);
+        const write = topic === GROUPS_TOPIC ? offsetsWrite(batches, finished.offsetsExpireAt) : shareWrite(batches);
         if (write !== undefined) return write;
         continue;
       }
-      if (hasRecords(fs, path, end)) return `${name} has new records`;
+      // Retention leaves an empty segment at the log end offset.
+      if ((segments.at(-1) ?? 0) > end || batchesFrom(end).next().done !== true) return `${name} has new records`;
       const { copied } = partitionsOf.get(topic)?.[partition] ?? {};
-      const start = logStartOf(name);
       if (copied === undefined || start <= copied.start) continue;
       // Retention deletes whole segments, and the last one only when its last batch has expired.
       const mayHaveExpired =
-        start < end
-          ? storedSegments(fs, path).includes(start)
-          : now - copied.last.maxTimestamp > retentionMsOf(metadata, topic);
+        start < end ? segments.includes(start) : now - copied.last.maxTimestamp > retentionMsOf(metadata, topic);
       if (!mayHaveExpired) return `records of ${name} were deleted`;
     }
   }
   const isSame = metadataDigest(metadata, finished.topics) === finished.metadataDigest;
   return isSame ? undefined : 'its topics, configs, ACLs, quotas or users have changed';
-}
-
-/** Returns a function that tells the log start offset of a partition in a broker's folder, by the name of the partition. */
-export function storedLogStarts(fs: FileSystem, folder: string): (name: string) => number {
-  const offsets = readOffsetCheckpoint(fs, join(folder, CHECKPOINT.logStart));
-  return (name) => Math.max(offsets.get(name) ?? 0, storedSegments(fs, join(folder, name))[0] ?? 0);
 }
 
 function retentionMsOf(metadata: readonly MetadataRecord[], topic: string): number {
@@ -82,9 +75,20 @@ function offsetsWrite(batches: Iterable<RecordBatch>, expireAt: number): string 
   return undefined;
 }
 
-/** Retention leaves an empty segment at the log end offset. */
-const hasRecords = (fs: FileSystem, folder: string, from: number): boolean =>
-  (storedSegments(fs, folder).at(-1) ?? 0) > from || storedBatches(fs, folder, from).next().done !== true;
+/** The coordinator repeats old snapshots by itself, with a later time of writing. */
+function shareWrite(batches: Iterable<RecordBatch>): string | undefined {
+  for (const batch of batches)
+    for (const { type, key, value } of shareStatesIn(batch))
+      if (type === 'ShareUpdate' || value === null || value.writeTimestamp === value.createTimestamp)
+        return `the state of share group ${key.groupId} has changed`;
+  return undefined;
+}
+
+export const shareStatesIn = (batch: RecordBatch) =>
+  decoded(batch).flatMap(({ key, value }) => {
+    const record = key === null ? undefined : shareGroupStateLog.decode(key, value);
+    return record === undefined || record.type === 'Unknown' ? [] : record;
+  });
 
 type OffsetRecord = Extract<GroupRecord, { type: 'offsetCommit' | 'pendingOffset' }>;
 

@@ -23,15 +23,20 @@ function addedByBroker(written: readonly string[]): (topic: string) => boolean {
 }
 
 /** A sorted line for each thing that users can change in the metadata. Leaders and epochs change with every start. */
-export function metadataLines(records: readonly MetadataRecord[], written: readonly string[]): string[] {
+export function metadataLines(
+  records: readonly MetadataRecord[],
+  written: readonly string[],
+  isIgnored?: (topic: string) => boolean,
+): string[] {
   const isAdded = addedByBroker(written);
+  const isLeftOut = (topic: string): boolean => isAdded(topic) || isIgnored?.(topic) === true;
   const names = new Map(
     records.flatMap(({ type, value }) => (type === 'TopicRecord' ? [[value.topicId, value.name]] : [])),
   );
   const lineOf = ({ type, value }: MetadataRecord): string | undefined => {
     if (type === 'PartitionRecord') {
       const topic = names.get(value.topicId) ?? '';
-      return isAdded(topic)
+      return isLeftOut(topic)
         ? undefined
         : `partition ${topic}-${value.partitionId} on the brokers ${value.replicas.join()}`;
     }
@@ -39,7 +44,7 @@ export function metadataLines(records: readonly MetadataRecord[], written: reado
       const { resourceType, resourceName, name } = value;
       if (resourceType !== ConfigResourceType.topic)
         return `config ${name}=${value.value} of ${resourceName || 'the cluster'}`;
-      return isAdded(resourceName) ? undefined : `config ${name}=${value.value} of topic ${resourceName}`;
+      return isLeftOut(resourceName) ? undefined : `config ${name}=${value.value} of topic ${resourceName}`;
     }
     if (type === 'AccessControlEntryRecord') {
       const { principal, host, resourceName, resourceType, patternType, operation, permissionType } = value;

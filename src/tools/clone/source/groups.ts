@@ -1,7 +1,11 @@
 import {
+  allSucceeded,
+  asValue,
   committedOffsets,
+  isKafkaError,
   listGroups,
   missingCoordinators,
+  sharePartitions,
   type Client,
   type CommittedOffset,
 } from '../../../client/index.ts';
@@ -10,8 +14,12 @@ import { selected } from '../selection.ts';
 
 export interface Group {
   readonly id: string;
+  readonly isShare: boolean;
+  /** Sorted. A share group has start offsets, which are -1 until a member has fetched. */
   readonly offsets: readonly CommittedOffset[];
 }
+
+const OFFSETS = 'the offsets of the groups';
 
 /** @param requireStable whether the call waits for offsets that open transactions have committed */
 export async function readGroups(
@@ -20,15 +28,33 @@ export async function readGroups(
   requireStable: boolean,
   omissions: Omissions,
 ): Promise<Group[]> {
-  const listed = await allGroups(client);
-  const ids = new Set(selected([...listed.keys()], patterns, 'group'));
-  for (const id of ids)
-    if (listed.get(id) === 'share' && ids.delete(id)) omissions.miss('the progress of share groups', id);
-  const groups = ids.size === 0 ? [] : await committedOffsets(client, [...ids], { requireStable });
-  return groups.flatMap(({ groupId: id, offsets, error }) => {
-    if (error !== undefined) omissions.deny(error, 'the offsets of the groups', id);
-    return error === undefined ? { id, offsets } : [];
-  });
+  const listed = await allGroups(client).catch(asValue);
+  if (isKafkaError(listed)) {
+    omissions.refuse(listed, 'all groups');
+    return [];
+  }
+  const ids = selected([...listed.keys()], patterns, 'group');
+  const others = ids.filter((id) => listed.get(id) !== 'share');
+  const committed = others.length === 0 ? [] : await committedOffsets(client, others, { requireStable });
+  const groups: Group[] = [];
+  for (const { groupId: id, offsets, error } of committed)
+    if (error === undefined) groups.push({ id, isShare: false, offsets });
+    else omissions.refuse(error, OFFSETS, id);
+  for (const id of ids.filter((each) => listed.get(each) === 'share')) {
+    const starts = await sharePartitions(client, id).then(allSucceeded).catch(asValue);
+    if (isKafkaError(starts)) omissions.refuse(starts, OFFSETS, id);
+    else {
+      const offsets = starts.map(({ topic, partition, offset }) => ({
+        topic,
+        partition,
+        offset,
+        leaderEpoch: -1,
+        metadata: '',
+      }));
+      groups.push({ id, isShare: true, offsets });
+    }
+  }
+  return groups;
 }
 
 /** The types of the groups by id. One list can lack a group whose coordinator moves meanwhile, so it joins at least two. */

@@ -1,6 +1,6 @@
 import { partitionName, type Client, type OffsetRange } from '../../../client/index.ts';
 import type { RecordBatch } from '../../../wire/records/index.ts';
-import { readBatches } from './read-batches.ts';
+import { readBatches, RESPONSE_BYTES } from './read-batches.ts';
 
 /** What a later run needs to know of a batch, mainly to recognize it. */
 export interface BatchIdentity {
@@ -29,7 +29,11 @@ export type LastBatch = BatchIdentity | 'absent' | 'elsewhere' | 'truncated';
 type End = Omit<OffsetRange, 'offset'>;
 
 /** Asks for the batch before `end` of each partition. Resolves to the results by the name of the partition. */
-export async function lastBatches(client: Client, ends: readonly End[]): Promise<Map<string, LastBatch>> {
+export async function lastBatches(
+  client: Client,
+  ends: readonly End[],
+  onThrottled: (ms: number) => void,
+): Promise<Map<string, LastBatch>> {
   const found = new Map(ends.map((each): [string, LastBatch] => [partitionName(each), 'absent']));
   const open = ({ topic, topicId, partition, end }: End) => {
     const name = partitionName({ topic, partition });
@@ -42,6 +46,7 @@ export async function lastBatches(client: Client, ends: readonly End[]): Promise
       truncated: () => void found.set(name, 'truncated'),
     };
   };
-  await readBatches(client, ends, open, { width: 100, partitionMaxBytes: 32 * 1024 });
+  const limitsFor = () => ({ maxBytes: RESPONSE_BYTES, partitionMaxBytes: 32 * 1024 });
+  await readBatches(client, ends, open, { width: 100, limitsFor, onThrottled });
   return found;
 }

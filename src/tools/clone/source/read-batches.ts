@@ -10,17 +10,14 @@ import {
   type OffsetRange,
   type TopicPartition,
 } from '../../../client/index.ts';
-import type { RecordBatch } from '../../../wire/records/index.ts';
+import { batchesOf, type RecordBatch } from '../../../wire/records/index.ts';
 import { CloneError } from '../clone-error.ts';
-import { batchesIn, type SegmentEnds } from './segment-ends.ts';
 
 /** Receives the batches of one range, in order. */
 export interface BatchSink {
   readonly range: OffsetRange;
-  /** Without it, no batch is known to begin a segment. */
-  readonly segmentEnds?: SegmentEnds;
   /** The batches are adjacent in one buffer. There are none if the response has only batches after the range. */
-  add(batches: readonly RecordBatch[], response: FetchedPartition, beginsSegment: boolean): void;
+  add(batches: readonly RecordBatch[], response: FetchedPartition): void;
   /** The source has deleted the records before `offset`. Reading continues there. */
   deletedBefore(offset: number): void;
   /** The source has lost records that were read or listed. Reading ends. */
@@ -32,9 +29,12 @@ export interface BatchSink {
 export interface ReadOptions {
   /** The number of partitions in one request. */
   readonly width: number;
-  readonly partitionMaxBytes: number;
-  /** Called with the size of each response, and with the bytes read again for `SegmentEnds`. The next request waits for it. */
-  readonly pace?: ((bytes: number, repeatedBytes: number) => Promise<void>) | undefined;
+  /** The limits of a request, for the largest batch in the last response that had any; 0 at first. */
+  readonly limitsFor: (batchBytes: number) => { readonly maxBytes: number; readonly partitionMaxBytes: number };
+  /** Called with the size of each response. The next request waits for it. */
+  readonly pace?: ((bytes: number) => Promise<void>) | undefined;
+  /** Called with the pause that a quota of the source demands. */
+  readonly onThrottled: (ms: number) => void;
 }
 
 /** These two limit the memory. With several requests under way, the source reads while this process writes. */
@@ -106,17 +106,15 @@ class Reading {
   }
 
   /** Returns whether the response had a whole batch that was not read before. */
-  add(response: FetchedPartition, beginsSegment: boolean): boolean {
+  add(batches: readonly RecordBatch[], response: FetchedPartition): boolean {
     const { cursor } = this;
-    const unread = [...batchesIn(response)].filter((each) => each.lastOffset >= this.next);
+    const unread = batches.filter((each) => each.lastOffset >= this.next);
     const last = unread.at(-1);
     if (last === undefined) return false;
     this.sink.add(
       unread.filter(({ baseOffset }) => baseOffset < cursor.end),
       response,
-      beginsSegment,
     );
-    this.sink.segmentEnds?.passed(last);
     cursor.moveTo((this.next = Math.min(last.nextOffset, cursor.end)), last.partitionLeaderEpoch);
     return true;
   }
@@ -129,14 +127,13 @@ class QueueReader {
   readonly #isCancelled: () => boolean;
   readonly #fetcher: Fetcher;
   #uselessResponses = 0;
-  #repeatedBytes = 0;
+  #batchBytes = 0;
 
   constructor(client: Client, options: ReadOptions, isCancelled: () => boolean) {
     this.#client = client;
     this.#options = options;
     this.#isCancelled = isCancelled;
-    const { partitionMaxBytes } = options;
-    this.#fetcher = new Fetcher(client, { isolation: 'read_committed', maxBytes: RESPONSE_BYTES, partitionMaxBytes });
+    this.#fetcher = new Fetcher(client, { isolation: 'read_committed' }, options.onThrottled);
   }
 
   async read(queue: (() => BatchSink)[]): Promise<void> {
@@ -149,8 +146,7 @@ class QueueReader {
         open = open.filter(({ isDone }) => !isDone);
         const ends = await Promise.allSettled(done.map(async ({ sink, next }) => sink.finish?.(next < sink.range.end)));
         for (const end of ends) if (end.status === 'rejected') throw end.reason;
-        await this.#options.pace?.(bytes, this.#repeatedBytes);
-        this.#repeatedBytes = 0;
+        await this.#options.pace?.(bytes);
       }
     } finally {
       this.#fetcher.close();
@@ -164,22 +160,10 @@ class QueueReader {
     const byCursor = new Map(readings.map((each) => [each.cursor, each]));
     let bytes = 0;
     let hasAdvanced = false;
+    let batchBytes = 0;
+    const limits = this.#options.limitsFor(this.#batchBytes);
     const errors = await this.#client.toLeaders([...byCursor.keys()], async (send, cursors) => {
-      const results = await this.#fetcher.fetch(send, cursors, MAX_WAIT_MS);
-      const fetchAgain = async (cursor: Cursor, maxBytes: number): Promise<FetchedPartition | undefined> => {
-        const limits = { maxBytes, partitionMaxBytes: maxBytes };
-        const [result] = await this.#fetcher.fetch(send, [cursor], MAX_WAIT_MS, limits);
-        if (isKafkaError(result)) return undefined;
-        this.#repeatedBytes += result?.records?.length ?? 0;
-        return result;
-      };
-      const beginsSegment = await Promise.all(
-        cursors.map(async (cursor, at) => {
-          const result = results[at];
-          if (result === undefined || isKafkaError(result)) return false;
-          return byCursor.get(cursor)?.sink.segmentEnds?.isBefore(result, cursor, fetchAgain);
-        }),
-      );
+      const results = await this.#fetcher.fetch(send, cursors, MAX_WAIT_MS, limits);
       return cursors.map((cursor, at) => {
         const reading = byCursor.get(cursor) as Reading;
         const result = results[at];
@@ -187,11 +171,14 @@ class QueueReader {
         reading.reportLoss();
         if (result === undefined || isKafkaError(result)) return result;
         bytes += result.records?.length ?? 0;
-        if (reading.add(result, beginsSegment[at] === true)) hasAdvanced = true;
+        const batches = [...batchesOf(result.records ?? Buffer.alloc(0))];
+        for (const { sizeInBytes } of batches) batchBytes = Math.max(batchBytes, sizeInBytes);
+        if (reading.add(batches, result)) hasAdvanced = true;
         return undefined;
       });
     });
     for (const error of errors) if (error !== undefined) throw error;
+    this.#batchBytes = batchBytes || this.#batchBytes;
     this.#uselessResponses = hasAdvanced || bytes === 0 ? 0 : this.#uselessResponses + 1;
     if (this.#uselessResponses >= MAX_USELESS_RESPONSES)
       throw new CloneError(`${partitionName(first.cursor)}: the source sends no whole batch at offset ${first.next}`);

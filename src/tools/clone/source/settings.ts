@@ -2,21 +2,17 @@
 import {
   allSucceeded,
   askEachBroker,
-  asValue,
   describeAcls,
   describeConfigs,
   describeQuotas,
   describeUsers,
-  isKafkaError,
   listConfigResources,
   type Client,
   type ConfigEntry,
-  type KafkaError,
   type Quota,
 } from '../../../client/index.ts';
-import { brokerConfigs, configSource } from '../../../config/index.ts';
+import { brokerConfigs, clusterProperties, configSource } from '../../../config/index.ts';
 import { AclOperation, AclResource, type Acl } from '../../../metadata/index.ts';
-import { ErrorCode } from '../../../wire/index.ts';
 import type { Omissions } from '../omissions.ts';
 
 export interface Settings {
@@ -30,26 +26,24 @@ const OFFSETS_RETENTION = 'offsets.retention.minutes';
 export const DEFAULT_OFFSETS_RETENTION_MS = Number(brokerConfigs.get(OFFSETS_RETENTION)?.defaultValue) * 60_000;
 /** The configs of brokers that applications notice. */
 const NOTICED =
-  /^(auto\.create\.topics\.enable|delete\.topic\.enable|num\.partitions|message\.max\.bytes|log\.retention\.\w+|offsets\.retention\.minutes|transaction\.max\.timeout\.ms|group\.[\w.]*(timeout\.ms|max\.size))$/;
+  /^(auto\.create\.topics\.enable|delete\.topic\.enable|offsets\.retention\.minutes|transaction\.max\.timeout\.ms|group\.[\w.]*(timeout\.ms|max\.size))$/;
+/** Those from which a new topic gets its settings. */
+const OF_NEW_TOPICS =
+  /^(num\.partitions|default\.replication\.factor|min\.insync\.replicas|message\.max\.bytes|compression\.type|unclean\.leader\.election\.enable|log\.(retention\.\w+|roll\.\w+|segment\.bytes|cleanup\.policy|message\.timestamp\.type|cleaner\.delete\.retention\.ms))$/;
 const QUOTAS = /^((producer|consumer)_byte_rate|request_percentage|controller_mutation_rate|connection_creation_rate)$/;
 const QUOTA_ENTITIES = ['user', 'client-id', 'ip'];
 
-export async function readSettings(client: Client, omissions: Omissions): Promise<Settings> {
-  const unlessRefused = async <T>(what: string, asked: Promise<T[]>): Promise<T[]> => {
-    const result: T[] | KafkaError = await asked.catch(asValue);
-    if (!isKafkaError(result)) return result;
-    if (result.code === ErrorCode.UNSUPPORTED_VERSION)
-      omissions.miss(`${what}, because the source has no request for them`);
-    else if (result.code !== ErrorCode.SECURITY_DISABLED) omissions.deny(result, what);
-    return [];
-  };
+export async function readSettings(client: Client, brokers: number, omissions: Omissions): Promise<Settings> {
+  const unlessRefused = <T>(what: string, asked: Promise<T[]>): Promise<T[]> =>
+    omissions.unlessRefused(client, what, asked);
   const acls = await unlessRefused('ACLs', describeAcls(client));
   // Both need Describe on the cluster.
   if (omissions.denied.has('ACLs'))
     omissions.denied.set('any topics and groups that the source hides from this user', []);
   const quotas = await unlessRefused('quotas', describeQuotas(client));
   const configs = await unlessRefused(`the configs of the brokers, such as ${OFFSETS_RETENTION}`, configsOf(client));
-  await nameUncopied(client, configs, omissions);
+  nameConfigs(configs, brokers, omissions);
+  await nameUncopied(client, omissions);
   const retentionMs = Number(configs.find(({ name }) => name === OFFSETS_RETENTION)?.value) * 60_000;
   return {
     acls: acls.filter((acl) => isKnownAcl(acl, omissions)),
@@ -67,20 +61,27 @@ async function configsOf(client: Client): Promise<ConfigEntry[]> {
   return [...configs];
 }
 
-async function nameUncopied(client: Client, configs: readonly ConfigEntry[], omissions: Omissions): Promise<void> {
-  for (const { name, value, configSource: source } of configs)
-    if (NOTICED.test(name) && source !== configSource.default && value !== brokerConfigs.get(name)?.defaultValue)
+/** A vendor marks its own defaults as defaults, so only the values count. */
+function nameConfigs(configs: readonly ConfigEntry[], brokers: number, omissions: Omissions): void {
+  const defaults = clusterProperties(brokers);
+  for (const { name, value, configSource: source } of configs) {
+    if (value === null || value === (defaults.get(name) ?? brokerConfigs.get(name)?.defaultValue)) continue;
+    if (OF_NEW_TOPICS.test(name)) omissions.missDefault(`${name}=${value}`);
+    else if (NOTICED.test(name) && source !== configSource.default && value !== brokerConfigs.get(name)?.defaultValue)
       omissions.miss('configs of the brokers; give them to `ottla start --config`', `${name}=${value}`);
-  // These requests only add names to what is never copied, so their failures do not matter.
-  const users = await describeUsers(client).catch(asValue);
-  for (const { user } of isKafkaError(users) ? [] : users) omissions.miss('passwords; create these users again', user);
-  const groups = await listConfigResources(client, 'group').catch(asValue);
-  if (isKafkaError(groups) || groups.length === 0) return;
-  const described = await describeConfigs(
-    client,
-    groups.map((name) => ({ type: 'group', name })),
-  ).catch(asValue);
-  for (const { name, configs: all } of isKafkaError(described) ? [] : described)
+  }
+}
+
+async function nameUncopied(client: Client, omissions: Omissions): Promise<void> {
+  for (const { user } of await omissions.ifShown('its users', describeUsers(client)))
+    omissions.miss('passwords; create these users again', user);
+  const described = listConfigResources(client, 'group').then((names) =>
+    describeConfigs(
+      client,
+      names.map((name) => ({ type: 'group', name })),
+    ),
+  );
+  for (const { name, configs: all } of await omissions.ifShown('the configs of its groups', described))
     if (all.some((each) => each.configSource === configSource.group)) omissions.miss('configs of groups', name);
 }
 

@@ -19,7 +19,7 @@ function cloned(own: Record<string, string>, inherited: Record<string, string> =
 test('a topic gets its own configs, and the inherited ones that differ from the defaults', () => {
   expect(cloned({ 'segment.ms': '604800000' }, { 'retention.ms': '5', 'flush.ms': '9223372036854775807' })).toEqual({
     configs: { 'segment.ms': '604800000', 'retention.ms': '5' },
-    missing: [],
+    missing: [expect.stringMatching(/new topics will not get.*: retention.ms=5$/)],
   });
 });
 
@@ -45,6 +45,10 @@ test('the limit of timestamps of older releases becomes both current ones', () =
     'message.timestamp.before.max.ms': '7',
     'message.timestamp.after.max.ms': '7',
   });
+});
+
+test.each([{ 'delete.retention.ms': '-1' }, {}])('tombstones stay if the source shows %j for them', (inherited) => {
+  expect(cloned({ 'cleanup.policy': 'compact' }, inherited).configs['delete.retention.ms']).toBe('3153600000000');
 });
 
 test('min.insync.replicas is at most the number of replicas', () => {

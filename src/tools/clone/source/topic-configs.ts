@@ -4,6 +4,9 @@ import type { Omissions } from '../omissions.ts';
 
 const LONG_MAX = '9223372036854775807';
 const MIN_ISR = 'min.insync.replicas';
+const TOMBSTONES = 'delete.retention.ms';
+/** A century. The cleaner adds it to the time, so the largest number would overflow. */
+const FOREVER_MS = String(100 * 365 * 86_400_000);
 const OF_TIERS = /^(remote\.|local\.retention\.)/;
 /** They name brokers of the source. */
 const OF_REASSIGNMENT = /\.replication\.throttled\.replicas$/;
@@ -46,30 +49,44 @@ export function clonedConfigs(
     if (name === 'remote.storage.enable' && value === 'true')
       omissions.miss('tiered storage is off, and all records are in the folder', topic);
     if (OF_TIERS.test(name)) continue;
-    const parsed = definition?.parse(name === MIN_ISR ? String(Math.min(Number(value), replicas)) : value);
+    const parsed = definition?.parse(ownValue(name, value, replicas));
     if (parsed === undefined || !('text' in parsed)) {
-      if (source !== configSource.default)
+      if (source !== configSource.default || parsed !== undefined)
         omissions.miss(`${name}=${value}, which Ottla does not ${parsed === undefined ? 'know' : 'accept'}`, topic);
       continue;
     }
     known.add(name);
     if (isOwn && name === MIN_ISR && parsed.text !== value)
       omissions.miss(`${name} is lowered to ${parsed.text}`, topic);
-    if (isOwn || parsed.text !== (defaults.get(name) ?? definition?.defaultValue)) configs[name] = parsed.text;
+    const isDefault = parsed.text === (defaults.get(name) ?? definition?.defaultValue);
+    if (isOwn || !isDefault) configs[name] = parsed.text;
+    if (!isOwn && !isDefault && name !== MIN_ISR) omissions.missDefault(`${name}=${parsed.text}`);
   }
   // A default must not delete what an unknown retention keeps.
   for (const name of ['retention.ms', 'retention.bytes'])
     if (keepsRecords || !known.has(name) || !known.has('cleanup.policy')) configs[name] = '-1';
+  if (isCompacted(configs) && !known.has(TOMBSTONES)) configs[TOMBSTONES] = FOREVER_MS;
   return keepsRecords && isCompacted(configs) ? { ...configs, ...KEEPING } : configs;
 }
 
+function ownValue(name: string, value: string, replicas: number): string {
+  if (name === MIN_ISR) return String(Math.min(Number(value), replicas));
+  // Redpanda shows -1 for tombstones that never expire.
+  return name === TOMBSTONES && value === '-1' ? FOREVER_MS : value;
+}
+
+/** How long the source keeps tombstones. If it does not tell, Apache Kafka's default is assumed. */
+export const deleteRetentionMsOf = (
+  entries: readonly ConfigEntry[] | undefined,
+  configs: Readonly<Record<string, string>>,
+): number =>
+  numberOf(
+    entries?.some(({ name, value }) => name === TOMBSTONES && value !== null) === true ? configs : {},
+    TOMBSTONES,
+  );
+
 export const isCompacted = (configs: Readonly<Record<string, string>>): boolean =>
   configs['cleanup.policy']?.includes('compact') === true;
-
-/** Whether retention deletes segments of a topic with these configs. */
-export const hasRetention = (configs: Readonly<Record<string, string>>): boolean =>
-  configs['cleanup.policy']?.includes('delete') !== false &&
-  (numberOf(configs, 'retention.ms') >= 0 || numberOf(configs, 'retention.bytes') >= 0);
 
 /** The value of a numeric config in the new cluster. */
 export const numberOf = (configs: Readonly<Record<string, string>>, name: string): number =>

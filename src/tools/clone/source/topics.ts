@@ -2,7 +2,6 @@ import { ZERO_UUID } from '../../../base/index.ts';
 import {
   allSucceeded,
   askEachBroker,
-  asValue,
   byPartition,
   Cursor,
   describeConfigs,
@@ -40,7 +39,7 @@ export interface SourceTopic {
   readonly name: string;
   readonly id: string | undefined;
   readonly replicationFactor: number;
-  /** Undefined if the user may not read them. */
+  /** Undefined if the source does not show them. */
   readonly configs: readonly ConfigEntry[] | undefined;
   readonly partitions: readonly SourcePartition[];
 }
@@ -51,7 +50,7 @@ export const idOf = ({ id }: TopicDescription): string | undefined => (id === ZE
 export async function readTopics(client: Client, selection: Selection, omissions: Omissions): Promise<SourceTopic[]> {
   // A former leader that is cut off from the controller would name old log end offsets.
   await client.newestMetadata((await describeTopics(client)).map(({ name }) => name));
-  const replicas = await replicaSizes(client);
+  const replicas = (await omissions.ifShown('its sizes', describeLogDirs(client))).flatMap((each) => each.replicas);
   const chosen = await chooseTopics(client, new Set(replicas.map(({ topic }) => topic)), selection, omissions);
   const hasRecords = ({ name }: TopicDescription): boolean =>
     selection.records.kind !== 'none' || name === SCHEMAS_TOPIC;
@@ -119,12 +118,6 @@ export async function offsetsOf(
 const isTiered = (configs: readonly ConfigEntry[] | undefined): boolean =>
   configs?.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true') === true;
 
-/** Empty if the user may not ask, or if the source has no disks. */
-async function replicaSizes(client: Client): Promise<(TopicPartition & { readonly bytes: number })[]> {
-  const directories = await describeLogDirs(client).catch(asValue);
-  return isKafkaError(directories) ? [] : directories.flatMap(({ replicas }) => replicas);
-}
-
 /** @param stored the topics in the brokers' log directories, which include those that the user may not describe */
 async function chooseTopics(
   client: Client,
@@ -179,6 +172,7 @@ async function unreadableTopics(
 
 /** A response has about 2 KiB for each topic. */
 const TOPICS_PER_REQUEST = 200;
+const CONFIGS = 'the configs of these topics, which get no retention and no compaction';
 
 async function readConfigs(
   client: Client,
@@ -187,10 +181,14 @@ async function readConfigs(
 ): Promise<Map<string, readonly ConfigEntry[]>> {
   const found = new Map<string, readonly ConfigEntry[]>();
   for (let at = 0; at < topics.length; at += TOPICS_PER_REQUEST) {
-    const resources = topics.slice(at, at + TOPICS_PER_REQUEST).map(({ name }) => ({ type: 'topic' as const, name }));
-    for (const { name, configs, error } of await describeConfigs(client, resources))
+    const names = topics.slice(at, at + TOPICS_PER_REQUEST).map(({ name }) => name);
+    const asked = describeConfigs(
+      client,
+      names.map((name) => ({ type: 'topic', name })),
+    );
+    for (const { name, configs, error } of await omissions.unlessRefused(client, CONFIGS, asked, ...names))
       if (error === undefined) found.set(name, configs);
-      else omissions.deny(error, 'the configs of these topics, which get no retention and no compaction', name);
+      else omissions.refuse(error, CONFIGS, name);
   }
   return found;
 }
