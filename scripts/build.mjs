@@ -19,6 +19,8 @@ if (!existsSync(`${root}node_modules/esbuild`)) {
   console.log('ottla: the bundler is not installed (production install), so dist/ is not rebuilt');
   process.exit(0);
 }
+// esbuild is written in Go, and needs a sixth less CPU time if it collects garbage less often.
+process.env.GOGC ??= '400';
 const { MARK_EXTERNAL, writeBundles } = await import('./bundles.mjs');
 const { writeDeclarations } = await import('./declarations.mjs');
 const { bundledPackages, licencesText } = await import('./licences.mjs');

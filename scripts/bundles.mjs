@@ -1,6 +1,6 @@
 // Bundles src/ and some dependencies into the JavaScript files of dist/.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { consolePage } from './console-page.mjs';
@@ -100,19 +100,24 @@ const testingApart = {
 
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
 async function buildApart(modules, folder, options) {
+  // One build for many entries parses each source only once.
+  const entries = Object.entries(modules);
   const built = await Promise.all(
-    Object.entries(modules).map(async ([name, { entry, mainFields }]) => ({
-      name,
-      ...(await build({
+    [...new Set(entries.map(([, { mainFields }]) => mainFields))].map((mainFields) =>
+      build({
         ...options,
         mainFields,
-        entryPoints: [entry],
+        entryPoints: entries
+          .filter(([, each]) => each.mainFields === mainFields)
+          .map(([out, { entry }]) => ({ in: entry, out })),
+        outdir: 'dist',
         plugins: [testingApart, loadedApart],
-      })),
-    })),
+      }),
+    ),
   );
+  const outputs = built.flatMap(({ outputFiles }) => outputFiles);
   return {
-    files: Object.fromEntries(built.map(({ name, outputFiles }) => [`${folder}/${name}.cjs`, outputFiles[0].text])),
+    files: Object.fromEntries(outputs.map(({ path, text }) => [`${folder}/${basename(path, '.js')}.cjs`, text])),
     metafiles: built.map(({ metafile }) => metafile),
   };
 }
