@@ -49,6 +49,7 @@ const apart = {
   registry: { entry: 'src/services/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
   // The registry starts this one as a child process.
   'schema-process': { entry: 'src/services/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
+  validation: { entry: 'src/services/validation/index.ts', imported: /\/validation\/index\.ts$/ },
   authentication: { entry: 'src/security/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   candidate: { entry: 'src/metadata/candidate/index.ts', imported: /\/candidate\/index\.ts$/ },
   'metrics-page': { entry: 'src/services/metrics/broker-page.ts', imported: /\/broker-page\.ts$/ },

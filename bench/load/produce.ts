@@ -12,6 +12,8 @@ const BATCHES = 16;
 
 export interface ProduceLoad extends Target {
   readonly topic: string;
+  /** The value of all records, in place of random ones. */
+  readonly value?: Buffer;
   readonly partitions: number;
   readonly connections: number;
   /** Number of concurrent requests on each connection. */
@@ -57,13 +59,13 @@ interface Prepared {
   readonly bytes: number;
 }
 
-function makeBatch({ recordBytes, recordsPerBatch, compression, hasKeys }: ProduceLoad): Buffer {
+function makeBatch({ recordBytes, recordsPerBatch, compression, hasKeys, value: given }: ProduceLoad): Buffer {
   const timestampMs = Date.now();
   const value = compression === 'none' ? text : events;
   const records = Array.from({ length: recordsPerBatch }, () => ({
     timestampMs,
     key: hasKeys === true ? text(16) : null,
-    value: value(recordBytes),
+    value: given ?? value(recordBytes),
   }));
   return buildBatch({ baseOffset: 0, records, compressionType: compression });
 }

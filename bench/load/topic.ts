@@ -33,18 +33,19 @@ export interface NewTopic {
   readonly replicationFactor?: number;
   /** The broker that gets the only replica of each partition. Default: chosen by the controller. */
   readonly brokerId?: number;
+  readonly configs?: Readonly<Record<string, string>>;
 }
 
 /** Creates several topics with one request. */
 export async function createTopics(target: Target, topics: readonly NewTopic[]): Promise<void> {
   const connection = await Connection.open(target);
   const value = {
-    topics: topics.map(({ name, partitions, replicationFactor = 1, brokerId }) => ({
+    topics: topics.map(({ name, partitions, replicationFactor = 1, brokerId, configs = {} }) => ({
       name,
       ...(brokerId === undefined
         ? { numPartitions: partitions, replicationFactor, assignments: [] }
         : { numPartitions: -1, replicationFactor: -1, assignments: onBroker(brokerId, partitions) }),
-      configs: [],
+      configs: Object.entries(configs).map(([config, value]) => ({ name: config, value })),
     })),
     timeoutMs: 60_000,
   };

@@ -39,6 +39,7 @@ export async function compareValues(tally: Tally): Promise<void> {
   const cases = Object.entries(kinds).flatMap(([kind, table]) =>
     [...table.values()]
       .filter(({ name, type }) => type !== 'class' && type !== 'password' && !excluded.has(name))
+      .filter(({ name }) => !/^(confluent|redpanda|ottla)\./.test(name))
       .flatMap((definition) => values.map((value) => ({ kind, definition, value }))),
   );
   const classPath = await compiledJava([join(repository, 'compat-tests/config/Values.java')]);

@@ -1,10 +1,15 @@
 // The checks for JavaScript libraries. The program of each library passes functions that serialize and deserialize orders.
-import { deepStrictEqual } from 'node:assert';
+import { deepStrictEqual, rejects } from 'node:assert';
 import { readFileSync } from 'node:fs';
 import { Kafka, logLevel } from 'kafkajs';
 
 /** For each version of the schema (first, compatible, incompatible), an order and the schema in each format. */
 export const orders = JSON.parse(readFileSync(new URL('orders.json', import.meta.url), 'utf8'));
+
+const VALIDATION = [
+  { name: 'confluent.value.schema.validation', value: 'true' },
+  { name: 'ottla.schema.content.validation', value: 'value' },
+];
 
 async function check(title, run) {
   let error;
@@ -45,9 +50,11 @@ async function consume(kafka, topic, count) {
 export async function checkFormats(library, bootstrapServers, registryUrl, formats) {
   const kafka = new Kafka({ brokers: [bootstrapServers], logLevel: logLevel.NOTHING });
   const producer = kafka.producer();
-  await producer.connect();
+  const admin = kafka.admin();
+  await Promise.all([producer.connect(), admin.connect()]);
   for (const [format, { write, read }] of Object.entries(formats)) {
     const topic = `${library}-${format}`;
+    await admin.createTopics({ topics: [{ topic, configEntries: VALIDATION }] });
     const registeredVersions = async () => (await fetch(`${registryUrl}/subjects/${topic}-value/versions`)).json();
     await check(`${format}: the producer registers schemas, and the consumer finds them`, async () => {
       for (const version of ['first', 'compatible'])
@@ -60,6 +67,10 @@ export async function checkFormats(library, bootstrapServers, registryUrl, forma
       deepStrictEqual(received, [orders.first.order, orders.compatible.order]);
       deepStrictEqual(await registeredVersions(), [1, 2]);
     });
+    await check(`${format}: the topic refuses a value that is cut off`, async () => {
+      const value = (await write(topic, 'compatible')).subarray(0, -1);
+      await rejects(producer.send({ topic, messages: [{ value }] }), { type: 'INVALID_RECORD' });
+    });
     await check(`${format}: an incompatible schema is rejected with status 409`, async () => {
       const failure = await write(topic, 'incompatible').then(
         () => undefined,
@@ -69,5 +80,5 @@ export async function checkFormats(library, bootstrapServers, registryUrl, forma
       deepStrictEqual(await registeredVersions(), [1, 2]);
     });
   }
-  await producer.disconnect();
+  await Promise.all([producer.disconnect(), admin.disconnect()]);
 }

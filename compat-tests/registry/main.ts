@@ -8,7 +8,13 @@ import { join } from 'node:path';
 import { Broker, freePort } from '../brokers.ts';
 import { Program, type Command } from '../program.ts';
 import { Tally } from '../tally.ts';
-import { compiledGo, confluentRegistryPython, confluentSchemaRegistry, kafkajsSchemaRegistry } from '../toolchain.ts';
+import {
+  compiledGo,
+  compiledJava,
+  confluentRegistryPython,
+  confluentSchemaRegistry,
+  kafkajsSchemaRegistry,
+} from '../toolchain.ts';
 import { checkSameBytes } from './same-bytes.ts';
 
 const fileHere = (file: string): string => join(import.meta.dirname, file);
@@ -20,6 +26,10 @@ const clients: Readonly<Record<string, () => Promise<Command>>> = {
   '@kafkajs/confluent-schema-registry': javascript('kafkajs-registry.js', kafkajsSchemaRegistry),
   '@confluentinc/schemaregistry': javascript('confluent-registry.js', confluentSchemaRegistry),
   'confluent-kafka-python': async () => ({ command: await confluentRegistryPython(), args: [fileHere('registry.py')] }),
+  java: async () => ({
+    command: 'java',
+    args: ['-XX:TieredStopAtLevel=1', '-cp', await compiledJava([fileHere('Validation.java')]), 'Validation'],
+  }),
   'confluent-kafka-go': async () => ({
     command: await compiledGo(fileHere('go'), 'serializers'),
     args: [fileHere('orders.json')],

@@ -7,7 +7,8 @@ import time
 import traceback
 from pathlib import Path
 
-from confluent_kafka import Consumer, Producer
+from confluent_kafka import Consumer, KafkaError, KafkaException, Producer
+from confluent_kafka.admin import AdminClient, NewTopic
 from confluent_kafka.schema_registry import SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.schema_registry.error import SchemaRegistryError
@@ -114,6 +115,33 @@ def guid_in_header(topic, schema_format):
     expect(read(schema_format, value, context), ORDERS["compatible"]["order"])
 
 
+def validation(topic, schema_format):
+    configs = {"confluent.value.schema.validation": "true", "ottla.schema.content.validation": "value"}
+    admin = AdminClient({"bootstrap.servers": bootstrap_servers})
+    admin.create_topics([NewTopic(topic, 1, config=configs)])[topic].result()
+    context = SerializationContext(topic, MessageField.VALUE, [])
+    good = write(schema_format, "compatible", context, {"schema.id.serializer": header_schema_id_serializer})
+    producer = Producer({"bootstrap.servers": bootstrap_servers, "transactional.id": topic})
+    producer.init_transactions(20)
+    codes = []
+
+    def commit(value):
+        producer.begin_transaction()
+        producer.produce(topic, value, headers=context.headers, on_delivery=lambda error, _: codes.append(error and error.code()))
+        try:
+            producer.commit_transaction(20)
+        except KafkaException as error:
+            expect(error.args[0].txn_requires_abort(), True)
+            producer.abort_transaction(20)
+            return False
+        return True
+
+    expect([commit(good[:-1]), codes], [False, [KafkaError.INVALID_RECORD]])
+    # librdkafka aborts the next transaction too, when it notices the gap in its sequence numbers.
+    expect(commit(good) or commit(good), True)
+    expect(consume(topic, 1), [good])
+
+
 def check(title, run, *args):
     try:
         run(*args)
@@ -127,3 +155,4 @@ for name in FORMATS:
     check(f"{name}: the producer registers schemas, and the consumer finds them", round_trip, topic, name)
     check(f"{name}: an incompatible schema is rejected with status 409", incompatible_schema, topic, name)
     check(f"{name}: the consumer finds a schema by the GUID in a record header", guid_in_header, topic, name)
+    check(f"{name}: a topic refuses a cut value, which aborts its transaction", validation, f"{topic}-checked", name)

@@ -30,7 +30,7 @@ export async function checkSameBytes(bootstrapServers: string, url: string): Pro
   const serde = new Serde(new RegistryClient(httpTransport({ url })));
   const types = new Set<string>();
   try {
-    const topics = (await describeTopics(client)).filter(({ name }) => !name.startsWith('_'));
+    const topics = (await describeTopics(client)).filter(({ name }) => !/^_|-checked$/.test(name));
     const ends = await listOffsets(
       client,
       topics.flatMap(({ partitions }) => partitions),

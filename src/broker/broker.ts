@@ -19,6 +19,7 @@ import type { ConsoleAccess } from './console-access.ts';
 import type { CandidateNode } from './controller.ts';
 import type { RegistryListener } from './schema-registry.ts';
 import type { ListenerPlan } from './settings.ts';
+import type { Validation } from './validation.ts';
 
 /** The disk, clock, randomness and logger of a broker or controller; real or simulated. */
 export interface Environment {
@@ -84,6 +85,8 @@ export interface Broker {
   readonly schemaRegistryPort: number | undefined;
   /** Sends a request to the schema registry without a connection and with all rights; undefined if it is off. */
   readonly schemaRegistry: ((request: Request) => Promise<Response>) | undefined;
+  /** Checks records against their schemas. */
+  readonly validator: Validation['validator'];
   /** Resolves when the broker must be closed, because its disk or its metadata log has failed. */
   readonly failed: Promise<Error>;
   /** Saves the last snapshot in remote storage, before all brokers close without a handover. */

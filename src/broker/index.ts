@@ -19,3 +19,4 @@ export { startCandidate, type CandidateSettings } from './start-candidate.ts';
 export { joinVoters } from './voter-agreement.ts';
 export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.ts';
 export { managesEtcdByDefault } from './default-store.ts';
+export { partRules } from './validation.ts';

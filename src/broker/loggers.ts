@@ -1,4 +1,4 @@
-import { AUTHORIZER_LOGGER } from '../server/index.ts';
+import { AUTHORIZER_LOGGER, SCHEMA_LOGGER } from '../server/index.ts';
 
 /** Names of the loggers below the root, whose levels clients can change (KIP-412). */
 export const LOGGERS = {
@@ -10,6 +10,6 @@ export const LOGGERS = {
   groups: 'ottla.groups',
   transactions: 'ottla.transactions',
   telemetry: 'ottla.telemetry',
-  schemaRegistry: 'ottla.schema-registry',
+  schemaRegistry: SCHEMA_LOGGER,
   authorizer: AUTHORIZER_LOGGER,
 } as const;

@@ -2,7 +2,7 @@ import { type KeptPorts, type Logger } from '../base/index.ts';
 import type { BrokerAccess, Transport } from '../client/index.ts';
 import type { HttpEndpoint, HttpSecurity, SendHttpRequest } from '../adapters/http/index.ts';
 import { ANONYMOUS, NO_LEADER, untilKnown, type Cluster } from '../metadata/index.ts';
-import { RegistryServer, SCHEMAS_TOPIC, type HighestIds } from '../services/registry/index.ts';
+import { RegistryServer, SCHEMAS_TOPIC, type HighestIds, type SchemasLogOptions } from '../services/registry/index.ts';
 import type { Replicas } from '../replication/index.ts';
 import { GROUPS_TOPIC, ListenError, topicToCreate, type TopicRights } from '../server/index.ts';
 import { ErrorCode, errorName } from '../wire/index.ts';
@@ -72,6 +72,18 @@ export async function startSchemaRegistry(
   }
 }
 
+export const schemasLogOf = (
+  cluster: Pick<Cluster, 'image'>,
+  replicas: Replicas | undefined,
+): Omit<SchemasLogOptions, 'clock'> => ({
+  topicId: () => cluster.image().topics.byName(SCHEMAS_TOPIC)?.id,
+  partition: () => {
+    const leader = replicas?.leader(SCHEMAS_TOPIC, 0);
+    // A stale high watermark hides committed schemas. ListOffsets is repeated until it is current (KIP-207).
+    return typeof leader === 'number' || leader?.isHighWatermarkStale === true ? undefined : leader;
+  },
+});
+
 function schemaRegistry(
   { current, clock, networkClock, random, levels }: RegistryContext,
   listener: RegistryListener,
@@ -95,12 +107,7 @@ function schemaRegistry(
         const principal = user === undefined ? ANONYMOUS : { type: 'User', name: user };
         return topicRights({ principal, clientAddress: address }, right, topic, api);
       }),
-    topicId: () => topic()?.id,
-    partition: () => {
-      const leader = replicas?.leader(SCHEMAS_TOPIC, 0);
-      // A stale high watermark hides committed schemas. ListOffsets is repeated until it is current (KIP-207).
-      return typeof leader === 'number' || leader?.isHighWatermarkStale === true ? undefined : leader;
-    },
+    ...schemasLogOf(cluster, replicas),
     hasOtherWriters: () => cluster.image().brokers.size > 1 && listener.isOnlyWriter !== true,
     hasGroups: () => cluster.image().topics.byName(GROUPS_TOPIC) !== undefined,
     createTopic: async () => {

@@ -12,22 +12,25 @@ import { quotaWindows } from './effective-configs.ts';
 import { replicateInternalTopics } from './internal-replicas.ts';
 import type { LoadedBroker } from './load-partitions.ts';
 import { LOGGERS } from './loggers.ts';
+import { validation, type Validation } from './validation.ts';
 
 /** A broker that answers clients and other nodes. */
-export interface ServingBroker extends LoadedBroker, ClientRequests {
+export interface ServingBroker extends LoadedBroker, ClientRequests, Pick<Validation, 'validator'> {
   readonly access: BrokerAccess;
 }
 
 /** Connects the handlers, and opens the ports. A broker whose controllers are other nodes is unfenced before that. */
 export async function serveRequests(
-  { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups }: BrokerContext,
+  context: BrokerContext,
   loaded: LoadedBroker,
   metrics: RequestMetrics | undefined,
   { controls, controllerListeners = [] }: BrokerExtras,
 ): Promise<ServingBroker> {
+  const { nodeId, staticConfig, current, clock, networkClock, random, levels, cleanups } = context;
   const { cluster, controller, forward, storage, listening, dynamicListeners, openPorts, pool, connect } = loaded;
   const { replicas, coordinators, throttles, producerIds } = loaded;
   const { groups, transactions, markers, membership } = coordinators;
+  const { checkOf, validator } = validation(context, loaded, () => access);
   const requests = await clientRequests(
     {
       nodeId,
@@ -47,6 +50,7 @@ export async function serveRequests(
       pool,
       leaderThrottle: throttles.leader,
       producerIds,
+      checkOf,
       clock: networkClock,
       levels,
       securityProblem: (changes) => dynamicListeners.problemOf(changes),
@@ -55,6 +59,9 @@ export async function serveRequests(
     { staticConfig, clock, random, metrics, interceptor: controls?.interceptor },
   );
   const { pipeline } = requests;
+  const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };
+  const local = { nodeId, request: ownRequests(pipeline, betweenBrokers) };
+  const access: BrokerAccess = { local, principal: THIS_BROKER, connect };
   if (controller === undefined) await storage.unlessFailed(loaded.serve());
   await storage.unlessFailed(loaded.tiers?.tiered.start());
   await loaded.openFixedPorts();
@@ -83,7 +90,5 @@ export async function serveRequests(
     cleanups.add(replicateInternalTopics(cluster, staticConfig, levels.logger(LOGGERS.metadata)));
     for (const [name, port] of ofController.openPorts) openPorts.set(name, port);
   }
-  const betweenBrokers = { listener: readListeners(staticConfig).listeners.interBrokerName, clock: networkClock };
-  const access = { local: { nodeId, request: ownRequests(pipeline, betweenBrokers) }, principal: THIS_BROKER, connect };
-  return { ...loaded, ...requests, access };
+  return { ...loaded, ...requests, access, validator };
 }

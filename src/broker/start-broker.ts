@@ -144,6 +144,7 @@ async function start(
     metricsPort,
     schemaRegistryPort: registry?.port,
     schemaRegistry: registry?.answer,
+    validator: serving.validator,
     prepareClusterStop: async () => snapshots?.close({ endsCluster: true }),
     close(options = {}) {
       if (options.handsOver === false) handover.cancel();

@@ -212,10 +212,10 @@ export class PartitionLeader implements Replica {
   append(
     records: Buffer,
     origin: AppendOrigin,
-    transaction: Pick<AppendOptions, 'transactionVersion' | 'verification'> = {},
+    options: Pick<AppendOptions, 'transactionVersion' | 'verification' | 'refusal'> = {},
   ): Appended | AppendRefused {
     const { topic, broker } = this.#traffic;
-    const outcome = this.log.append(records, { leaderEpoch: this.#leaderEpoch, origin, ...transaction });
+    const outcome = this.log.append(records, { leaderEpoch: this.#leaderEpoch, origin, ...options });
     if (outcome.kind === 'refused') return this.#counted(outcome);
     topic.appends++;
     broker.appends++;
@@ -234,8 +234,8 @@ export class PartitionLeader implements Replica {
    * Like `append`, for records that all in-sync replicas must have before they are acknowledged (acks=all): refused while there are
    * fewer than `min.insync.replicas`.
    */
-  appendForAll(...[records, origin, transaction]: Parameters<PartitionLeader['append']>): Appended | AppendRefused {
-    if (this.hasEnoughReplicas) return this.append(records, origin, transaction);
+  appendForAll(...[records, origin, options]: Parameters<PartitionLeader['append']>): Appended | AppendRefused {
+    if (this.hasEnoughReplicas) return this.append(records, origin, options);
     return this.#counted({
       kind: 'refused',
       stage: 'log',

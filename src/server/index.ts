@@ -46,3 +46,5 @@ export type { ShareAccess } from './coordinators/share-access.ts';
 export { SHARE_STATE_TOPIC } from './internal-topics.ts';
 export { etcdRoutes } from './etcd-routes.ts';
 export type { ListingOptions } from './coordinators/shard-requests.ts';
+export type { BatchCheck } from './produce-preparation.ts';
+export { SCHEMA_LOGGER } from './handlers/produce.ts';

@@ -1,6 +1,7 @@
-/** Finds the leaders of a Produce request, prepares their logs, and verifies the partitions with the transaction coordinator. */
+/** Finds the leaders of a Produce request, prepares their logs, checks schemas, and verifies the partitions with the transaction coordinator. */
 import { forEachInSlices, type Clock } from '../base/index.ts';
 import type { PartitionLeader, Replicas } from '../replication/index.ts';
+import type { Refusal } from '../storage/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import type { ProduceRequest } from '../wire/messages/index.ts';
 import type { Membership, TransactionMembership } from './coordinators/transaction-membership.ts';
@@ -23,7 +24,12 @@ export interface Write {
   readonly index: number;
   readonly records: Buffer | null;
   readonly leader: PartitionLeader | number;
+  /** The result of the topic's `BatchCheck`. */
+  refusal?: Refusal | undefined;
 }
+
+/** Checks a batch against the schemas of its topic. The result is undefined if it passes. */
+export type BatchCheck = (records: Buffer) => Refusal | undefined | Promise<Refusal | undefined>;
 
 interface TopicWrites {
   /** Topic name in the request. */
@@ -44,6 +50,8 @@ export interface PreparationServices {
   readonly replicas: Replicas;
   readonly membership: TransactionMembership;
   readonly clock: Clock;
+  /** Undefined for a topic without validation. */
+  readonly checkOf: (topic: string) => BatchCheck | undefined;
 }
 
 /** Returns a promise only if something must be awaited. The leaders of the result are the current ones. */
@@ -72,7 +80,7 @@ function openDeferredLogs(
 }
 
 function prepareOpenLogs(
-  { replicas, membership }: PreparationServices,
+  { replicas, membership, checkOf }: PreparationServices,
   request: ProduceRequest,
   version: number,
 ): PreparedWrites | Promise<PreparedWrites> {
@@ -81,10 +89,14 @@ function prepareOpenLogs(
   const preparations: Promise<unknown>[] = [];
   const transactional: BatchToWrite[] = [];
   for (const { topic, writes } of topics)
-    for (const { index: partition, records, leader } of writes) {
+    for (const write of writes) {
+      const { index: partition, records, leader } = write;
       if (topic === undefined || typeof leader === 'number' || records === null) continue;
       const preparation = leader.preparationFor(records);
       if (preparation !== undefined) preparations.push(preparation);
+      const refusal = checkOf(topic)?.(records);
+      if (refusal instanceof Promise) preparations.push(refusal.then((known) => (write.refusal = known)));
+      else write.refusal = refusal;
       if (transactionalId !== null && isTransactional(records))
         transactional.push({ topic, partition, records, leader });
     }
@@ -94,9 +106,28 @@ function prepareOpenLogs(
       : permitToWrite(membership, transactionalId, transactional, membershipOf(version));
   if (preparations.length === 0 && !(permit instanceof Promise)) return { topics, permit };
   return Promise.all([permit, ...preparations]).then(([known]) => ({
-    topics: writesOf(replicas, request, version),
+    topics: withResults(topics, writesOf(replicas, request, version), checkOf),
     permit: known,
   }));
+}
+
+/** Keeps the results of the checks. A batch whose partition has just arrived here was not checked, so its producer must retry. */
+function withResults(
+  prepared: readonly TopicWrites[],
+  current: readonly TopicWrites[],
+  checkOf: PreparationServices['checkOf'],
+): TopicWrites[] {
+  return current.map((each, at) => {
+    if (each.topic === undefined || checkOf(each.topic) === undefined) return each;
+    const writes = each.writes.map((write, i) => {
+      const before = prepared[at]?.writes[i];
+      const wasChecked = typeof write.leader === 'number' || typeof before?.leader === 'object';
+      return wasChecked
+        ? { ...write, refusal: before?.refusal }
+        : { ...write, leader: ErrorCode.NOT_LEADER_OR_FOLLOWER };
+    });
+    return { ...each, writes };
+  });
 }
 
 function writesOf(replicas: Replicas, { topicData }: ProduceRequest, version: number): TopicWrites[] {

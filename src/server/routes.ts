@@ -94,6 +94,7 @@ import { updateFeatures } from './handlers/update-features.ts';
 import { writeTxnMarkers } from './handlers/write-txn-markers.ts';
 import type { ProducerIdSource } from './coordinators/producer-ids.ts';
 import { askGroup, type ShareAccess } from './coordinators/share-access.ts';
+import type { PreparationServices } from './produce-preparation.ts';
 import type { Route } from './route.ts';
 import type { TransactionCoordinator } from './coordinators/transaction-coordinator.ts';
 import type { LocalMarkers } from './coordinators/transaction-markers.ts';
@@ -123,6 +124,7 @@ export interface Services {
   readonly leaderThrottle: ReplicationThrottle;
   readonly pool: BufferPool;
   readonly producerIds: ProducerIdSource;
+  readonly checkOf: PreparationServices['checkOf'];
   readonly telemetry: ClientTelemetry;
   readonly clock: Clock;
   readonly levels: LogLevels;
@@ -171,7 +173,7 @@ export function routes(services: Services): Route[] {
   };
   const createsMissing = (): boolean => config().get('auto.create.topics.enable');
   const own: Route[] = [
-    produce({ replicas, membership, image, clock, isStrict: services.isStrict }),
+    produce({ ...services, image }),
     fetch({
       replicas,
       sessions,

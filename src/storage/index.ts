@@ -34,6 +34,7 @@ export type {
   ReadRefused,
   ReadRequest,
   RecordError,
+  Refusal,
   Saving,
   TimestampOffset,
   VerificationGuard,

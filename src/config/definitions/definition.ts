@@ -178,7 +178,9 @@ function readDefault<T>(
   return parsed;
 }
 
-export function boolean(options: Options & WithDefault<boolean>): ConfigSpec<boolean> {
+export function boolean(options: Options & WithDefault<boolean>): ConfigSpec<boolean>;
+export function boolean(options: Options & WithDefault<null>): ConfigSpec<boolean | null>;
+export function boolean(options: Loose<Options>): ConfigSpec<boolean | null> {
   return spec('boolean', options, (text) => {
     const lower = text.trim().toLowerCase();
     if (lower !== 'true' && lower !== 'false')

@@ -1,5 +1,6 @@
 import type { BrokerConfigName } from './brokers.ts';
 import { boolean, define, double, int, list, long, string, type ValuesOf } from './definition.ts';
+import { schemaValidationTable } from './schema-validation.ts';
 import { throttledReplicas } from './value-checks.ts';
 
 /** Topic configs. Those with a synonym among the broker configs inherit its value. */
@@ -203,9 +204,10 @@ const topicTable = {
     supported: true,
     doc: 'Let share groups use the topic as their dead-letter topic.',
   }),
+  ...schemaValidationTable,
 };
 
-/** Every topic config of Kafka 4.4, sorted by name: 37 that DescribeConfigs lists, and one internal. */
+/** Every topic config of Kafka 4.4, sorted by name: 37 that DescribeConfigs lists, and one internal. And those of schema validation. */
 export const topicConfigs = define(topicTable);
 
 export type TopicConfigName = keyof typeof topicTable;

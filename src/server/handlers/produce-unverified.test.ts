@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { batchOf } from '../../../test/kit/broker.ts';
+import { LogLevels, silentLogger } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { LeaderFixture } from '../../replication/leader-fixture.ts';
 import type { Replicas } from '../../replication/index.ts';
@@ -28,6 +29,8 @@ test.each([
     image: () => ({}) as MetadataImage,
     clock,
     isStrict: false,
+    levels: new LogLevels(silentLogger, []),
+    checkOf: () => undefined,
   });
   const records = batchOf(['a'], { isTransactional: true, producerId: 7, producerEpoch: 0, baseSequence: 0 });
   const request = {

@@ -13,9 +13,11 @@
  * - The first batch of a transaction for a partition, and all later requests on the connection, wait until the transaction
  *   coordinator has confirmed that the partition belongs to the transaction. Up to v11 the client has added the partition; from
  *   v12 on the broker adds it (KIP-890). v11 can return TRANSACTION_ABORTABLE, older versions return INVALID_TXN_STATE.
+ * - On a topic with schema validation, a bad record gives INVALID_RECORD; while the schemas cannot be read, NOT_ENOUGH_REPLICAS.
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */
+import type { LogLevels } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
 import { frameAt, RecordBatch, type CompressionType } from '../../wire/records/index.ts';
@@ -36,6 +38,7 @@ import {
 import { route, type RequestContext, type Route } from '../route.ts';
 import { isInternalTopic } from '../internal-topics.ts';
 
+export const SCHEMA_LOGGER = 'ottla.schema-registry';
 const FIRST_WITH_ZSTD = 7;
 /** The only client id that may write to internal topics, as in Apache Kafka. */
 const ADMIN_CLIENT_ID = '__admin_client';
@@ -51,6 +54,7 @@ export interface ProduceServices extends PreparationServices {
   readonly image: () => MetadataImage;
   /** Whether retries and gaps in sequences are treated as in Apache Kafka. */
   readonly isStrict: boolean;
+  readonly levels: LogLevels;
 }
 
 export function produce(services: ProduceServices): Route {
@@ -96,11 +100,11 @@ function appendAll(
 function append(
   topic: string | undefined,
   requested: string,
-  { index, records, leader }: Write,
+  { index, records, leader, refusal: ofSchemas }: Write,
   permit: WritePermit | undefined,
   acks: number,
   { version, clientId, connection }: RequestContext,
-  { isStrict, replicas }: ProduceServices,
+  { isStrict, replicas, levels }: ProduceServices,
 ): PartitionResult | Promise<PartitionResult> {
   const refused = isStrict || acks === 0 ? undefined : connection.refusedBatches;
   if (typeof leader === 'number') refused?.add(requested, index, records);
@@ -123,9 +127,14 @@ function append(
   }
   if (refused?.admit(requested, index, records, leader.log) === false)
     return failedPartition(index, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-  const transaction = permit && { verification: permit.verification(topic, index) };
+  const options = { verification: permit?.verification(topic, index), refusal: ofSchemas };
   const outcome =
-    acks === -1 ? leader.appendForAll(records, 'client', transaction) : leader.append(records, 'client', transaction);
+    acks === -1 ? leader.appendForAll(records, 'client', options) : leader.append(records, 'client', options);
+  // Most clients show only their own text for the error code.
+  if (outcome.kind === 'refused' && outcome.errorMessage === ofSchemas?.errorMessage)
+    levels
+      .logger(SCHEMA_LOGGER)
+      .warn(`refused a batch for ${topic}-${index}`, { client: clientId, reason: outcome.errorMessage });
   if (outcome.kind === 'refused' && TEMPORARY.has(outcome.errorCode)) refused?.add(requested, index, records);
   if (outcome.kind === 'appended' || outcome.outOfOrder === undefined || isStrict || acks === 0)
     return resultOf(index, leader, outcome);

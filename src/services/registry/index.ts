@@ -1,6 +1,8 @@
 export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './exported-contents.ts';
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
-export type { HighestIds } from './store.ts';
-export { GLOBAL_CONTEXT, parseSubject } from './subject.ts';
+export { SchemasLog, type SchemasLogOptions } from './schemas-log.ts';
+export { aliased, type RegistryState, type Version } from './state.ts';
+export { RegistryStore, type HighestIds } from './store.ts';
+export { GLOBAL_CONTEXT, parseSubject, subjectInContextOf } from './subject.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

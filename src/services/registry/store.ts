@@ -51,9 +51,13 @@ export class RegistryStore {
     this.#options = options;
   }
 
+  get revision(): number {
+    return this.#revision;
+  }
+
   /** The state after all committed records. */
   read(): Promise<RegistryState> {
-    if (this.#isCurrent()) return Promise.resolve(this.#state);
+    if (this.isCurrent()) return Promise.resolve(this.#state);
     return (this.#nextRead ??= this.#reads.run(() => {
       this.#nextRead = undefined;
       return this.#catchUp();
@@ -120,7 +124,8 @@ export class RegistryStore {
     return { offset: this.#next, leaderEpoch: this.#leaderEpoch };
   }
 
-  #isCurrent(): boolean {
+  /** Whether the state is known to have all committed records, without a request. */
+  isCurrent(): boolean {
     const { log } = this.#options;
     return log.topicId === this.#topicId && (log.topicId === undefined || log.endsAt(this.#position) === true);
   }
@@ -131,7 +136,7 @@ export class RegistryStore {
       this.#topicId = log.topicId;
       this.#startAgain();
     }
-    if (this.#isCurrent()) return this.#state;
+    if (this.isCurrent()) return this.#state;
     try {
       const end = await log.end();
       if (await this.#hasLost(end)) {

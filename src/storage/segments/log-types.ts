@@ -59,6 +59,8 @@ export type Saving = 'as a copy' | 'as a loss';
 export type AppendOrigin = 'client' | 'coordinator' | 'replication';
 
 export interface AppendOptions {
+  /** The result for a batch that is valid and no retry of a stored one, in place of its append. */
+  readonly refusal?: Refusal | undefined;
   readonly leaderEpoch: number;
   readonly origin: AppendOrigin;
   /** Whether fetched batches may end before a roll that would wait for the disk. The caller appends the rest later. */

@@ -35,6 +35,8 @@ export function append(log: LogState, records: Buffer, options: AppendOptions): 
       // For a duplicate, the log append time is the original batch's timestamp, for either timestamp type, as in Apache Kafka.
       return appended(log, lastOffset - offsetDelta, lastOffset, timestampMs, true);
     }
+    if (options.refusal !== undefined)
+      return { ...options.refusal, kind: 'refused', logStartOffset: log.logStartOffset };
     if (origin === 'client' || !postponesRoll(log, batch))
       rollIfDue(log, batch, log.logEndOffset + batch.lastOffsetDelta);
     const baseOffset = log.logEndOffset;

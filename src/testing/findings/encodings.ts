@@ -1,15 +1,10 @@
 /** `wrong-encoding`: the subjects `TOPIC-key` and `TOPIC-value` say what a topic holds. */
-import { isError, messageOf, systemClock, within } from '../../base/index.ts';
+import { messageOf, systemClock, within } from '../../base/index.ts';
+import { partRules } from '../../broker/index.ts';
+import { ConfigResourceType } from '../../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import {
-  hasSchemaId,
-  schemaHeaderOf,
-  Serde,
-  type Decoded,
-  type Encoder,
-  type Part,
-  type RegistryClient,
-} from '../../tools/serde/index.ts';
+import type { Misfit, Validator } from '../../services/validation/index.ts';
+import { schemaHeaderOf, type Part } from '../../tools/serde/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { registryOf } from '../records/registry-access.ts';
@@ -24,7 +19,7 @@ const MAX_HELD_BYTES = 32 * 1024 * 1024;
 const REGISTRY_TIMEOUT_MS = 20_000;
 const PARTS: readonly Part[] = ['key', 'value'];
 
-interface Misfit {
+interface Judged {
   readonly text: string;
   readonly isProven: boolean;
 }
@@ -106,13 +101,12 @@ export class Encodings {
       );
       if (listed === undefined) throw new Error('it does not respond');
       const subjects = new Set(listed);
-      const schemas = new Schemas(registry);
       const times = this.#subjectTimes();
       for (const { range, batch } of held)
         for (const part of PARTS) {
           const subject = `${range.topic.name}-${part}`;
           const state = stateAt(range.request.atMs, subjects.has(subject), times.get(subject));
-          if (state !== undefined) await this.#checkBatch(schemas, range, batch, part, state);
+          if (state !== undefined) await this.#checkBatch(range, batch, part, state);
         }
     } catch (error) {
       this.#report.blind('wrong-encoding', `the schema registry could not be used: ${messageOf(error)}`);
@@ -126,18 +120,22 @@ export class Encodings {
     return subjectTimes(log);
   }
 
-  async #checkBatch(
-    schemas: Schemas,
-    range: WrittenRange,
-    batch: RecordBatch,
-    part: Part,
-    state: SubjectState,
-  ): Promise<void> {
+  /** The rule of a topic with validation. JSON without an id passes only where the topic's configs allow it. */
+  async #checkOf(topic: string, part: Part): ReturnType<Validator['check']> {
+    const { current, first } = this.#nodes;
+    const overrides = current.image().configs.of(ConfigResourceType.topic, topic);
+    const own = partRules(topic, first.settings.config, overrides)[part];
+    const needsId = own.needsId || !own.checksContent;
+    return (await current.validator()).check({ ...own, needsId, checksContent: true });
+  }
+
+  async #checkBatch(range: WrittenRange, batch: RecordBatch, part: Part, state: SubjectState): Promise<void> {
     const { topic, partition, request } = range;
     const subject = `${topic.name}-${part}`;
+    const misfitOf = await this.#checkOf(topic.name, part);
     for (const cursor = cursorOf(batch); cursor.next();) {
       const { offset, [part]: bytes } = cursor;
-      const misfit = bytes && (await schemas.misfitOf(subject, bytes, schemaHeaderOf(cursor.headers(), part)));
+      const misfit = bytes && judged(await misfitOf(bytes, schemaHeaderOf(cursor.headers(), part)));
       // The schemas of a deleted subject can be gone.
       if (!misfit || (state === 'deleted' && !misfit.isProven)) continue;
       const isProven = misfit.isProven && state !== 'later';
@@ -157,52 +155,13 @@ export class Encodings {
   }
 }
 
-/** Asks the registry once about each schema. */
-class Schemas {
-  readonly #registry: RegistryClient;
-  readonly #serde: Serde;
-  readonly #subjects = new Map<number, readonly string[]>();
-  readonly #encoders = new Map<number, Encoder>();
-
-  constructor(registry: RegistryClient) {
-    this.#registry = registry;
-    this.#serde = new Serde(registry);
+/** What a misfit proves. A subject that is named after a record type can belong to any topic. */
+function judged(misfit: Misfit | undefined): Judged | undefined {
+  if (misfit?.kind === 'subject') {
+    const { subjects } = misfit;
+    const isOfOthers = subjects.every((each) => /-(key|value)$/.test(each));
+    return isOfOthers ? { text: `its schema belongs to ${subjects.join(', ')}`, isProven: false } : undefined;
   }
-
-  async misfitOf(subject: string, bytes: Buffer, header: Buffer | undefined): Promise<Misfit | undefined> {
-    if (!hasSchemaId(bytes, header)) return { text: 'it has no schema id', isProven: true };
-    let decoded: Decoded | undefined;
-    try {
-      decoded = await this.#serde.decode(bytes, header);
-    } catch (error) {
-      if (isError(error, 'DecodeError')) return { text: error.message, isProven: true };
-      throw error;
-    }
-    // An id of another context of the registry is unknown in the default one.
-    if (decoded === undefined) return { text: 'its schema id is not registered', isProven: false };
-    return (await this.#invalidJson(decoded)) ?? this.#otherSubject(subject, decoded.schemaId);
-  }
-
-  /** Only the encoder of a JSON Schema validates. */
-  async #invalidJson({ type, schemaId: id, value, json }: Decoded): Promise<Misfit | undefined> {
-    if (type !== 'JSON') return undefined;
-    const encode = this.#encoders.get(id) ?? (await this.#serde.encoder({ id }));
-    this.#encoders.set(id, encode);
-    try {
-      encode(value, json);
-      return undefined;
-    } catch (error) {
-      return { text: messageOf(error), isProven: true };
-    }
-  }
-
-  /** A subject that is named after a record type can belong to any topic. */
-  async #otherSubject(subject: string, id: number): Promise<Misfit | undefined> {
-    const subjects =
-      this.#subjects.get(id) ??
-      (await this.#registry.request<string[]>('GET', `/schemas/ids/${id}/subjects?deleted=true`));
-    this.#subjects.set(id, subjects);
-    const isOfOthers = subjects.length > 0 && subjects.every((each) => each !== subject && /-(key|value)$/.test(each));
-    return isOfOthers ? { text: `its schema ${id} belongs to ${subjects.join(', ')}`, isProven: false } : undefined;
-  }
+  // An id of another context of the registry is unknown in the default one.
+  return misfit && { text: misfit.text, isProven: misfit.kind === 'no id' || misfit.kind === 'content' };
 }

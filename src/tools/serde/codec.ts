@@ -14,6 +14,17 @@ export interface SchemaSource {
  */
 export type Normalize = (part: unknown) => unknown;
 
+/** Runs work, or throws if that takes too long. */
+export type Limit = <T>(work: () => T) => T;
+
+/** Looks at the bytes after the schema id. */
+export interface Checker {
+  /** Throws an error that names the field if the bytes do not fit. */
+  check(payload: Buffer): void;
+  /** The name by which Confluent's RecordNameStrategy calls the subject, if the schema has one. */
+  recordName(payload: Buffer): string | undefined;
+}
+
 /** Converts between values and the bytes after the schema id. Throws an error with the reason for input that does not fit. */
 export interface Codec {
   decode(payload: Buffer): {
@@ -24,4 +35,5 @@ export interface Codec {
   };
   /** @param message the name of a Protobuf message; by default, the first of the schema */
   encoder(message: string | undefined): (value: unknown, json?: Buffer) => Uint8Array;
+  checker(): Checker;
 }

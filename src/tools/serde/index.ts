@@ -1,5 +1,6 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
-export type { SchemaType } from './codec.ts';
+export { checkerOf } from './checker.ts';
+export type { Checker, SchemaSource, SchemaType } from './codec.ts';
 export { compareNumbers, exactJson, isPlainObject, isSameNumber, numberText, parseExactJson } from './exact-json.ts';
 export { compactJson, membersOf } from './json-text.ts';
 export {
@@ -12,6 +13,6 @@ export {
 } from './registry-client.ts';
 export { registryTls } from './registry-tls.ts';
 export { bytesOfBase64 } from './scalars.ts';
-export { hasSchemaId, schemaHeaderName, schemaHeaderOf, type Part } from './schema-id.ts';
+export { hasSchemaId, PREFIX_BYTES, schemaHeaderName, schemaHeaderOf, unframe, type Part } from './schema-id.ts';
 export { decodedJson, Serde, type Decoded, type Encoder, type SchemaChoice } from './serde.ts';
 export { checkedTime, hasTimeZone } from './times.ts';

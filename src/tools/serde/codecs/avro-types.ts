@@ -1,7 +1,9 @@
 /** Builds the types of avsc, which read and write the binary encoding. */
 import avsc, { type ForSchemaOptions, type Schema, type Type } from 'avsc';
+import { counted } from '../../../base/index.ts';
 import type { SchemaSource } from '../codec.ts';
 import { isPlainObject, parseExactJson } from '../exact-json.ts';
+import { inField } from './objects.ts';
 
 /** The JSON of a type that is not a union. */
 export interface Definition {
@@ -44,6 +46,26 @@ export function elementTypeOf(collection: Type): Type {
 export function readBinary(type: Type, payload: Buffer): unknown {
   elementsLeft = payload.length + MAX_EMPTY_ELEMENTS;
   return type.fromBuffer(payload);
+}
+
+/** Like `readBinary`, but the error names the field. */
+export function checkBinary(type: Type, payload: Buffer): void {
+  try {
+    readBinary(type, payload);
+  } catch (error) {
+    elementsLeft = payload.length + MAX_EMPTY_ELEMENTS;
+    const left = payload.length - skip(type, payload, 0);
+    throw left > 0 ? new Error(`${counted(left, 'byte')} after the last field`) : error;
+  }
+}
+
+/** Returns the position after a value. */
+function skip(type: Type, payload: Buffer, start: number): number {
+  if (type instanceof avsc.types.RecordType)
+    return type.fields.reduce((at, field) => inField(field.name, () => skip(field.type, payload, at)), start);
+  const { offset } = type.decode(payload, start);
+  if (offset < 0) throw new Error('the bytes end too early');
+  return offset;
 }
 
 const bigintType = (): Type =>

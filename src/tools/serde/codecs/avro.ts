@@ -6,7 +6,7 @@ import type { Type, types } from 'avsc';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { misfit } from '../scalars.ts';
 import { scalarFromAvro, scalarToAvro } from './avro-scalars.ts';
-import { avroTypeOf, definitionOf, elementTypeOf, readBinary } from './avro-types.ts';
+import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary } from './avro-types.ts';
 import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
 
 export function avroCodec(source: SchemaSource): Codec {
@@ -17,6 +17,10 @@ export function avroCodec(source: SchemaSource): Codec {
   return {
     decode: (payload) => ({ value: fromAvro(type, isRaw ? payload : readBinary(type, payload)), normalize }),
     encoder: () => (value) => (isRaw ? (toAvro(type, value) as Buffer) : type.toBuffer(toAvro(type, value))),
+    checker: () => ({
+      check: (payload) => (isRaw ? undefined : checkBinary(type, payload)),
+      recordName: () => type.name,
+    }),
   };
 }
 

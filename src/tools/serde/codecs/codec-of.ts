@@ -1,18 +1,18 @@
 /** This module is bundled into a separate file: see scripts/bundles.mjs. */
-import type { Codec, SchemaSource } from '../codec.ts';
+import type { Codec, SchemaSource, SchemaType } from '../codec.ts';
 
 /** Compilation takes milliseconds, and tests use the same schemas with many brokers. */
 const compiled = new Map<string, Codec>();
 const MAX_COMPILED = 200;
 
-async function compile(source: SchemaSource): Promise<Codec> {
-  switch (source.type) {
+export async function compilerOf(type: SchemaType): Promise<(source: SchemaSource) => Codec> {
+  switch (type) {
     case 'AVRO':
-      return (await import('./avro.ts')).avroCodec(source);
+      return (await import('./avro.ts')).avroCodec;
     case 'PROTOBUF':
-      return (await import('./protobuf.ts')).protobufCodec(source);
+      return (await import('./protobuf.ts')).protobufCodec;
     case 'JSON':
-      return (await import('./json-schema.ts')).jsonCodec(source);
+      return (await import('./json-schema.ts')).jsonCodec;
     default:
       throw new Error('only AVRO, PROTOBUF and JSON are supported');
   }
@@ -21,7 +21,7 @@ async function compile(source: SchemaSource): Promise<Codec> {
 export async function codecOf(source: SchemaSource): Promise<Codec> {
   const key = JSON.stringify([source.type, source.text, ...source.references]);
   try {
-    const codec = compiled.get(key) ?? (await compile(source));
+    const codec = compiled.get(key) ?? (await compilerOf(source.type))(source);
     if (compiled.size >= MAX_COMPILED) compiled.clear();
     compiled.set(key, codec);
     return codec;

@@ -1,3 +1,4 @@
+import { isUtf8 } from 'node:buffer';
 import { Ajv, type AnySchema, type Options, type ValidateFunction } from 'ajv';
 import { Ajv2019 } from 'ajv/dist/2019.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
@@ -23,6 +24,8 @@ const OPTIONS: Options = {
   code: { regExp },
 };
 
+const MAX_REASON_LENGTH = 1_000;
+
 function ajvFor(draft: string): Ajv {
   if (draft.includes('draft-04')) return new draft04.default(OPTIONS);
   const Validator = draft.includes('2020-12') ? Ajv2020 : draft.includes('2019-09') ? Ajv2019 : Ajv;
@@ -36,12 +39,21 @@ function validatorOf({ text, references }: SchemaSource): ValidateFunction {
   const ajv = ajvFor($schema);
   for (const [name, referenced] of references)
     ajv.addSchema(JSON.parse(referenced) as AnySchema, ajv.opts.uriResolver.resolve($id, name));
-  return ajv.compile(schema);
+  // With ajv's own keyword `$async`, the result would be a promise, which counts as valid.
+  return ajv.compile(typeof schema === 'object' ? { ...schema, $async: false } : schema);
+}
+
+function check(validate: ValidateFunction, value: unknown): void {
+  if (validate(value)) return;
+  const reasons = (validate.errors ?? []).map(({ instancePath, message, params }) =>
+    [instancePath || 'it', message, params['additionalProperty'] as unknown].join(' ').trim(),
+  );
+  throw new Error(reasons.join('; ').slice(0, MAX_REASON_LENGTH));
 }
 
 const normalize = (part: unknown): unknown => part;
 
-/** Validates what it writes, but not what it reads. */
+/** It does not validate what it decodes. */
 export function jsonCodec(source: SchemaSource): Codec {
   let compiled: ValidateFunction | undefined;
   return {
@@ -50,11 +62,21 @@ export function jsonCodec(source: SchemaSource): Codec {
       const validate = (compiled ??= validatorOf(source));
       return (value, json) => {
         const text = json === undefined ? exactJson(value) : compactJson(json).toString();
-        if (validate(JSON.parse(text))) return Buffer.from(text);
-        const reasons = (validate.errors ?? []).map(({ instancePath, message, params }) =>
-          [instancePath || 'it', message, params['additionalProperty'] as unknown].join(' ').trim(),
-        );
-        throw new Error(reasons.join('; '));
+        check(validate, JSON.parse(text));
+        return Buffer.from(text);
+      };
+    },
+    checker: () => {
+      const validate = (compiled ??= validatorOf(source));
+      const { title } = JSON.parse(source.text) as { readonly title?: string };
+      return {
+        check: (payload) => {
+          // The message of the parser would quote the record.
+          const value = isUtf8(payload) ? attempt(() => JSON.parse(payload.toString())) : undefined;
+          if (value === undefined) throw new Error('it is not JSON in UTF-8');
+          check(validate, value);
+        },
+        recordName: () => title,
       };
     },
   };

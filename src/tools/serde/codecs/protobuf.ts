@@ -4,6 +4,7 @@
  */
 import protobuf, { type NamespaceBase, type Reader, type Type } from 'protobufjs';
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
+import { checkFields } from './protobuf-check.ts';
 import { addImports } from './protobuf-imports.ts';
 import { restoreMaps } from './protobuf-maps.ts';
 import { fromMessage, normalizedMessage, toMessage } from './protobuf-values.ts';
@@ -42,10 +43,6 @@ function messageNamed(messages: readonly Message[], name: string | undefined): M
 
 const FIRST_TAG = 8;
 
-function decoded({ type, normalize }: Message, bytes: Reader | Buffer): ReturnType<Codec['decode']> {
-  return { value: fromMessage(type, type.decode(bytes)), normalize, message: type.fullName.slice(1) };
-}
-
 export function protobufCodec({ text, references }: SchemaSource): Codec {
   const { root, package: packageName, imports = [] } = protobuf.parse(text, { keepCase: true });
   // Before the imports, which can add messages to the same package.
@@ -55,20 +52,32 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
   restoreMaps(root);
   root.resolveAll();
   const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
-  const decodeIndexed: Codec['decode'] = (payload) => {
+  /** The message that a payload names, and its bytes. */
+  const open = (payload: Buffer): readonly [Message, Buffer] => {
+    // @kafkajs/confluent-schema-registry writes no indexes. The tag of a field is at least 8, which would be 4 levels of messages.
+    const [first = FIRST_TAG] = payload;
+    const hasIndexes = first < FIRST_TAG || messages.some(({ indexes }) => 2 * indexes.length === first);
+    if (!hasIndexes) return [messageNamed(messages, undefined), payload];
     const reader = protobuf.Reader.create(payload);
     const indexes = readIndexes(reader).join();
     const message = byIndexes.get(indexes);
     if (message === undefined) throw new Error(`no message has the indexes ${indexes}`);
-    return decoded(message, reader);
+    return [message, payload.subarray(reader.pos)];
   };
   return {
     decode: (payload) => {
-      // @kafkajs/confluent-schema-registry writes no indexes. The tag of a field is at least 8, which would be 4 levels of messages.
-      const [first = FIRST_TAG] = payload;
-      const hasIndexes = first < FIRST_TAG || messages.some(({ indexes }) => 2 * indexes.length === first);
-      return hasIndexes ? decodeIndexed(payload) : decoded(messageNamed(messages, undefined), payload);
+      const [{ type, normalize }, bytes] = open(payload);
+      return { value: fromMessage(type, type.decode(bytes)), normalize, message: type.fullName.slice(1) };
     },
+    checker: () => ({
+      check: (payload) => {
+        const [{ type }, bytes] = open(payload);
+        checkFields(type, bytes);
+        // For maps, groups, packed numbers and required fields.
+        type.decode(bytes);
+      },
+      recordName: (payload) => open(payload)[0].type.fullName.slice(1),
+    }),
     encoder: (name) => {
       const { type, indexes } = messageNamed(messages, name);
       const prefix = indexes.join() === '0' ? indexes : [indexes.length, ...indexes];
