@@ -97,7 +97,10 @@ export class Kubelet {
         const before = this.#lives.get(name) ?? Promise.resolve();
         this.#lives.set(
           name,
-          before.then(() => this.#live(pod, state)),
+          // The end of a check may kill a container that is just starting.
+          before
+            .then(() => this.#live(pod, state))
+            .catch((error: unknown) => assert.ifError(this.#network.isClosed ? undefined : error)),
         );
       }
       this.#pods.set(uid, state);
