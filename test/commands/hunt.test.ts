@@ -98,10 +98,17 @@ const LIMIT_MS = 300_000;
     LIMIT_MS,
   );
 
-  test(
-    'fails if the command misses a result outside Kafka after a kill',
-    async () => {
-      const app = ['--app', shop('filing').join(' '), ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' })];
+  test.each([
+    ['a kill', []],
+    ['a kill and an outage', [{ api: 'Fetch', clientId: 'filing', call: 2, outage: '10 ms' }]],
+  ])(
+    'fails if the command misses a result outside Kafka after %s',
+    async (_, more) => {
+      const app = [
+        '--app',
+        shop('filing').join(' '),
+        ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' }, ...more),
+      ];
       const story = /FOUND: the command exited with 1[^]*is killed[^]*a row is missing[^]*Commit an offset only after/;
       expect(await hunt(app, ...shop('checking'))).toEqual([3, expect.stringMatching(story)]);
     },

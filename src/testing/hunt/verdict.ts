@@ -39,9 +39,11 @@ export function judge(trial: Trial, calm: Calm, flags: HuntFlags): Verdict {
   const failure =
     failureOf(trial) + (lacking ? `, and ${lacking.topic.name} lacks ${counted(lacking.lost, 'record')}` : '');
   // A command may give up in an outage or after a kill, if it says so. It must not hang, nor fail where the cluster is healthy.
-  // If the results of the application are outside Kafka, a failure after a kill is the only sign of a loss.
+  // If the results of the application are outside Kafka, a failure is the only sign of a loss, unless the command could not write its input.
+  const showsLoss = comparesResults(calm);
+  const mayGiveUp = showsLoss || flags.app === undefined || lacking !== undefined;
   const excuses = ({ kill, outage }: HuntRule): boolean =>
-    outage !== undefined || (kill !== undefined && comparesResults(calm));
+    (outage !== undefined && mayGiveUp) || (kill !== undefined && showsLoss);
   const mayFail = ending === 'ended' && trial.rules.some(excuses);
   return mayFail
     ? { trial, duplicates, uncompared: failure }
