@@ -154,7 +154,7 @@ async function migrate(release: string, source: Source, folder: string, registry
       ]
     : [[1, 2, 3]])
     await check(`the nodes ${ids.join()} start with etcd from a clone, and outlive the first`, () =>
-      moveIntoVoters(source.addresses, ['codecs', 'readers'], ids, mkdtempSync(join(folder, 'voters'))),
+      moveIntoVoters(source.addresses, ['codecs', 'readers'], ids, mkdtempSync(join(folder, 'voters')), ids[0] === 0),
     );
   await withOttla(['-d', data, ...layout], async (address, ownRegistry) => {
     await check('the Java applications run at Ottla', async () => {

@@ -1,6 +1,6 @@
 /** The steps of docs/operating/moving.md into three nodes with etcd, with the properties of that page. */
 import assert from 'node:assert/strict';
-import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { connectTcp } from '../../src/adapters/network/index.ts';
 import { systemClock } from '../../src/base/index.ts';
@@ -31,12 +31,16 @@ async function contentOf(address: string, topic: string, group: string) {
   return { records, offsets: committed?.offsets ?? [] };
 }
 
-/** Clones a source whose applications have stopped, compares a topic and a group, and stops the first controller. */
+/**
+ * Clones a source whose applications have stopped, compares a topic and a group, and stops the first controller.
+ * @param forgetsFirst whether the nodes first start without the folder that has the metadata
+ */
 export async function moveIntoVoters(
   source: string,
   [topic, group]: readonly [string, string],
   ids: readonly number[],
   folder: string,
+  forgetsFirst: boolean,
 ): Promise<void> {
   const data = join(folder, 'voters');
   const clone = ['clone', '-b', source, '--data-dir', data, '--voters', ids.join(), '--topic', topic];
@@ -47,7 +51,6 @@ export async function moveIntoVoters(
   const env = { PATH: [dirname(await etcdProgram()), process.env['PATH']].join(delimiter) };
   const nodes = ports.map(({ id, broker, controller }) => {
     const logDirs = join(folder, `machine${id}`);
-    cpSync(join(data, `node${id}`), logDirs, { recursive: true });
     const ofMachine = [
       `node.id=${id}`,
       `controller.quorum.voters=${ports.map((each) => `${each.id}@127.0.0.1:${each.controller}`).join()}`,
@@ -68,7 +71,18 @@ export async function moveIntoVoters(
     return new Program(`node ${id}`, { command: process.execPath, args, env });
   });
   const [first, second, third] = ports.map(({ broker }) => `127.0.0.1:${broker}`) as [string, string, string];
+  const copy = (id: number): void => {
+    rmSync(join(folder, `machine${id}`), { recursive: true, force: true });
+    cpSync(join(data, `node${id}`), join(folder, `machine${id}`), { recursive: true });
+  };
   try {
+    if (forgetsFirst) {
+      ids.slice(1).forEach(copy);
+      for (const node of nodes) node.start();
+      await until(() => nodes[0]?.lastOutput.includes('starts no new cluster') === true, 'the refusal', 180_000);
+      await Promise.all(nodes.map((node) => node.stop()));
+    }
+    ids.forEach(copy);
     for (const node of nodes) node.start();
     await until(() => nodes.every((node) => node.lastOutput.includes('ready on ')), 'the nodes to start', 180_000);
     await ottla(['cluster', 'health', '--wait', '--timeout', '2m', '-b', [first, second, third].join()]);

@@ -12,6 +12,7 @@ export {
   newClusterFolders,
   nodeFoldersIn,
   refuseFile,
+  voterFolder,
 } from './plan/folders.ts';
 export {
   CONFIGS_OF_ONE_NODE,

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { connectTcp } from '../../src/adapters/network/index.ts';
-import { systemClock } from '../../src/base/index.ts';
+import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.ts';
 import {
   alterShareOffsets,
   Client,
@@ -12,6 +12,7 @@ import {
   shareOffsets,
 } from '../../src/client/index.ts';
 import type { FaultRequest, TestBroker } from '../../src/testing/index.ts';
+import { CloneFolder, executeClone, planClone, type Selection } from '../../src/tools/clone/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { endAll, ottla } from '../kit/command.ts';
@@ -144,6 +145,38 @@ describe('a later run', () => {
     await clone.execute();
     expect(await clone.run('--verify')).toMatchObject(EQUAL);
     expect(await clone.run('--voters 1,1')).toMatchObject({ code: 2 });
+  });
+
+  test('changes no file if the disk has no room for the new metadata', async () => {
+    const { source, clone } = await cloned();
+    const files = filesIn(clone.folder);
+    const fs = { ...diskFileSystem, space: () => ({ totalBytes: 2 ** 30, freeBytes: 8192 }) };
+    const services = { fs, clock: systemClock, random: systemRandom };
+    const node = { nodeId: 1, folder: clone.folder };
+    const folder = new CloneFolder(services, clone.folder, {}, () => ({ brokers: [node], controller: node }));
+    const from = { client: clientOf(source), registry: undefined, onThrottled: () => {} };
+    const plan = await planClone(from, folder, folder.earlier?.selection as Selection, services, 'copy');
+    const { signal } = new AbortController();
+    const pass = { ...from, signal, bytesPerSecond: Infinity, onProgress: () => {}, isLastPass: true };
+    await expect(executeClone(from.client, plan, folder, services, pass)).rejects.toThrow(/the disk has 8192 free/);
+    folder.close();
+    expect(filesIn(clone.folder)).toEqual(files);
+  });
+});
+
+describe('the folder of --voters', () => {
+  const named = /has its data in node1, node2, node3/;
+
+  test.each([[[]], [['--brokers', '3']]])('starts no empty cluster with the flags %j', async (flags) => {
+    const { clone } = await cloned('--voters 1,2,3');
+    const start = ottla(['start', '--data-dir', clone.folder, '--port', '0', ...flags]);
+    expect(await start.ended).toBe(1);
+    expect(start.output()).toMatch(named);
+  });
+
+  test('is refused as the start of a test broker', async () => {
+    const { clone } = await cloned('--voters 1,2,3');
+    await expect(broker({ from: clone.folder })).rejects.toThrow(named);
   });
 });
 

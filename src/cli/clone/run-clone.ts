@@ -11,6 +11,7 @@ import {
   previewSections,
   section,
   shortened,
+  SPARE_BYTES,
   summarize,
   verifyClone,
   type CloneSource,
@@ -19,7 +20,7 @@ import {
   type TransferOptions,
 } from '../../tools/clone/index.ts';
 import type * as Commands from '../../tools/commands/index.ts';
-import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile } from '../../launch/index.ts';
+import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile, voterFolder } from '../../launch/index.ts';
 import type { NewFolders } from '../../remote/new-cluster/index.ts';
 import { shellWord } from '../shell-word.ts';
 
@@ -118,7 +119,7 @@ function quotaNotes({ environment: { clock }, output, progress }: Commands.Sessi
 }
 
 function nodesIn(folder: string, { brokers, voters = [] }: Layout): NewFolders {
-  const nodes = voters.map((nodeId) => ({ nodeId, folder: join(folder, `node${nodeId}`) }));
+  const nodes = voters.map((nodeId) => ({ nodeId, folder: join(folder, voterFolder(nodeId)) }));
   if (nodes[0] !== undefined) return { brokers: nodes, controller: nodes[0] };
   if (brokers === undefined) return { brokers: [{ nodeId: 1, folder }], controller: { nodeId: 1, folder } };
   const folders = newClusterFolders(folder, brokers);
@@ -151,8 +152,9 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   const isKnown = summary.topics.every(({ newBytes }) => newBytes !== null);
   const heading = `From cluster ${plan.sourceClusterId}: ${counted(rows.length, 'topic')}, ${isKnown ? 'about' : 'at least'} ${bytesText(summary.diskBytes)} to write`;
   // A run on a complete folder keeps the new records once more, until it has all of them.
-  const staged = folder.isFinished ? summary.topics.reduce((sum, { newBytes }) => sum + (newBytes ?? 0), 0) : 0;
-  const [neededBytes, { freeBytes }] = [summary.diskBytes + staged, folder];
+  const staged = summary.topics.reduce((sum, { newBytes }) => sum + (newBytes ?? 0), 0);
+  const neededBytes = summary.diskBytes + (folder.isFinished ? staged + SPARE_BYTES : 0);
+  const { freeBytes } = folder;
   const preview = [`${heading}, ${bytesText(freeBytes)} free`, rows, ...previewSections(plan)];
   const lack = `the disk has ${bytesText(freeBytes)} free, and the run needs about ${bytesText(neededBytes)}`;
   const name = shellWord(options.dataDir ?? DEFAULT_DATA_DIR);

@@ -23,6 +23,9 @@ const CONTROLLER = 'controller';
 /** Without a dash, because `broker-1` would be the folder of partition 1 of a topic `broker`. */
 const brokerFolder = (number: number): string => `broker${number}`;
 const BROKER_FOLDER = /^broker\d+$/;
+/** The name that `ottla clone --voters` gives to the folder of a node. */
+export const voterFolder = (nodeId: number): string => `node${nodeId}`;
+const VOTER_FOLDER = /^node\d+$/;
 const META_PROPERTIES = 'meta.properties';
 
 /**
@@ -31,6 +34,7 @@ const META_PROPERTIES = 'meta.properties';
  * @throws FileError, or LogDirectoryError if a broker uses the folder
  */
 export function clusterFolders(fs: FileSystem, folder: string, count: number): ClusterFolders {
+  refuseParentOfVoters(fs, folder);
   makeDurableDirectory(fs, folder);
   if (isSingleNode(fs, folder)) adoptSingleNode(fs, folder);
   for (const path of pathsOf(newClusterFolders(folder, count))) refuseFile(fs, path);
@@ -130,6 +134,7 @@ export function refuseUnusableFolders(fs: FileSystem, config: BrokerConfig): voi
     // A broker with several log directories can start without one of them.
     if (folders.length === 1) refuseFile(fs, folder);
     refuseClusterFolder(fs, folder);
+    refuseParentOfVoters(fs, folder);
     if (config.get('process.roles').includes('controller')) refuseBrokerFolder(fs, folder);
   }
 }
@@ -152,6 +157,23 @@ export function refuseClusterFolder(fs: FileSystem, folder: string): void {
   throw new LogDirectoryError(
     folder,
     `${folder} holds the data of a cluster: start it with --brokers ${count}, or choose another folder with --data-dir`,
+  );
+}
+
+/** Throws LogDirectoryError if the data are one level deeper: an empty cluster would start beside them. */
+export function refuseParentOfVoters(fs: FileSystem, folder: string): void {
+  let names: string[] = [];
+  try {
+    if (!isSingleNode(fs, folder) && brokersIn(fs, folder) === 0)
+      names = fs.list(folder).filter((name) => VOTER_FOLDER.test(name) && isSingleNode(fs, join(folder, name)));
+  } catch (error) {
+    // Opening the folder creates it, or reports why it cannot be read.
+    if (!isFileError(error)) throw error;
+  }
+  if (names.length === 0) return;
+  throw new LogDirectoryError(
+    folder,
+    `${folder} has its data in ${names.sort().join(', ')}: give each node the content of its subfolder as log.dirs (docs/operating/moving.md)`,
   );
 }
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { counted, type FileSystem } from '../../base/index.ts';
 import { LogDirectoryError, refuseUnfinished } from '../../storage/index.ts';
-import { brokersIn, dataFoldersIn, isSingleNode, refuseFile } from './folders.ts';
+import { brokersIn, dataFoldersIn, isSingleNode, refuseFile, refuseParentOfVoters } from './folders.ts';
 
 /** A test cluster keeps a second copy for `reset`. */
 const MAX_BYTES = 1024 ** 3;
@@ -17,6 +17,7 @@ export function checkPreloadedFolder(fs: FileSystem, folder: string, brokers: nu
   };
   refuseFile(fs, folder);
   for (const each of new Set([folder, ...dataFoldersIn(fs, folder)])) refuseUnfinished(fs, each);
+  refuseParentOfVoters(fs, folder);
   const found = isSingleNode(fs, folder) ? undefined : brokersIn(fs, folder);
   const kindOf = (count: number | undefined): string =>
     count === undefined ? 'a single node' : `a cluster of ${counted(count, 'broker')}`;

@@ -33,6 +33,8 @@ const MAX_PRODUCER_ID = 2 ** 52;
 const CLOSING_LOGS = 32;
 /** The blocks of the indexes and other small files of a log. */
 const LOG_BYTES = 32 * 1024;
+/** Room for the progress file, the metadata and new offsets of groups. A disk that fills up during the change would spoil a complete folder. */
+export const SPARE_BYTES = 64 * 1024 * 1024;
 
 export const newOffsets = ({ kept, start, lastStable }: PlannedPartition): number => lastStable - (kept?.end ?? start);
 
@@ -179,10 +181,10 @@ class CloneWriter {
     });
     const bytes = work.reduce(
       (sum, { staged, planned }) => sum + (staged.bytes + LOG_BYTES) * planned.replicas.length,
-      0,
+      SPARE_BYTES,
     );
     if (bytes > folder.freeBytes)
-      throw new CloneError(`the new records need ${bytes} more bytes, and the disk has ${folder.freeBytes} free`);
+      throw new CloneError(`the run needs ${bytes} more bytes, and the disk has ${folder.freeBytes} free`);
     return received;
   }
 
@@ -249,7 +251,12 @@ class CloneWriter {
     const records = newMetadata(this.#plan, written, random);
     checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
     writeFirstLog(fs, controller.folder, records, clock.now());
-    if (folder.layout.voters !== undefined) markAsController(fs, controller.folder, controller.nodeId);
+    if (folder.layout.voters !== undefined) {
+      markAsController(fs, controller.folder, controller.nodeId);
+      // Voters with metadata start no empty cluster if the first folder is missing. Any complete log replaces these short ones.
+      const features = records.filter(({ type }) => type === 'FeatureLevelRecord');
+      for (const other of brokers.slice(1)) writeFirstLog(fs, other.folder, features, clock.now());
+    }
     const topics = [...generated, ...this.#plan.topics].map(({ name }) => name);
     const finished = {
       metadataEndOffset: metadataEndOffset(fs, controller.folder),

@@ -1,5 +1,5 @@
 /** `ottla clone`: copies any Kafka cluster, as a client, into the folder of a new one. */
-export { executeClone } from './execute.ts';
+export { executeClone, SPARE_BYTES } from './execute.ts';
 export { CloneFolder, layoutFlag, type Layout } from './folder/clone-folder.ts';
 export { shortened } from './omissions.ts';
 export { planClone, type CloneSource } from './plan.ts';
