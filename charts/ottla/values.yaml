@@ -82,6 +82,10 @@ console:
   # The origin under which browsers reach it, such as https://kafka.example.com.
   origin: ''
 
+# Kafka over HTTP, with the API of Confluent's REST Proxy, on port 8082 of the Service. It has the TLS and the users of the clients.
+proxy:
+  enabled: false
+
 tieredStorage:
   # s3://bucket/prefix
   location: ''

@@ -8,6 +8,29 @@ const WITH_ZOOKEEPER = { ...ADVERTISED, KAFKA_BROKER_ID: '7', KAFKA_ZOOKEEPER_CO
 const bash = (script: string): string[] => ['bash', '-ec', script];
 
 export const startScriptChecks: Checks = {
+  async "a container with the variables of Confluent's REST Proxy runs the HTTP proxy"(network) {
+    const kafka = await network.run({
+      names: ['kafka'],
+      env: { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:9092' },
+    });
+    const env = {
+      KAFKA_REST_HOST_NAME: 'rest-proxy',
+      KAFKA_REST_BOOTSTRAP_SERVERS: 'kafka:9092',
+      KAFKA_REST_LISTENERS: 'http://0.0.0.0:8082',
+      KAFKA_REST_SCHEMA_REGISTRY_URL: 'http://kafka:8081',
+    };
+    const proxy = await network.run({ names: ['rest-proxy'], env });
+    await Promise.all([kafka.healthy(), proxy.healthy()]);
+    const post = async (path: string, body: object): Promise<string> => {
+      const headers = { 'content-type': 'application/vnd.kafka.avro.v2+json' };
+      return (
+        await fetch(`http://${proxy.address}:8082${path}`, { method: 'POST', headers, body: JSON.stringify(body) })
+      ).text();
+    };
+    assert.match(await post('/topics/counts', { value_schema: '"int"', records: [{ value: 7 }] }), /"offset":0/);
+    assert.match(await post('/consumers/g', {}), /"http:\/\/rest-proxy:8082\/consumers\/g\//);
+  },
+
   async 'a pod advertises its name with the domain, whatever Services its namespace has'(network) {
     const links = ['kafka', 'kafka_advertised', 'kafka_cfg', 'kafka_jmx', 'ottla_console']
       .map((name) => name.toUpperCase())

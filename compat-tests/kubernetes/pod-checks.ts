@@ -89,6 +89,7 @@ export const podChecks: Checks = {
       global: { compatibility: { openshift: { adaptSecurityContext: 'force' } } },
       resources: { limits: { cpu: 2, memory: '1Gi' } },
       console: { enabled: true },
+      proxy: { enabled: true },
       externalAccess: { enabled: true, service: { nodePorts: [30001] } },
     });
     const load = await startLoad(release);
@@ -103,6 +104,8 @@ export const podChecks: Checks = {
     );
     assert.equal(await (await fetch(`http://${pod.address}:8081/subjects`)).text(), '[]');
     assert.ok((await fetch(`http://${pod.address}:9021/`)).ok);
+    const instance = await fetch(`http://${pod.address}:8082/consumers/g`, { method: 'POST' });
+    assert.match(await instance.text(), /"http:\/\/[\w-]+-0\.[\w-]+-headless\.[\w.-]+:8082\/consumers\/g\//);
     assert.notEqual((await pod.exec('touch', '/etc/kafka/file')).code, 0);
   },
 };

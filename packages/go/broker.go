@@ -19,6 +19,8 @@ type Broker struct {
 	ClusterID string   `json:"clusterId"`
 	// SchemaRegistryURL is set with [WithSchemaRegistry].
 	SchemaRegistryURL string `json:"schemaRegistryUrl"`
+	// ProxyURL is set with [WithProxy].
+	ProxyURL string `json:"proxyUrl"`
 	// Missing lists the APIs and versions of [WithRelease] that Ottla does not have.
 	Missing []string `json:"missing"`
 	// Security is set [WithSecurity].

@@ -143,6 +143,13 @@ func TestRecordsWithASchema(t *testing.T) {
 	equal[any](t, must(broker.Records(ctx, "counts"))[0].DecodedValue, json.Number("9223372036854775807"))
 }
 
+func TestRecordsOverHTTP(t *testing.T) {
+	broker := ottla.Start(t, ottla.WithProxy())
+	body := strings.NewReader(`{"records": [{"value": 7}]}`)
+	check(must(http.Post(broker.ProxyURL+"/topics/counts", "application/vnd.kafka.json.v2+json", body)).Body.Close())
+	equal(t, must(broker.Records(t.Context(), "counts"))[0].Value, "7")
+}
+
 func TestTheBrokerEndsWithItsTest(t *testing.T) {
 	var address string
 	t.Run("inner", func(t *testing.T) { address = ottla.Start(t).BootstrapServers })

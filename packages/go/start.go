@@ -56,6 +56,9 @@ func WithContents(path string) Option { return WithFlags("--contents=" + path) }
 // WithSchemaRegistry starts a schema registry.
 func WithSchemaRegistry() Option { return func(s *settings) { s.schemaRegistry = true } }
 
+// WithProxy starts the HTTP proxy.
+func WithProxy() Option { return WithFlags("--proxy-port=0") }
+
 // WithRelease offers the APIs of an older Apache Kafka, such as "2.8".
 func WithRelease(release string) Option { return WithFlags("--as=" + release) }
 

@@ -1,6 +1,7 @@
 import { Command } from 'commander';
 import { systemClock } from '../base/index.ts';
 import type * as Commands from '../tools/commands/index.ts';
+import type { Properties } from '../config/index.ts';
 import { isLoopback } from '../adapters/http/index.ts';
 import { DEFAULT_CONSOLE_PORT, listenForBrowsers, openLog } from '../launch/index.ts';
 import { consoleOptions } from './console-options.ts';
@@ -15,7 +16,15 @@ interface Options {
 }
 
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'];
-const CREDENTIALS = /^(sasl\.jaas\.config|(schema\.registry\.)?basic\.auth\.user\.info)$/;
+export const CREDENTIALS = /^(sasl\.jaas\.config|(schema\.registry\.)?basic\.auth\.user\.info)$/;
+
+/** The mechanisms with which a password is tried, beginning with that of the properties. */
+export const passwordMechanisms = (given: Properties): string[] => [
+  ...new Set([
+    ...WITH_PASSWORD.filter((name) => name === given.get('sasl.mechanism')?.toUpperCase()),
+    ...WITH_PASSWORD,
+  ]),
+];
 
 /** @param commands loaded by the caller, because a broker does not need them */
 export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof Commands): Command {
@@ -35,7 +44,7 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
     if (!asks) await session.client();
     const target = {
       properties: asks ? new Map([...given].filter(([name]) => !CREDENTIALS.test(name))) : given,
-      mechanisms: asks ? [...new Set([...named, ...WITH_PASSWORD])] : undefined,
+      mechanisms: asks ? passwordMechanisms(given) : undefined,
       registry: { url: registryUrlOf(given), isOwn: false },
     };
     const flags = {

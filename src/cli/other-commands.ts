@@ -5,6 +5,7 @@ import { controllerCommand } from './controller/controller-command.ts';
 import { explainCommand } from './explain-command.ts';
 import { huntCommand } from './hunt-command.ts';
 import { logCommand } from './log-command.ts';
+import { proxyCommand } from './proxy-command.ts';
 import { restoreCommand } from './restore/restore-command.ts';
 import { traceCommand } from './trace-command.ts';
 
@@ -19,6 +20,7 @@ export async function addOtherCommands(program: Command): Promise<void> {
     .addCommand(cloneCommand(commands, process))
     .addCommand(explainCommand())
     .addCommand(traceCommand())
-    .addCommand(consoleCommand(commands));
+    .addCommand(consoleCommand(commands))
+    .addCommand(proxyCommand(commands));
   commands.addClientCommands(program, process);
 }

@@ -15,6 +15,7 @@ import {
 } from '../launch/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
+import { proxyOptions } from './proxy-options.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
@@ -26,6 +27,10 @@ export const testKit: TestKit = {
 
 export function startCommand(): Command {
   const [consolePort, consoleHost, consoleOrigin, readOnly, connect] = consoleOptions('console-');
+  const [proxyPort, proxyHost, proxyOrigin, proxyUrl] = proxyOptions(
+    'proxy-',
+    'port for the HTTP proxy, such as 8082; 0 for any free one (default none)',
+  );
   return new Command('start')
     .description('run a broker')
     .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
@@ -72,6 +77,10 @@ export function startCommand(): Command {
     .addOption(readOnly)
     .addOption(connect)
     .option('--no-console', 'disable the web console')
+    .addOption(proxyPort)
+    .addOption(proxyHost)
+    .addOption(proxyOrigin)
+    .addOption(proxyUrl)
     .option(
       '--secure [folder]',
       `require TLS and a password; write the keys and settings for clients to this folder (default ${DEFAULT_SECURE_FOLDER})`,
@@ -156,6 +165,11 @@ export function launchOptions(command: Command): LaunchOptions {
   );
   if (options.console === false && ofConsole !== undefined)
     command.error(`error: --no-console and ${ofConsole.long} contradict each other: use only one of them`);
+  const ofProxy = command.options.find(
+    (option) => option.long?.startsWith('--proxy-') && command.getOptionValueSource(option.attributeName()) === 'cli',
+  );
+  if (options.proxyPort === undefined && ofProxy !== undefined)
+    command.error(`error: ${ofProxy.long} needs --proxy-port`);
   const control = controlEndpoint(command);
   return { ...options, ...(control && { control }) };
 }

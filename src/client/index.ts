@@ -200,6 +200,7 @@ export {
   type Transport,
 } from './transport.ts';
 export { Consumer, type ConsumerOptions } from './consumer/consumer.ts';
+export type { OffsetToCommit } from './consumer/committer.ts';
 export { Cursor } from './consumer/cursor.ts';
 export { Fetcher } from './consumer/fetcher.ts';
 export {
@@ -210,7 +211,7 @@ export {
 } from './consumer/fetched-records.ts';
 export { ReadSamples } from './consumer/read-samples.ts';
 export { offsetsAt, startOffsetsAt, type Position } from './consumer/positions.ts';
-export { readRanges, type ReaderOptions } from './consumer/reader.ts';
+export { Reader, readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { readAllKeys, Replacements } from './consumer/replacements.ts';
 export { ClassicMember } from './group/classic-member.ts';
 export { PARTITIONERS, partitionOfKey } from './producer/partitioner.ts';

@@ -1,5 +1,7 @@
 /** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same plans. */
 export { clientVariables } from './ending/client-variables.ts';
+export { writeProxyState } from './container/image-state.ts';
+export { DEFAULT_PROXY_PORT, listenForCallers, startProxy } from './ending/start-proxy.ts';
 export { DEFAULT_CONSOLE_PORT, listenForBrowsers } from './ending/start-console.ts';
 export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';

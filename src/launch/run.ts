@@ -29,6 +29,7 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
     const variables = clientVariables(inherited, {
       ...addresses,
       controlUrl: `http://${formatAddress({ host: isWildcard(host) ? 'localhost' : host, port: running.controlPort ?? 0 })}`,
+      proxyUrl: running.proxyUrl,
       controlToken: token,
       secureFolder: isSecured && typeof options.secure === 'string' ? resolve(options.secure) : undefined,
     });

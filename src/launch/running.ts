@@ -6,7 +6,7 @@ import type { ConsoleTarget } from '../tools/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../adapters/http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
-import type { ControlEndpoint, FindingFlags } from './plan/start-options.ts';
+import type { ControlEndpoint, FindingFlags, ProxyEndpoint } from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
 
 /** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
@@ -14,7 +14,7 @@ export interface Host {
   readonly environment: Environment;
   /** For the messages of the command itself. */
   readonly logger: Logger;
-  readonly stopping: Pick<Stopping, 'started' | 'waitFor' | 'isRequested'>;
+  readonly stopping: Pick<Stopping, 'started' | 'closeFirst' | 'waitFor' | 'isRequested'>;
   /** When the start began, by `systemClock.elapsed`. */
   readonly startedMs: number;
   readonly testKit: TestKit;
@@ -39,6 +39,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly request: Broker['request'];
   readonly registryPort: number | undefined;
   readonly controlPort?: number;
+  /** That of an HTTP proxy which the runner has opened. */
+  readonly proxyUrl?: string | undefined;
   /** The seed and what was done; undefined without turbulence. */
   readonly describeTurbulence?: () => string | undefined;
   /** The rules of `--faults` that have changed nothing. */
@@ -65,6 +67,7 @@ export interface ControlledPlan extends Plan {
   /** The warnings about the settings, which are already in the log. */
   readonly notes?: readonly string[];
   readonly turbulenceSeed?: number | undefined;
+  readonly proxy?: ProxyEndpoint | undefined;
   readonly faultsFile?: string | undefined;
   /**
    * Changes a cluster at its first start, before it gets its contents.

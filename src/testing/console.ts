@@ -1,7 +1,6 @@
 import {
   needsTls,
   openConsole,
-  ownTarget,
   type ConsoleControl,
   type ConsoleTarget,
   type RequestRow,
@@ -9,22 +8,16 @@ import {
 import { errorName, isErrorCode } from '../wire/index.ts';
 import type { TestBroker } from './api/index.ts';
 import type { Kit } from './kit.ts';
+import { targetOf } from './nodes/http-target.ts';
 import { decoded, type RecordedFrames } from './recording/recorder.ts';
 
 const SHOWN_REQUESTS = 200;
 
 /** What the console of a test broker or cluster shows. @param token that of the control API */
-export function consoleTarget(kit: Kit, broker: Pick<TestBroker, 'clock'>, token?: string): ConsoleTarget {
-  const { nodes } = kit;
-  const { settings } = nodes.first;
-  return ownTarget({
-    settings: { ...settings, schemaRegistry: nodes.settings.schemaRegistry },
-    brokers: nodes.brokerNodes.map(({ identity }) => identity),
-    registryPort: nodes.schemaRegistryPort,
-    local: () => nodes.brokers(),
-    control: controlOf(kit, broker, token),
-  });
-}
+export const consoleTarget = (kit: Kit, broker: Pick<TestBroker, 'clock'>, token?: string): ConsoleTarget => ({
+  ...targetOf(kit.nodes),
+  control: controlOf(kit, broker, token),
+});
 
 /** Opens a console that closes with the broker. Resolves to its URL. */
 export async function openTestConsole(kit: Kit, broker: Pick<TestBroker, 'clock'>, port: number): Promise<string> {

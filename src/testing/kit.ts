@@ -1,5 +1,7 @@
 import { messageOf } from '../base/index.ts';
 import type { OpenConsole } from '../tools/console/index.ts';
+import { startProxy } from '../launch/index.ts';
+import type { OpenProxy } from '../tools/proxy/index.ts';
 import { missingApis } from '../server/index.ts';
 import { letDeadLettersEnd, settle } from './access/settling.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from './access/transactions.ts';
@@ -9,6 +11,7 @@ import { fill, warnOfIgnored } from './contents/fill.ts';
 import { Events } from './faults/events.ts';
 import { warn } from './input/warnings.ts';
 import { EarlierTransactions } from './nodes/earlier-transactions.ts';
+import { targetOf } from './nodes/http-target.ts';
 import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts';
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from './nodes/replication.ts';
@@ -30,6 +33,7 @@ export class Kit {
   readonly earlierTransactions: EarlierTransactions;
   readonly earlierTurbulence = new EarlierTurbulence();
   readonly consoles: OpenConsole[] = [];
+  proxy: OpenProxy | undefined;
   readonly #events = new Events(() => this.nodes);
   /** The rules of `--faults` that had changed no request at the last `clear` or `reset`, with their present faults. */
   readonly #unusedRules = new Map<FaultRule, Fault | undefined>();
@@ -86,6 +90,7 @@ export class Kit {
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();
       this.#startFaults();
+      await this.#startProxy();
       return this;
     } catch (error) {
       await nodes.stop();
@@ -132,6 +137,7 @@ export class Kit {
       await this.traffic.findings.keep();
       faults.end();
       emptyReads.endTest();
+      if (this.proxy !== undefined) await this.proxy.reset();
       const disconnected = returning.beforeReset();
       await this.nodes.replace(saved, () => {
         disconnected();
@@ -178,11 +184,20 @@ export class Kit {
   async stop(): Promise<void> {
     const mistake = this.traffic.emptyReads.takeMistake();
     if (this.traffic.findings.archive !== undefined) await this.traffic.findings.end();
+    if (this.proxy !== undefined) await this.proxy.close();
     const stopped = this.nodes.stop();
     this.traffic.faults.end();
     this.activity.changed();
     await Promise.all([stopped, ...this.consoles.map((each) => each.close())]);
     if (mistake !== undefined) throw mistake;
+  }
+
+  async #startProxy(): Promise<void> {
+    const { nodes } = this;
+    const { proxy, logger } = nodes.settings;
+    if (proxy === undefined) return;
+    const brokers = { security: nodes.current.forConsole.security, consoleTarget: () => targetOf(nodes) };
+    this.proxy = await startProxy(proxy, nodes.first.settings, brokers, logger);
   }
 
   /** Begins the faults and the turbulence that the options ask for. */

@@ -44,6 +44,7 @@ export function testBroker(kit: Kit): TestBroker {
     port: addressOf(nodes.first).port,
     metricsPort: nodes.first.identity.metricsPort,
     schemaRegistryUrl: nodes.schemaRegistryUrl,
+    proxyUrl: kit.proxy?.url,
     security: nodes.settings.security,
     missing: kit.missing,
     // The snapshot of another broker brings its own id.

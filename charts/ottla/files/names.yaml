@@ -6,7 +6,7 @@ own: >-
   nameOverride fullnameOverride clusterDomain commonLabels commonAnnotations overrideConfiguration extraEnvVars extraEnvVarsSecret
   extraVolumes extraVolumeMounts listeners.client.protocol tls.existingSecret tls.sslClientAuth
   sasl.existingSecret sasl.enabledMechanisms sasl.client.users authorization.enabled authorization.superUsers
-  provisioning.enabled provisioning.topics schemaRegistry.enabled console.enabled console.origin tieredStorage.location
+  provisioning.enabled provisioning.topics schemaRegistry.enabled console.enabled console.origin proxy.enabled tieredStorage.location
   service.type service.nodePorts.client service.nodePorts.external service.annotations
   externalAccess.enabled externalAccess.service.type externalAccess.service.nodePorts externalAccess.service.domain
   externalAccess.service.loadBalancerNames externalAccess.service.annotations

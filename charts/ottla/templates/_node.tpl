@@ -27,6 +27,11 @@
 {{- with .Values.console.origin }}
 - { name: OTTLA_CONSOLE_ORIGIN, value: {{ quote . }} }
 {{- end }}
+{{- if (.Values.proxy).enabled }}
+- { name: OTTLA_PROXY_PORT, value: '8082' }
+# A consumer instance lives in one node.
+- { name: OTTLA_PROXY_ADVERTISED_URL, value: "http{{ if hasSuffix "SSL" $protocol }}s{{ end }}://$(POD_NAME).$(POD_DOMAIN):8082" }
+{{- end }}
 {{- with .Values.tieredStorage.location }}
 - { name: OTTLA_REMOTE_STORAGE, value: {{ quote . }} }
 {{- end }}
@@ -106,6 +111,9 @@ spec:
         - { name: internal, containerPort: 9094 }
         - { name: external, containerPort: 9095 }
         - { name: registry, containerPort: 8081 }
+        {{- if (.Values.proxy).enabled }}
+        - { name: proxy, containerPort: 8082 }
+        {{- end }}
         - { name: console, containerPort: 9021 }
         - { name: metrics, containerPort: 9404 }
       # The recovery of large logs, and the wait for the other voters, must not be interrupted.

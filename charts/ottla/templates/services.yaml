@@ -15,6 +15,9 @@ spec:
     {{- if .Values.schemaRegistry.enabled }}
     - { name: registry, port: 8081, targetPort: registry }
     {{- end }}
+    {{- if (.Values.proxy).enabled }}
+    - { name: proxy, port: 8082, targetPort: proxy }
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

@@ -121,8 +121,11 @@ def test_options_of_the_start(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -
     contents = tmp_path / "kafka contents.json"
     contents.write_text(json.dumps({"records": {"orders": ["coffee"]}}))
     config = {"auto.create.topics.enable": False}
-    with start(contents=contents, config=config, schema_registry=True, data_dir=tmp_path / "data") as broker:
+    data = tmp_path / "data"
+    with start(contents=contents, config=config, schema_registry=True, proxy=True, data_dir=data) as broker:
         assert values(broker) == ["coffee"]
+        with build_opener(ProxyHandler({})).open(f"{broker.proxy_url}/topics") as topics:
+            assert "orders" in json.load(topics)
         body = json.dumps({"schema": '"long"'}).encode()
         url = f"{broker.schema_registry_url}/subjects/counts-value/versions"
         build_opener(ProxyHandler({})).open(Request(url, body, {"content-type": "application/json"})).close()

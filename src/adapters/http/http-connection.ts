@@ -44,6 +44,11 @@ export class HttpConnection {
     }
   }
 
+  /** Gives the client of a streamed response its whole time again. */
+  renew(): void {
+    this.#since = this.#clock.elapsed();
+  }
+
   close(): void {
     this.#socket.destroy();
   }

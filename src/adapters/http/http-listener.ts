@@ -17,13 +17,13 @@ import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './b
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
 import { noHttpSecurity, UNAUTHORIZED, type HttpClient, type HttpSecurity } from './http-security.ts';
-import { sendPlain, type PlainResponse } from './plain-response.ts';
+import { sendPlain, type PlainRequest, type PlainResponse } from './plain-response.ts';
 
 /** Answers a request: the `fetch` of a Hono app, which finds the client in `context.env`. */
 export type RequestHandler = (request: Request, client: HttpClient) => Response | Promise<Response>;
 
-/** Answers a request without a body. It needs no library besides `node:http`. */
-type PlainHandler = (method: string, path: string) => PlainResponse | Promise<PlainResponse>;
+/** Answers a request. It needs no library besides `node:http`. */
+type PlainHandler = (request: PlainRequest, client: HttpClient) => PlainResponse | Promise<PlainResponse>;
 
 type Respond = (request: IncomingMessage, response: ServerResponse) => Promise<void>;
 
@@ -178,17 +178,20 @@ export class HttpListener {
   #plainResponder(handle: PlainHandler): Respond {
     const { name, logger } = this.#options;
     return async (request, response) => {
-      const { method = '', url = '' } = request;
+      const { method = '', url = '', headers, socket } = request;
       // A request to a proxy has a whole URL.
       const path = url.replace(/^https?:\/\/[^/?]*|\?.*/g, '');
+      const query = /\?(.*)/.exec(url)?.[1] ?? '';
+      const plain = { method, path, query, headers, body: request, isAbandoned: () => !socket.writable };
       try {
         await sendPlain(
           await this.#answer(
             request,
-            () => handle(method, path),
+            (client) => handle(plain, client),
             () => UNAUTHORIZED,
           ),
           response,
+          () => this.#bySocket.get(socket)?.renew(),
         );
       } catch (error) {
         logger.error(`${name} cannot be shown`, { error });

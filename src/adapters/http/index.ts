@@ -9,7 +9,7 @@ export {
 } from './http-address.ts';
 export { HttpListener, useLightHttpClasses, type HttpListenerOptions, type RequestHandler } from './http-listener.ts';
 export { httpSender, plainHttpSender, type HttpRequest, type SendHttpRequest } from './http-request.ts';
-export type { HttpClient, HttpSecurity } from './http-security.ts';
+export { UNAUTHORIZED, type HttpClient, type HttpSecurity } from './http-security.ts';
 export { readHttpSettings, withPort, type HttpConfigs, type HttpSettings } from './http-settings.ts';
-export type { PlainResponse } from './plain-response.ts';
+export type { PlainRequest, PlainResponse } from './plain-response.ts';
 export { readBody } from './request-body.ts';

@@ -1,4 +1,4 @@
-import type { ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 
 /** A response without the classes of `fetch`, whose first use blocks the event loop for about 30 ms. */
 export interface PlainResponse {
@@ -8,8 +8,28 @@ export interface PlainResponse {
   readonly body: string | AsyncIterable<string>;
 }
 
-/** Rejects if the body does. The connection is then closed, so that the client cannot take a part for the whole. */
-export async function sendPlain({ status, headers, body }: PlainResponse, response: ServerResponse): Promise<void> {
+/** A request without the classes of `fetch`, which allow no body with GET. */
+export interface PlainRequest {
+  readonly method: string;
+  readonly path: string;
+  /** Without the question mark. */
+  readonly query: string;
+  readonly headers: IncomingHttpHeaders;
+  /** Rejects if the body is incomplete. */
+  readonly body: AsyncIterable<Buffer>;
+  /** Whether the client has closed the connection. */
+  isAbandoned(): boolean;
+}
+
+/**
+ * Rejects if the body does. The connection is then closed, so that the client cannot take a part for the whole.
+ * @param onPiece called for each piece of a streamed body
+ */
+export async function sendPlain(
+  { status, headers, body }: PlainResponse,
+  response: ServerResponse,
+  onPiece?: () => void,
+): Promise<void> {
   if (typeof body === 'string') {
     response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) }).end(body);
     return;
@@ -20,6 +40,7 @@ export async function sendPlain({ status, headers, body }: PlainResponse, respon
   try {
     for await (const piece of response.req.method === 'HEAD' ? [] : body) {
       if (response.destroyed) return;
+      onPiece?.();
       if (!response.write(piece)) await new Promise<void>((done) => (goOn = done));
     }
     response.end();

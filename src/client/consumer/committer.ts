@@ -3,9 +3,11 @@ import { ErrorCode } from '../../wire/index.ts';
 import { commitOffsets, type CommittedOffset, type Membership } from '../admin/group-offsets.ts';
 import type { Client } from '../client.ts';
 import type { KafkaError } from '../kafka-error.ts';
-import { partitionName, type TopicPartition } from '../partitions.ts';
+import { partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
 
 export type Progress = Omit<CommittedOffset, 'metadata'>;
+
+export type OffsetToCommit = PartitionOffset & Partial<CommittedOffset>;
 
 export interface CommitSource {
   /** The offsets after the processed records, in the topics that still exist. */
@@ -47,12 +49,15 @@ export class Committer {
     for (const each of partitions) this.#stored.delete(partitionName(each));
   }
 
-  /** Resolves to the error with which the coordinator refuses an outdated member. Rejects with every other error. */
-  commit(timeoutMs = this.#client.timeoutMs): Promise<KafkaError | undefined> {
+  /**
+   * Resolves to the error with which the coordinator refuses an outdated member. Rejects with every other error.
+   * @param given instead of the offsets of the source
+   */
+  commit(timeoutMs = this.#client.timeoutMs, given?: readonly OffsetToCommit[]): Promise<KafkaError | undefined> {
     const deadline = this.#client.deadline(timeoutMs);
     return this.#commits.run(async () => {
       for (;;) {
-        const offsets = await this.#source.offsets(deadline.leftMs);
+        const offsets = given ?? (await this.#source.offsets(deadline.leftMs));
         const member = this.#source.membership();
         const refusal = await this.#send(offsets, member, deadline.leftMs);
         // A heartbeat can raise the epoch while the commit is on its way.
@@ -63,7 +68,7 @@ export class Committer {
   }
 
   async #send(
-    offsets: readonly Progress[],
+    offsets: readonly OffsetToCommit[],
     member: Membership | undefined,
     timeoutMs: number,
   ): Promise<KafkaError | undefined> {

@@ -6,11 +6,11 @@ import type { Client } from '../client.ts';
 import type { Assign, AssignedPartition, AssignmentSource } from '../group/assignment-source.ts';
 import { ClassicGroup } from '../group/classic-group.ts';
 import { ConsumerGroup, type ConsumerGroupOptions } from '../group/consumer-group.ts';
-import { WithoutGroup } from '../group/without-group.ts';
+import { WithoutGroup, type PartitionNumbers } from '../group/without-group.ts';
 import { allSucceeded, asValue, isKafkaError, KafkaError } from '../kafka-error.ts';
-import { byPartition, partitionName, type TopicPartition } from '../partitions.ts';
+import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
-import { Committer, type Progress } from './committer.ts';
+import { Committer, type OffsetToCommit, type Progress } from './committer.ts';
 import { NO_EPOCH } from './cursor.ts';
 import type { ConsumedRecord, OffsetRange } from './fetched-records.ts';
 import { offsetsAt, startOffsetsAt, type Position } from './positions.ts';
@@ -21,14 +21,14 @@ export interface GroupOptions extends ConsumerGroupOptions {
   /** By default `classic`. */
   readonly protocol?: 'classic' | 'consumer' | undefined;
   readonly heartbeatMs?: number | undefined;
-  /** By default true. */
+  /** Whether the consumer commits without a call of `commit`. By default true. */
   readonly commits?: boolean | undefined;
   readonly commitIntervalMs?: number | undefined;
 }
 
 export interface ConsumerOptions extends ReaderOptions, SubscriptionOptions {
   /** Reads only these partitions of each topic. The consumer then does not join its group, but uses its offsets. */
-  readonly partitions?: readonly number[] | undefined;
+  readonly partitions?: PartitionNumbers | undefined;
   readonly group?: GroupOptions | undefined;
   /** For partitions without a committed offset. By default `offsetReset`, or `latest`. */
   readonly start?: Position | undefined;
@@ -61,6 +61,9 @@ export class Consumer {
   readonly #handedBack: Wakeup;
   /** The records of the last `poll` that are not yet processed. */
   #unprocessed: { progress: Progress; readonly end: number } | undefined;
+  /** From `hold` to `release`: the positions at which the held records begin, by `partitionName`. */
+  #held: Map<string, Progress> | undefined;
+  #holdsRecords = false;
   #isAssigned = false;
   #isInterrupted = false;
   #isClosed = false;
@@ -79,7 +82,7 @@ export class Consumer {
     this.#reader = new Reader(client, { ...options, onUnavailable: onUnavailable && report });
     this.#source = sourceOf(client, options);
     this.#committer =
-      group === undefined || group.commits === false
+      group === undefined
         ? undefined
         : new Committer(client, group.groupId, {
             offsets: (timeoutMs) => this.#committable(timeoutMs),
@@ -105,8 +108,10 @@ export class Consumer {
   /** The offset after the processed records, in each assigned partition. */
   get positions(): Progress[] {
     const { progress } = this.#unprocessed ?? {};
-    return this.#reader.positions.map((each) =>
-      each.topic === progress?.topic && each.partition === progress.partition ? progress : each,
+    return this.#reader.positions.map(
+      (each) =>
+        this.#held?.get(partitionName(each)) ??
+        (each.topic === progress?.topic && each.partition === progress.partition ? progress : each),
     );
   }
 
@@ -129,6 +134,7 @@ export class Consumer {
       if (first !== undefined && last !== undefined) {
         const { topic, partition, offset } = first;
         this.#unprocessed = { progress: { topic, partition, offset, leaderEpoch: NO_EPOCH }, end: last.offset + 1 };
+        this.#holdsRecords = this.#held !== undefined;
       }
       if (first !== undefined || deadline.leftMs === 0) return records;
     }
@@ -141,6 +147,37 @@ export class Consumer {
     if (this.#unprocessed === undefined) return;
     this.#unprocessed.progress = { topic, partition, offset: offset + 1, leaderEpoch };
     if (offset + 1 >= this.#unprocessed.end) this.#handBack();
+  }
+
+  /** Until `release`, no further record counts as processed, and the consumer does not give up its partition. */
+  hold(): void {
+    this.#held = new Map(this.positions.map((each) => [partitionName(each), each]));
+  }
+
+  /** @param unprocessed the records that `poll` must return again, in their order. The others count as processed. */
+  release(unprocessed: readonly ConsumedRecord[]): void {
+    const firsts = new Map(unprocessed.toReversed().map((each) => [partitionName(each), each]));
+    const held = [...firsts].flatMap(([name, each]) => (this.#held?.has(name) === true ? each : []));
+    this.seek(held);
+    this.#held = undefined;
+    this.#holdsRecords = false;
+    this.#handBack();
+  }
+
+  /** Continues at these offsets of assigned partitions. Call it only while no record is unprocessed. */
+  seek(offsets: readonly PartitionOffset[]): void {
+    this.#reader.seek(offsets.map(({ topic, partition, offset }) => ({ topic, partition, offset })));
+  }
+
+  /** Frees the memory of the records that were fetched ahead. Do not call it during `poll`. */
+  dropFetched(): void {
+    this.#reader.dropFetched();
+  }
+
+  /** Commits as a member of its group, by default the offsets after the processed records. Rejects with KafkaError. */
+  async commit(offsets?: readonly OffsetToCommit[]): Promise<void> {
+    const refusal = await this.#committer?.commit(undefined, offsets);
+    if (refusal !== undefined) throw refusal;
   }
 
   /**
@@ -195,7 +232,7 @@ export class Consumer {
         pauseMs = await this.#source.step(topics, this.#assign);
         if (commit.leftMs > 0 || this.#isClosed) continue;
         commit = this.#client.deadline(group?.commitIntervalMs ?? COMMIT_INTERVAL_MS);
-        await this.#committer?.commit();
+        if (group?.commits !== false) await this.#committer?.commit();
       } catch (error) {
         if (this.#isClosed || onUnavailable === undefined || !isKafkaError(error) || !isRetriable(error.code))
           throw error;
@@ -218,7 +255,12 @@ export class Consumer {
     if (revoked.length > 0) await this.#revoke(revoked);
     const isCurrent = byPartition(current);
     const added = partitions.filter((each) => isCurrent(each) === undefined);
-    if (added.length > 0) this.#reader.add(await this.#rangesOf(added, state === 'new'));
+    if (added.length > 0) {
+      const ranges = await this.#rangesOf(added, state === 'new');
+      this.#reader.add(ranges);
+      for (const each of ranges)
+        this.#held?.set(partitionName(each), { ...each, leaderEpoch: each.leaderEpoch ?? NO_EPOCH });
+    }
     this.#isAssigned = state !== 'rebalancing';
     this.#wake();
   };
@@ -228,6 +270,7 @@ export class Consumer {
     // Records that the reader has just returned reach `poll` within this turn.
     await nextTurn(this.#client.clock);
     if (this.#unprocessed !== undefined && !this.#isClosed) await this.#handedBack.wait();
+    while (this.#holdsRecords && !this.#isClosed) await this.#handedBack.wait();
     const isRevoked = byPartition(partitions);
     const failure = await this.#commitLast(this.positions.filter(isRevoked));
     // `close` needs the positions, and reports its own commit.
@@ -239,6 +282,7 @@ export class Consumer {
   #remove(partitions: readonly TopicPartition[]): void {
     this.#reader.remove(partitions);
     this.#committer?.forget(partitions);
+    for (const each of partitions) this.#held?.delete(partitionName(each));
   }
 
   /** The offsets of a deleted topic mean nothing in a new one with its name, so they are dropped without a commit. */
@@ -303,6 +347,7 @@ export class Consumer {
   /** Commits before the consumer gives up partitions. Resolves to an error if their next reader will get processed records again. */
   async #commitLast(positions: readonly Progress[], timeoutMs?: number): Promise<KafkaError | undefined> {
     const committer = this.#committer;
+    if (this.#options.group?.commits === false) return undefined;
     if (committer === undefined || positions.every((each) => committer.isStored(each))) return undefined;
     const error = await committer.commit(timeoutMs).catch(asValue);
     const unstored = positions.filter((each) => !committer.isStored(each));

@@ -3,7 +3,7 @@ import { isRetriable } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { isKafkaError, type KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
-import { partitionName, type TopicPartition } from '../partitions.ts';
+import { partitionName, type PartitionOffset, type TopicPartition } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { Cursor, type CursorOptions } from './cursor.ts';
 import type { FetchOptions } from './fetch-request.ts';
@@ -78,6 +78,23 @@ export class Reader {
   remove(partitions: readonly TopicPartition[]): void {
     this.stop(partitions);
     for (const each of partitions) this.#cursors.delete(partitionName(each));
+  }
+
+  /** Moves to these offsets. A stopped partition stays stopped, and an unknown one is ignored. */
+  seek(offsets: readonly (PartitionOffset & Pick<OffsetRange, 'leaderEpoch'>)[]): void {
+    for (const { topic, partition, offset, leaderEpoch } of offsets) {
+      const cursor = this.#cursors.get(partitionName({ topic, partition }));
+      if (cursor === undefined) continue;
+      const isStopped = !this.#unfinished.has(cursor);
+      this.add([{ ...cursor.range, offset, leaderEpoch }]);
+      if (isStopped) this.stop([cursor]);
+    }
+  }
+
+  /** Frees the records that `poll` has not returned, which are then fetched again. Do not call it during `poll`. */
+  dropFetched(): void {
+    this.seek(this.positions);
+    this.#fetched.clear();
   }
 
   /** Resolves to the next records of one partition. Resolves to none after `maxWaitMs`, after `interrupt`, and when the last range ends. */
@@ -171,7 +188,7 @@ export class Reader {
       if (isKafkaError(result)) return result;
       if (cursor.offset >= cursor.end) this.#unfinished.delete(cursor);
       else if (result === undefined) cursor.isBusy = false;
-      else
+      else if (this.#unfinished.has(cursor))
         this.#fetched.push({ cursor, pieces: decodeFetched(result, cursor.range, this.#client.clock, this.#options) });
       return undefined;
     });

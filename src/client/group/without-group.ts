@@ -4,16 +4,19 @@ import type { Assign, AssignedPartition, AssignmentSource } from './assignment-s
 
 const STEP_MS = 500;
 
+/** The same numbers for all topics, or those of each topic. */
+export type PartitionNumbers = readonly number[] | ((topic: string) => readonly number[]);
+
 /** Assigns all partitions of the topics, or those with the given numbers. */
 export class WithoutGroup implements AssignmentSource {
   readonly membership = undefined;
-  readonly #numbers: readonly number[] | undefined;
+  readonly #numbers: PartitionNumbers | undefined;
   /** A topic stays here while it is missing, because the metadata of one broker may be outdated. */
   readonly #known = new Map<string, TopicDescription>();
   #isStarted = false;
 
-  constructor(numbers: readonly number[] | undefined) {
-    this.#numbers = numbers && [...new Set(numbers)];
+  constructor(numbers: PartitionNumbers | undefined) {
+    this.#numbers = numbers;
   }
 
   async step(topics: readonly TopicDescription[], assign: Assign): Promise<number> {
@@ -33,9 +36,10 @@ export class WithoutGroup implements AssignmentSource {
 
   #partitionsOf(topics: ReadonlyMap<string, TopicDescription>): AssignedPartition[] {
     return [...topics.values()].flatMap(({ name: topic, id: topicId, partitions }) => {
-      const partition = this.#numbers?.find((number) => partitions[number] === undefined);
+      const numbers = typeof this.#numbers === 'function' ? this.#numbers(topic) : this.#numbers;
+      const partition = numbers?.find((number) => partitions[number] === undefined);
       if (partition !== undefined) throw missingPartition({ topic, partition }, partitions.length);
-      return (this.#numbers ?? [...partitions.keys()]).map((partition) => ({ topic, topicId, partition }));
+      return [...new Set(numbers ?? partitions.keys())].map((partition) => ({ topic, topicId, partition }));
     });
   }
 }

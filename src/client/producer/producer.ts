@@ -92,8 +92,8 @@ export class Producer {
   /** Prepares a topic for `write`, and resolves to its number of partitions. The broker may create a missing topic. */
   async open(topic: string): Promise<number> {
     const partitions = this.#topics.get(topic) ?? new TopicPartitions(this.#client, topic);
-    this.#topics.set(topic, partitions);
     await partitions.refresh(this.#options.openTimeoutMs);
+    if (!this.#topics.has(topic)) this.#topics.set(topic, partitions);
     return partitions.count;
   }
 
@@ -156,6 +156,23 @@ export class Producer {
     await this.#until(() => open === 0);
     if (errors[0] !== undefined) throw errors[0];
     return places;
+  }
+
+  /** Appends records to topics that are open. Resolves to the offset or the error of each. */
+  async sendEach(records: readonly ProducerRecord[]): Promise<(PartitionOffset | Error)[]> {
+    const results = new Array<PartitionOffset | Error>(records.length);
+    let open = records.length;
+    const settle = (result: PartitionOffset | Error, at: number): void => {
+      results[at] = result;
+      open--;
+    };
+    const receipt: Receipt = { delivered: settle, failed: settle };
+    for (const [at, record] of records.entries()) {
+      this.#add(record, receipt, at);
+      if (!this.#hasRoom()) await this.drained();
+    }
+    await this.#until(() => open === 0);
+    return results;
   }
 
   get #queues(): PartitionQueue[] {

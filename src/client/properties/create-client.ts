@@ -55,8 +55,15 @@ export function parseBootstrapServers(list: string): Address[] {
   });
 }
 
-/** Opens connections with the TLS and SASL of the properties. */
-export async function connectOf(properties: Properties, environment: ClientEnvironment): Promise<Connect> {
+/**
+ * Opens connections with the TLS and SASL of the properties.
+ * @param token for OAUTHBEARER, instead of the login of the properties
+ */
+export async function connectOf(
+  properties: Properties,
+  environment: ClientEnvironment,
+  token?: string,
+): Promise<Connect> {
   const protocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
   const protocol = choiceIn(properties, 'security.protocol', protocols) ?? 'PLAINTEXT';
   if (protocol === 'PLAINTEXT') return connectTcp;
@@ -64,9 +71,13 @@ export async function connectOf(properties: Properties, environment: ClientEnvir
   try {
     const tls = protocol.endsWith('SSL') ? authentication.readClientTls(properties, environment.fs) : undefined;
     const trustsAnyServer = booleanIn(properties, 'enable.ssl.certificate.verification') === false;
+    const login = () =>
+      token === undefined
+        ? authentication.readClientLogin(properties, environment)
+        : authentication.bearerLogin({ get: () => token });
     return authentication.secureConnect({
       tls: tls && { ...tls, trustsAnyServer },
-      login: protocol.startsWith('SASL') ? authentication.readClientLogin(properties, environment) : undefined,
+      login: protocol.startsWith('SASL') ? login() : undefined,
     });
   } catch (error) {
     throw isError(error, 'SecuritySettingsError') ? new ClientPropertiesError(error.message) : error;

@@ -31,6 +31,11 @@ export function writeImageState(
   write(variables, `${health.join(' ').trim()}\n${bootstrap}\n`, surroundings);
 }
 
+/** The health check takes any answer of `ottla proxy` below 500. It cannot speak TLS. */
+export function writeProxyState(variables: Variables, url: string, surroundings: Surroundings): void {
+  write(variables, `${url.startsWith('http:') ? url.slice('http://'.length) : ''}\n\n`, surroundings);
+}
+
 /** A node without a broker has no `/health`, so the state itself tells whether its controller has a problem. */
 export function followController(
   variables: Variables,

@@ -5,6 +5,7 @@ import { readPropertiesFile, type Properties } from '../../config/index.ts';
 export interface ClientAddresses {
   readonly bootstrapServers: string;
   readonly registryUrl: string | undefined;
+  readonly proxyUrl?: string | undefined;
   readonly controlUrl: string;
   readonly controlToken: string | undefined;
   /** The folder with the settings for clients, of `--secure`. */
@@ -30,13 +31,14 @@ const OF_OTHER_CLUSTERS =
   /^(OTTLA_(PROFILE|COMMAND_CONFIG|CONTROL_TOKEN|CLIENT_.+)|SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS)$/;
 
 export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientAddresses): NodeJS.ProcessEnv {
-  const { bootstrapServers, registryUrl, controlUrl, controlToken, secureFolder } = addresses;
+  const { bootstrapServers, registryUrl, proxyUrl, controlUrl, controlToken, secureFolder } = addresses;
   return {
     ...Object.fromEntries(Object.entries(inherited).filter(([name]) => !OF_OTHER_CLUSTERS.test(name))),
     ...(secureFolder !== undefined && securityVariables(secureFolder)),
     ...Object.fromEntries(BOOTSTRAP.map((name) => [name, bootstrapServers])),
     // Without a registry, the command must not get that of another cluster.
     ...Object.fromEntries(REGISTRY.map((name) => [name, registryUrl])),
+    OTTLA_PROXY_URL: proxyUrl,
     OTTLA_CONTROL_URL: controlUrl,
     OTTLA_CONTROL_TOKEN: controlToken,
   };

@@ -1,4 +1,4 @@
-/** The steps that follow every runner: contents, console, ready message and warnings. */
+/** The steps that follow every runner: contents, HTTP proxy, console, ready message and warnings. */
 import { diskFileSystem, systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { OpenConsole } from '../../tools/console/index.ts';
@@ -12,6 +12,7 @@ import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
+import { proxyEndpointOf, proxyLines, startProxy } from './start-proxy.ts';
 
 /**
  * Resolves to the console, if one is open. Closes the nodes if a step fails.
@@ -42,8 +43,17 @@ export async function finishStart(
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
+      const ofProxy = await serveProxy(plan, running, host);
       webConsole = await startConsole(plan, running, logger);
-      onReady(running, await readyMessage(plan, running, webConsole?.lines ?? [], systemClock.elapsed() - startedMs));
+      onReady(
+        running,
+        await readyMessage(
+          plan,
+          running,
+          [...ofProxy, ...(webConsole?.lines ?? [])],
+          systemClock.elapsed() - startedMs,
+        ),
+      );
     }
   } catch (error) {
     await webConsole?.close();
@@ -65,6 +75,20 @@ export async function finishStart(
   if (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
     void warnOfUnreachable(single, logger);
   return webConsole;
+}
+
+/** Resolves to its lines for the ready message. */
+async function serveProxy(
+  { options, settings }: StartPlan,
+  running: RunningBrokers,
+  { stopping, logger }: Host,
+): Promise<string[]> {
+  const endpoint = proxyEndpointOf(options);
+  if (endpoint === undefined) return [];
+  if (running.proxyUrl !== undefined) return proxyLines(endpoint, settings, running, running.proxyUrl);
+  const proxy = await startProxy(endpoint, settings, running, logger);
+  stopping.closeFirst(proxy);
+  return proxyLines(endpoint, settings, running, proxy.url);
 }
 
 async function loadContents(

@@ -18,7 +18,7 @@ type Ready = Pick<RunningBrokers, 'brokers' | 'request' | 'registryPort' | 'cont
 export async function readyMessage(
   plan: StartPlan,
   { brokers, single, request, registryPort, controlPort }: Ready,
-  consoleLines: readonly string[],
+  toolLines: readonly string[],
   elapsedMs: number,
 ): Promise<string> {
   const { settings, secure } = plan;
@@ -29,7 +29,7 @@ export async function readyMessage(
     ...(control ? [`Control API: http://${address(control.host, controlPort ?? 0)}/openapi.json`] : []),
     ...(single ? brokerLines(single, settings, data) : clusterLines(brokers, settings, data)),
     ...interfaceLines(settings, metricsPorts, registryPort),
-    ...consoleLines,
+    ...toolLines,
     ...openControlApi(control, settings),
     ...(secure ? secureLines(secure, settings, brokers, registryPort) : []),
     ...(release === undefined ? [] : [await releaseLine(release, request)]),

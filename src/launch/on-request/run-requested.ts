@@ -40,6 +40,10 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   consoleOrigin: true,
   consoleReadOnly: true,
   consoleConnect: true,
+  proxyPort: true,
+  proxyHost: true,
+  proxyOrigin: true,
+  proxyAdvertisedUrl: true,
   secure: true,
   acls: true,
   config: true,
@@ -95,7 +99,7 @@ export async function runRequested(requested: Requested): Promise<boolean> {
       testKit,
       startedMs,
       // Only the end of the input stops this broker, and that waits for the start.
-      stopping: { started: () => {}, waitFor: () => {}, isRequested: false },
+      stopping: { started: () => {}, closeFirst: () => {}, waitFor: () => {}, isRequested: false },
     };
     const running = await runControlled(plan, options.control, host);
     const webConsole = await finishStart(plan, running, host, undefined, (_running, message) => print(message));

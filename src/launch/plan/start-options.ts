@@ -28,6 +28,11 @@ export interface ConsoleFlags {
   readonly consoleConnect?: string | undefined;
 }
 
+export interface ProxyEndpoint extends HttpAddress {
+  readonly allowedOrigins?: readonly string[] | undefined;
+  readonly advertisedUrl?: string | undefined;
+}
+
 /** Only `ottla run` has these. */
 export interface FindingFlags {
   readonly failOnFindings?: true;
@@ -53,6 +58,11 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly schemaRegistryPort?: number;
   /** False with `--no-schema-registry`. */
   readonly schemaRegistry: boolean;
+  /** Without it, the HTTP proxy is off. */
+  readonly proxyPort?: number;
+  readonly proxyHost?: string;
+  readonly proxyOrigin?: readonly string[];
+  readonly proxyAdvertisedUrl?: string;
   /** A folder, or true for the default one. */
   readonly secure?: string | true;
   /** Whether users other than that of `secure` need ACLs. */

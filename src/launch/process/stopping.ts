@@ -26,6 +26,7 @@ export class Stopping {
   #command: UserCommand | undefined;
   #requestedAtMs: number | undefined;
   #unfinished: Promise<void> | undefined;
+  #dependent: { close(): Promise<void> } | undefined;
   #hasFailed = false;
   #hasController = true;
 
@@ -97,6 +98,11 @@ export class Stopping {
     });
   }
 
+  /** Closes a client of the broker before the broker. */
+  closeFirst(dependent: { close(): Promise<void> }): void {
+    this.#dependent = dependent;
+  }
+
   /** Lets this work end before the broker is closed. */
   waitFor(work: Promise<void>): void {
     this.#unfinished = work.catch(() => {});
@@ -129,6 +135,7 @@ export class Stopping {
   async #close(broker: Stoppable): Promise<void> {
     this.#spareFiles.release();
     if (this.#unfinished !== undefined) await this.#unfinished;
+    if (this.#dependent !== undefined) await this.#dependent.close();
     return broker.close({ handsOver: this.#hasController });
   }
 

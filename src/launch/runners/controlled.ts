@@ -1,3 +1,4 @@
+import { proxyEndpointOf } from '../ending/start-proxy.ts';
 import type { ControlEndpoint } from '../plan/start-options.ts';
 import type { ControlledPlan, Host, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
@@ -10,7 +11,16 @@ export function runControlled(plan: StartPlan, control: ControlEndpoint, host: H
   const { turbulence: turbulenceSeed, faults: faultsFile } = plan.options;
   if (turbulenceSeed !== undefined) host.logger.info(`turbulence has the seed ${turbulenceSeed}`);
   const starting = host.testKit.startControlled(
-    { ...plan, logger, logLevel, prepare, notes: plan.settings.notes, turbulenceSeed, faultsFile },
+    {
+      ...plan,
+      logger,
+      logLevel,
+      prepare,
+      notes: plan.settings.notes,
+      turbulenceSeed,
+      faultsFile,
+      proxy: proxyEndpointOf(plan.options),
+    },
     control,
     plan.options.contents ?? [],
   );

@@ -16,6 +16,7 @@ export { TlsAcceptor, type Secured } from './tls/tls-acceptor.ts';
 export { readClientTls, readTlsSettings, type TlsSettings } from './tls/tls-settings.ts';
 export { issueCertificate, type Identity, type Subject } from './certificates/certificate.ts';
 export { HttpSignIn } from './http/http-sign-in.ts';
+export { bearerLogin } from './outgoing/bearer-login.ts';
 export { readClientLogin, readLogin } from './outgoing/login-settings.ts';
 export { secureConnect } from './outgoing/secure-connect.ts';
 export { replacementProblem } from './tls/replacement.ts';

@@ -47,7 +47,7 @@ export class MetricsListener {
       maxConnections: MAX_CONNECTIONS,
       keepsAlive: false,
       timeoutMs: DEADLINE_MS,
-      load: () => Promise.resolve({ plain: (method, path) => this.#answer(method, path) }),
+      load: () => Promise.resolve({ plain: ({ method, path }) => this.#answer(method, path) }),
       clock,
       logger,
     });

@@ -59,6 +59,8 @@ export interface TestBrokerOptions extends Contents {
   readonly remoteStorage?: boolean | string;
   /** Starts a schema registry (Confluent's REST API) on a free port, with the broker's TLS and users. The default is false. */
   readonly schemaRegistry?: boolean;
+  /** Starts the HTTP proxy (Confluent's REST Proxy API) on a free port, with the broker's TLS and users. The default is false. */
+  readonly proxy?: boolean;
   /**
    * Requires TLS and a password. `broker.security` contains the generated certificates and credentials for clients; `users` can
    * also sign in, with PLAIN or SCRAM. The default is false.
@@ -119,6 +121,8 @@ export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, 
   readonly metricsPort: number | undefined;
   /** URL of the schema registry, with `schemaRegistry: true`. */
   readonly schemaRegistryUrl: string | undefined;
+  /** URL of the HTTP proxy, with `proxy: true`. */
+  readonly proxyUrl: string | undefined;
 
   /** APIs and versions of the release in `as` that Ottla does not have, such as `Fetch 0-3`. */
   readonly missing: readonly string[];

@@ -28,11 +28,11 @@ import { turbulenceOperations } from './turbulence-operations.ts';
 /** The response to `GET /`. */
 export const overview = object(
   { bootstrapServers: text, addresses: listOf(text), clusterId: text, missing: listOf(text), hasWarnings: boolean },
-  { schemaRegistryUrl: text },
+  { schemaRegistryUrl: text, proxyUrl: text },
 );
 
 export function overviewOf(
-  { bootstrapServers, addresses, clusterId, missing, schemaRegistryUrl }: Subject,
+  { bootstrapServers, addresses, clusterId, missing, schemaRegistryUrl, proxyUrl }: Subject,
   hasWarnings: boolean,
 ): TypeOf<typeof overview> {
   return {
@@ -42,6 +42,7 @@ export function overviewOf(
     missing,
     hasWarnings,
     ...(schemaRegistryUrl !== undefined && { schemaRegistryUrl }),
+    ...(proxyUrl !== undefined && { proxyUrl }),
   };
 }
 

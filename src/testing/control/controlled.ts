@@ -76,6 +76,7 @@ async function withControl(
       single: nodes.isCluster ? undefined : nodes.current,
       request: nodes.current.request,
       registryPort: nodes.schemaRegistryPort,
+      proxyUrl: controlled.proxyUrl,
       consoleTarget: () => consoleTarget(kit, controlled, token),
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,

@@ -40,6 +40,7 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   from: ['string'],
   remoteStorage: ['boolean', 'string'],
   schemaRegistry: ['boolean'],
+  proxy: ['boolean'],
   security: ['boolean'],
   files: ['array'],
   stampRecords: ['boolean'],
@@ -146,6 +147,7 @@ async function settingsOf(
       logger,
       security,
       turbulenceSeed,
+      proxy: options.proxy === true ? { host: '127.0.0.1', port: 0 } : undefined,
     },
     contents,
   };

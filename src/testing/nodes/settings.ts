@@ -19,6 +19,7 @@ export const forkSettings = (settings: KitSettings): KitSettings => ({
   isPreloaded: false,
   brokers: settings.brokers.map((broker) => withPorts(broker, () => 0)),
   schemaRegistry: settings.schemaRegistry && { ...settings.schemaRegistry, port: 0 },
+  proxy: settings.proxy && { ...settings.proxy, port: 0, advertisedUrl: undefined },
 });
 
 /** All static configs, including those that Apache Kafka does not have. */

@@ -1,7 +1,5 @@
 import type { BrokerActivity } from '../../broker/index.ts';
-import type { LocalBroker } from '../../client/index.ts';
-import type { Properties } from '../../config/index.ts';
-import type { HttpSecurity } from '../../adapters/http/index.ts';
+import type { Target } from '../caller/index.ts';
 import type { ControlState, FindingRow } from './api.ts';
 
 /** The requests, faults and clock of a test broker. The methods throw errors whose messages are meant for the user. */
@@ -20,20 +18,7 @@ export interface ConsoleControl {
 }
 
 /** The cluster that a console shows. */
-export interface ConsoleTarget {
-  /** Client properties. The user's name and password are added to them. */
-  readonly properties: Properties;
-  /** The SASL mechanisms with which users sign in; undefined if the properties suffice. */
-  readonly mechanisms: readonly string[] | undefined;
-  /** The brokers of this process. The console reaches them without sockets, so faults and recordings do not concern it. */
-  readonly local?: {
-    readonly brokers: () => readonly LocalBroker[];
-    readonly signIn: () => HttpSecurity['signIn'];
-  };
-  /** The running brokers in child processes. Users with a certificate reach them through this process, which has checked it. */
-  readonly children?: () => readonly LocalBroker[];
-  /** `isOwn` if this process listens on the URL. */
-  readonly registry: { readonly url: string; readonly isOwn: boolean } | undefined;
+export interface ConsoleTarget extends Target {
   readonly activity?: () => Promise<readonly BrokerActivity[]>;
   readonly control?: ConsoleControl | undefined;
   readonly isReadOnly?: boolean | undefined;

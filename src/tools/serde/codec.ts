@@ -27,13 +27,17 @@ export interface Checker {
 
 /** Converts between values and the bytes after the schema id. Throws an error with the reason for input that does not fit. */
 export interface Codec {
-  decode(payload: Buffer): {
+  /** @param isStandardJson whether the value has Avro's JSON encoding or ProtoJSON, instead of the plain form */
+  decode(
+    payload: Buffer,
+    isStandardJson?: boolean,
+  ): {
     readonly value: unknown;
     readonly json?: Buffer;
     readonly normalize: Normalize;
     readonly message?: string;
   };
   /** @param message the name of a Protobuf message; by default, the first of the schema */
-  encoder(message: string | undefined): (value: unknown, json?: Buffer) => Uint8Array;
+  encoder(message: string | undefined, isStandardJson?: boolean): (value: unknown, json?: Buffer) => Uint8Array;
   checker(): Checker;
 }

@@ -61,9 +61,12 @@ const versionPath = (subject: string, version: number | 'latest'): string =>
 /** Encodes and decodes keys and values. It remembers the schema of each id. */
 export class Serde {
   readonly #registry: RegistryClient;
+  readonly #isStandardJson: boolean;
   readonly #byId = new Map<number | string, Promise<Identified | undefined>>();
 
-  constructor(registry: RegistryClient) {
+  /** @param options.isStandardJson whether values have Avro's JSON encoding and ProtoJSON, as in Confluent's REST Proxy */
+  constructor(registry: RegistryClient, { isStandardJson = false } = {}) {
+    this.#isStandardJson = isStandardJson;
     this.#registry = registry;
   }
 
@@ -78,7 +81,7 @@ export class Serde {
     if (framed === undefined || schema === undefined) return undefined;
     const { schemaId } = schema;
     try {
-      const { value, json, message, normalize } = schema.codec.decode(framed.payload);
+      const { value, json, message, normalize } = schema.codec.decode(framed.payload, this.#isStandardJson);
       return { schemaId, type: schema.type, value, json, message, normalize };
     } catch (cause) {
       const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
@@ -94,7 +97,7 @@ export class Serde {
     const { type, codec } = await this.#compile(registered);
     if (choice.message !== undefined && type !== 'PROTOBUF')
       throw new Error(`${name} has no message ${choice.message}, because its type is ${type}`);
-    const encode = codec.encoder(choice.message);
+    const encode = codec.encoder(choice.message, this.#isStandardJson);
     const prefix = Buffer.alloc(PREFIX_BYTES);
     prefix.writeInt32BE('id' in choice ? choice.id : registered.id, 1);
     return (value, json) => {
@@ -104,6 +107,17 @@ export class Serde {
         throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
       }
     };
+  }
+
+  /** The name by which RecordNameStrategy calls the subject of a schema; for Protobuf that of its first message. */
+  async recordName(
+    of: { readonly id: number } | { readonly type: SchemaType; readonly text: string },
+  ): Promise<string | undefined> {
+    const schema =
+      'id' in of
+        ? await this.#registry.request<Registered>('GET', `/schemas/ids/${of.id}`)
+        : { schema: of.text, schemaType: of.type };
+    return (await this.#compile(schema)).codec.checker().recordName(Buffer.of(0));
   }
 
   #withId(id: number | string): Promise<Identified | undefined> {
@@ -133,17 +147,17 @@ export class Serde {
     return (ids.find(({ context }) => context === '.') ?? ids[0])?.id;
   }
 
-  async #compile(registered: Registered): Promise<Compiled> {
+  async #compile(registered: Omit<Registered, 'id'>): Promise<Compiled> {
     const { schema: text, schemaType: type = 'AVRO' } = registered;
     const references = await this.#referencesOf(registered);
     const { codecOf } = await import('./codecs/codec-of.ts');
     return { type, codec: await codecOf({ type, text, references }) };
   }
 
-  async #referencesOf(root: Registered): Promise<ReadonlyMap<string, string>> {
+  async #referencesOf(root: Omit<Registered, 'id'>): Promise<ReadonlyMap<string, string>> {
     const texts = new Map<string, string>();
     const seen = new Set<string>();
-    const add = async ({ subject: parent = '', references = [] }: Registered): Promise<void> => {
+    const add = async ({ subject: parent = '', references = [] }: typeof root): Promise<void> => {
       for (const { name, subject, version } of references) {
         if (seen.has(name)) continue;
         seen.add(name);

@@ -103,6 +103,7 @@ class AsyncBroker(ModuleNames):
         self.addresses = broker.addresses
         self.cluster_id = broker.cluster_id
         self.schema_registry_url = broker.schema_registry_url
+        self.proxy_url = broker.proxy_url
         self.missing = broker.missing
         self.security = broker.security
         self.client_config = broker.client_config

@@ -97,6 +97,7 @@ class Broker(ModuleNames):
         self.addresses: list[str] = overview["addresses"]
         self.cluster_id: str = overview["clusterId"]
         self.schema_registry_url: str | None = overview.get("schemaRegistryUrl")
+        self.proxy_url: str | None = overview.get("proxyUrl")
         self.missing: list[str] = overview["missing"]
         """The APIs and versions of `release` that Ottla does not have."""
         settings = {} if process.keys is None else client_settings(process.keys)

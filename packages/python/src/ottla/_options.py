@@ -45,6 +45,7 @@ OPTIONS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
     ),
     "contents": ("a path or a list of paths", lambda it: _is_path(it) or _is_list(it)),
     "schema_registry": ("True or False", _is_switch),
+    "proxy": ("True or False", _is_switch),
     "security": ("True or False", _is_switch),
     "remote_storage": ("True, False, a folder or s3://bucket/prefix", _is_store),
     "release": ('text such as "2.8"', lambda it: it is None or isinstance(it, str) or str(it)[:1].isdigit()),

@@ -20,6 +20,7 @@ def start(
     config: Configs | None = None,
     contents: _Path | Sequence[_Path] = (),
     schema_registry: bool = False,
+    proxy: bool = False,
     security: bool = False,
     remote_storage: bool | _Path = False,
     release: str | None = None,
@@ -36,6 +37,7 @@ def start(
         controllers: starts a cluster with this number of controllers, and by default three brokers.
         config: broker configs of Apache Kafka.
         contents: JSON files with topics, records, users and groups, to which `reset` returns.
+        proxy: starts the HTTP proxy, whose address is `proxy_url` of the broker.
         security: requires TLS and a password, which `client_config` and `security` of the broker have.
         remote_storage: for tiered topics: True for one in memory, a folder, or s3://bucket/prefix.
         release: offers the APIs of an older Apache Kafka, such as "2.8".
@@ -63,6 +65,8 @@ def start(
         words.append(f"--remote-storage={'memory' if remote_storage is True else os.fspath(remote_storage)}")
     if release is not None:
         words.append(f"--as={release}")
+    if proxy:
+        words.append("--proxy-port=0")
     if strict:
         words.append("--strict")
     if turbulence is not None:

@@ -1,19 +1,11 @@
 import { isError } from '../../../base/index.ts';
 import { isKafkaError } from '../../../client/index.ts';
+import { Refusal } from '../../caller/index.ts';
 import type { RegistryRequestError } from '../../serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../wire/index.ts';
 import type { Failure } from '../api.ts';
 
-/** A call fails for a reason that the page shows. */
-export class Refusal extends Error {
-  override readonly name = 'Refusal';
-  readonly kind: Failure['kind'];
-
-  constructor(kind: Failure['kind'], message: string) {
-    super(message);
-    this.kind = kind;
-  }
-}
+export { Refusal };
 
 export const STATUS: Readonly<Record<Failure['kind'], number>> = {
   invalid: 400,

@@ -17,7 +17,7 @@ interface Entry {
   usedMs: number;
   checkedMs: number;
   /** The last check of the password. All calls wait for it, not only the one that began it. */
-  checking?: Promise<void>;
+  checking?: Promise<unknown>;
 }
 
 /** The sessions of a console: one for each sign-in, or without passwords one for each certificate and address. */
@@ -38,9 +38,10 @@ export class Sessions {
   /** Resolves to the token of the new session. */
   async signIn(user: string, password: string, address: string): Promise<string> {
     if (this.#target.mechanisms === undefined) throw new Refusal('off', 'this console has no sign-in');
-    await checkPassword(this.#target, { user, password, address });
+    const identity = { tool: 'console', user, password, address } as const;
+    await checkPassword(this.#target, identity);
     const token = systemRandom.bytes(32).toString('base64url');
-    this.#add(token, new Session(this.#target, this.#shared, { user, password, address }));
+    this.#add(token, new Session(this.#target, this.#shared, identity));
     return token;
   }
 
@@ -57,7 +58,7 @@ export class Sessions {
     if (entry === undefined)
       return hasPasswords
         ? undefined
-        : this.#add(key, new Session(this.#target, this.#shared, { user: certified, address }));
+        : this.#add(key, new Session(this.#target, this.#shared, { tool: 'console', user: certified, address }));
     entry.usedMs = now;
     this.#entries.delete(key);
     this.#entries.set(key, entry);

@@ -15,8 +15,14 @@ export function avroCodec(source: SchemaSource): Codec {
   // Confluent's serializers write a value of the schema "bytes" without its length.
   const isRaw = kindOf(type) === 'bytes';
   return {
-    decode: (payload) => ({ value: fromAvro(type, isRaw ? payload : readBinary(type, payload)), normalize }),
-    encoder: () => (value) => (isRaw ? (toAvro(type, value) as Buffer) : type.toBuffer(toAvro(type, value))),
+    decode: (payload, isStandardJson) => ({
+      value: fromAvro(type, isRaw ? payload : readBinary(type, payload), isStandardJson),
+      normalize,
+    }),
+    encoder: (_, isStandardJson) => (value) => {
+      const converted = toAvro(type, value, isStandardJson);
+      return isRaw ? (converted as Buffer) : type.toBuffer(converted);
+    },
     checker: () => ({
       check: (payload) => (isRaw ? undefined : checkBinary(type, payload)),
       recordName: () => type.name,
@@ -29,7 +35,7 @@ const isObjectType = (type: Type): boolean => kindOf(type) === 'record' || kindO
 const fieldTypeOf = (record: Type, name: string): Type | undefined =>
   ((record as types.RecordType).field(name) as types.Field | undefined)?.type;
 
-/** @param isDefault whether the value is from the schema, where bytes are characters up to U+00FF */
+/** @param isDefault whether the value is in Avro's JSON encoding, as a default is, where bytes are characters up to U+00FF */
 function toAvro(type: Type, value: unknown, isDefault = false): unknown {
   const kind = kindOf(type);
   const element = (each: unknown, at: string | number): unknown =>
@@ -118,20 +124,25 @@ function unambiguous(union: Type, branch: Type, value: unknown): unknown {
   return isAmbiguous ? { [branch.branchName ?? '']: value } : value;
 }
 
-function fromAvro(type: Type, value: unknown): unknown {
+/** @param isStandard for Avro's JSON encoding: every union names its branch, and bytes are characters up to U+00FF */
+function fromAvro(type: Type, value: unknown, isStandard = false): unknown {
   switch (kindOf(type)) {
     case 'union': {
       const named = namedBranch(type, value);
-      return named === undefined ? null : unambiguous(type, named.branch, fromAvro(named.branch, named.inner));
+      if (named === undefined) return null;
+      const inner = fromAvro(named.branch, named.inner, isStandard);
+      return isStandard ? { [named.name]: inner } : unambiguous(type, named.branch, inner);
     }
     case 'array':
-      return (value as readonly unknown[]).map((each) => fromAvro(elementTypeOf(type), each));
+      return (value as readonly unknown[]).map((each) => fromAvro(elementTypeOf(type), each, isStandard));
     case 'map':
-      return mapValues(value as Fields, (each) => fromAvro(elementTypeOf(type), each));
+      return mapValues(value as Fields, (each) => fromAvro(elementTypeOf(type), each, isStandard));
     case 'record':
-      return mapValues(value as Fields, (each, name) => fromAvro(fieldTypeOf(type, name) as Type, each));
+      return mapValues(value as Fields, (each, name) => fromAvro(fieldTypeOf(type, name) as Type, each, isStandard));
     default:
-      return scalarFromAvro(definitionOf(type), value);
+      return isStandard && Buffer.isBuffer(value)
+        ? value.toString('latin1')
+        : scalarFromAvro(definitionOf(type), value);
   }
 }
 

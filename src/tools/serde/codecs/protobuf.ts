@@ -6,6 +6,7 @@ import protobuf, { type NamespaceBase, type Reader, type Type } from 'protobufjs
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
 import { checkFields } from './protobuf-check.ts';
 import { addImports } from './protobuf-imports.ts';
+import { protoJson } from './protobuf-json.ts';
 import { restoreMaps } from './protobuf-maps.ts';
 import { fromMessage, normalizedMessage, toMessage } from './protobuf-values.ts';
 
@@ -65,9 +66,13 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
     return [message, payload.subarray(reader.pos)];
   };
   return {
-    decode: (payload) => {
+    decode: (payload, isStandardJson) => {
       const [{ type, normalize }, bytes] = open(payload);
-      return { value: fromMessage(type, type.decode(bytes)), normalize, message: type.fullName.slice(1) };
+      return {
+        value: (isStandardJson === true ? protoJson : fromMessage)(type, type.decode(bytes)),
+        normalize,
+        message: type.fullName.slice(1),
+      };
     },
     checker: () => ({
       check: (payload) => {

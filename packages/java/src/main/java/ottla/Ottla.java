@@ -94,6 +94,12 @@ public final class Ottla implements AutoCloseable {
                 .orElseThrow(() -> new IllegalStateException("start the broker with schemaRegistry()"));
     }
 
+    /** Needs {@link OttlaBuilder#proxy}. */
+    public String proxyUrl() {
+        return Optional.ofNullable(overview.getString("proxyUrl"))
+                .orElseThrow(() -> new IllegalStateException("start the broker with proxy()"));
+    }
+
     /** The APIs and versions of {@link OttlaBuilder#release} that Ottla does not have. */
     public List<String> missing() {
         return Json.texts(overview, "missing");

@@ -67,6 +67,11 @@ public final class OttlaBuilder {
         return this;
     }
 
+    /** Starts the HTTP proxy. */
+    public OttlaBuilder proxy() {
+        return flags("--proxy-port=0");
+    }
+
     /** Offers the APIs of an older Apache Kafka, such as 2.8. */
     public OttlaBuilder release(String release) {
         return flags("--as=" + release);

@@ -1,0 +1,34 @@
+import { systemClock, type Logger } from '../../../base/index.ts';
+import { Client, Producer, producerOptions } from '../../../client/index.ts';
+import { registryOf, transportOf, type Identity, type Target } from '../../caller/index.ts';
+import { Schemas } from './schemas.ts';
+
+/** Limit of a call with its retries, ms. */
+export const TIMEOUT_MS = 30_000;
+/** The wait for a topic that the broker may be creating, ms. */
+const OPEN_MS = 2_000;
+
+/** The connections for the requests with the same credentials. All of them have the rights of that user. */
+export class Caller {
+  readonly client: Client;
+  readonly producer: Producer;
+  readonly schemas: Schemas;
+  readonly target: Target;
+  readonly logger: Logger;
+
+  constructor(target: Target, identity: Identity, logger: Logger) {
+    const { properties } = target;
+    this.target = target;
+    this.logger = logger;
+    this.client = new Client({
+      transport: transportOf(target, identity),
+      clock: systemClock,
+      clientId: properties.get('client.id') ?? 'ottla-proxy',
+      timeoutMs: TIMEOUT_MS,
+      failsFast: true,
+    });
+    const options = producerOptions(new Map([['delivery.timeout.ms', String(TIMEOUT_MS)], ...properties]));
+    this.producer = new Producer(this.client, { ...options, openTimeoutMs: OPEN_MS });
+    this.schemas = new Schemas(() => registryOf(target, identity));
+  }
+}

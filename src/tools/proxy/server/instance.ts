@@ -1,0 +1,170 @@
+import { groupBy, Sequence, systemClock, systemRandom, within } from '../../../base/index.ts';
+import {
+  allSucceeded,
+  byPartition,
+  commitOffsets,
+  Consumer,
+  partitionName,
+  type ConsumedRecord,
+  type ConsumerOptions,
+  type KafkaError,
+  type OffsetToCommit,
+  type PartitionOffset,
+  type TopicPartition,
+} from '../../../client/index.ts';
+import type { Call } from './call.ts';
+import { TIMEOUT_MS, type Caller } from './caller.ts';
+import { collect, type Collected, type Wanted } from './collect.ts';
+import { CODE, ProxyError } from './errors.ts';
+import { FETCH_BYTES } from './limits.ts';
+
+/** Java's default. */
+const HEARTBEAT_MS = 3_000;
+/** A consumer repeats the report of an outage within this time, ms. */
+const OUTAGE_MS = 6_000;
+
+export interface InstanceSettings extends Wanted {
+  readonly group: string;
+  readonly name: string;
+  readonly consumer: Omit<ConsumerOptions, 'topics' | 'random'>;
+}
+
+/** What an instance reads: topics as a member of its group, or partitions alone. */
+export type Source =
+  | { readonly topics: ConsumerOptions['topics']; readonly partitions?: undefined }
+  | { readonly topics?: undefined; readonly partitions: readonly TopicPartition[] };
+
+/** A consumer that HTTP requests drive. Its position is always behind the last record that an answer has contained. */
+export class Instance {
+  readonly caller: Caller;
+  readonly settings: InstanceSettings;
+  /** All methods that return a promise must run in it. */
+  readonly requests = new Sequence();
+  #source: Source | undefined;
+  #consumer: Consumer | undefined;
+  #outage: { readonly error: KafkaError; readonly atMs: number } | undefined;
+
+  constructor(caller: Caller, settings: InstanceSettings) {
+    this.caller = caller;
+    this.settings = settings;
+  }
+
+  get source(): Source | undefined {
+    return this.#source;
+  }
+
+  get assignment(): readonly TopicPartition[] {
+    return this.#source?.partitions ?? this.#consumer?.positions ?? [];
+  }
+
+  /** The subscribed topics; with a pattern, those of which it has partitions. */
+  get topics(): readonly string[] {
+    const { topics = [] } = this.#source ?? {};
+    return typeof topics === 'function' ? [...new Set(this.assignment.map(({ topic }) => topic))] : topics;
+  }
+
+  /** Undefined leaves the group. Partitions that stay assigned by the caller keep their positions, as in Java. */
+  async readFrom(source: Source | undefined): Promise<void> {
+    const isKept = byPartition(this.#source?.partitions === undefined ? [] : (source?.partitions ?? []));
+    const kept = this.#consumer?.positions.filter(isKept) ?? [];
+    this.#source = source;
+    await this.#stop();
+    if (source !== undefined) this.#current();
+    if (kept.length > 0) await this.seek(kept);
+  }
+
+  async records(call: Call): Promise<Collected['answer']> {
+    const consumer = this.#current();
+    const polled: ConsumedRecord[] = [];
+    let returned = 0;
+    let hasFailed = false;
+    const poll = (waitMs: number): Promise<ConsumedRecord[]> =>
+      consumer.poll(waitMs).catch((error: unknown) => {
+        hasFailed = true;
+        throw error;
+      });
+    consumer.hold();
+    try {
+      const { answer, count } = await collect(call, this.settings, poll, polled);
+      const outage = this.#outage;
+      if (count === 0 && outage !== undefined && systemClock.elapsed() - outage.atMs < OUTAGE_MS) throw outage.error;
+      returned = call.request.isAbandoned() ? 0 : count;
+      if (typeof answer !== 'string') this.#warn(answer);
+      return answer;
+    } finally {
+      consumer.release(polled.slice(returned));
+      if (hasFailed && returned === 0) await this.#stop();
+    }
+  }
+
+  /** Rejects if the instance does not have one of the partitions. */
+  async checkAssigned(partitions: readonly TopicPartition[]): Promise<void> {
+    const isAssigned = byPartition((await this.#assigned()).positions);
+    const other = partitions.find((each) => isAssigned(each) === undefined);
+    if (other !== undefined)
+      throw new ProxyError(CODE.wrongState, `${partitionName(other)} is not assigned to the instance`);
+  }
+
+  async seek(offsets: readonly PartitionOffset[]): Promise<void> {
+    await this.checkAssigned(offsets);
+    this.#current().seek(offsets);
+  }
+
+  /** By default the positions. */
+  async commit(offsets: readonly OffsetToCommit[] | undefined): Promise<void> {
+    if (this.#source !== undefined) await (await this.#assigned()).commit(offsets);
+    else allSucceeded(await commitOffsets(this.caller.client, this.settings.group, offsets ?? []));
+  }
+
+  async dropFetched(): Promise<void> {
+    this.#consumer?.dropFetched();
+  }
+
+  async #assigned(): Promise<Consumer> {
+    const consumer = this.#current();
+    const isAssigned = consumer.assigned().then(() => true);
+    const isInTime = await within(systemClock, TIMEOUT_MS, isAssigned, false).catch(async (error: unknown) => {
+      await this.#stop();
+      throw error;
+    });
+    if (isInTime) return consumer;
+    throw this.#outage?.error ?? new ProxyError(CODE.retriable, `group ${this.settings.group} is still rebalancing`);
+  }
+
+  /** After an error, such as a missing right, the next request starts a new consumer at the committed offsets. */
+  #current(): Consumer {
+    if (this.#consumer !== undefined) return this.#consumer;
+    if (this.#source === undefined)
+      throw new ProxyError(CODE.wrongState, 'the instance has neither a subscription nor an assignment');
+    const { group, consumer: options } = this.settings;
+    const byTopic = groupBy(this.#source.partitions ?? [], ({ topic }) => topic);
+    return (this.#consumer = new Consumer(this.caller.client, {
+      ...options,
+      group: {
+        ...options.group,
+        groupId: group,
+        instanceId: undefined,
+        heartbeatMs: options.group?.heartbeatMs ?? HEARTBEAT_MS,
+      },
+      topics: this.#source.topics ?? [...byTopic.keys()],
+      partitions: this.#source.partitions && ((topic) => byTopic.get(topic)?.map(({ partition }) => partition) ?? []),
+      minBytes: 1,
+      maxBytes: FETCH_BYTES,
+      random: systemRandom,
+      onUnavailable: (error) => (this.#outage = { error, atMs: systemClock.elapsed() }),
+      onIncident: (incident) => this.#warn(incident),
+    }));
+  }
+
+  /** If the last commit fails, the group reads records again. */
+  async #stop(): Promise<void> {
+    const consumer = this.#consumer;
+    this.#consumer = this.#outage = undefined;
+    await consumer?.close().catch((error: Error) => this.#warn(error));
+  }
+
+  #warn({ message }: { readonly message: string }): void {
+    const { group, name } = this.settings;
+    this.caller.logger.warn(`the HTTP proxy: ${message}`, { group, instance: name });
+  }
+}

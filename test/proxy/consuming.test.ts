@@ -1,0 +1,171 @@
+/** Consumer instances: above all, a commit covers only records that an answer has contained. */
+import { request } from 'node:http';
+import { expect, test } from '@jest/globals';
+import { SimulatedClock, silentLogger } from '../../src/base/index.ts';
+import type { TestBrokerOptions } from '../../src/testing/index.ts';
+import { openProxy } from '../../src/tools/proxy/index.ts';
+import { broker } from '../kit/broker.ts';
+import { mediaType, proxyAt, refusal } from '../kit/proxy.ts';
+import { eventually } from '../kit/until.ts';
+
+const FIRST = { topic: 'orders', partition: 0 };
+const MANUAL = { 'auto.commit.enable': 'false' };
+
+async function withOrders(options: TestBrokerOptions = {}) {
+  const own = await broker({ proxy: true, ...options });
+  const http = proxyAt(own.proxyUrl);
+  await http.produceValues('orders', 1, 2, 3);
+  return { own, http };
+}
+
+type Instance = Awaited<ReturnType<ReturnType<typeof proxyAt>['instance']>>;
+const committed = async ({ call }: Instance): Promise<unknown> =>
+  (await call('GET /offsets', { partitions: [FIRST] })).body;
+
+test('an instance is created, subscribed, read and deleted', async () => {
+  const { http } = await withOrders();
+  const { call, read } = await http.instance('g', ['orders'], { name: 'a/b' });
+  expect(await http.send('POST /consumers/g', { name: 'a/b' })).toMatchObject(refusal(40902));
+  expect(await http.send('POST /consumers/g', { format: 'xml' })).toMatchObject(refusal(42204));
+  expect(await call('GET /records', undefined, { accept: mediaType('avro') })).toMatchObject(refusal(40601));
+  expect((await read())[0]).toEqual({ ...FIRST, key: null, value: 1, offset: 0 });
+  expect((await call('GET /subscription')).body).toEqual({ topics: ['orders'] });
+  expect((await call('GET /assignments')).body).toEqual({ partitions: [FIRST] });
+  expect(await call('POST /assignments', { partitions: [FIRST] })).toMatchObject(refusal(40903));
+  expect((await call('DELETE /subscription')).status).toBe(204);
+  expect(await call('GET /records')).toMatchObject(refusal(40903));
+  expect((await call('DELETE')).status).toBe(204);
+  expect(await call('GET /records')).toMatchObject(refusal(40403));
+});
+
+test('a record above max_bytes is returned, and no commit covers the records after it', async () => {
+  const { http } = await withOrders();
+  const manual = await http.instance('g', ['orders'], MANUAL);
+  expect(await manual.values('max_bytes=1&timeout=10000')).toEqual([1]);
+  expect(await committed(manual)).toEqual({ offsets: [] });
+  await manual.call('POST /offsets');
+  expect(await committed(manual)).toMatchObject({ offsets: [{ offset: 1 }] });
+  await manual.call('DELETE');
+  const automatic = await http.instance('g', ['orders']);
+  expect(await automatic.values('max_bytes=1&timeout=10000')).toEqual([2]);
+  await automatic.call('DELETE');
+  expect(await (await http.instance('g', ['orders'])).values()).toEqual([3]);
+});
+
+test('records that were collected for a client that has gone are returned again', async () => {
+  const { own, http } = await withOrders();
+  const waiting = await http.instance('g', [], { 'fetch.min.bytes': 1000 });
+  await waiting.call('POST /assignments', { partitions: [FIRST] });
+  await new Promise((gone) =>
+    request(`${own.proxyUrl}${waiting.path}/records?timeout=60000`, { signal: AbortSignal.timeout(300) })
+      .on('error', gone)
+      .end(),
+  );
+  await waiting.call('POST /offsets');
+  expect(await committed(waiting)).toMatchObject({ offsets: [{ offset: 0 }] });
+  expect(await waiting.values('max_bytes=2&timeout=10000')).toEqual([1, 2]);
+});
+
+test('a commit stores the given offset plus 1, and a seek drops the records that were fetched ahead', async () => {
+  const { own, http } = await withOrders();
+  const instance = await http.instance('g', [], MANUAL);
+  const { call, values } = instance;
+  expect(await call('POST /positions', { offsets: [{ ...FIRST, offset: 2 }] })).toMatchObject(refusal(40903));
+  await call('POST /assignments', { partitions: [FIRST] });
+  expect(await values('max_bytes=1&timeout=10000')).toEqual([1]);
+  await call('POST /positions', { offsets: [{ ...FIRST, offset: 2 }] });
+  expect(await values()).toEqual([3]);
+  await call('POST /offsets', { offsets: [{ ...FIRST, offset: 1, metadata: 'm' }] });
+  expect(await committed(instance)).toEqual({ offsets: [{ ...FIRST, offset: 2, metadata: 'm' }] });
+  await call('POST /positions/beginning', { partitions: [FIRST] });
+  expect(await values()).toEqual([1, 2, 3]);
+  await call('POST /positions', {
+    timestamps: [{ ...FIRST, timestamp: new Date(own.clock.now() - 60_000).toISOString() }],
+  });
+  expect(await values('max_bytes=1&timeout=10000')).toEqual([1]);
+  await call('POST /positions/end', { partitions: [FIRST] });
+  await http.produceValues('orders', 4);
+  expect(await values()).toEqual([4]);
+});
+
+test('a record that cannot be decoded is returned once, in an error', async () => {
+  const { http } = await withOrders();
+  await http.produce('orders', { records: [{ value: 'ew==' }, { value: 'NQ==' }] }, 'binary');
+  const { call, values } = await http.instance('g', ['orders']);
+  expect(await values()).toEqual([1, 2, 3]);
+  expect((await call('GET /records?timeout=10000')).body).toMatchObject({
+    error_code: 40801,
+    record: { offset: 3, value: 'ew==' },
+  });
+  expect(await values()).toEqual([5]);
+});
+
+test('without a registry, a record with a schema is neither skipped nor committed', async () => {
+  const { http } = await withOrders();
+  const instance = await http.instance('g', ['orders'], { format: 'avro' });
+  expect(await instance.call('GET /records?timeout=10000')).toMatchObject(refusal(501));
+  await instance.call('POST /offsets');
+  expect(await committed(instance)).toMatchObject({ offsets: [{ offset: 0 }] });
+});
+
+test('two instances share the topics of a pattern, and get each record once', async () => {
+  const { http } = await withOrders({ topics: [{ name: 'orders', partitions: 2 }] });
+  const [one, other] = [await http.instance('g', []), await http.instance('g', [])];
+  await one.call('POST /subscription', { topic_pattern: 'ord.*' });
+  const seen = await one.values('max_bytes=1&timeout=10000');
+  await other.call('POST /subscription', { topic_pattern: 'ord.*' });
+  await eventually(async () => expect((await other.call('GET /assignments')).body).toMatchObject({ partitions: [{}] }));
+  await http.produce('orders', { records: [0, 1].map((partition) => ({ partition, value: 4 + partition })) });
+  await eventually(async () => {
+    for (const each of [one, other]) seen.push(...(await each.values('timeout=50')));
+    expect(seen.toSorted()).toEqual([1, 2, 3, 4, 5]);
+  });
+});
+
+test('instances that lose the records which they have fetched ahead skip none', async () => {
+  const { http } = await withOrders();
+  await http.produce('orders', { records: [{ value: 'ew==' }] }, 'binary');
+  const all = await Promise.all(Array.from({ length: 40 }, (_, group) => http.instance(`g${group}`, ['orders'])));
+  for (const value of [1, 2])
+    expect(await Promise.all(all.map(({ values }) => values('max_bytes=1&timeout=10000')))).toEqual(
+      all.map(() => [value]),
+    );
+});
+
+test('a reset of the test broker ends the instances, and a fork has its own proxy', async () => {
+  const { own, http } = await withOrders();
+  const { call, values } = await http.instance('g', ['orders']);
+  await values();
+  await using fork = await own.fork();
+  await own.reset();
+  expect(await call('GET /records')).toMatchObject(refusal(40403));
+  expect((await http.produceValues('orders', 9)).body).toMatchObject({ offsets: [{ offset: 0 }] });
+  expect((await proxyAt(fork.proxyUrl).produceValues('orders', 9)).body).toMatchObject({ offsets: [{ offset: 3 }] });
+});
+
+test('instances are limited, and end after five minutes without a request', async () => {
+  const { bootstrapServers } = await broker();
+  const target = {
+    properties: new Map([['bootstrap.servers', bootstrapServers]]),
+    mechanisms: undefined,
+    registry: undefined,
+  };
+  const clock = new SimulatedClock();
+  const proxy = await openProxy({ host: '127.0.0.1', port: 0, target: () => target, logger: silentLogger, clock });
+  try {
+    const create = async (): Promise<number> => {
+      const response = await fetch(`${proxy.url}/consumers/g`, { method: 'POST' });
+      return response.text().then(() => response.status);
+    };
+    const { call } = await proxyAt(proxy.url).instance('g', []);
+    for (let count = 1; count < 2_000; count++) await create();
+    expect(await create()).toBe(429);
+    clock.advance(290_000);
+    await call('GET /subscription');
+    clock.advance(20_000);
+    expect(await create()).toBe(200);
+    expect((await call('GET /subscription')).status).toBe(200);
+  } finally {
+    await proxy.close();
+  }
+});
