@@ -37,6 +37,7 @@ commonAnnotations: {}
 
 # Configs of all nodes, such as `log.retention.hours: 24`.
 overrideConfiguration: {}
+# A variable wins over overrideConfiguration.
 extraEnvVars: []
 # The name of a Secret with further variables, such as the credentials for S3.
 extraEnvVarsSecret: ''

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { until } from '../../test/kit/until.ts';
 import { repository } from '../brokers.ts';
@@ -52,7 +52,21 @@ export async function buildImage(root: string): Promise<void> {
 }
 
 export const runcChecks = (root: string): Checks => ({
-  async 'under runc, with a read-only root, the image becomes healthy, keeps records and stops on SIGTERM'({ folder }) {
+  async 'the built image has the dependencies, and no development package'() {
+    const { packages } = JSON.parse(readFileSync(join(repository, 'package-lock.json'), 'utf8')) as {
+      packages: Record<string, { dev?: boolean }>;
+    };
+    const present = Object.entries(packages).filter(([path]) => existsSync(join(root, 'app', path)));
+    assert.ok(present.some(([path]) => path === 'node_modules/commander'));
+    assert.deepEqual(
+      present.filter(([, { dev }]) => dev === true).map(([path]) => path),
+      [],
+    );
+  },
+
+  async 'under runc, with a read-only root, the built image becomes healthy, keeps records and stops on SIGTERM'({
+    folder,
+  }) {
     const settings = JSON.parse(readFileSync(`${root}.json`, 'utf8')) as Settings;
     const runc = ['--root', join(folder, 'runc')];
     output('runc', 'spec', '--bundle', folder);

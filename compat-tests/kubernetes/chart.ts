@@ -4,6 +4,15 @@ import { shell } from './control-plane.ts';
 
 export const CHART = join(repository, 'charts/ottla');
 
+/** The first commit that was released with the chart. */
+const RELEASED_COMMIT = '42bfde0a';
+
+/** Unpacks the released chart into the folder, and returns its path. */
+export async function releasedChart(folder: string): Promise<string> {
+  await shell(`git -C '${repository}' archive ${RELEASED_COMMIT} charts | tar -x -C '${folder}'`);
+  return join(folder, 'charts/ottla');
+}
+
 export const SECURED = {
   listeners: { client: { protocol: 'SASL_SSL' } },
   tls: { existingSecret: 'tls' },

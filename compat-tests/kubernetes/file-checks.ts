@@ -16,6 +16,7 @@ const MISTAKES: readonly (readonly [values: object, ...messages: RegExp[]])[] = 
     /persistence\/size/,
     /topics\/0\/name/,
   ],
+  [{ listeners: ['PLAINTEXT://:9092'] }, /remove this list, and write listeners.client.protocol/],
   [
     {
       ...{ replicaCount: 2, replicas: 3, persistence: { enabled: false }, brokerRackAssignment: 'zone' },
@@ -38,12 +39,12 @@ const MISTAKES: readonly (readonly [values: object, ...messages: RegExp[]])[] = 
       ...SECURED,
       overrideConfiguration: {
         ...{ 'advertised.listeners': 'x', 'ottla.metrics.authentication': 'required' },
-        ...{ 'super.users': 'User:app', 'num.partitions': 2 },
+        'super.users': 'User:app',
       },
-      extraEnvVars: ['KAFKA_CFG_LISTENERS', 'KAFKA_NUM_PARTITIONS'].map((name) => ({ name, value: '1' })),
+      extraEnvVars: ['KAFKA_CFG_LISTENERS', 'POD_NAME'].map((name) => ({ name, value: '1' })),
     },
     ...[/cannot set advertised.listeners/, /probes of Kubernetes cannot sign in/, /write authorization.superUsers/],
-    ...[/cannot set KAFKA_CFG_LISTENERS.*externalAccess/, /because overrideConfiguration sets num.partitions/],
+    ...[/cannot set KAFKA_CFG_LISTENERS.*externalAccess/, /cannot set POD_NAME/],
   ],
   [
     {
@@ -67,13 +68,18 @@ const BITNAMI = {
 };
 
 const OTHER_BITNAMI = {
-  ...{ controller: { replicaCount: 3, heapOpts: '-Xmx1g' }, zookeeper: { enabled: true }, logRetentionHours: 24 },
+  ...{
+    controller: { replicaCount: 3, heapOpts: '-Xmx1g', extraConfigYaml: { 'num.partitions': 2 } },
+    zookeeper: { enabled: true },
+    logRetentionHours: 24,
+  },
   ...{ listeners: { interbroker: { protocol: 'SSL' } }, image: { repository: 'bitnamilegacy/kafka' } },
 };
 
 const ADVICE = [
   'controller.replicaCount: write replicaCount: 3 instead',
   'controller.heapOpts: remove it',
+  'controller.extraConfigYaml: write overrideConfiguration',
   'zookeeper: remove it',
   'logRetentionHours: write log.retention.hours: 24 in overrideConfiguration',
   'listeners.interbroker.protocol: remove it. All listeners have',

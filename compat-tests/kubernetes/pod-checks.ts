@@ -7,14 +7,10 @@ import { until } from '../../test/kit/until.ts';
 import { repository } from '../brokers.ts';
 import { assertServes } from '../image/clients.ts';
 import { sh, type Checks } from '../image/compose-checks.ts';
-import { CHART, render, SECURED } from './chart.ts';
-import { shell } from './control-plane.ts';
+import { CHART, releasedChart, render, SECURED } from './chart.ts';
 import { HOST_IP } from './kubelet.ts';
 import { clientOf, Load } from './load.ts';
 import { Release } from './release.ts';
-
-/** The first commit that was released with the chart. */
-const RELEASED_CHART = '42bfde0a';
 
 const TOPICS = {
   provisioning: { topics: [{ name: 'orders', partitions: 6, config: { 'retention.ms': 86_400_000 } }] },
@@ -22,6 +18,21 @@ const TOPICS = {
 const THREE = { replicaCount: 3, overrideConfiguration: { 'offsets.topic.num.partitions': 3 }, ...TOPICS };
 const ONE = { ...THREE, replicaCount: 1 };
 const CHANGE = { podAnnotations: { revision: '2' } };
+
+/** The released chart ignored the class, and its nodes ran with all these variables. */
+const RELEASED_VALUES = {
+  global: { storageClass: 'fast' },
+  image: { tag: '1-debian-12' },
+  resources: { limits: { memory: '1e9' } },
+  overrideConfiguration: { 'num.partitions': 2 },
+  extraEnvVars: [
+    { name: 'POD_NAME', valueFrom: { fieldRef: { fieldPath: 'metadata.name' } } },
+    { name: 'KAFKA_CFG_NUM_PARTITIONS', value: '3' },
+    { name: 'KAFKA_CFG_CONTROLLER_LISTENER_NAMES', value: 'CONTROLLER' },
+    { name: 'OTTLA_METRICS_LISTENER', value: '0.0.0.0:9404' },
+    { name: 'OTTLA_SCHEMA_REGISTRY_LISTENER', value: ':8082' },
+  ],
+};
 
 const APP = { mechanism: 'scram-sha-512', username: 'app', password: 'a"$(b)\\' } as const;
 const USERS = {
@@ -143,13 +154,22 @@ export const longPodChecks: Checks = {
 
   async 'a cluster of the released chart is upgraded with its values and rolled back, and no write fails'(network) {
     const release = await Release.prepare(network);
-    await shell(`git -C '${repository}' archive ${RELEASED_CHART} charts | tar -x -C ${network.folder}`);
-    await release.upgrade(THREE, '--wait', `${network.folder}/charts/ottla`);
+    await release.upgrade(THREE, '--wait', await releasedChart(network.folder));
     const load = await startLoad(release);
     await assertOneAtATime(release, () => release.upgrade(CHANGE, '--wait --reuse-values'));
     await assertOneAtATime(release, () => release.helm('rollback ottla --wait --timeout 10m'));
     await assertNothingLost(release, load);
     assert.deepEqual(load.failures, []);
+  },
+
+  async 'values that worked with the released chart still work, and keep their effect'(network) {
+    const release = await Release.prepare(network);
+    // As in Helm 3. A server-side apply refuses two variables of one name.
+    await release.upgrade(RELEASED_VALUES, '--wait --server-side=false', await releasedChart(network.folder));
+    const notes = await release.upgrade(RELEASED_VALUES);
+    assert.match(notes, /the volumes keep the default storage class/);
+    assert.match(notes, /KAFKA_CFG_NUM_PARTITIONS in extraEnvVars replaces num.partitions/);
+    assert.equal(await (await fetch(`http://${release.pod(0).address}:8082/subjects`)).text(), '[]');
   },
 
   async 'TLS and SASL are turned on by the steps in the refusal, and new Secrets of the nodes are refused'(network) {

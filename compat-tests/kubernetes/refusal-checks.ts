@@ -13,7 +13,7 @@ const OBSTACLES: readonly (readonly [values: object, message: RegExp])[] = [
   [{ clusterDomain: 'other.local' }, /clusterDomain cannot change/],
   [{ persistence: { size: '9Gi' } }, /kubectl patch pvc .* data-ottla-2 .*"9Gi".*--cascade=orphan/],
   [{ persistence: { size: '8G' } }, /neither shrink nor change their class/],
-  [{ global: { storageClass: 'fast' } }, /neither shrink nor change their class/],
+  [{ persistence: { storageClass: 'fast' } }, /neither shrink nor change their class/],
   [{ fullnameOverride: 'kafka' }, /cannot rename ottla to kafka/],
   [{ fullnameOverride: 'ottla', nameOverride: 'kafka' }, /nameOverride cannot change/],
   [{ tieredStorage: { location: '' } }, /location cannot change from s3:\/\/records/],

@@ -19,7 +19,7 @@ own: >-
 renamed:
   ^controller\.: ''
   ^externalAccess\.controller\.: externalAccess.
-  ^(extraConfigYaml|configurationOverrides)$: overrideConfiguration
+  ^(controller\.)?(extraConfigYaml|configurationOverrides)$: overrideConfiguration
   ^topics$: provisioning.topics
   ^serviceMonitor\.: metrics.serviceMonitor.
 
@@ -109,5 +109,10 @@ rules:
   - names: logPersistence|volumePermissions|networkPolicy|diagnosticMode|serviceBindings|metrics\.prometheusRule
     accept: 'false'
     advice: remove it. This chart has nothing like it
+  - names: brokerRackAwareness
+    accept: 'false'
+    advice: 'write brokerRackAssignment: zone instead'
+  - names: persistence\.existingClaim
+    advice: remove it. Each node gets a new, empty volume; `ottla clone` copies the data of Apache Kafka
   - names: extraDeploy
     advice: remove it, and apply these objects with kubectl or from a chart that includes this one

@@ -5,7 +5,7 @@
 {{- if eq $count 2 }}
 replicaCount cannot be 2, because two nodes survive no failure: write 1, or 3 and more
 {{- end }}
-{{- if or (regexMatch "(^|/)((bitnami[a-z]*|apache)/kafka|confluentinc/cp-[a-z]+)$" .Values.image.repository) (contains "-debian-" .Values.image.tag) }}
+{{- if or (regexMatch "(^|/)((bitnami[a-z]*|apache)/kafka|confluentinc/cp-[a-z]+)$" .Values.image.repository) (regexMatch "-debian-[0-9]+-r[0-9]+$" .Values.image.tag) }}
 image.registry, image.repository and image.tag name an image of Apache Kafka: remove them, or name an image of Ottla
 {{- end }}
 {{- if ne (hasSuffix "SSL" $protocol) (not (empty .Values.tls.existingSecret)) }}
@@ -55,7 +55,7 @@ service.nodePorts.external needs externalAccess.enabled
 {{- define "ottla.podMistakes" -}}
 {{- range $name, $limit := (.Values.resources).limits }}
 {{- $request := get ($.Values.resources.requests | default dict) $name }}
-{{- if and $request (gt (include "ottla.quantity" $request | float64) (include "ottla.quantity" $limit | float64)) }}
+{{- if and $request $limit (gt (include "ottla.quantity" $request | float64) (include "ottla.quantity" $limit | float64)) }}
 resources.requests.{{ $name }} is {{ $request }}, which is above its limit: lower it, or raise the limit
 {{- end }}
 {{- end }}
@@ -95,42 +95,47 @@ extraVolumeMounts cannot use {{ .mountPath }}, because the chart does
 
 {{/* The configs in overrideConfiguration, and those that variables set. */}}
 {{- define "ottla.configMistakes" -}}
-{{- $overrides := .Values.overrideConfiguration | default dict }}
-{{- range $name, $value := $overrides }}
+{{- range $name, $value := .Values.overrideConfiguration }}
 {{- with include "ottla.configMistake" (list $ $name (include "ottla.text" $value)) }}
 overrideConfiguration cannot set {{ $name }}{{ . }}
 {{- end }}
 {{- end }}
 {{- $own := list "POD_NAME" }}
 {{- range include "ottla.nodeVariables" . | fromYamlArray }}{{ $own = append $own .name }}{{ end }}
+{{- $properties := include "ottla.properties" . | splitList "\n" }}
+{{- range include "ottla.userVariables" . | fromJsonArray }}
+{{- $line := print .config "=" .value }}
+{{- $mistake := "" }}
+{{- /* A variable of the pod wins over one of a Secret. */}}
+{{- if or (and (eq .source "extraEnvVarsSecret") (has .name $own)) (regexMatch "^(POD_DOMAIN|VOTER_COUNT)$" .name) (and (eq .name "POD_NAME") (ne (dig "valueFrom" "fieldRef" "fieldPath" "" .) "metadata.name")) }}
+{{- $mistake = ", because the chart does: remove it" }}
+{{- /* With these values, a variable replaces the chart's config and the node still works. */}}
+{{- else if or (not .config) (has $line $properties) }}
+{{- else if regexMatch `^(ottla\.(remote\.storage|schema\.registry\.listener)=.*|ottla\.metrics\.listener=(0\.0\.0\.0|\[::\])?:9404|log\.dirs?=/data/.*|inter\.broker\.listener\.name=CLIENT)$` $line }}
+{{- else if and (eq .config "ottla.controller.store") (eq (int $.Values.replicaCount) 1) }}
+{{- else if and (eq .config "listener.security.protocol.map") (contains (print "INTERNAL:" $.Values.listeners.client.protocol ",") (print .value ",")) (contains "CONTROLLER:" .value) }}
+{{- else }}
+{{- $mistake = include "ottla.configMistake" (list $ .config .value) }}
+{{- end }}
+{{- if $mistake }}
+{{ .source }} cannot set {{ .name }}{{ $mistake }}
+{{- end }}
+{{- end }}
+{{- end }}
+
+{{/* The user's variables as JSON, each with its `source`, and with the `config` that it sets. */}}
+{{- define "ottla.userVariables" -}}
 {{- $variables := list }}
-{{- range .Values.extraEnvVars }}{{ $variables = append $variables (list "extraEnvVars" .name (.value | default "")) }}{{ end }}
+{{- range .Values.extraEnvVars }}{{ $variables = append $variables (merge (dict "source" "extraEnvVars" "value" "") .) }}{{ end }}
 {{- with .Values.extraEnvVarsSecret }}
 {{- range $name, $value := (lookup "v1" "Secret" $.Release.Namespace .).data }}
-{{- $variables = append $variables (list "extraEnvVarsSecret" $name (b64dec $value)) }}
+{{- $variables = append $variables (dict "source" "extraEnvVarsSecret" "name" $name "value" (b64dec $value)) }}
 {{- end }}
 {{- end }}
 {{- range $variables }}
-{{- $name := index . 1 }}
-{{- $value := last . }}
-{{- $config := regexReplaceAll "^KAFKA_(CFG_)?" $name "" | lower | replace "_" "." }}
-{{- $mistake := "" }}
-{{- if has $name $own }}
-{{- $mistake = ", because the chart or an earlier variable does: remove it" }}
-{{- else if not (regexMatch "^(KAFKA|OTTLA)_" $name) }}
-{{- /* With these values, a variable replaces the chart's config and the node still works. */}}
-{{- else if or (eq $config "ottla.remote.storage") (and (eq $config "log.dirs") (hasPrefix "/data/" $value)) }}
-{{- else if and (eq $config "listener.security.protocol.map") (contains (print "INTERNAL:" $.Values.listeners.client.protocol ",") (print $value ",")) (contains "CONTROLLER:" $value) }}
-{{- else if and (hasKey $overrides $config) (ne (include "ottla.text" (get $overrides $config)) $value) }}
-{{- $mistake = printf ", because overrideConfiguration sets %s: remove one of them" $config }}
-{{- else }}
-{{- $mistake = include "ottla.configMistake" (list $ $config $value) }}
+{{- $_ := set . "config" (regexReplaceAll "^KAFKA_(CFG_)?" (regexFind "^(KAFKA|OTTLA)_.*" .name) "" | lower | replace "_" ".") }}
 {{- end }}
-{{- if $mistake }}
-{{ first . }} cannot set {{ $name }}{{ $mistake }}
-{{- end }}
-{{- if eq (first .) "extraEnvVars" }}{{ $own = append $own $name }}{{ end }}
-{{- end }}
+{{- toJson $variables }}
 {{- end }}
 
 {{/* Takes the root, a config and its value. Returns the end of a sentence that refuses it, or nothing. */}}

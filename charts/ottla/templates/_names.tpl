@@ -51,14 +51,18 @@ annotations: {{ toJson . }}
 {{- include "ottla.metadata" (list (first .) (index . 1) (dict "annotations" $annotations)) }}
 {{- end }}
 
-{{/* Bitnami's `-` stands for no class. */}}
+{{/* Bitnami's `-` stands for no class. Volumes of the default class keep it, because other charts may need the global one. */}}
 {{- define "ottla.storageClass" -}}
-{{ coalesce .Values.persistence.storageClass (.Values.global).storageClass (.Values.global).defaultStorageClass "" | default "" }}
+{{- $global := .Values.global }}
+{{- range ((lookup "apps/v1" "StatefulSet" .Release.Namespace (include "ottla.fullname" .)).spec).volumeClaimTemplates }}
+{{- if not (hasKey .spec "storageClassName") }}{{ $global = dict }}{{ end }}
+{{- end }}
+{{- coalesce .Values.persistence.storageClass ($global).storageClass ($global).defaultStorageClass | default "" }}
 {{- end }}
 
 {{/* A quantity of Kubernetes as a number. */}}
 {{- define "ottla.quantity" -}}
 {{- $text := include "ottla.text" . }}
-{{- $units := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 }}
-{{- mulf (regexFind "^[0-9.]+" $text) (get $units (regexFind "[A-Za-z]+$" $text) | default 1) }}
+{{- $units := dict "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 }}
+{{- mulf (regexFind "^[0-9.]+([eE][-+]?[0-9]+)?" $text) (get $units (regexFind "[A-Za-z]+$" $text) | default 1) }}
 {{- end }}

@@ -62,8 +62,11 @@ envFrom:
 env:
   - { name: POD_NAME, {{ last . }} }
   {{- include "ottla.nodeVariables" $root | nindent 2 }}
+  {{- /* Two variables of one name both stay, because a patch that removes one deletes both. The check must keep its POD_NAME. */}}
   {{- range $root.Values.extraEnvVars }}
+  {{- if or (ne .name "POD_NAME") (hasPrefix "valueFrom" (last $)) }}
   - {{ toJson . }}
+  {{- end }}
   {{- end }}
 {{- end }}
 
