@@ -43,9 +43,16 @@ export function checkProperties(what: string, value: unknown, types: PropertyTyp
 /**
  * Like `checkProperties`, but rejects unknown properties only if they look like a known one, because the objects can come from
  * other libraries. Returns the names of the other unknown properties.
+ * @param exact known properties that no other is taken for
  */
-export function checkSpelling(what: string, value: unknown, types: PropertyTypes): readonly string[] {
-  return checkObject(what, value, types, (unknown) => Object.keys(types).some((name) => isSimilar(unknown, name)));
+export function checkSpelling(
+  what: string,
+  value: unknown,
+  types: PropertyTypes,
+  exact: readonly string[] = [],
+): readonly string[] {
+  const names = Object.keys(types).filter((name) => !exact.includes(name));
+  return checkObject(what, value, types, (unknown) => names.some((name) => isSimilar(unknown, name)));
 }
 
 export function isSimilar(unknown: string, name: string): boolean {

@@ -48,13 +48,16 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   logger: ['object'],
 };
 
+/** Programs for earlier releases may have options that resemble these, which must still be ignored. */
+const EXACT = ['proxy'];
+
 interface ReadOptions {
   readonly settings: KitSettings;
   readonly contents: readonly Contents[];
 }
 
 export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions> {
-  const ignored = checkSpelling('a test broker', options, OPTIONS);
+  const ignored = checkSpelling('a test broker', options, OPTIONS, EXACT);
   const { logger = silentLogger } = options;
   const dataDir = folderOf(options, undefined) ?? MEMORY_FOLDER;
   for (const name of ignored) warn(logger, `startBroker ignores the option ${name}`);
@@ -70,11 +73,8 @@ export function brokerSettings(options: TestBrokerOptions): Promise<ReadOptions>
 }
 
 export function clusterSettings(options: TestClusterOptions): Promise<ReadOptions> {
-  const ignored = checkSpelling('a test cluster', options, {
-    ...OPTIONS,
-    brokers: ['number'],
-    controllers: ['number'],
-  });
+  const types: PropertyTypes = { ...OPTIONS, brokers: ['number'], controllers: ['number'] };
+  const ignored = checkSpelling('a test cluster', options, types, EXACT);
   const { brokers: count = 3, controllers = 1, dataDir, logger = silentLogger } = options;
   if (!Number.isInteger(count) || count < 1 || count > MAX_BROKERS)
     throw new Error(`a cluster has 1 to ${MAX_BROKERS} brokers, not ${count}`);
