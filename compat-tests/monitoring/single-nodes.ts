@@ -7,6 +7,7 @@ import { eventually } from '../../test/kit/until.ts';
 import { WireClient } from '../../test/kit/wire-client.ts';
 import {
   AlterClientQuotas,
+  ConsumerGroupHeartbeat,
   DeleteGroups,
   InitProducerId,
   OffsetCommit,
@@ -140,6 +141,8 @@ export async function startForClients(folder: string): Promise<{ metricsPorts: n
     await createTopic(wire, 'orders', MAX_SERIES + 1);
     // Its timestamp is in 1970.
     await produceTo(wire, 'orders', batchOf(['one']));
+    await createTopic(wire, 'refunds');
+    await produceTo(wire, 'refunds', batchOf(['one']));
     await findCoordinator(wire, 'group', 'billing');
     // For the panel of errors.
     equal((await produceTo(wire, 'missing', batchOf(['one']))).errorCode, 3);
@@ -155,6 +158,12 @@ export async function startForClients(folder: string): Promise<{ metricsPorts: n
       const { topics } = await node.with((wire) => wire.request(OffsetCommit, 8, request));
       equal(topics[0]?.partitions[0]?.errorCode, 0);
     });
+  /** The epoch 0 joins the group, and -1 leaves it. */
+  const heartbeat = async (memberEpoch: number): Promise<void> => {
+    const request = { groupId: 'hung', memberId: 'a', memberEpoch, rebalanceTimeoutMs: 60_000 };
+    const subscription = { subscribedTopicNames: ['refunds'], topicPartitions: [] };
+    await node.with((wire) => wire.request(ConsumerGroupHeartbeat, 1, { ...request, ...subscription }));
+  };
   const setQuota = (remove: boolean) => {
     const ops = [{ key: 'producer_byte_rate', value: 100, remove }];
     const entries = [{ entity: [{ entityType: 'client-id', entityName: null }], ops }];
@@ -178,6 +187,12 @@ export async function startForClients(folder: string): Promise<{ metricsPorts: n
       alerts: ['OttlaGroupLagging'],
       cause: () => commit('billing', 1, 0),
       mend: () => commit('billing', 1, 1),
+    },
+    {
+      what: 'a member hangs before its first commit',
+      alerts: ['OttlaGroupWithoutCommit'],
+      keepUp: () => heartbeat(0),
+      mend: () => heartbeat(-1),
     },
     {
       what: 'groups have more offsets than the limit of series',

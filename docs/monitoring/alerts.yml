@@ -131,6 +131,14 @@ groups:
         annotations:
           summary: Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}
           description: Its consumers have stopped or are too slow. Delete the group if it is no longer used.
+      - alert: OttlaGroupWithoutCommit
+        expr: sum by (job, namespace, group, topic) (ottla_group_uncommitted_records) > 0
+        # By default, a consumer that hangs leaves its group after 5 minutes (max.poll.interval.ms).
+        for: 3m
+        labels: { severity: warning }
+        annotations:
+          summary: Group {{ $labels.group }} has committed none of {{ $value }} records in {{ $labels.topic }}
+          description: A member may hang before its first commit. With auto.offset.reset=latest, it may only wait for new records.
       - alert: OttlaClientsThrottled
         expr: rate(ottla_throttle_seconds_total[10m]) > 0.1
         for: 10m

@@ -1,7 +1,13 @@
 /** Kafka's names of metrics, lag as time, throttling, and the metrics of replication and the controller. */
 import { describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem } from '../../src/base/index.ts';
-import { AlterClientQuotas, CreateTopics, OffsetCommit } from '../../src/wire/messages/index.ts';
+import {
+  AlterClientQuotas,
+  ConsumerGroupHeartbeat,
+  CreateTopics,
+  DeleteRecords,
+  OffsetCommit,
+} from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, createTopic, findCoordinator, produceTo } from '../kit/broker.ts';
 import { getPage, parsePage } from '../kit/metrics-page.ts';
 import { controller, member } from '../kit/quorum.ts';
@@ -179,6 +185,35 @@ describe('in a cluster', () => {
       });
       expect(Math.round((values[LAG_SECONDS] ?? NaN) / 3_600)).toBe(2);
     });
+  });
+
+  test.each([1, 2])('members without a commit show the records of a partition on broker %i', async (leader) => {
+    const quorum = await controller();
+    const options = { configs: { ...configs, 'group.initial.rebalance.delay.ms': '0' } };
+    const first = await member(1, quorum, options);
+    const wire = await client(first);
+    await eventually(() => findCoordinator(wire, 'group', 'billing'));
+    const second = await member(2, quorum, options);
+    await place(wire, 'orders', [leader]);
+    const toLeader = await client(leader === 1 ? first : second);
+    for (let count = 0; count < 3; count++) await writeAt(toLeader, 'orders', Date.now());
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, offset: 1 }] }];
+    await toLeader.request(DeleteRecords, 2, { topics, timeoutMs: 10_000 });
+    const kafka = new Kafka({ brokers: [`127.0.0.1:${first.port}`], logLevel: logLevel.NOTHING });
+    const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 50 });
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+    await wire.request(ConsumerGroupHeartbeat, 1, {
+      ...{ groupId: 'modern', memberId: 'a', memberEpoch: 0, rebalanceTimeoutMs: 60_000 },
+      ...{ subscribedTopicNames: ['orders'], topicPartitions: [] },
+    });
+    const series = (group: string) => `ottla_group_uncommitted_records{group="${group}",topic="orders",partition="0"}`;
+    await eventually(async () => {
+      expect(await scrape(first.broker)).toMatchObject({ [series('billing')]: 2, [series('modern')]: 2 });
+    });
+    await consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: '2' }]);
+    expect(Object.keys(await scrape(first.broker))).not.toContain(series('billing'));
+    await consumer.disconnect();
   });
 
   test('counts shrinks and expansions of the ISR, and unclean elections', async () => {

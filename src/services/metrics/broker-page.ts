@@ -64,7 +64,7 @@ export function brokerPage(sources: MetricsSources, settings: MetricsSettings): 
       transactions = await transactionCounts(sources.transactions);
       const maxOffsets = kafkaNames?.maxSeries ?? maxSeries;
       await nextTurn(clock);
-      groups = await groupLags(sources, { maxOffsets, countsMembers: kafkaNames !== undefined });
+      groups = await groupLags(sources, maxOffsets);
       await nextTurn(clock);
       await ages.addTo(groups);
       await nextTurn(clock);

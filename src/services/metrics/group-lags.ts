@@ -3,7 +3,8 @@ import type { BrokerAccess } from '../../client/index.ts';
 import type { ShardSet } from '../../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../../groups/index.ts';
 import type { Replicas } from '../../replication/index.ts';
-import { ErrorCode } from '../../wire/index.ts';
+import { decodeCompatible, ErrorCode } from '../../wire/index.ts';
+import { ConsumerProtocolAssignment } from '../../wire/messages/index.ts';
 import { shareLags } from './share-lags.ts';
 
 /** The shards of the group coordinator. */
@@ -19,13 +20,21 @@ export interface GroupOffset {
   lagMs?: number | undefined;
 }
 
+/** A partition that is assigned to a member and has no committed offset. */
+interface Uncommitted extends Pick<GroupOffset, 'topic' | 'partition'> {
+  readonly committed: undefined;
+  /** All its records; undefined if no leader answers. */
+  lag: number | undefined;
+}
+
 export interface GroupFigures {
   readonly groupId: string;
   readonly state: string;
   readonly type: string;
-  /** Undefined if they were not counted. */
+  /** Undefined if they are unknown, and for share and streams groups. */
   readonly members: number | undefined;
   readonly offsets: readonly GroupOffset[];
+  readonly uncommitted: readonly Uncommitted[];
 }
 
 /** Limits for one turn of the event loop. */
@@ -41,29 +50,27 @@ export interface LagSources {
   readonly clock: Clock;
 }
 
-interface Wanted {
-  /** Once more offsets than this are collected, further groups are returned without offsets. */
-  readonly maxOffsets: number;
-  readonly countsMembers: boolean;
-}
-
-/** The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions. */
-export async function groupLags(sources: LagSources, wanted: Wanted): Promise<GroupFigures[]> {
-  const committed = await committedOffsets(sources, wanted);
+/**
+ * The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions.
+ * @param maxOffsets once more offsets than this are collected, further groups are returned without offsets
+ */
+export async function groupLags(sources: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
+  const committed = await committedOffsets(sources, maxOffsets);
   const shareIds = committed.filter(({ type }) => type === 'share').map(({ groupId }) => groupId);
-  const shared = await shareLags(shareIds, wanted.maxOffsets, sources);
+  const shared = await shareLags(shareIds, maxOffsets, sources);
   const groups: GroupFigures[] = committed.map((group) =>
     group.type === 'share' ? { ...group, offsets: shared.get(group.groupId) ?? [] } : group,
   );
-  const remote: GroupOffset[] = [];
+  const remote: (GroupOffset | Uncommitted)[] = [];
   await nextTurn(sources.clock);
-  await forEachInSlices(sources.clock, groups, ({ offsets }) => {
-    for (const each of offsets) {
+  await forEachInSlices(sources.clock, groups, ({ offsets, uncommitted }) => {
+    for (const each of [...offsets, ...uncommitted]) {
       if (each.lag !== undefined) continue;
       const led = sources.replicas.leader(each.topic, each.partition);
       if (typeof led === 'number') remote.push(each);
       // The high watermark of a new leader may be too low, which would hide a lag.
-      else if (!led.isHighWatermarkStale) each.lag = Math.max(0, led.highWatermark - each.committed);
+      else if (!led.isHighWatermarkStale)
+        each.lag = Math.max(0, led.highWatermark - (each.committed ?? led.logStartOffset));
     }
   });
   if (remote.length > 0) await (await import('./remote-lag.ts')).addRemoteLags(remote, sources);
@@ -71,16 +78,17 @@ export async function groupLags(sources: LagSources, wanted: Wanted): Promise<Gr
 }
 
 /** Requests groups and offsets from the coordinator as a client would, a few per turn. Skips shards that are loading or closed. */
-async function committedOffsets({ groups: shards, clock }: LagSources, wanted: Wanted): Promise<GroupFigures[]> {
+async function committedOffsets({ groups: shards, clock }: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
   const figures: GroupFigures[] = [];
   let collected = 0;
+  let uncommittedRoom = maxOffsets;
   let inThisTurn = 0;
   for (const shard of shards.partitions) {
     const ask: Ask = (api, request) => requestFromShard(shards, shard, api, request);
     const listed = await ask('listGroups', { statesFilter: [], typesFilter: [] });
     for (const { groupId, groupState: state = '', groupType: type = '' } of listed?.groups ?? []) {
       const request = { groupId, memberId: null, memberEpoch: -1, topics: null, requireStable: false };
-      const committed = collected <= wanted.maxOffsets ? await ask('offsetFetch', request) : undefined;
+      const committed = collected <= maxOffsets ? await ask('offsetFetch', request) : undefined;
       inThisTurn += OFFSETS_PER_TURN / GROUPS_PER_TURN;
       for (const { partitions } of committed?.topics ?? []) inThisTurn += partitions.length;
       if (inThisTurn >= OFFSETS_PER_TURN) {
@@ -91,8 +99,13 @@ async function committedOffsets({ groups: shards, clock }: LagSources, wanted: W
       for (const { name: topic = '', partitions } of committed?.topics ?? [])
         for (const { partitionIndex: partition, committedOffset } of partitions)
           offsets.push({ topic, partition, committed: committedOffset, lag: undefined, lagMs: undefined });
-      const members = wanted.countsMembers ? await countMembers(ask, groupId, type) : undefined;
-      figures.push({ groupId, state, type, members, offsets });
+      const assignments = state === 'Empty' ? [] : await assignmentsOf(ask, groupId, type);
+      const members = type === 'classic' || type === 'consumer' ? assignments?.length : undefined;
+      const assigned = committed === undefined || uncommittedRoom < 0 ? [] : (assignments?.flat() ?? []);
+      const uncommitted = withoutOffset(assigned, offsets);
+      figures.push({ groupId, state, type, members, offsets, uncommitted });
+      uncommittedRoom -= uncommitted.length;
+      inThisTurn += uncommitted.length;
       collected += offsets.length;
     }
   }
@@ -104,10 +117,43 @@ type Ask = <A extends GroupApi>(
   request: GroupApis[A]['request'],
 ) => Promise<GroupApis[A]['response'] | undefined>;
 
-async function countMembers(ask: Ask, groupId: string, type: string): Promise<number | undefined> {
-  if (type !== 'classic' && type !== 'consumer') return undefined;
-  const group = await ask(type === 'classic' ? 'describeGroup' : 'describeConsumerGroup', { groupId });
-  return group && (group.members?.length ?? 0);
+type Assignment = readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+
+/** The assignment of each member. Undefined if the shard is not available, and for a share group, which commits no offsets. */
+async function assignmentsOf(ask: Ask, groupId: string, type: string): Promise<Assignment[] | undefined> {
+  if (type === 'classic') {
+    const group = await ask('describeGroup', { groupId });
+    return group?.members?.map(({ memberAssignment }) =>
+      group.protocolType === 'consumer' && memberAssignment
+        ? (decodeCompatible(ConsumerProtocolAssignment, memberAssignment)?.assignedPartitions ?? [])
+        : [],
+    );
+  }
+  if (type === 'consumer')
+    return (await ask('describeConsumerGroup', { groupId }))?.members?.map(({ assignment }) =>
+      (assignment?.topicPartitions ?? []).map(({ topicName: topic = '', partitions = [] }) => ({ topic, partitions })),
+    );
+  const group = type === 'streams' ? await ask('describeStreamsGroup', { groupId }) : undefined;
+  return group?.members?.map(({ assignment }) =>
+    (assignment?.activeTasks ?? []).flatMap(({ subtopologyId, partitions = [] }) => {
+      const subtopology = group.topology?.subtopologies?.find((each) => each.subtopologyId === subtopologyId);
+      return (subtopology?.sourceTopics ?? []).map((topic) => ({ topic, partitions }));
+    }),
+  );
+}
+
+function withoutOffset(assigned: Assignment, offsets: readonly GroupOffset[]): Uncommitted[] {
+  if (assigned.length === 0) return [];
+  const seen = new Set(offsets.map(({ topic, partition }) => `${topic} ${partition}`));
+  const uncommitted: Uncommitted[] = [];
+  for (const { topic, partitions } of assigned)
+    for (const partition of partitions) {
+      if (!seen.has(`${topic} ${partition}`))
+        uncommitted.push({ topic, partition, committed: undefined, lag: undefined });
+      // A custom assignor can give a partition to several members.
+      seen.add(`${topic} ${partition}`);
+    }
+  return uncommitted;
 }
 
 /** Undefined if the shard is not available. */

@@ -2,6 +2,7 @@
 import { within, type Clock } from '../../base/index.ts';
 import {
   brokerTransport,
+  byPartition,
   Client,
   isKafkaError,
   listOffsets,
@@ -21,7 +22,8 @@ const PATIENCE_MS = 50;
 const LAST_FETCH_WITH_NAMES = 12;
 
 interface GroupOffset extends TopicPartition {
-  readonly committed: number;
+  /** Without one, the lag counts from the log start offset. */
+  readonly committed: number | undefined;
   lag: number | undefined;
 }
 
@@ -37,8 +39,13 @@ const open = ({ access, clock }: Sources): Client =>
 export async function addRemoteLags(offsets: readonly GroupOffset[], sources: Sources): Promise<void> {
   const client = open(sources);
   const measure = async (some: readonly GroupOffset[]): Promise<void> => {
-    const lagOf = await measureLag(client, some, ONCE);
-    for (const each of some) each.lag = lagOf(each, each.committed).lag;
+    const uncommitted = some.filter(({ committed }) => committed === undefined);
+    const [lagOf, starts] = await Promise.all([
+      measureLag(client, some, ONCE),
+      listOffsets(client, uncommitted, 'earliest', ONCE),
+    ]);
+    const startOf = byPartition(starts.filter(({ error }) => error === undefined));
+    for (const each of some) each.lag = lagOf(each, each.committed ?? startOf(each)?.offset).lag;
   };
   const measuring: Promise<unknown>[] = [];
   for (let from = 0; from < offsets.length; from += PARTITIONS_PER_REQUEST) {
