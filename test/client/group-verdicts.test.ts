@@ -122,11 +122,27 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
     expect.objectContaining({ name: 'orders', lag: null, isLagUnknown: true }),
   );
   expect((await commandsFor(own.bootstrapServers).run('groups')).out).toMatch(
-    /audit .*no members\nbilling .*behind\narchive .*caught up/,
+    /audit .*no members\nbilling .*up to 5000 +behind\narchive .*caught up/,
   );
   await stop();
-  await until(async () => (await call('overview', {})).lagAtMost.values.at(-1) === null);
+  await until(async () => (await call('overview', {})).lag.values.at(-1) === 4_999);
+  expect(await call('overview', {})).toMatchObject({ untracedGroups: 1 });
   expect(await call('groups', {})).toMatchObject([{ id: 'billing', verdict: 'no members', atMost: null }, {}, {}]);
+});
+
+test('scripts get the lag of the committed partitions, and a limit that includes the others', async () => {
+  const { own, consumer } = await started({
+    topics: [{ name: 'orders', partitions: 2 }],
+    records: { orders: Array.from({ length: 20 }, (_, at) => ({ partition: at % 2, value: 'a' })) },
+  });
+  await (await consumer()).commit(7);
+  const { json, run } = commandsFor(own.bootstrapServers);
+  const lags = { lag: 3, lagAtMost: 13 };
+  expect(await json('groups')).toMatchObject([lags]);
+  expect(await json('groups describe billing')).toMatchObject({ ...lags, diagnosis: { behindMs: expect.any(Number) } });
+  const { out } = await run('groups describe billing --watch 0s');
+  expect(out).toMatch(/Lag:? +up to 13/);
+  expect(out).not.toMatch('The oldest unread record');
 });
 
 test('a member that waits at a transaction is blocked, and neither its end nor its marker makes it stuck', async () => {

@@ -60,7 +60,7 @@ async function started(...counts: number[]) {
         lag: end - offset,
         member: hasMember ? MEMBER : undefined,
       };
-      const total = { lag: end - offset, atMost: end - offset, error: undefined };
+      const total = { lag: end - offset, atLeast: end - offset, atMost: end - offset, error: undefined };
       group = { ...real, state, members: hasMember ? [MEMBER] : [], partitions: [changed, ...others], total };
       watch.add(group, second * 1000);
     }

@@ -55,7 +55,7 @@ describe('ottla groups', () => {
       offsets: [{ old: 0, new: 3 }, { new: 0 }],
     });
     expect(await json('groups')).toEqual([
-      { group: 'g', type: 'classic', state: 'Empty', members: 0, lag: 3, verdict: 'no members' },
+      { group: 'g', type: 'classic', state: 'Empty', members: 0, lag: 3, lagAtMost: 3, verdict: 'no members' },
     ]);
     await json('groups reset g --to-time 2020-01-02T12:00:00Z --execute');
     expect(await json('groups describe g')).toMatchObject({ lag: 1 });

@@ -78,7 +78,7 @@ describe('a streams group', () => {
       });
     await commit(1);
     expect(await json('groups')).toEqual([
-      { group: 'shop', type: 'streams', state: 'Stable', members: 1, lag: 1, verdict: 'behind' },
+      { group: 'shop', type: 'streams', state: 'Stable', members: 1, lag: 1, lagAtMost: 1, verdict: 'behind' },
     ]);
     expect(await json('groups describe shop')).toMatchObject({
       assignor: 'sticky',
@@ -103,9 +103,11 @@ describe('a streams group', () => {
     });
     const a = member('a');
     await a.heartbeat(wire);
+    await kafka.produce('orders', { partition: 1, value: 'x' });
     const page = parsePage((await getPage(kafka.metricsPort, '/metrics')).body);
     expect(figure(page, 'ottla_groups{type="streams",state="Stable"}')).toBe(1);
     expect(figure(page, 'ottla_group_state{group="shop",type="streams",state="Stable"}')).toBe(1);
+    expect(figure(page, 'ottla_group_uncommitted_records{group="shop",topic="orders",partition="1"}')).toBe(1);
     await deleteTopic(wire, 'orders');
     await a.heartbeat(wire);
     await a.heartbeat(wire, { memberEpoch: -1 });

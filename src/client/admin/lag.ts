@@ -35,14 +35,17 @@ export interface GroupLag extends GroupDescription {
 export interface TotalLag extends Pick<Lag, 'lag' | 'error'> {
   /** The known lags and the records of partitions without a committed offset; undefined if no limit is known. */
   readonly atMost: number | undefined;
+  /** The sum over the partitions with a committed offset; undefined without any, and with an error. */
+  readonly atLeast: number | undefined;
 }
 
 /** `lag` is undefined without any committed offset, and if that of a part is unknown: a sum without that part would look too good. */
 export function totalLag(parts: readonly PartitionLag[], groupError?: Outcome['error']): TotalLag {
   const error = groupError ?? parts.find((part) => part.error !== undefined)?.error;
   const atMost = error ? undefined : parts.reduce((sum, { lag, uncommitted }) => sum + (lag ?? uncommitted), 0);
-  const isKnown = parts.some(({ lag }) => lag !== undefined) && parts.every(({ uncommitted }) => uncommitted === 0);
-  return { lag: isKnown ? atMost : undefined, atMost, error };
+  const hasLag = error === undefined && parts.some(({ lag }) => lag !== undefined);
+  const atLeast = hasLag ? parts.reduce((sum, { lag = 0 }) => sum + lag, 0) : undefined;
+  return { lag: atLeast === atMost ? atMost : undefined, atLeast, atMost, error };
 }
 
 /** The error says that the list can lack groups. */

@@ -11,7 +11,7 @@ import { nextRecords } from './next-records.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
 
 export type LagDiagnosis = Verdict & {
-  /** The age of the oldest record that the group has not committed; null if one is unknown. */
+  /** The age of the oldest record after a committed offset; null if one is unknown. */
   readonly behindMs: number | null;
   readonly causes: readonly LagCause[];
   /** What could not be examined, as sentences. */
@@ -54,11 +54,11 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
     return { topic, partition, behindMs: isKnown ? Math.max(0, nowMs - next.timestampMs) : null };
   });
   const times = partitions.filter((_, at) => examined[at]?.committed !== undefined).map(({ behindMs }) => behindMs);
-  const isKnown = group.total.lag !== undefined && !times.includes(null);
+  const isKnown = group.total.atLeast !== undefined && !times.includes(null);
   const behindMs = isKnown ? times.reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0) : null;
   const causes = causesOf(group, examined, watch);
   const verdict = verdictOf(group, examined, causes, watch);
-  const hasAge = behindMs !== null && examined.some(isBehind);
+  const hasAge = behindMs !== null && group.total.lag !== undefined && examined.some(isBehind);
   const age = hasAge ? [`The oldest unread record is ${durationText(behindMs)} old.`] : [];
   const summary = [...age, ...uncommittedText(examined), verdict.summary].join(' ');
   return { ...verdict, behindMs, summary, causes, unchecked, partitions };

@@ -14,6 +14,7 @@ import {
   resetOffsets,
   type Client,
   type GroupLag,
+  type TotalLag,
   type ResetStrategy,
   type TopicPartition,
 } from '../../../client/index.ts';
@@ -63,6 +64,11 @@ function reportUnknown({ output }: Session, { groupId, error, partitions }: Grou
     if (each.error !== undefined) output.fail(`the lag of group ${groupId} is unknown: ${each.error.message}`);
 }
 
+/** In JSON, `lag` is the sum over the partitions with a committed offset, and `lagAtMost` adds the records of the others. */
+const lagFields = ({ atLeast, atMost }: TotalLag) => ({ lag: atLeast ?? null, lagAtMost: atMost ?? null });
+const lagText = ({ lag, lagAtMost }: ReturnType<typeof lagFields>): string | number | null =>
+  lagAtMost !== null && lagAtMost > (lag ?? 0) ? `up to ${lagAtMost}` : lag;
+
 async function list(session: Session, { watch = 0 }: { readonly watch?: number }): Promise<void> {
   const { groups, error, verdicts } = await watchGroups(session, watch);
   if (error !== undefined) session.output.fail(error.message);
@@ -72,7 +78,7 @@ async function list(session: Session, { watch = 0 }: { readonly watch?: number }
     type,
     state,
     members: coordinator === undefined ? null : members.length,
-    lag: total.lag ?? null,
+    ...lagFields(total),
     verdict: verdicts.get(groupId)?.verdict,
   }));
   const rankOf = ({ group }: { readonly group: string }): number => verdicts.get(group)?.rank ?? 0;
@@ -81,7 +87,7 @@ async function list(session: Session, { watch = 0 }: { readonly watch?: number }
     session.output.note('With --watch 10s, the list tells whether a group that is behind is stuck.');
   await session.output.list(
     rows,
-    (row) => row,
+    ({ lagAtMost, ...row }) => ({ ...row, lag: lagText({ lag: row.lag, lagAtMost }) }),
     error === undefined ? await emptyListNote(session, rows, 'Group', 'There are no groups.') : 'No group was found.',
   );
 }
@@ -90,7 +96,7 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
   const { group, diagnosis } = await watchGroup(session, groupId, watch);
   const { type, state, assignor, members } = group;
   const coordinator = group.coordinator?.nodeId;
-  const lag = group.total.lag ?? null;
+  const lags = lagFields(group.total);
   reportUnknown(session, group);
   const partitions = group.partitions.map(({ topic, partition, committed, end = null, lag = null, member }) => ({
     topic,
@@ -101,14 +107,14 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
     member: member?.memberId ?? null,
   }));
   await session.output.result(
-    { group: groupId, type, state, assignor, coordinator, lag, members, partitions, diagnosis },
+    { group: groupId, type, state, assignor, coordinator, ...lags, members, partitions, diagnosis },
     {
       Group: groupId,
       Type: type,
       State: state,
       Assignor: assignor,
       Coordinator: coordinator,
-      Lag: lag,
+      Lag: lagText(lags),
       Verdict: diagnosis.verdict,
     },
     members.map((each) => ({

@@ -35,8 +35,8 @@ export async function watchGroup(
   };
   let group = await read(firstMs);
   const diagnosis = await diagnoseLag(client, group, watch);
-  const isBehind =
-    group.members.length > 0 && (group.total.atMost ?? 0) > 0 && (diagnosis.behindMs ?? Infinity) >= MIN_WATCH_MS;
+  const behindMs = group.total.lag === undefined ? Infinity : (diagnosis.behindMs ?? Infinity);
+  const isBehind = group.members.length > 0 && (group.total.atMost ?? 0) > 0 && behindMs >= MIN_WATCH_MS;
   const forMs = watchMs ?? (isBehind && !session.output.isJson ? MIN_WATCH_MS : 0);
   if (forMs === 0) return { group, diagnosis };
   await repeat(session, firstMs, forMs, async (atMs) => void (group = await read(atMs)));

@@ -87,6 +87,8 @@ export interface Overview {
   readonly partitions: number;
   readonly internalPartitions: number;
   readonly groups: number;
+  /** Those without members and offsets. `lag` and `lagAtMost` leave them out. */
+  readonly untracedGroups: number;
   /** The numbers of groups in trouble by verdict, the worst first. */
   readonly troubledGroups: readonly (readonly [verdict: string, count: number])[];
   readonly troubledCount: number;

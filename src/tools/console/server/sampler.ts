@@ -169,7 +169,9 @@ export class Sampler {
     const listed = isError(sample.groups) ? undefined : sample.groups;
     const hasAllGroups = listed !== undefined && listed.error === undefined;
     const lags = new Map(groupsIn(sample).map(({ groupId, total }) => [groupId, total]));
-    const atMost = hasAllGroups ? sumOf([...lags.values()].map((total) => total.atMost ?? null)) : null;
+    const summed = [...lags.values()].filter((total) => !isUntraced(total));
+    const hasSum = hasAllGroups && (summed.length > 0 || lags.size === 0);
+    const atMost = hasSum ? sumOf(summed.map((total) => total.atMost ?? null)) : null;
     const isExact = [...lags.values()].every((total) => boundOf(total) === null);
     const rates = before && producedBetween(before, sample);
     const internal = new Set(sample.topics.filter(isInternal).map(({ name }) => name));
@@ -191,6 +193,9 @@ export class Sampler {
     this.#points = this.#points.slice(Math.min(outdated + 1, this.#points.length - 1));
   }
 }
+
+/** A group without members and offsets has no partitions to measure. The overview counts such groups beside the sum. */
+export const isUntraced = ({ atMost, error }: TotalLag): boolean => atMost === undefined && error === undefined;
 
 const boundOf = ({ lag, atMost = 0 }: Partial<TotalLag> = {}): number | null =>
   lag === undefined && atMost > 0 ? atMost : null;

@@ -33,12 +33,12 @@ export function DiagnosisCard({ group, diagnosis, mayReset, gap }: Props): JSX.E
   return (
     <Card title="Diagnosis">
       <Loaded from={diagnosis}>
-        {({ summary, causes, unchecked }) => (
+        {({ summary, severity, causes, unchecked }) => (
           <>
             <p class="inset">{summary}</p>
             {causes.slice(0, MAX_CAUSES).map(({ kind, text, record }, at) => (
               <div key={at} class="cause">
-                <Badge tone="warn">{capital(kind)}</Badge>
+                <Badge tone={severity === 'trouble' ? 'bad' : 'warn'}>{capital(kind)}</Badge>
                 <p>{text}</p>
                 <div class="actions">
                   {record && <a href={recordLink(record)}>Open the record</a>}

@@ -114,6 +114,10 @@ function Traffic(data: Overview): JSX.Element {
               ? 'lag unknown'
               : `up to ${counted(atMost, 'record')} behind`
             : `${isPartial ? 'at least ' : ''}${counted(lag, 'record')} behind`}
+          {data.untracedGroups > 0 &&
+            (lag ?? atMost) !== null &&
+            !isPartial &&
+            `; unknown for ${counted(data.untracedGroups, 'group')}`}
         </Stat>
       </div>
       <div class="pair">
@@ -128,7 +132,13 @@ function Traffic(data: Overview): JSX.Element {
         </Card>
         <Card title="Lag">
           <LagPlot
-            label={data.groupsGap === null ? 'All groups' : 'Visible groups'}
+            label={
+              data.groupsGap !== null
+                ? 'Visible groups'
+                : data.untracedGroups > 0
+                  ? 'Groups with offsets'
+                  : 'All groups'
+            }
             lag={data.lag}
             atMost={data.lagAtMost}
           />

@@ -43,7 +43,8 @@ function shown(preview: Preview): ComponentChildren {
 const COLUMNS: readonly Column<RecordRow>[] = [
   {
     title: 'Time',
-    width: 15.5,
+    // A zone has from 3 to 9 characters.
+    width: 13.75 + 0.45 * zone().length,
     cell: ({ timestampMs }) => (
       <span class="time" title={zonedTime(timestampMs)}>
         <span>{time(timestampMs).slice(0, 11)}</span>

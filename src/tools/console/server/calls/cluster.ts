@@ -5,7 +5,8 @@ import type { BrokerRow, ConfigOwner } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { isDeletingConfig, isInternal, unprotected } from '../internal-topics.ts';
-import { groupsGapIn } from '../sample.ts';
+import { groupsGapIn, groupsIn } from '../sample.ts';
+import { isUntraced } from '../sampler.ts';
 import { sumOf } from '../sums.ts';
 import { figuresOf } from './topics.ts';
 
@@ -72,6 +73,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
       partitions: topics.reduce((sum, topic) => sum + topic.partitions.length, 0),
       internalPartitions: sample.topics.filter(isInternal).reduce((sum, topic) => sum + topic.partitions.length, 0),
       groups: groups.length,
+      untracedGroups: groupsIn(sample).filter(({ total }) => isUntraced(total)).length,
       troubledGroups: [...occurrences(inTrouble.map(({ verdict }) => verdict))],
       troubledCount: health.partitions.length,
       troubled: health.partitions.slice(0, MAX_TROUBLED),
