@@ -294,6 +294,12 @@ describe('with a schema', () => {
     });
   });
 
+  test('produce does not warn of plain JSON that its topic checks', async () => {
+    await register('checked-value', 'JSON', '{"type":"object"}');
+    await out('topics create checked --config ottla.schema.content.validation=value');
+    expect(await run('produce checked', { input: '{}' })).toMatchObject({ code: 0, err: '' });
+  });
+
   const price = { type: 'bytes', logicalType: 'decimal', precision: 30, scale: 2 };
   const value = '{"id":9007199254740993,"price":"12345678901234567890.10"}';
 

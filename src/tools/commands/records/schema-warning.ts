@@ -1,4 +1,4 @@
-import { describeTopics, type ProducerRecord } from '../../../client/index.ts';
+import { describeConfigs, describeTopics, type ProducerRecord } from '../../../client/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC, hasSchemaId, schemaHeaderOf, type Part } from '../../serde/index.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
@@ -38,10 +38,18 @@ export class SchemaWarning {
     const subject = `${this.#topic}-${part}`;
     const registry = await this.#session.registry(LOOKUP_MS);
     await registry.request('GET', `/subjects/${encodeURIComponent(subject)}/versions`);
+    if (await this.#checksContent(part)) return;
     this.#session.progress.clear();
     this.#session.output.note(
       `Warning: ${subject} has a schema, but ${part}s are sent without it, so deserializers will refuse them. --${part}-schema encodes them.`,
     );
+  }
+
+  /** Such a topic takes JSON without an id on purpose, and refuses everything else. */
+  async #checksContent(part: Part): Promise<boolean> {
+    const [topic] = await describeConfigs(await this.#session.client(), [{ type: 'topic', name: this.#topic }]);
+    const config = topic?.configs.find(({ name }) => name === 'ottla.schema.content.validation');
+    return config?.value?.includes(part) === true;
   }
 
   /** The default address is only a guess, which is tried if a registry keeps its topic in this cluster. */
