@@ -18,6 +18,15 @@ async function withOrders(options: TestBrokerOptions = {}) {
   return { own, http };
 }
 
+function proxyFor(bootstrapServers: string, clock = new SimulatedClock()) {
+  const target = {
+    properties: new Map([['bootstrap.servers', bootstrapServers]]),
+    mechanisms: undefined,
+    registry: undefined,
+  };
+  return openProxy({ host: '127.0.0.1', port: 0, target: () => target, logger: silentLogger, clock });
+}
+
 type Instance = Awaited<ReturnType<ReturnType<typeof proxyAt>['instance']>>;
 const committed = async ({ call }: Instance): Promise<unknown> =>
   (await call('GET /offsets', { partitions: [FIRST] })).body;
@@ -88,6 +97,40 @@ test('a commit stores the given offset plus 1, and a seek drops the records that
   expect(await values()).toEqual([4]);
 });
 
+test('a commit of a record that was not returned is refused, unless a seek has skipped it', async () => {
+  const { http } = await withOrders();
+  const instance = await http.instance('g', ['orders'], MANUAL);
+  const commit = (offset: number, partition = 0) =>
+    instance.call('POST /offsets', { offsets: [{ ...FIRST, partition, offset }] });
+  expect(await instance.values('max_bytes=1&timeout=10000')).toEqual([1]);
+  expect(await commit(1)).toMatchObject(refusal(40903));
+  expect(await commit(0, 1)).toMatchObject(refusal(40903));
+  expect(await committed(instance)).toEqual({ offsets: [] });
+  await instance.call('POST /positions/beginning', { partitions: [FIRST] });
+  expect((await commit(0)).status).toBe(200);
+  await instance.call('POST /positions/end', { partitions: [FIRST] });
+  expect((await commit(2)).status).toBe(200);
+  expect(await committed(instance)).toMatchObject({ offsets: [{ offset: 3 }] });
+});
+
+test('without its broker, an instance answers with an error instead of no records', async () => {
+  const own = await broker({ topics: ['orders'] });
+  const proxy = await proxyFor(own.bootstrapServers);
+  try {
+    const http = proxyAt(proxy.url);
+    const [reading, joining] = [await http.instance('g', [], MANUAL), await http.instance('h', [], MANUAL)];
+    await reading.call('POST /assignments', { partitions: [FIRST] });
+    expect(await reading.values('timeout=0')).toEqual([]);
+    await own.stop();
+    await joining.call('POST /subscription', { topics: ['orders'] });
+    const answers = await Promise.all([reading, joining].map(({ call }) => call('GET /records?timeout=0')));
+    expect(answers).toMatchObject([refusal(50003), refusal(50003)]);
+  } finally {
+    await proxy.reset();
+    await proxy.close();
+  }
+});
+
 test('a record that cannot be decoded is returned once, in an error', async () => {
   const { http } = await withOrders();
   await http.produce('orders', { records: [{ value: 'ew==' }, { value: 'NQ==' }] }, 'binary');
@@ -144,14 +187,8 @@ test('a reset of the test broker ends the instances, and a fork has its own prox
 });
 
 test('instances are limited, and end after five minutes without a request', async () => {
-  const { bootstrapServers } = await broker();
-  const target = {
-    properties: new Map([['bootstrap.servers', bootstrapServers]]),
-    mechanisms: undefined,
-    registry: undefined,
-  };
   const clock = new SimulatedClock();
-  const proxy = await openProxy({ host: '127.0.0.1', port: 0, target: () => target, logger: silentLogger, clock });
+  const proxy = await proxyFor((await broker()).bootstrapServers, clock);
   try {
     const create = async (): Promise<number> => {
       const response = await fetch(`${proxy.url}/consumers/g`, { method: 'POST' });

@@ -4,6 +4,8 @@ import {
   byPartition,
   commitOffsets,
   Consumer,
+  isMissingTopic,
+  listOffsets,
   partitionName,
   type ConsumedRecord,
   type ConsumerOptions,
@@ -22,6 +24,8 @@ import { FETCH_BYTES } from './limits.ts';
 const HEARTBEAT_MS = 3_000;
 /** A consumer repeats the report of an outage within this time, ms. */
 const OUTAGE_MS = 6_000;
+/** The wait for the brokers before an empty answer, ms. Elections usually end within it. */
+const CHECK_MS = 3_000;
 
 export interface InstanceSettings extends Wanted {
   readonly group: string;
@@ -40,6 +44,8 @@ export class Instance {
   readonly settings: InstanceSettings;
   /** All methods that return a promise must run in it. */
   readonly requests = new Sequence();
+  /** The offset after the highest returned record, by `partitionName`. A seek or a rebalance can move the position below it. */
+  readonly #returned = new Map<string, number>();
   #source: Source | undefined;
   #consumer: Consumer | undefined;
   #outage: { readonly error: KafkaError; readonly atMs: number } | undefined;
@@ -86,9 +92,13 @@ export class Instance {
     consumer.hold();
     try {
       const { answer, count } = await collect(call, this.settings, poll, polled);
-      const outage = this.#outage;
-      if (count === 0 && outage !== undefined && systemClock.elapsed() - outage.atMs < OUTAGE_MS) throw outage.error;
+      if (count === 0) await this.#checkBrokers();
+      else this.#outage = undefined;
       returned = call.request.isAbandoned() ? 0 : count;
+      for (const each of polled.slice(0, returned)) {
+        const name = partitionName(each);
+        this.#returned.set(name, Math.max(this.#returned.get(name) ?? 0, each.offset + 1));
+      }
       if (typeof answer !== 'string') this.#warn(answer);
       return answer;
     } finally {
@@ -110,14 +120,37 @@ export class Instance {
     this.#current().seek(offsets);
   }
 
-  /** By default the positions. */
+  /** By default the positions. An instance that reads nothing sets any offsets, as an admin client does. */
   async commit(offsets: readonly OffsetToCommit[] | undefined): Promise<void> {
-    if (this.#source !== undefined) await (await this.#assigned()).commit(offsets);
-    else allSucceeded(await commitOffsets(this.caller.client, this.settings.group, offsets ?? []));
+    if (this.#source === undefined) {
+      allSucceeded(await commitOffsets(this.caller.client, this.settings.group, offsets ?? []));
+      return;
+    }
+    const consumer = await this.#assigned();
+    const positionOf = byPartition(consumer.positions);
+    for (const each of offsets ?? []) {
+      const name = partitionName(each);
+      if (each.offset <= Math.max(positionOf(each)?.offset ?? 0, this.#returned.get(name) ?? 0)) continue;
+      throw new ProxyError(
+        CODE.wrongState,
+        `the instance has not returned offset ${each.offset - 1} of ${name}: send the offset of the last processed record, or skip records with POST /positions`,
+      );
+    }
+    await consumer.commit(offsets);
   }
 
   async dropFetched(): Promise<void> {
     this.#consumer?.dropFetched();
+  }
+
+  /** Rejects if records may be missing because of an outage. A consumer reports one only after seconds of retries. */
+  async #checkBrokers(): Promise<void> {
+    const [{ client }, partitions, outage] = [this.caller, this.assignment, this.#outage];
+    if (outage !== undefined && systemClock.elapsed() - outage.atMs < OUTAGE_MS) throw outage.error;
+    if (partitions.length === 0) await client.metadata([], { timeoutMs: CHECK_MS });
+    else
+      for (const { error } of await listOffsets(client, partitions, 'earliest', { timeoutMs: CHECK_MS }))
+        if (error !== undefined && !isMissingTopic(error.code)) throw error;
   }
 
   async #assigned(): Promise<Consumer> {
