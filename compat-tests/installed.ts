@@ -21,14 +21,7 @@ import { killAtExit } from './children.ts';
 import { cache } from './toolchain.ts';
 
 export const LIMIT_MS = Number(process.env['OTTLA_COMPAT_STEP_SECONDS'] ?? 300) * 1000;
-const PYTHON_TOOLS = [
-  'confluent-kafka==2.16.1',
-  'pytest==9.2.0',
-  'pytest-xdist==3.9.0',
-  'ruff==0.17.8',
-  'mypy==2.5.0',
-  'pydantic==2.13.4',
-];
+const PYTHON_TOOLS = join(repository, 'packages/python/requirements-dev.txt');
 const INPUTS = ['dist', 'packages', 'scripts/artifacts', 'package.json', 'package-lock.json'];
 const NODE_COMMANDS = ['node', 'nodejs', 'npm', 'npx', 'ottla'];
 
@@ -96,7 +89,7 @@ async function buildAndInstall(): Promise<void> {
   mkdirSync(join(home, 'bin'), { recursive: true });
   linkPrograms(join(home, 'programs'));
   const pip = [join(installed.pythonBin, 'pip'), 'install', '-q', '--no-compile', '--only-binary', ':all:'];
-  const tools = run(['python3', '-m', 'venv', 'python'], home).then(() => run([...pip, ...PYTHON_TOOLS], home));
+  const tools = run(['python3', '-m', 'venv', 'python'], home).then(() => run([...pip, '-r', PYTHON_TOOLS], home));
   const build = [process.execPath, '--import', 'tsx', 'scripts/artifacts/main.ts', '--out', artifacts];
   await Promise.all([run(build, repository, { MAVEN_OPTS: withoutNode()['MAVEN_OPTS'] }), tools]);
   await run([...pip, join(artifacts, `ottla-${version}-py3-none-any.whl`)], home, withoutNode());

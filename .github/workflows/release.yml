@@ -42,7 +42,7 @@ jobs:
       - run: npm run artifacts
       - name: Test the wheel
         run: |
-          python -m pip install artifacts/*.whl pytest confluent-kafka
+          python -m pip install artifacts/*.whl -r packages/python/requirements-dev.txt
           python -m pytest packages/python/tests
       - name: Test the executable and the platform jar
         run: |
