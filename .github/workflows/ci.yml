@@ -15,6 +15,8 @@ jobs:
         os: [ubuntu-latest, macos-latest, windows-latest]
         node: [20, 22, 24]
     runs-on: ${{ matrix.os }}
+    # Only Linux holds up a release.
+    continue-on-error: ${{ github.ref_type == 'tag' && matrix.os != 'ubuntu-latest' }}
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0

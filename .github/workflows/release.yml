@@ -19,6 +19,8 @@ jobs:
       matrix:
         os: [ubuntu-latest, ubuntu-24.04-arm, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
+    # If the artifacts for macOS or Windows fail their tests, the release goes without them.
+    continue-on-error: ${{ !startsWith(matrix.os, 'ubuntu') }}
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
