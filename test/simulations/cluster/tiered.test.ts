@@ -333,6 +333,27 @@ test('an older copy of the store that is swapped in during a heartbeat gets no s
     await stage.untilTiered();
   }));
 
+test('a segment that is lost in an outage which begins during a heartbeat is uploaded again', () =>
+  staged(async (stage) => {
+    const { cluster } = stage;
+    const { store, time } = cluster;
+    await time.until('a heartbeat is written', () => store.objects.has('_cluster/heartbeat.json'));
+    const writer = cluster.image.topics.partition('__remote_log_metadata', 0)?.leader ?? -1;
+    await stage.create({ 'local.retention.bytes': '-2' }, [writer]);
+    await stage.produce(2);
+    await time.until('a segment is uploaded', () => recordedSegments(cluster) === 1);
+    await time.sleep(5_000);
+    const lost = [...store.objects.keys()].find((key) => key.endsWith('.log')) ?? '';
+    let isAway = false;
+    store.fault = ({ name, key }) => {
+      isAway ||= name === 'put' && key === '_cluster/heartbeat.json';
+      return isAway && !cluster.log.join().includes('remote storage fails') ? { fail: 'unreachable' } : undefined;
+    };
+    expect(store.objects.delete(lost)).toBe(true);
+    await time.sleep(10_000);
+    expect([isAway, store.objects.has(lost)]).toEqual([true, true]);
+  }));
+
 describe('a store that has lost segments whose records are still on the disks', () => {
   async function uploaded(stage: Stage): Promise<void> {
     await stage.create({ 'local.retention.bytes': '-2', 'local.retention.ms': '20000', 'min.insync.replicas': '1' });

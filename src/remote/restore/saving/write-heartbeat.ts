@@ -24,7 +24,11 @@ export async function writeHeartbeat(
   if (writer === undefined) return DONE;
   const sent = { ...heartbeat(), writer };
   const written = await store.put(HEARTBEAT_KEY, jsonBytes(sent));
-  if (!written.ok) return written;
+  if (!written.ok) {
+    // Only a failed read of the claim counts as an outage, after which the broker looks for lost segments.
+    await ownership.checkNow();
+    return written;
+  }
   if (!wasStored) return DONE;
   const found = await store.head(last.key);
   if (found.ok || found.kind !== 'absent') return DONE;
