@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { partitionFor } from '../../../src/coordinator/index.ts';
 import { ErrorCode, errorName } from '../../../src/wire/index.ts';
 import { AddPartitionsToTxn, EndTxn, InitProducerId } from '../../../src/wire/messages/index.ts';
 import { SimulatedClient, TOPIC, type ReadRecord, type Sender } from './client.ts';
@@ -119,9 +120,12 @@ export class SimulatedProducer {
         this.#coordinator = this.#kind === 'idempotent' ? client.anyBroker() : await client.coordinatorOf(this.#kind);
       const id = this.#coordinator;
       const response = await send(id);
-      // A fenced broker that is cut off refuses a commit because of its outdated state. It changes nothing by that.
-      const isFenced = this.#cluster.brokers.some(({ running }) => running?.node.image().brokers.get(id)?.fenced);
-      return isFenced && response?.errorCode === ErrorCode.INVALID_TXN_STATE ? undefined : response;
+      // A former coordinator that was cut off refuses a commit because of its outdated state. It changes nothing by that.
+      const isFormer = this.#cluster.brokers.some(({ running }) => {
+        const partitions = running?.node.image().topics.byName('__transaction_state')?.partitions;
+        return partitions !== undefined && partitions[partitionFor(this.#kind, partitions.length)]?.leader !== id;
+      });
+      return isFormer && response?.errorCode === ErrorCode.INVALID_TXN_STATE ? undefined : response;
     });
     assert(
       answer.errorCode === ErrorCode.NONE,
