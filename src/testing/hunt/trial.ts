@@ -30,6 +30,12 @@ const QUIET = {
 } as const;
 /** The longest wait for the first fetch of an application that may never fetch, ms. */
 const FIRST_START_MS = 20_000;
+const CLUSTER_CONFIG = {
+  // On a busy machine, the short session of a test cluster would fence brokers.
+  'broker.session.timeout.ms': 120_000,
+  // With the default of 10 s, the transaction of a killed application could stay open for all of `QUIET.stuck`.
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
+} as const;
 
 export interface Plan {
   readonly name: string;
@@ -115,8 +121,7 @@ export class Trial {
     const { rules, turbulenceSeed: seed } = this.plan;
     const running = await startCluster(
       {
-        // On a busy machine, the short session of a test cluster would fence brokers.
-        config: { 'broker.session.timeout.ms': 120_000, ...Object.fromEntries(config) },
+        config: { ...CLUSTER_CONFIG, ...Object.fromEntries(config) },
         files,
         schemaRegistry: true,
         logger: { ...silentLogger },
