@@ -7,7 +7,7 @@ import {
   parseExactJson,
   RegistryClient,
   Serde,
-} from '../../src/tools/serde/index.ts';
+} from '../../src/services/serde/index.ts';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
 import { fc } from '../kit/fast-check.ts';
 

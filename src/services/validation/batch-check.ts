@@ -1,7 +1,7 @@
 /** Checks the records of a batch in steps, so that neither a large batch nor a slow schema blocks other clients for long. */
 import { withinCpuTime, type WaitingWork } from '../../base/index.ts';
 import type { RecordError } from '../../storage/index.ts';
-import { PREFIX_BYTES, schemaHeaderOf, type Part } from '../../tools/serde/index.ts';
+import { PREFIX_BYTES, schemaHeaderOf, type Part } from '../serde/index.ts';
 import type { RecordCursor } from '../../wire/records/index.ts';
 import type { PartCheck } from './part-check.ts';
 

@@ -1,6 +1,6 @@
 /** Compiles users' schemas within a limit of time, and keeps the results. */
 import { messageOf, withinCpuTime } from '../../base/index.ts';
-import { checkerOf, type Checker, type SchemaSource } from '../../tools/serde/index.ts';
+import { checkerOf, type Checker, type SchemaSource } from '../serde/index.ts';
 import { subjectInContextOf, type RegistryState, type Version } from '../registry/index.ts';
 
 /** Once for each schema. One with a thousand fields takes about a tenth of it. */

@@ -1,6 +1,6 @@
 /** The rule for one key or value. Topics with validation and the finding `wrong-encoding` both use it. */
 import { messageOf } from '../../base/index.ts';
-import { unframe, type Checker, type Part } from '../../tools/serde/index.ts';
+import { unframe, type Checker, type Part } from '../serde/index.ts';
 import { aliased, parseSubject, type RegistryState, type Version } from '../registry/index.ts';
 import type { CompiledSchemas } from './compiled.ts';
 

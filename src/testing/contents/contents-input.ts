@@ -1,7 +1,7 @@
 /** Reads contents files, and checks the form of contents. */
 import { dirname, resolve } from 'node:path';
 import { diskFileSystem, type FileError } from '../../base/index.ts';
-import { checkedTime, isPlainObject } from '../../tools/serde/index.ts';
+import { checkedTime, isPlainObject } from '../../services/serde/index.ts';
 import type { Contents } from '../api/index.ts';
 import { checkProperties, checkValues, type PropertyTypes } from '../input/checks.ts';
 import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';

@@ -1,4 +1,4 @@
-import { exactJson } from '../../tools/serde/index.ts';
+import { exactJson } from '../../services/serde/index.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { Contents, SchemaToRegister } from '../api/index.ts';
 import { checkProperties } from '../input/checks.ts';

@@ -2,7 +2,7 @@
  * Reads the parameters of a request. A misplaced one with a plain meaning is obeyed, an unknown one that could change the verdict or
  * the target is refused, and any other gets a warning.
  */
-import { exactJson, isPlainObject, numberText, parseExactJson } from '../../tools/serde/index.ts';
+import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
 import { checkType, isSimilar } from '../input/checks.ts';
 import { check } from '../input/json-types.ts';
 import { operations } from './control-operations.ts';

@@ -1,5 +1,5 @@
 import { mapInSlices, systemClock } from '../../base/index.ts';
-import { isPlainObject } from '../../tools/serde/index.ts';
+import { isPlainObject } from '../../services/serde/index.ts';
 import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
 import { MAIN_BROKER } from './ids.ts';
 import { operation, type Operations, type Parameters } from './operation.ts';

@@ -4,7 +4,7 @@ import { partRules } from '../../broker/index.ts';
 import { ConfigResourceType } from '../../metadata/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import type { Misfit, Validator } from '../../services/validation/index.ts';
-import { schemaHeaderOf, type Part } from '../../tools/serde/index.ts';
+import { schemaHeaderOf, type Part } from '../../services/serde/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { registryOf } from '../records/registry-access.ts';

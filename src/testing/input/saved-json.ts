@@ -1,6 +1,6 @@
 /** Reads text and JSON as editors and shells save them. */
 import { decodeTextFile } from '../../base/index.ts';
-import { parseExactJson } from '../../tools/serde/index.ts';
+import { parseExactJson } from '../../services/serde/index.ts';
 
 /** Half of the longest string of V8. */
 export const MAX_JSON_BYTES = 256 * 1024 * 1024;

@@ -9,7 +9,7 @@ import {
   numberText,
   parseExactJson,
   type Decoded,
-} from '../../tools/serde/index.ts';
+} from '../../services/serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
 import { isOmitted, withDefaults } from './omitted-fields.ts';
 import { isAsymmetric, isWithoutJson, kindOf } from './record-input.ts';

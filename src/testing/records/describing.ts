@@ -1,7 +1,7 @@
 /** The text of failed expectations. */
 import { isUtf8 } from 'node:buffer';
 import { types } from 'node:util';
-import { isPlainObject, numberText } from '../../tools/serde/index.ts';
+import { isPlainObject, numberText } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
 import { received, type ReadRecord } from './received.ts';

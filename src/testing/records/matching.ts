@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
-import { isPlainObject } from '../../tools/serde/index.ts';
+import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
 import { ANY, checkProperties, checkWholeNumber } from '../input/checks.ts';
 import {

@@ -2,7 +2,7 @@
  * Finds a function that selects nothing because it returns undefined, such as `(it) => it.value.drink` or
  * `(it) => expect(it.value).toBe('tea')`. Undefined is also the result of right functions, such as `(it) => it.key?.startsWith('a')`.
  */
-import { isPlainObject } from '../../tools/serde/index.ts';
+import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordPredicate } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
 import { received, type ReadRecord } from './received.ts';

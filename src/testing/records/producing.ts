@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { nextTurn, systemClock } from '../../base/index.ts';
-import { exactJson, Serde, type Encoder } from '../../tools/serde/index.ts';
+import { exactJson, Serde, type Encoder } from '../../services/serde/index.ts';
 import type { RecordToAppend } from '../access/appending.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { RecordProperties, RecordSchema, RecordToProduce } from '../api/index.ts';

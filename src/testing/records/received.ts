@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../tools/serde/index.ts';
+import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
 import type { TestTarget } from '../access/target.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';

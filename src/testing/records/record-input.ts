@@ -1,6 +1,6 @@
 /** Reads the properties that records to produce and matches have in common. */
 import { types } from 'node:util';
-import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../tools/serde/index.ts';
+import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../services/serde/index.ts';
 import type { AsymmetricMatcher, RecordProperties, RecordSchema } from '../api/index.ts';
 import { ANY, checkProperties, checkType, type PropertyTypes } from '../input/checks.ts';
 

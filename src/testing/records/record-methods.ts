@@ -1,5 +1,5 @@
 import { isError, mapInSlices, milliseconds, systemClock } from '../../base/index.ts';
-import { hasSchemaId, isPlainObject } from '../../tools/serde/index.ts';
+import { hasSchemaId, isPlainObject } from '../../services/serde/index.ts';
 import { appendRecords } from '../access/appending.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';

@@ -1,4 +1,4 @@
-import { RegistryClient } from '../../tools/serde/index.ts';
+import { RegistryClient } from '../../services/serde/index.ts';
 import type { TestTarget } from '../access/target.ts';
 
 export const NO_REGISTRY =

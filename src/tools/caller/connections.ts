@@ -15,7 +15,7 @@ import {
 import type { Properties } from '../../config/index.ts';
 import { ANONYMOUS } from '../../metadata/index.ts';
 import type { Connect } from '../../adapters/network/index.ts';
-import { httpTransport, RegistryClient, registryTls } from '../serde/index.ts';
+import { httpTransport, RegistryClient, registryTls } from '../../services/serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Refusal } from './refusal.ts';
 import type { Identity, Target } from './target.ts';

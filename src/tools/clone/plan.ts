@@ -3,7 +3,7 @@ import { extended, randomUuid } from '../../base/index.ts';
 import { byPartition, partitionName, type Client, type CommittedOffset } from '../../client/index.ts';
 import { placement, type FolderServices } from '../../remote/new-cluster/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import type { RegistryClient } from '../serde/index.ts';
+import type { RegistryClient } from '../../services/serde/index.ts';
 import { diskNameProblem } from '../../storage/index.ts';
 import { CloneError } from './clone-error.ts';
 import type { CloneFolder } from './folder/clone-folder.ts';

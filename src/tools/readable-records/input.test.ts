@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
 import { fc } from '../../../test/kit/fast-check.ts';
-import { compactJson } from '../serde/index.ts';
+import { compactJson } from '../../services/serde/index.ts';
 import { JsonSplitter, type Item } from './json-splitter.ts';
 import { readLines } from './lines.ts';
 

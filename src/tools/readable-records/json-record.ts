@@ -12,7 +12,7 @@ import {
   schemaHeaderOf,
   type Encoder,
   type Part,
-} from '../serde/index.ts';
+} from '../../services/serde/index.ts';
 import type { RecordHeader } from '../../wire/records/index.ts';
 import type { Schemas } from './schemas.ts';
 

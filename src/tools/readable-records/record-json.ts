@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { decodedJson, type Decoded } from '../serde/index.ts';
+import { decodedJson, type Decoded } from '../../services/serde/index.ts';
 import type { ShownRecord } from './shown-record.ts';
 
 /** A record as one JSON object, from which `readJsonRecord` restores every byte. */

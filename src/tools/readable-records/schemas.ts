@@ -6,7 +6,7 @@ import {
   type Encoder,
   type RegistryClient,
   type SchemaChoice,
-} from '../serde/index.ts';
+} from '../../services/serde/index.ts';
 
 /** Decodes and encodes through the schema registry, which it contacts only for records that need it. */
 export class Schemas {

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '../../client/index.ts';
-import { schemaHeaderOf } from '../serde/index.ts';
+import { schemaHeaderOf } from '../../services/serde/index.ts';
 import type { Filter } from './filter/filter.ts';
 import { checkPlainKey, type KeyHash } from './filter/key-partitions.ts';
 import type { Schemas } from './schemas.ts';

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '../../client/index.ts';
-import { decodedJson, type Decoded } from '../serde/index.ts';
+import { decodedJson, type Decoded } from '../../services/serde/index.ts';
 
 export interface ShownRecord extends ConsumedRecord {
   readonly decodedKey?: Decoded | undefined;

@@ -12,7 +12,7 @@ import {
   type Client,
   type ConsumedRecord,
 } from '../../client/index.ts';
-import { DEFAULT_SCHEMAS_TOPIC } from '../serde/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC } from '../../services/serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
 /** The console notes in it which dead letters it has sent back. */

@@ -8,7 +8,7 @@ import {
   type RegistryContents,
   type SchemasRecord,
 } from '../../../services/registry/index.ts';
-import type { RegistryClient, RegistryRequestError } from '../../serde/index.ts';
+import type { RegistryClient, RegistryRequestError } from '../../../services/serde/index.ts';
 import { CloneError } from '../clone-error.ts';
 
 export interface RegistrySchemas {

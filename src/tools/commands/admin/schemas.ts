@@ -1,7 +1,7 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { isError } from '../../../base/index.ts';
 import { asPathPart } from '../../../client/index.ts';
-import type { RegistryRequestError } from '../../serde/index.ts';
+import type { RegistryRequestError } from '../../../services/serde/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';

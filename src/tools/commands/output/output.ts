@@ -1,4 +1,4 @@
-import { exactJson } from '../../serde/index.ts';
+import { exactJson } from '../../../services/serde/index.ts';
 import { adviceForChange } from './advice.ts';
 import { aligned, type Row } from './table.ts';
 import type { Terminal } from './terminal.ts';

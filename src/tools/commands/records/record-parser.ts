@@ -9,7 +9,7 @@ import {
   type Encoding,
   type PartSchema,
 } from '../../readable-records/index.ts';
-import { compactJson, type Encoder, type Part } from '../../serde/index.ts';
+import { compactJson, type Encoder, type Part } from '../../../services/serde/index.ts';
 import { UsageError, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import type { Framing } from './input.ts';

@@ -1,5 +1,5 @@
 import { describeConfigs, describeTopics, type ProducerRecord } from '../../../client/index.ts';
-import { DEFAULT_SCHEMAS_TOPIC, hasSchemaId, schemaHeaderOf, type Part } from '../../serde/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC, hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 

@@ -1,7 +1,7 @@
 /** Parsers for the values of flags and arguments. */
 import { InvalidArgumentError } from 'commander';
 import { milliseconds } from '../../../base/index.ts';
-import { checkedTime } from '../../serde/index.ts';
+import { checkedTime } from '../../../services/serde/index.ts';
 
 /** The command line is wrong. The exit code is 2. */
 export class UsageError extends Error {

@@ -3,7 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { decodeTextFile, isError, messageOf, writePrivateFiles } from '../../../base/index.ts';
 import type { ClientEnvironment } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
-import { isPlainObject } from '../../serde/index.ts';
+import { isPlainObject } from '../../../services/serde/index.ts';
 import { UsageError } from './arguments.ts';
 
 export interface Profiles {

@@ -1,6 +1,6 @@
 import { numberIn, parseBootstrapServers, type ClientEnvironment } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
-import { httpTransport, RegistryClient, registryTls } from '../../serde/index.ts';
+import { httpTransport, RegistryClient, registryTls } from '../../../services/serde/index.ts';
 import { BOOTSTRAP, REGISTRY_URL } from './connection.ts';
 
 const PREFIX = 'schema.registry.';

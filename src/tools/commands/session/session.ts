@@ -12,7 +12,7 @@ import {
   type KafkaError,
 } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
-import type { RegistryClient } from '../../serde/index.ts';
+import type { RegistryClient } from '../../../services/serde/index.ts';
 import { Output } from '../output/output.ts';
 import type { Terminal } from '../output/terminal.ts';
 import { readConnection, type ConnectionOptions } from './connection.ts';

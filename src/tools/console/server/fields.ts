@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { isPlainObject } from '../../serde/index.ts';
+import { isPlainObject } from '../../../services/serde/index.ts';
 import { Refusal } from './refusal.ts';
 
 /** Strings of the protocol have a length of 16 bits. */

@@ -1,7 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { decodeTextFile } from '../../../base/index.ts';
 import { originOf, reasonOf, type Column } from '../../readable-records/index.ts';
-import { decodedJson, type Decoded } from '../../serde/index.ts';
+import { decodedJson, type Decoded } from '../../../services/serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
 import type { ViewedRecord } from './internal-records.ts';
 

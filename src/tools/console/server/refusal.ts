@@ -1,7 +1,7 @@
 import { isError } from '../../../base/index.ts';
 import { isKafkaError } from '../../../client/index.ts';
 import { Refusal } from '../../caller/index.ts';
-import type { RegistryRequestError } from '../../serde/index.ts';
+import type { RegistryRequestError } from '../../../services/serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../wire/index.ts';
 import type { Failure } from '../api.ts';
 

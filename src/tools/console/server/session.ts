@@ -2,7 +2,7 @@ import { systemClock, type Slots } from '../../../base/index.ts';
 import { Client, type Transport } from '../../../client/index.ts';
 import { checkCredentials, registryOf, transportOf, type Identity } from '../../caller/index.ts';
 import { Schemas } from '../../readable-records/index.ts';
-import type { RegistryClient } from '../../serde/index.ts';
+import type { RegistryClient } from '../../../services/serde/index.ts';
 import type { ConsoleTarget } from '../target.ts';
 import type { DeclaredSecrets } from './connect/declared-secrets.ts';
 import type { MoveRun } from './move-run.ts';

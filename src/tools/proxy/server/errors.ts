@@ -2,7 +2,7 @@
 import { isError, messageOf } from '../../../base/index.ts';
 import { isKafkaError, isMissingTopic } from '../../../client/index.ts';
 import type { Refusal } from '../../caller/index.ts';
-import type { RegistryRequestError } from '../../serde/index.ts';
+import type { RegistryRequestError } from '../../../services/serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../wire/index.ts';
 
 export const CODE = {

@@ -1,7 +1,7 @@
 /** The five formats of keys and values in v2. */
 import { isUtf8 } from 'node:buffer';
 import type { ConsumedRecord } from '../../../client/index.ts';
-import { bytesOfBase64, membersOf, schemaHeaderOf, type Part, type SchemaType } from '../../serde/index.ts';
+import { bytesOfBase64, membersOf, schemaHeaderOf, type Part, type SchemaType } from '../../../services/serde/index.ts';
 import type { RecordHeader } from '../../../wire/records/index.ts';
 import { checking, CODE, ProxyError } from './errors.ts';
 import type { Schemas } from './schemas.ts';

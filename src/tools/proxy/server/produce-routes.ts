@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import type { ProducerRecord } from '../../../client/index.ts';
 import type { PlainResponse } from '../../../adapters/http/index.ts';
-import { bytesOfBase64, type Part } from '../../serde/index.ts';
+import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
 import { answer, int32, readJson, shaped, V2, type Call, type Routes } from './call.ts';
 import { checking, CODE, errorBody, ProxyError, statusOf } from './errors.ts';
 import {

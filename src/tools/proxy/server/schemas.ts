@@ -7,7 +7,7 @@ import {
   type RegistryClient,
   type RegistryRequestError,
   type SchemaType,
-} from '../../serde/index.ts';
+} from '../../../services/serde/index.ts';
 import { CODE, ProxyError } from './errors.ts';
 
 /** A schema that has been found is used for this time without a further request, ms. */

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { isoTime, laterTurn, parseTime, systemClock } from '../../../base/index.ts';
 import type { ProducerRecord } from '../../../client/index.ts';
-import { bytesOfBase64, type Part } from '../../serde/index.ts';
+import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
 import { int32, integer, shaped, type Json } from './call.ts';
 import type { Caller } from './caller.ts';
 import { checking, CODE, errorBody, ProxyError, type ErrorBody } from './errors.ts';

@@ -1,6 +1,6 @@
 /** The tests of single words and comparisons. */
 import { compileJavaPattern, unlessTimeout } from '../../../adapters/regex/index.ts';
-import { compareNumbers, exactJson, numberText } from '../../serde/index.ts';
+import { compareNumbers, exactJson, numberText } from '../../../services/serde/index.ts';
 import { contentOf, type ShownRecord } from '../shown-record.ts';
 import { elementsOf, FilterError, mayPass, valuesAt, type FieldPath } from './field-path.ts';
 import type { Probe, RawRecord } from './sieve.ts';

@@ -1,5 +1,5 @@
 /** Paths of fields in a value or key, such as `$.items[0].sku` and `$key.id`. */
-import { isPlainObject, parseExactJson } from '../../serde/index.ts';
+import { isPlainObject, parseExactJson } from '../../../services/serde/index.ts';
 import type { ShownRecord } from '../shown-record.ts';
 
 /** A search, or a list of columns, is malformed. */

@@ -1,7 +1,7 @@
 /** Kafka Connect. A worker knows no ACLs, so the rights on the cluster decide: Describe to look, and Alter to change. */
 import { isError } from '../../../../base/index.ts';
 import { clusterRights, compareNames } from '../../../../client/index.ts';
-import { exactJson, parseExactJson } from '../../../serde/index.ts';
+import { exactJson, parseExactJson } from '../../../../services/serde/index.ts';
 import type { ConnectorCheck, ConnectorRow, ConnectorState } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { validate, type Validation } from '../connect/declared-secrets.ts';

@@ -10,7 +10,7 @@ import {
   type PartSchema,
   type Schemas,
 } from '../../../readable-records/index.ts';
-import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../serde/index.ts';
+import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../../services/serde/index.ts';
 import type { RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';

@@ -8,7 +8,7 @@ import {
   mayOnSomeTopic,
   topicRights,
 } from '../../../../client/index.ts';
-import type { RegistryRequestError } from '../../../serde/index.ts';
+import type { RegistryRequestError } from '../../../../services/serde/index.ts';
 import type { Calls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Session } from '../session.ts';

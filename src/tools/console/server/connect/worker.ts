@@ -1,7 +1,7 @@
 import { messageOf } from '../../../../base/index.ts';
 import { asPathPart } from '../../../../client/index.ts';
 import { httpSender } from '../../../../adapters/http/index.ts';
-import { exactJson, isPlainObject, parseExactJson } from '../../../serde/index.ts';
+import { exactJson, isPlainObject, parseExactJson } from '../../../../services/serde/index.ts';
 import type { Failure } from '../../api.ts';
 import { Refusal } from '../refusal.ts';
 
