@@ -1,7 +1,7 @@
 import type { Server, Socket } from 'node:net';
 import { openFileLimit } from './process-status.ts';
 
-/** A quarter of the limit of open files is kept for logs and for connections to other nodes, but no more than this. */
+/** No more descriptors than this, or than a quarter of the limit, are kept for logs and for connections to other nodes. */
 const MAX_RESERVED = 1024;
 /** Each port accepts this many in any case, so that a leak at another one locks out neither brokers nor health checks. */
 const MIN_CONNECTIONS = 16;
@@ -18,7 +18,9 @@ export function reserveDescriptors(server: Server): void {
   const isInReserve = (socket: Socket & { readonly _handle?: { readonly fd?: number } }): boolean => {
     limit ??= openFileLimit() ?? Infinity;
     // A socket gets the lowest free descriptor, so all lower ones are in use. Node has no documented way to count them.
-    return (socket._handle?.fd ?? 0) >= limit - Math.min(limit / 4, MAX_RESERVED);
+    const free = limit - (socket._handle?.fd ?? 0);
+    // The reserve grows with the connections, so they get at least half of the descriptors that the logs leave.
+    return free <= Math.min(open, limit / 4, MAX_RESERVED);
   };
   server.removeAllListeners('connection').on('connection', (socket: Socket) => {
     if (open >= MIN_CONNECTIONS && isInReserve(socket)) {
@@ -34,4 +36,4 @@ export function reserveDescriptors(server: Server): void {
 
 /** The log message for a 'drop'. */
 export const NEAR_FILE_LIMIT =
-  'connection refused: the process is near its limit of open files; look for a client that leaks connections, or raise the limit (ulimit -n)';
+  'connection refused: the process is near its limit of open files; raise the limit (ulimit -n), or look for a client that leaks connections';

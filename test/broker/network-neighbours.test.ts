@@ -88,3 +88,23 @@ test.each(['end', 'resetAndDestroy'] as const)(
     }
   },
 );
+
+(process.platform === 'linux' ? test : test.skip)(
+  'clients are served when the logs use most of the limit of open files',
+  async () => {
+    const through = [SHELL, '-c', 'ulimit -n 512; exec "$0" "$@"'];
+    const run = ottla(['start', '--port', '0', '--no-metrics', '--no-console', '--data-dir', newFolder()], { through });
+    try {
+      const port = await ready(run);
+      const wire = await client({ port });
+      for (let count = 0; count < 360; count++) {
+        await createTopic(wire, `test-${count}`);
+        await produceTo(wire, `test-${count}`, batchOf(['x']));
+      }
+      for (let count = 0; count < 24; count++)
+        expect(await produceTo(await client({ port }), 'test-0', batchOf(['x']))).toMatchObject({ errorCode: 0 });
+    } finally {
+      await endAll();
+    }
+  },
+);
