@@ -11,7 +11,7 @@ function run(...args) {
   if (status !== 0) process.exit(status ?? 1);
 }
 
-const [language] = process.argv.slice(2);
+const [language, ...rest] = process.argv.slice(2);
 const tool = { java: 'mvn --version', go: 'go version' }[language];
 if (spawnSync(tool, { shell: true }).status !== 0) {
   console.error(`ottla: "${tool}" fails; the package for ${language} needs that program on the path`);
@@ -19,4 +19,4 @@ if (spawnSync(tool, { shell: true }).status !== 0) {
 }
 if (!existsSync(`${root}node_modules/tsx`)) run(process.env.npm_execpath, 'ci', '--include=dev', '--ignore-scripts');
 run('scripts/build.mjs');
-run('--import', 'tsx', 'scripts/artifacts/install.ts', language);
+run('--import', 'tsx', 'scripts/artifacts/install.ts', language, ...rest);

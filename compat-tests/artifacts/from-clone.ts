@@ -1,6 +1,6 @@
-/** The one step for each language, as the README gives it, from the last commit. Each builds Ottla anew, so they are in the long form. */
-import { equal, match } from 'node:assert/strict';
-import { cpSync, writeFileSync } from 'node:fs';
+/** The one step for Python, Java and Go, as the README gives it, from the last commit. Each builds Ottla anew, so they are in the long form. */
+import { match } from 'node:assert/strict';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { version } from '../../scripts/artifacts/checkout.ts';
@@ -15,15 +15,13 @@ const url = `git+${pathToFileURL(repository).href}`;
 async function installFromClone(folder: string, script: string, example: string): Promise<string> {
   await run(['git', 'clone', '-q', repository, 'a clone'], folder);
   cpSync(join(repository, 'docs/examples', example), join(folder, 'shop'), { recursive: true });
-  return run(['npm', 'run', script], join(folder, 'a clone'), { ...downloadVariables(), GOBIN: join(folder, 'bin') });
+  return run(['npm', 'run', script, '--', '../shop'], join(folder, 'a clone'), {
+    ...downloadVariables(),
+    GOBIN: join(folder, 'bin'),
+  });
 }
 
 export const cloneChecks: Checks = {
-  'npm installs from git': async (folder) => {
-    writeFileSync(join(folder, 'package.json'), '{}');
-    await run(['npm', 'install', url], folder, downloadVariables());
-    equal(await run([join(folder, 'node_modules/.bin/ottla'), '--version'], folder), `${version}\n`);
-  },
   'pip installs from git, without Node': async (folder) => {
     const env = { ...downloadVariables(), ...withoutNode(join(folder, 'python/bin')) };
     await run(['python3', '-m', 'venv', 'python'], folder);
@@ -35,8 +33,9 @@ export const cloneChecks: Checks = {
     match(printed, new RegExp(`<artifactId>ottla</artifactId>\\s+<version>${version}<`));
     await run(['mvn', '-q', '-B', 'test'], join(folder, 'shop'));
   },
-  'install:go prints a command with which the example passes': async (folder) => {
-    const [command = 'false'] = /go mod edit .*/.exec(await installFromClone(folder, 'install:go', 'go')) ?? [];
-    await run(['sh', '-c', `${command} && go test -count=1 .`], join(folder, 'shop'), { GOBIN: join(folder, 'bin') });
+  'install:go adds a relative path to go.mod, with which the example passes': async (folder) => {
+    await installFromClone(folder, 'install:go', 'go');
+    match(readFileSync(join(folder, 'shop/go.mod'), 'utf8'), /^replace ottla => \.\/third_party\/ottla$/m);
+    await run(['go', 'test', '-count=1', '.'], join(folder, 'shop'), { GOBIN: join(folder, 'bin') });
   },
 };

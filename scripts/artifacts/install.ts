@@ -1,17 +1,20 @@
 /** Installs the package for Java or Go of the built checkout for this user, and prints the lines that a project needs. */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { delimiter, join, resolve } from 'node:path';
 import { executableSuffix, root, run, version } from './checkout.ts';
 import { buildExecutable } from './executable.ts';
 import { buildJar } from './jars.ts';
+
+const GO_COPY = 'third_party/ottla';
 
 async function installForJava(work: string): Promise<string> {
   const repository = join(work, 'maven');
   await buildJar(repository, work);
   const file = join(repository, 'ottla/ottla', version, `ottla-${version}`);
-  await run('mvn', ['-q', '-B', 'install:install-file', `-Dfile=${file}.jar`, `-DpomFile=${file}.pom`], work);
+  const files = [`-Dfile=${file}.jar`, `-Dsources=${file}-sources.jar`, `-DpomFile=${file}.pom`];
+  await run('mvn', ['-q', '-B', 'install:install-file', ...files], work);
   return `Ottla ${version} is in your local Maven repository. Its tests need Node on the path. Add to pom.xml:
 
   <dependency>
@@ -27,29 +30,44 @@ or to build.gradle:
   dependencies { testImplementation("ottla:ottla:${version}") }`;
 }
 
-async function installForGo(work: string): Promise<string> {
+/** A copy inside the user's module gives go.mod a relative path, which a team can commit. */
+async function addToGoModule(module: string): Promise<string> {
+  const copy = join(module, GO_COPY);
+  if (!existsSync(join(module, 'go.mod'))) throw new Error(`${module} has no go.mod; name the folder of your module`);
+  const isEarlierCopy = (): boolean =>
+    existsSync(join(copy, 'go.mod')) && /^module ottla$/m.test(readFileSync(join(copy, 'go.mod'), 'utf8'));
+  if (existsSync(copy) && !isEarlierCopy()) throw new Error(`${copy} exists, and is not Ottla's module; move it away`);
+  rmSync(copy, { recursive: true, force: true });
+  cpSync(join(root, 'packages/go'), copy, { recursive: true, filter: (path) => !path.endsWith('_test.go') });
+  cpSync(join(root, 'LICENSE'), join(copy, 'LICENSE'));
+  await run('go', ['mod', 'edit', '-require', 'ottla@v0.0.0', '-replace', `ottla=./${GO_COPY}`], module);
+  return `The Go module is in ${copy}. Commit it with go.mod, and write: import "ottla"`;
+}
+
+async function installForGo(work: string, module: string | undefined): Promise<string> {
+  // npm runs a script in the clone, and keeps the user's folder in INIT_CWD.
+  const added =
+    module === undefined
+      ? 'To add the Go module to a project, run: npm run install:go -- FOLDER-OF-YOUR-MODULE'
+      : await addToGoModule(resolve(process.env['INIT_CWD'] ?? '.', module));
   const env = execFileSync('go', ['env', '-json', 'GOBIN', 'GOPATH'], { encoding: 'utf8' });
   const { GOBIN, GOPATH } = JSON.parse(env) as Record<'GOBIN' | 'GOPATH', string>;
   const folder = GOBIN || join(GOPATH.split(delimiter)[0] ?? '', 'bin');
   const command = join(folder, `ottla${executableSuffix}`);
   mkdirSync(folder, { recursive: true });
   rmSync(command, { force: true });
-  const replacement = `ottla=${join(root, 'packages/go')}`;
-  const isWindows = process.platform === 'win32';
   // A link keeps the command at the version of the module, and works with every build of Node. Windows cannot run one to a script.
-  if (isWindows) {
+  if (process.platform === 'win32') {
     await run(process.execPath, ['scripts/tools/install.mjs']);
     await buildExecutable(command, work);
   } else symlinkSync(join(root, 'dist/cli/main.js'), command);
-  const quoted = isWindows ? `"${replacement}"` : `'${replacement.replaceAll("'", String.raw`'\''`)}'`;
-  return `Ottla ${version} is installed as ${command}. Keep this clone, and run in your module:
-
-  go mod edit -require ottla@v0.0.0 -replace ${quoted}`;
+  return `Ottla ${version} is installed as ${command}. Keep this clone.\n${added}`;
 }
 
+const [language, module] = process.argv.slice(2);
 const work = mkdtempSync(join(tmpdir(), 'ottla-install-'));
 try {
-  console.log(`\n${await (process.argv[2] === 'java' ? installForJava : installForGo)(work)}`);
+  console.log(`\n${await (language === 'java' ? installForJava(work) : installForGo(work, module))}`);
 } catch (error) {
   console.error((error as Error).message);
   process.exitCode = 1;

@@ -7,12 +7,12 @@ import { copyRuntime } from './runtime.ts';
 
 const sources = join(root, 'packages/java');
 
-/** Writes the jar and the pom of an artifact, with the checksums that Maven expects. */
-function deploy(repository: string, artifact: string, jar: string, pom: string): void {
+/** Writes the files of an artifact, with the checksums that Maven expects. @param files their contents by the end of their names */
+function deploy(repository: string, artifact: string, files: Readonly<Record<string, string | Buffer>>): void {
   const folder = join(repository, 'ottla', artifact, version);
   mkdirSync(folder, { recursive: true });
-  for (const [type, content] of Object.entries({ jar: readFileSync(jar), pom })) {
-    const path = join(folder, `${artifact}-${version}.${type}`);
+  for (const [ending, content] of Object.entries(files)) {
+    const path = join(folder, `${artifact}-${version}${ending}`);
     writeFileSync(path, content);
     writeFileSync(`${path}.sha1`, createHash('sha1').update(content).digest('hex'));
   }
@@ -37,7 +37,13 @@ export async function buildJar(repository: string, work: string): Promise<void> 
   await run('jar', ['--create', '--no-manifest', '--file', zip, '-C', 'runtime', '.'], work);
   nameInCache(zip);
   await run('mvn', ['-q', '-B', 'compile', 'jar:jar'], work);
-  deploy(repository, 'ottla', join(work, `target/ottla-${version}.jar`), pom);
+  // Editors show the Javadoc from this jar.
+  await run('jar', ['--create', '--file', 'sources.jar', '-C', 'src/main/java', '.'], work);
+  deploy(repository, 'ottla', {
+    '.jar': readFileSync(join(work, `target/ottla-${version}.jar`)),
+    '-sources.jar': readFileSync(join(work, 'sources.jar')),
+    '.pom': pom,
+  });
 }
 
 /** The executable as a resource. @param work an empty folder */
@@ -51,5 +57,5 @@ export async function buildPlatformJar(repository: string, executable: string, w
   const pom = readFileSync(join(sources, 'platform-pom.xml'), 'utf8')
     .replaceAll('0-SNAPSHOT', version)
     .replaceAll('PLATFORM', platform);
-  deploy(repository, `ottla-${platform}`, join(work, 'platform.jar'), pom);
+  deploy(repository, `ottla-${platform}`, { '.jar': readFileSync(join(work, 'platform.jar')), '.pom': pom });
 }
