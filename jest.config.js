@@ -1,20 +1,14 @@
-import { readFileSync } from 'node:fs';
-
 // No test downloads anything. Each child process would read these certificates, which can take longer than the start of a broker.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 /** Packages without a CommonJS build. Jest converts them like the sources. */
 const ES_MODULES = ['hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
 
-/** Patterns for the files with simulations, kills, long waits or large data. Only `npm test` without arguments leaves them out. */
-const SLOW_TESTS = JSON.parse(readFileSync(new URL('test/slow-tests.json', import.meta.url), 'utf8'));
-const isQuick = process.env.npm_lifecycle_event === 'test' && process.argv.length === 2;
-
+/** All tests. The configs in test/ select the quick or the slow ones. */
 export default {
   testEnvironment: '<rootDir>/test/kit/jest-environment.cjs',
   roots: ['<rootDir>/src', '<rootDir>/test'],
   testMatch: ['**/*.test.ts'],
-  testPathIgnorePatterns: isQuick ? SLOW_TESTS.map((pattern) => `<rootDir>/${pattern}`) : [],
   // One more than the cores of CI, because many tests wait for timeouts.
   maxWorkers: 3,
   // For what hangs; a slow machine is no failure.

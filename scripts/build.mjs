@@ -1,6 +1,6 @@
 // Builds dist/ from src/: the command and the test harness, bundled so that a start reads only a few files, with type
 // declarations and licences. Does nothing if the bundler is not installed.
-// `npm ci` runs it as the script `postprepare`: npm warns of a tarball with `prepare`, and runs that twice for a package from git.
+// It is the script `prepare`, the only one that every package manager runs for a package from git.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -13,7 +13,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 if (!existsSync(`${root}node_modules/esbuild`)) {
   // For `npm install --global git+URL`, npm installs no dependencies in its clone. The package would have no command.
   if (process.env.npm_config_global === 'true' && !existsSync(`${root}dist`)) {
-    console.error('ottla: npm cannot build a global package from git; run: npm install --global "$(npm pack git+URL)"');
+    console.error(
+      'ottla: npm cannot build a global package from git; run: npm install --global "./$(npm pack --allow-git=all git+URL)"',
+    );
     process.exit(1);
   }
   console.log('ottla: the bundler is not installed (production install), so dist/ is not rebuilt');

@@ -1,4 +1,4 @@
-// Bundles src/ and some dependencies into the JavaScript files of dist/.
+// Bundles src/ and most libraries into the JavaScript files of dist/.
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,10 +8,8 @@ import { consolePage } from './console-page.mjs';
 const root = fileURLToPath(new URL('..', import.meta.url));
 
 const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
-const packages = Object.keys({ ...dependencies, ...optionalDependencies });
-/** Before Node 22, `require` cannot load these packages, so they are always bundled. */
-const ES_MODULES = ['hysnappy', 'jose', 'string-width'];
-const externalBut = (...bundled) => packages.filter((name) => ![...ES_MODULES, ...bundled].includes(name));
+/** The dependencies of the package, which have native code or are loaded by their name on first use. All other packages are bundled. */
+const external = Object.keys({ ...dependencies, ...optionalDependencies });
 
 const PROLOGUE = '"use strict";const __url = require("node:url").pathToFileURL(__filename).href;';
 
@@ -32,6 +30,7 @@ const shared = {
   platform: 'node',
   target: 'node20',
   format: 'cjs',
+  external,
   define: { 'import.meta.url': '__url' },
   banner: { js: PROLOGUE },
   // `import()` becomes `require`. Jest does not support it, nor does Node 20 in a script from a code cache.
@@ -80,6 +79,7 @@ const apartForCommand = {
   contents: { entry: 'src/testing/contents/index.ts', imported: /\/contents\/index\.ts$/ },
   hunt: { entry: 'src/testing/hunt/index.ts', imported: /\/hunt\/index\.ts$/ },
   commands: { entry: 'src/tools/commands/index.ts', imported: /\/commands\/index\.ts$/ },
+  'windows-spawn': { entry: 'src/launch/process/windows-spawn.ts', imported: /\/windows-spawn\.ts$/ },
   'kafka-scripts': { entry: 'src/tools/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
 };
 
@@ -135,8 +135,6 @@ async function checkAscii(bundle) {
 async function bundles() {
   const forTesting = {
     ...shared,
-    // A separate package for the HTTP server would use the fake timers of a test.
-    external: externalBut('lossless-json', 'hono', '@hono/node-server'),
     inject: ['src/base/node-globals.ts'],
   };
   const testing = await build({
@@ -156,8 +154,6 @@ async function bundles() {
   const entry = await build({ ...shared, entryPoints: ['src/cli/entry.ts'] });
   const forProgram = {
     ...shared,
-    // Other packages stay external and are loaded on first use.
-    external: externalBut('commander'),
     minifyWhitespace: true,
     minifySyntax: true,
   };
@@ -169,11 +165,7 @@ async function bundles() {
     entryPoints: ['src/cli/main.ts'],
     plugins: [testingApart, loadedApart],
   });
-  // Loading the many files of Hono or prom-client would block the event loop for longer.
-  const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', {
-    ...forProgram,
-    external: externalBut('commander', 'hono', 'prom-client'),
-  });
+  const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', forProgram);
   await Promise.all([broker, program.outputFiles[0].text].map(checkAscii));
   const page = await consolePage(root);
   return {

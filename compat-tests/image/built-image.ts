@@ -57,7 +57,7 @@ export const runcChecks = (root: string): Checks => ({
       packages: Record<string, { dev?: boolean }>;
     };
     const present = Object.entries(packages).filter(([path]) => existsSync(join(root, 'app', path)));
-    assert.ok(present.some(([path]) => path === 'node_modules/commander'));
+    assert.ok(present.some(([path]) => path === 'node_modules/re2js'));
     assert.deepEqual(
       present.filter(([, { dev }]) => dev === true).map(([path]) => path),
       [],

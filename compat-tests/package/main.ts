@@ -22,6 +22,7 @@ import { downloadVariables } from '../extra-certificates.ts';
 import { Tally } from '../tally.ts';
 import { nodeBinary } from '../toolchain.ts';
 import { until } from '../topics.ts';
+import { checkManagers } from './managers.ts';
 import { samples, type Sample } from './samples.ts';
 
 const { values: options } = parseArgs({
@@ -46,15 +47,15 @@ interface Job {
 }
 
 async function install(): Promise<void> {
-  const pack = ['pack', '--ignore-scripts', '--json', '--pack-destination', projects];
-  const { stdout } = await run('npm', pack, { cwd: repository });
-  const [{ filename }] = JSON.parse(stdout) as [{ filename: string }];
+  await run('npm', ['pack', '--ignore-scripts', '--pack-destination', projects], { cwd: repository });
+  const [filename = ''] = readdirSync(projects);
   writeFileSync(join(projects, 'package.json'), '{ "private": true }');
   const flags = ['--no-audit', '--no-fund', '--prefer-offline'];
   const settings = { cwd: projects, env: downloadVariables() };
   const { stderr } = await run('npm', ['install', ...flags, join(projects, filename)], settings);
-  await tally.check('the tarball installs without a warning of scripts or deprecations', () =>
-    assert.doesNotMatch(stderr, /warn.*(script|deprecated)/i),
+  // npm may mention the script `prepare`, which only an installation from git needs.
+  await tally.check('the tarball installs without a warning of deprecations or of the scripts of dependencies', () =>
+    assert.doesNotMatch(stderr, /warn.*(deprecated|\((pre|post)?install:)/i),
   );
   await run('npm', ['install', ...flags, ...TOOLS], settings);
 }
@@ -176,6 +177,7 @@ try {
     for (let job = jobs.shift(); job !== undefined; job = jobs.shift()) await check(job);
   };
   await Promise.all(Array.from({ length: CONCURRENCY }, worker));
+  if (options.long) await checkManagers(tally, projects, options.only);
 } catch (error) {
   tally.fail('the package can be installed', error);
 } finally {

@@ -1,18 +1,41 @@
-/**
- * Jest's environment for Node, with fast built-ins. Each use of a global such as `Math` passes through a proxy of Jest's sandbox,
- * which takes 70 times as long as reading a constant. A constant of the same name hides the global from all modules.
- */
-const { runInContext } = require('node:vm');
+/** Jest's environment for Node, without two costs that every test file would pay. */
+const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 
-/** No test can replace these. */
+/**
+ * Each use of a global such as `Math` passes through a proxy of Jest's sandbox, which takes 70 times as long as reading a constant.
+ * A constant of the same name hides the global from all modules. No test can replace these.
+ */
 const BUILT_INS = `
   Array, BigInt, Boolean, Error, JSON, Map, Math, Number, Object, Promise, Reflect, Set, String, Symbol,
   ArrayBuffer, Buffer, DataView, Float64Array, Int32Array, Uint8Array, Uint16Array, Uint32Array`;
 
+const { compileFunction } = vm;
+/** The modules that this worker has compiled, by their path. */
+const compiled = new Map();
+
+/**
+ * Jest compiles each module again for each test file, and a test of a broker loads a thousand. A script keeps its bytecode, and
+ * each test file still gets its own instance of the module.
+ */
+function compileOnce(source, parameters, options) {
+  const { filename, parsingContext } = options ?? {};
+  if (parsingContext === undefined) return compileFunction(source, parameters, options);
+  const text = `(function (${parameters.join(', ')}) {\n${source}\n})`;
+  if (compiled.get(filename)?.text !== text)
+    compiled.set(filename, { text, script: new vm.Script(text, { filename, lineOffset: -1 }) });
+  return compiled.get(filename).script.runInContext(parsingContext);
+}
+
 module.exports = class extends TestEnvironment {
+  constructor(config, context) {
+    super(config, context);
+    // V8's coverage counts characters from the start of the script.
+    if (!config.globalConfig.collectCoverage) vm.compileFunction = compileOnce;
+  }
+
   async setup() {
     await super.setup();
-    runInContext(`const { ${BUILT_INS} } = globalThis;`, this.getVmContext());
+    vm.runInContext(`const { ${BUILT_INS} } = globalThis;`, this.getVmContext());
   }
 };

@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { raceBehind } from '../../compat-tests/races.ts';
 import { runSuites } from '../../compat-tests/runner/run-suites.ts';
+import { moduleOf } from '../../scripts/modules.ts';
 import { testsOf } from '../../scripts/tests-of.ts';
 
 /** Runs a script for Node as the suite `one`. Returns the printed lines, without the time. */
@@ -92,21 +93,46 @@ describe('npm run check selects', () => {
   });
 });
 
-describe('the slow tests', () => {
-  const root = fileURLToPath(new URL('../..', import.meta.url));
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const textOf = (path: string): string => readFileSync(join(root, path), 'utf8');
+const manifest = JSON.parse(textOf('package.json')) as Record<
+  'scripts' | 'dependencies' | 'optionalDependencies',
+  Record<string, string>
+>;
 
-  test.each([
-    ['are left out by npm test', 'test', [], true],
-    ['run if npm test has arguments', 'test', ['chaos'], false],
-    ['run in npm run test:all', 'test:all', [], false],
-  ])('%s', (_, script, args, areLeftOut) => {
-    const print = `import('./jest.config.js').then((config) => console.log('%j', config.default.testPathIgnorePatterns))`;
-    const env = { ...process.env, npm_lifecycle_event: script };
-    const ignored = execFileSync(process.execPath, ['--eval', print, 'jest', ...args], { cwd: root, env });
-    expect(ignored.includes('test/simulations/')).toBe(areLeftOut);
+describe('the test files', () => {
+  function filesOf(script: string): string[] {
+    const args = ['node_modules/jest/bin/jest.js', ...manifest.scripts[script]!.split(' ').slice(1), '--listTests'];
+    const paths = execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+    return paths.map((path) => path.slice(root.length)).sort();
+  }
+
+  test('are either quick or slow, and each module that has tests has quick ones', () => {
+    const [quick, slow, all] = [filesOf('test'), filesOf('test:slow'), filesOf('test:all')];
+    const modulesOf = (paths: readonly string[]): Set<string> =>
+      new Set(paths.filter((path) => path.startsWith('src/')).map((path) => moduleOf(path.slice('src/'.length))));
+    expect([...quick, ...slow].sort()).toEqual(all);
+    expect(slow).toContain('test/simulations/cluster/chaos.test.ts');
+    // The quick tests of `cli` are in test/commands.
+    expect(modulesOf(quick).add('cli')).toEqual(modulesOf(all));
   });
 
-  test.each(['.ci/run', '.github/workflows/ci.yml', '.github/workflows/long.yml'])('run in %s', (path) => {
-    expect(readFileSync(join(root, path), 'utf8')).toContain('npm run test:all');
+  test.each(['.ci/run', '.github/workflows/ci.yml'])('run in %s, the quick ones first', (path) => {
+    expect(textOf(path)).toMatch(/ npm test\n.* npm run test:slow\n/s);
   });
+
+  test('of npm test run in CI before any tool is installed', () => {
+    expect(textOf('.ci/run').split('scripts/tools/install.mjs')[0]).toContain(' npm test\n');
+  });
+});
+
+test('no later release of a dependency reaches an installation', () => {
+  const { packages } = JSON.parse(textOf('package-lock.json')) as {
+    packages: Record<string, { version: string; dependencies?: object } | undefined>;
+  };
+  for (const [name, version] of Object.entries({ ...manifest.dependencies, ...manifest.optionalDependencies }))
+    expect([name, version]).toEqual([name, packages[`node_modules/${name}`]?.version]);
+  // An optional dependency that cannot be installed is left out.
+  for (const name of Object.keys(manifest.dependencies))
+    expect([name, packages[`node_modules/${name}`]?.dependencies]).toEqual([name, undefined]);
 });

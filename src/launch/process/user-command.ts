@@ -4,15 +4,17 @@ import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
 import { printError } from './print-error.ts';
+import type * as Windows from './windows-spawn.ts';
 
 /** As in a shell. */
 const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
 /** The time between the guard's SIGTERM and its SIGKILL. */
 const GRACE_S = 2;
 
-/** On Windows, `npm` and `mvn` are batch files, which Node neither finds nor runs without a shell and its quoting. */
 const spawner = (): typeof spawn =>
-  process.platform === 'win32' ? (createRequire(import.meta.url)('cross-spawn') as typeof spawn) : spawn;
+  process.platform === 'win32'
+    ? (createRequire(import.meta.url)('./windows-spawn.cjs') as typeof Windows).spawn
+    : spawn;
 
 export class UserCommand {
   /** Resolves to the exit code. */

@@ -1,6 +1,9 @@
 /** The files that a Protobuf schema can import without a reference. */
-import { createRequire } from 'node:module';
 import protobuf, { type INamespace, type Root } from 'protobufjs';
+import api from 'protobufjs/google/protobuf/api.json' with { type: 'json' };
+import descriptor from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' };
+import sourceContext from 'protobufjs/google/protobuf/source_context.json' with { type: 'json' };
+import types from 'protobufjs/google/protobuf/type.json' with { type: 'json' };
 
 const enumOf = (name: string, values: string): string =>
   `enum ${name} { ${values
@@ -66,10 +69,15 @@ function knownText(path: string): string | undefined {
   return `syntax = "proto3"; package ${name.split('/').slice(0, -1).join('.')}; ${FILES[name] ?? ''}`;
 }
 
-function builtIn(path: string): INamespace | null {
-  if (!/^google\/protobuf\/(api|descriptor|source_context|type)\.proto$/.test(path)) return protobuf.common.get(path);
-  return createRequire(import.meta.url)(`protobufjs/${path.replace(/proto$/, 'json')}`) as INamespace;
-}
+/** protobufjs has these as files, and the other well-known types in `protobuf.common`. */
+const JSON_FILES = new Map<string, INamespace>([
+  ['google/protobuf/api.proto', api],
+  ['google/protobuf/descriptor.proto', descriptor],
+  ['google/protobuf/source_context.proto', sourceContext],
+  ['google/protobuf/type.proto', types],
+]);
+
+const builtIn = (path: string): INamespace | null => JSON_FILES.get(path) ?? protobuf.common.get(path);
 
 /** Adds the types of `google.protobuf` that are missing; some files of protobufjs repeat the types that they import. */
 function addBuiltIn(root: Root, file: INamespace): void {
