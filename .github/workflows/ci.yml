@@ -15,8 +15,8 @@ jobs:
         os: [ubuntu-latest, macos-latest, windows-latest]
         node: [20, 22, 24]
     runs-on: ${{ matrix.os }}
-    # Only Linux holds up a release.
-    continue-on-error: ${{ github.ref_type == 'tag' && matrix.os != 'ubuntu-latest' }}
+    # Nothing has run on macOS or on Windows itself yet, so a failure there fails neither a push nor a release.
+    continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
@@ -25,7 +25,12 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm ci
-      - run: npm run test:all
+      - run: node scripts/first-record.mjs
+      # The tests use signals and a POSIX shell. The compat suite `windows` tests the commands under Wine.
+      - run: npm test
+        if: runner.os != 'Windows'
+      - run: npm run test:slow
+        if: runner.os != 'Windows'
 
   # Types, linters, stock clients, Apache Kafka, and the installed artifacts.
   everything:
@@ -45,7 +50,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-      - uses: helm/kind-action@a1b0e391336a6ee6713a0583f8c6240d70863de3 # v1.12.0
+      - uses: helm/kind-action@ef37e7f390d99f746eb8b610417061a60e82a6cc # v1.14.0
         with:
           cluster_name: ottla
       - run: docker build -t ottla:ci . && kind load docker-image ottla:ci --name ottla

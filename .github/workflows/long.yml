@@ -46,7 +46,7 @@ jobs:
       - run: npm ci
       # As root, because the image's checks make namespaces and mounts.
       - run: sudo --preserve-env env "PATH=$PATH" compat-tests/run --long
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         if: failure()
         with:
           name: compat-logs

@@ -5,6 +5,9 @@ on:
     tags: ['v*']
 permissions:
   contents: read
+env:
+  # The same version checks the wheel before anything is published, and uploads it.
+  TWINE: twine==7.0.0
 defaults:
   run:
     shell: bash
@@ -46,6 +49,10 @@ jobs:
         run: |
           python -m pip install artifacts/*.whl -r packages/python/requirements-dev.txt
           python -m pytest packages/python/tests
+          pipx run "$TWINE" check --strict artifacts/*.whl
+      - name: npm can publish with a provenance
+        if: vars.PUBLISH_TO_NPM == 'true'
+        run: node -p 'require("./package.json").repository.url' | grep -F "$GITHUB_REPOSITORY"
       - name: Test the executable and the platform jar
         run: |
           version=${GITHUB_REF_NAME#v}
@@ -56,14 +63,31 @@ jobs:
           PATH="$PWD/bin:$PATH" go test -C packages/go .
           cp -r artifacts/maven/ottla ~/.m2/repository
           mvn -B -f docs/examples/junit5 test "-Dottla.version=$version" "-Dottla.artifact=ottla-$platform"
-      - uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: ${{ matrix.os }}
           path: artifacts
 
+  # Go finds a module in a folder by a tag with that folder. GitHub can refuse this push, so it comes before anything is published.
+  go:
+    needs: [ci, build]
+    runs-on: ubuntu-latest
+    timeout-minutes: 5
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - name: Push the tag of the Go module
+        run: |
+          tag=refs/tags/packages/go/$GITHUB_REF_NAME commit=$(git rev-parse HEAD)
+          git ls-remote origin "$tag" | grep -q "^$commit" || git push --force origin "$commit:$tag" || {
+            echo "::error::Nothing is published yet. Run 'git push --force origin $commit:$tag' in your clone, and repeat this job."
+            exit 1
+          }
+
   # Each on its own processor, because emulation would take an hour to compile etcd.
   image:
-    needs: [ci, build]
+    needs: go
     strategy:
       matrix:
         include:
@@ -125,7 +149,7 @@ jobs:
       GH_TOKEN: ${{ github.token }}
     steps:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
-      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           path: built
       - name: Take the files for all platforms from Linux
@@ -136,8 +160,6 @@ jobs:
           tar -czf "ottla-maven-${GITHUB_REF_NAME#v}.tar.gz" -C maven ottla
           rm -r maven
           sha256sum ottla* > SHA256SUMS
-      # Go finds a module in a folder by a tag with that folder. Forced, so that the job can be repeated.
-      - run: git push --force origin "HEAD:refs/tags/packages/go/$GITHUB_REF_NAME"
       - name: Publish the release, with its section of the changelog
         run: |
           awk -v title="## ${GITHUB_REF_NAME#v}" '/^## / { on = $0 == title; next } on' CHANGELOG.md |
@@ -146,7 +168,7 @@ jobs:
           [[ $GITHUB_REF_NAME != *-* ]] || flags+=(--prerelease)
           gh release create "$GITHUB_REF_NAME" release/* "${flags[@]}"
 
-  # Both registries trust this workflow by OpenID Connect, so there is no secret.
+  # Both registries trust this workflow by OpenID Connect, so there is no secret. npm must allow it to publish, not only to stage.
   npm:
     needs: release
     if: vars.PUBLISH_TO_NPM == 'true'
@@ -159,10 +181,12 @@ jobs:
         with:
           node-version: 24
           package-manager-cache: false
-      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: ubuntu-latest
-      - run: npm publish ./*.tgz --access public --tag "$([[ $GITHUB_REF_NAME == *-* ]] && echo next || echo latest)"
+      # The property `private` is only for Yarn: see .yarnrc.
+      - run: tar -xzf ./ottla-"${GITHUB_REF_NAME#v}".tgz && cd package && npm pkg delete private scripts workspaces
+      - run: npm publish ./package --access public --tag "$([[ $GITHUB_REF_NAME == *-* ]] && echo next || echo latest)"
 
   pypi:
     needs: release
@@ -172,8 +196,7 @@ jobs:
     permissions:
       id-token: write
     steps:
-      - uses: actions/download-artifact@634f93cb2916e3fdff6788551b99b062d0335ce0 # v5.0.0
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: ubuntu-latest
-      - run: mkdir dist && mv ./*.whl dist
-      - uses: pypa/gh-action-pypi-publish@ed0c53931b1dc9bd32cbe73a98c7f6766f8a527e # v1.13.0
+      - run: pipx run "$TWINE" upload --non-interactive ./*.whl

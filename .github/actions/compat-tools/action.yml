@@ -18,7 +18,7 @@ runs:
       with:
         go-version: '1.26'
         cache: false
-    - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
+    - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
       with:
         init-shell: none
     - shell: bash
