@@ -121,6 +121,26 @@ const STRAY_FOLDERS: JsonField = {
   ],
 };
 
+/** Ottla adds these to a ListOffsetsRequest, and to each partition of the response. */
+const WITH_FIRST_FETCHES: JsonField = {
+  name: 'WithFirstFetches',
+  type: 'bool',
+  taggedVersions: '6+',
+  tag: 15_000,
+  ignorable: true,
+};
+const FIRST_FETCHES: JsonField = {
+  name: 'FirstFetches',
+  type: '[]FirstFetch',
+  taggedVersions: '6+',
+  tag: 15_000,
+  ignorable: true,
+  fields: [
+    { name: 'Reader', type: 'uint32', versions: '0+' },
+    { name: 'FetchOffset', type: 'int64', versions: '0+' },
+  ],
+};
+
 function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
   const has = (field: string): boolean => fields.some(({ name }) => name === field);
   const noStateId = withStateId.get(message);
@@ -128,6 +148,8 @@ function addedFields(message: string, fields: readonly JsonField[]): readonly Js
     return noStateId === undefined ? [DATA_EPOCH] : [DATA_EPOCH, { ...STATE_ID, default: noStateId }];
   if (message === 'PartitionRecord') return [COMPLETE_SINCE];
   if (message === 'DescribeLogDirsResponse' && has('LogDir')) return [STRAY_FOLDERS];
+  if (message === 'ListOffsetsRequest' && has('ReplicaId')) return [WITH_FIRST_FETCHES];
+  if (message === 'ListOffsetsResponse' && has('PartitionIndex')) return [FIRST_FETCHES];
   return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
 }
 

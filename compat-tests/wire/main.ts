@@ -85,6 +85,8 @@ function unsetOwnFields(value: unknown): void {
   if ('dataEpoch' in value) value.dataEpoch = -1;
   if ('stateId' in value) value.stateId = 'snapshotEpoch' in value ? 0 : -1;
   if ('strayFolders' in value) value.strayFolders = [];
+  if ('firstFetches' in value) value.firstFetches = [];
+  if ('withFirstFetches' in value) value.withFirstFetches = false;
   if ('completeSinceEpoch' in value) value.completeSinceEpoch = 0;
   if ('positionsTopicId' in value) Object.assign(value, { positionsTopicId: ZERO_UUID, positions: [] });
   for (const field of Object.values(value)) unsetOwnFields(field);

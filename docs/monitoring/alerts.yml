@@ -138,7 +138,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: Group {{ $labels.group }} has committed none of {{ $value }} records in {{ $labels.topic }}
-          description: A member may hang before its first commit. With auto.offset.reset=latest, it may only wait for new records.
+          description: A member may hang before its first commit.
       - alert: OttlaClientsThrottled
         expr: rate(ottla_throttle_seconds_total[10m]) > 0.1
         for: 10m

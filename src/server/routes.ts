@@ -11,6 +11,7 @@ import type { TopicCreation } from './auto-topics.ts';
 import type { BufferPool } from './connections/buffer-pool.ts';
 import type { ClientTelemetry } from './telemetry/client-telemetry.ts';
 import type { FetchSessions } from './fetch/fetch-sessions.ts';
+import { FirstFetches } from './fetch/first-fetches.ts';
 import { forwardToController, forwarded, type Forward } from './forwarding/forwarded.ts';
 import type { GroupCoordinator } from './coordinators/group-coordinator.ts';
 import { addOffsetsToTxn } from './handlers/add-offsets-to-txn.ts';
@@ -172,20 +173,24 @@ export function routes(services: Services): Route[] {
     return problem ?? (name === '' ? undefined : services.securityProblem(changes));
   };
   const createsMissing = (): boolean => config().get('auto.create.topics.enable');
+  const firstFetches = new FirstFetches(replicas);
   const own: Route[] = [
     produce({ ...services, image }),
-    fetch({
-      replicas,
-      sessions,
-      pool,
-      clock,
-      nodeId,
-      image,
-      maxBytes: () => config().get('fetch.max.bytes'),
-      selectsByRack: config().get('replica.selector.class') === RACK_AWARE_SELECTOR,
-      throttle: leaderThrottle,
-    }),
-    listOffsets({ replicas, clock }),
+    fetch(
+      {
+        replicas,
+        sessions,
+        pool,
+        clock,
+        nodeId,
+        image,
+        maxBytes: () => config().get('fetch.max.bytes'),
+        selectsByRack: config().get('replica.selector.class') === RACK_AWARE_SELECTOR,
+        throttle: leaderThrottle,
+      },
+      firstFetches,
+    ),
+    listOffsets({ replicas, clock, firstFetches }),
     offsetForLeaderEpoch({ replicas, clock }),
     deleteRecords({ replicas, clock }),
     describeProducers({ replicas, image, clock }),

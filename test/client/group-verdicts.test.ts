@@ -19,6 +19,7 @@ import type { TestBrokerOptions } from '../../src/testing/index.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
 import { callsTo } from '../kit/console.ts';
+import { PATIENT } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 
 const endings: (() => unknown)[] = [];
@@ -43,14 +44,14 @@ async function started(options: TestBrokerOptions) {
     return diagnosis;
   }
   /** Its test decides what it commits. It crashes on the value `crash`. */
-  async function consumer() {
+  async function consumer({ fromBeginning = true } = {}) {
     const one = kafka.consumer({
       groupId: 'billing',
       maxWaitTimeInMs: 50,
       retry: { retries: 0, restartOnFailure: async () => false },
     });
     endings.push(() => one.disconnect());
-    await one.subscribe({ topic: 'orders', fromBeginning: true });
+    await one.subscribe({ topic: 'orders', fromBeginning });
     await one.run({
       autoCommit: false,
       async eachMessage({ message }) {
@@ -78,7 +79,10 @@ test('the verdict follows a consumer that runs, hangs in one partition, is stopp
   // The slower partition decides: 980 records at 2 per second.
   expect(await after(5)).toMatchObject({ verdict: 'catching up', doneInMs: 490_000 });
   await first.commit(400, 20);
-  expect(await after(10)).toMatchObject({
+  expect(await after(10)).toMatchObject({ severity: 'fine', causes: [] });
+  await first.commit(1_000, 20);
+  await after(5);
+  expect(await after(30)).toMatchObject({
     verdict: 'stuck',
     doneInMs: null,
     causes: [{ record: { partition: 1, offset: 20 } }],
@@ -104,8 +108,14 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
     groups: { archive: { orders: 5_000 }, audit: { orders: 1 } },
   });
   const { stop } = await consumer();
+  await own.waitForGroup('billing', PATIENT);
   await after(0);
   expect(await after(10)).toMatchObject({
+    verdict: 'behind',
+    severity: 'doubt',
+    summary: expect.stringContaining('after 2 min'),
+  });
+  expect(await after(110)).toMatchObject({
     verdict: 'no commit',
     summary: expect.stringContaining('5,000 records are in orders-0, and none is committed'),
   });
@@ -163,4 +173,52 @@ test('a member that waits at a transaction is blocked, and neither its end nor i
   expect(await after(60)).toMatchObject({ verdict: 'caught up' });
   await own.produce('orders', { value: 'b' });
   expect(await after(2)).toMatchObject({ verdict: 'keeping up' });
+});
+
+test('a consumer that commits every 20 s is never in trouble, until it misses three commits', async () => {
+  const { after, consumer } = await started({
+    records: { orders: Array(5_000).fill('a') },
+    groups: { billing: { orders: 0 } },
+  });
+  const { commit } = await consumer();
+  const severities = new Set<string>();
+  for (let second = 5; second <= 80; second += 5) {
+    if (second % 20 === 0) await commit(25 * second);
+    severities.add((await after(5)).severity);
+  }
+  expect([...severities]).toEqual(['doubt', 'fine']);
+  expect(await after(59)).toMatchObject({ verdict: 'catching up' });
+  expect(await after(1)).toMatchObject({ verdict: 'stuck', causes: [{ record: { offset: 2_000 } }] });
+});
+
+test('a partition is not stuck while its member works off another one', async () => {
+  const { after, consumer } = await started({
+    topics: [{ name: 'orders', partitions: 2 }],
+    records: { orders: Array.from({ length: 5_001 }, (_, at) => ({ partition: at === 0 ? 1 : 0, value: 'a' })) },
+    groups: { billing: { orders: 0 } },
+  });
+  const { commit } = await consumer();
+  for (let offset = 0; offset < 4_000; offset += 500) {
+    await commit(offset, 0);
+    expect((await after(5)).severity).not.toBe('trouble');
+  }
+  await commit(5_000, 0);
+  await after(5);
+  expect(await after(10)).toMatchObject({ verdict: 'stuck', causes: [{ record: { partition: 1, offset: 0 } }] });
+});
+
+test('a consumer that began at the end is caught up, in the metrics too, until it hangs on a new record', async () => {
+  const { own, after, consumer } = await started({
+    records: { orders: Array(5_000).fill('a') },
+    config: { 'ottla.metrics.listener': '127.0.0.1:0' },
+  });
+  await consumer({ fromBeginning: false });
+  await own.waitForGroup('billing', PATIENT);
+  await after(0);
+  expect(await after(600)).toMatchObject({ verdict: 'caught up' });
+  const page = await (await fetch(`http://127.0.0.1:${own.metricsPort}/metrics`)).text();
+  expect(page).toMatch(/^ottla_group_uncommitted_records\{group="billing".*\} 0$/m);
+  await own.produce('orders', 'new');
+  await after(1);
+  expect(await after(10)).toMatchObject({ verdict: 'no commit', causes: [{ record: { offset: 5_000 } }] });
 });

@@ -16,6 +16,7 @@ import type { Connect, LinkEvents } from '../../src/adapters/network/index.ts';
 import { IsrChanges, PartitionLeader, Replicas, ReplicationThrottles } from '../../src/replication/index.ts';
 import { BufferPool, FetchSessions, Pipeline, type Route } from '../../src/server/index.ts';
 import { ConnectionContext } from '../../src/server/connections/connection-context.ts';
+import { FirstFetches } from '../../src/server/fetch/first-fetches.ts';
 import { apiVersions } from '../../src/server/handlers/api-versions.ts';
 import { fetch } from '../../src/server/handlers/fetch.ts';
 import { listOffsets } from '../../src/server/handlers/list-offsets.ts';
@@ -222,7 +223,7 @@ export class ReplicatedBroker {
         maxBytes: () => 50 << 20,
         selectsByRack: false,
       }),
-      listOffsets({ replicas: this.replicas, clock }),
+      listOffsets({ replicas: this.replicas, clock, firstFetches: new FirstFetches(this.replicas) }),
       apiVersions({ routes: () => list, image, features: [] }),
     ];
     const limits = { metrics: undefined, maxReplyBytes: 1 << 26, maxUnsentBytes: 1 << 28 };

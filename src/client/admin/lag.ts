@@ -3,6 +3,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { asValue, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, comparePartitions, partitionName, type TopicPartition } from '../partitions.ts';
+import { beginnings } from './beginnings.ts';
 import { missingCoordinators } from './coordinators.ts';
 import { committedOffsets, type CommittedOffset } from './group-offsets.ts';
 import { describeGroups, listAvailableGroups, type GroupDescription, type MemberDescription } from './groups.ts';
@@ -22,8 +23,10 @@ export interface Lag extends Outcome {
 }
 
 export interface PartitionLag extends Progress, Lag {
-  /** Without a committed offset, all records of the partition; otherwise 0. How many are lag depends on `auto.offset.reset`. */
+  /** Without a committed offset, the records from where the member began, or all if that is unknown; otherwise 0. */
   readonly uncommitted: number;
+  /** Whether the member may have begun at the end, so that none of `uncommitted` is for it. */
+  readonly mayBeIdle: boolean;
 }
 
 export interface GroupLag extends GroupDescription {
@@ -96,9 +99,9 @@ export async function groupLags(
     return [...ofGroup.values()].sort(comparePartitions);
   });
   const options = { timeoutMs: Math.min(client.timeoutMs, endOffsetsMs) };
-  const [lagOf, logStartOf] = await Promise.all([
+  const [lagOf, beginningOf] = await Promise.all([
     measureLag(client, [...distinct.values()], options),
-    listOffsets(client, [...unbegun.values()], 'earliest', options).then(byPartition),
+    beginnings(client, [...unbegun.values()], options),
   ]);
   return mapInSlices(client.clock, groups.entries(), ([index, group]) => {
     const [share, startOf] = [shares[index], byPartition(starts[index] ?? [])];
@@ -106,10 +109,11 @@ export async function groupLags(
       const measured = lagOf(each, each.committed?.offset);
       // A share group has finished some records after its start offset.
       const { lag = measured.lag, error = measured.error } = startOf(each) ?? {};
-      const first = each.committed === undefined ? logStartOf(each) : undefined;
+      const first = each.committed === undefined ? beginningOf(each, each.member) : undefined;
       const failure = error ?? first?.error;
       const uncommitted = first === undefined || failure ? 0 : Math.max(0, (measured.end ?? 0) - first.offset);
-      return extended(each, { end: measured.end, lag, uncommitted, error: failure });
+      const mayBeIdle = first !== undefined && (first.highest ?? Infinity) >= (measured.end ?? 0);
+      return extended(each, { end: measured.end, lag, uncommitted, mayBeIdle, error: failure });
     });
     const error = group.error ?? (isKafkaError(share) ? share : offsets[index]?.error);
     const total = totalLag(partitions, error);

@@ -72,6 +72,7 @@ type ListedPart = ListOffsetsResponse['topics'][number]['partitions'][number];
 
 interface BrokerQuery extends Pick<ListOffsetsOptions, 'isolation' | 'lane'> {
   readonly timeoutMs: number;
+  readonly withFirstFetches?: true;
   /** Sends Kafka's debugging replica id, which followers answer too. */
   readonly ofAnyReplica?: true;
 }
@@ -81,7 +82,7 @@ export async function listOffsetsFrom(
   send: Send,
   partitions: readonly TopicPartition[],
   at: OffsetSpec,
-  { isolation, timeoutMs, lane, ofAnyReplica }: BrokerQuery,
+  { isolation, timeoutMs, lane, ofAnyReplica, withFirstFetches }: BrokerQuery,
 ): Promise<(ListedPart | KafkaError)[]> {
   const timestamp = typeof at === 'number' ? at : TIMESTAMPS[at];
   const replicaId = ofAnyReplica ? -2 : -1;
@@ -90,7 +91,8 @@ export async function listOffsetsFrom(
   const topics = byTopic(distinct, ({ partition }) => ({ partitionIndex: partition, timestamp }));
   const body = (version: number) => {
     const needed = FIRST_VERSIONS.get(timestamp) ?? 0;
-    if (version >= needed) return { replicaId, isolationLevel: isolationLevel(isolation), topics, timeoutMs };
+    if (version >= needed)
+      return { replicaId, isolationLevel: isolationLevel(isolation), topics, timeoutMs, withFirstFetches };
     const detail = `the timestamp ${timestamp} needs version ${needed} of ListOffsets, but the broker has version ${version}`;
     throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, undefined, detail);
   };

@@ -26,6 +26,7 @@ import {
 import { prepare } from '../fetch/fetch-preparation.ts';
 import type { FetchContext, FetchTarget, TargetPartition } from '../fetch/fetch-session.ts';
 import { replicaIdOf } from '../fetch/fetch-sessions.ts';
+import type { FirstFetches } from '../fetch/first-fetches.ts';
 import { isolationOf } from '../isolation.ts';
 import { route, type Route } from '../route.ts';
 import { LocalPeriods } from '../fetch/local-periods.ts';
@@ -35,7 +36,7 @@ const CONSUMER = -1;
 const FIRST_WITH_RACK = 11;
 const SESSION_ID_LIMIT = 2 ** 31 - 8;
 
-export function fetch(services: FetchServices): Route {
+export function fetch(services: FetchServices, firstFetches?: FirstFetches): Route {
   const answerServices: AnswerServices = {
     ...services,
     localPeriods: new LocalPeriods(services.clock),
@@ -43,12 +44,14 @@ export function fetch(services: FetchServices): Route {
   };
   return route(Fetch, {}, (request, context) => {
     if (!canBeSession(request)) return failed(request, context.version);
-    const session = beginSession(services, request, context.version);
+    const targets = targetsOf(services, request, context.version);
+    const session = beginSession(services, request, targets, context.version);
     if (typeof session === 'number') return { errorCode: session, sessionId: 0, responses: [] };
     if (context.rights !== undefined) session.checkAcls(services.image().acls);
     const isolation = isolationOf(request.isolationLevel);
     if (isolation === undefined && !session.isEmpty) return failed(request, context.version);
     const replicaId = replicaIdOf(request);
+    if (replicaId === CONSUMER) firstFetches?.note(context.connection, context.clientId, targets);
     const maxBytes = Math.min(request.maxBytes, services.maxBytes());
     const query: Query = {
       services: answerServices,
@@ -90,11 +93,7 @@ function run(query: Query): FetchAnswer | Promise<FetchAnswer> {
 /** Apache Kafka fails for session ids beyond its last cache shard, which it never assigns (FetchSessionCache). */
 const canBeSession = ({ sessionId }: FetchRequest): boolean => Math.abs(sessionId) < SESSION_ID_LIMIT;
 
-function beginSession(
-  { replicas, sessions }: FetchServices,
-  request: FetchRequest,
-  version: number,
-): FetchContext | number {
+function targetsOf({ replicas }: FetchServices, request: FetchRequest, version: number): readonly FetchTarget[] {
   const byId = version >= FIRST_BY_TOPIC_ID;
   const targets: FetchTarget[] = [];
   for (const { topic, topicId, partitions } of request.topics) {
@@ -112,12 +111,22 @@ function beginSession(
       });
     }
   }
+  return lastOfEach(targets);
+}
+
+function beginSession(
+  { replicas, sessions }: FetchServices,
+  request: FetchRequest,
+  targets: readonly FetchTarget[],
+  version: number,
+): FetchContext | number {
+  const byId = version >= FIRST_BY_TOPIC_ID;
   const forgotten: TargetPartition[] = [];
   for (const { topic, topicId, partitions } of request.forgottenTopicsData) {
     const name = byId ? (replicas.topicName(topicId) ?? '') : topic;
     for (const partition of partitions) forgotten.push({ topic: name, topicId, partition });
   }
-  return sessions.begin(request, lastOfEach(targets), forgotten, byId);
+  return sessions.begin(request, targets, forgotten, byId);
 }
 
 /** Keeps the last entry of a partition that is named twice. */

@@ -12,6 +12,7 @@
  *   epoch of its last record, by which brokers find the most complete replica. Only replica id -2 gets an answer there.
  * - Unlike in Apache Kafka, replica id -2 gets CORRUPT_MESSAGE beside the earliest offset once a read has found damage in the log.
  *   `ottla cluster health` uses this.
+ * - With Ottla's own field `withFirstFetches`, the response says where the connected consumers began to read.
  */
 import {
   readCurrentLog,
@@ -24,6 +25,7 @@ import { awaiting, isError, isFileError, type Clock, type WaitingWork } from '..
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ListOffsets, type ListOffsetsRequest, type ListOffsetsResponse } from '../../wire/messages/index.ts';
+import type { FirstFetches } from '../fetch/first-fetches.ts';
 import { isolationOf } from '../isolation.ts';
 import { inRequestSlices } from '../request-slices.ts';
 import { route, type Route } from '../route.ts';
@@ -68,15 +70,21 @@ const found = (offset: number, leaderEpoch: number, timestamp = -1): Answer => (
 });
 const nothing = failed(ErrorCode.NONE);
 
-export function listOffsets(services: { readonly replicas: Replicas; readonly clock: Clock }): Route {
+interface Services {
+  readonly replicas: Replicas;
+  readonly clock: Clock;
+  readonly firstFetches: FirstFetches;
+}
+
+export function listOffsets(services: Services): Route {
   return route(ListOffsets, {}, (request, context) =>
-    inRequestSlices(services.clock, context, listing(services.replicas, request, context.version)),
+    inRequestSlices(services.clock, context, listing(services, request, context.version)),
   );
 }
 
 function* listing(
-  replicas: Replicas,
-  { isolationLevel, topics, replicaId, timeoutMs }: ListOffsetsRequest,
+  { replicas, firstFetches }: Services,
+  { isolationLevel, topics, replicaId, timeoutMs, withFirstFetches }: ListOffsetsRequest,
   version: number,
 ): WaitingWork<Input<typeof ListOffsetsResponse>> {
   const given = isolationOf(isolationLevel);
@@ -126,7 +134,11 @@ function* listing(
   return {
     topics: [...answers].map(([name, partitions]) => ({
       name,
-      partitions: [...partitions].map(([partitionIndex, answer]) => ({ partitionIndex, ...answer })),
+      partitions: [...partitions].map(([partitionIndex, answer]) => ({
+        partitionIndex,
+        ...answer,
+        ...(withFirstFetches && { firstFetches: firstFetches.of(name, partitionIndex) }),
+      })),
     })),
   };
 }

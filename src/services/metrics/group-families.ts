@@ -34,12 +34,15 @@ export function groupFamilies(groups: () => readonly GroupFigures[]): Family[] {
     gauge('ottla_group_lag_seconds', 'Age of the oldest record of a partition that a group has not committed.', () =>
       offsetSeries(groups(), 'group', ({ lag, lagMs }) => (lag === 0 ? 0 : lagMs && lagMs / 1_000)),
     ),
-    gauge('ottla_group_uncommitted_records', 'Records of an assigned partition that has no committed offset.', () =>
-      groups().flatMap(({ groupId, uncommitted }) =>
-        uncommitted.map(
-          ({ topic, partition, lag }) => [{ group: groupId, topic, partition: String(partition) }, lag] as const,
+    gauge(
+      'ottla_group_uncommitted_records',
+      'Records of an assigned partition without a committed offset, from where its member began.',
+      () =>
+        groups().flatMap(({ groupId, uncommitted }) =>
+          uncommitted.map(
+            ({ topic, partition, lag }) => [{ group: groupId, topic, partition: String(partition) }, lag] as const,
+          ),
         ),
-      ),
     ),
     gauge('ottla_group_committed_offset', 'The offset that a group has committed for a partition.', () =>
       offsetSeries(groups(), 'group', ({ committed }) => committed),

@@ -20,10 +20,16 @@ export interface GroupOffset {
   lagMs?: number | undefined;
 }
 
+interface Member {
+  readonly clientId: string;
+  readonly clientHost: string;
+}
+
 /** A partition that is assigned to a member and has no committed offset. */
 interface Uncommitted extends Pick<GroupOffset, 'topic' | 'partition'> {
   readonly committed: undefined;
-  /** All its records; undefined if no leader answers. */
+  readonly member: Member;
+  /** Its records from where the member began, or all if that is unknown; undefined if no leader answers. */
   lag: number | undefined;
 }
 
@@ -51,7 +57,7 @@ export interface LagSources {
 }
 
 /**
- * The groups that this broker coordinates. It loads the client only if other brokers lead some of their partitions.
+ * The groups that this broker coordinates. It loads the client only for partitions that other brokers lead, or that have records but no commit.
  * @param maxOffsets once more offsets than this are collected, further groups are returned without offsets
  */
 export async function groupLags(sources: LagSources, maxOffsets: number): Promise<GroupFigures[]> {
@@ -67,7 +73,9 @@ export async function groupLags(sources: LagSources, maxOffsets: number): Promis
     for (const each of [...offsets, ...uncommitted]) {
       if (each.lag !== undefined) continue;
       const led = sources.replicas.leader(each.topic, each.partition);
-      if (typeof led === 'number') remote.push(each);
+      // Only a request tells where a member began.
+      if (typeof led === 'number' || (each.committed === undefined && led.highWatermark > led.logStartOffset))
+        remote.push(each);
       // The high watermark of a new leader may be too low, which would hide a lag.
       else if (!led.isHighWatermarkStale)
         each.lag = Math.max(0, led.highWatermark - (each.committed ?? led.logStartOffset));
@@ -117,27 +125,48 @@ type Ask = <A extends GroupApi>(
   request: GroupApis[A]['request'],
 ) => Promise<GroupApis[A]['response'] | undefined>;
 
-type Assignment = readonly { readonly topic: string; readonly partitions: readonly number[] }[];
+type Assignment = readonly {
+  readonly topic: string;
+  readonly partitions: readonly number[];
+  readonly member: Member;
+}[];
+
+const ofMember = (
+  { clientId = '', clientHost = '' }: Partial<Member>,
+  topics: readonly Omit<Assignment[number], 'member'>[],
+): Assignment => topics.map(({ topic, partitions }) => ({ topic, partitions, member: { clientId, clientHost } }));
 
 /** The assignment of each member. Undefined if the shard is not available, and for a share group, which commits no offsets. */
 async function assignmentsOf(ask: Ask, groupId: string, type: string): Promise<Assignment[] | undefined> {
   if (type === 'classic') {
     const group = await ask('describeGroup', { groupId });
-    return group?.members?.map(({ memberAssignment }) =>
-      group.protocolType === 'consumer' && memberAssignment
-        ? (decodeCompatible(ConsumerProtocolAssignment, memberAssignment)?.assignedPartitions ?? [])
+    return group?.members?.map((member) =>
+      group.protocolType === 'consumer' && member.memberAssignment
+        ? ofMember(
+            member,
+            decodeCompatible(ConsumerProtocolAssignment, member.memberAssignment)?.assignedPartitions ?? [],
+          )
         : [],
     );
   }
   if (type === 'consumer')
-    return (await ask('describeConsumerGroup', { groupId }))?.members?.map(({ assignment }) =>
-      (assignment?.topicPartitions ?? []).map(({ topicName: topic = '', partitions = [] }) => ({ topic, partitions })),
+    return (await ask('describeConsumerGroup', { groupId }))?.members?.map((member) =>
+      ofMember(
+        member,
+        (member.assignment?.topicPartitions ?? []).map(({ topicName: topic = '', partitions = [] }) => ({
+          topic,
+          partitions,
+        })),
+      ),
     );
   const group = type === 'streams' ? await ask('describeStreamsGroup', { groupId }) : undefined;
-  return group?.members?.map(({ assignment }) =>
-    (assignment?.activeTasks ?? []).flatMap(({ subtopologyId, partitions = [] }) => {
+  return group?.members?.map((member) =>
+    (member.assignment?.activeTasks ?? []).flatMap(({ subtopologyId, partitions = [] }) => {
       const subtopology = group.topology?.subtopologies?.find((each) => each.subtopologyId === subtopologyId);
-      return (subtopology?.sourceTopics ?? []).map((topic) => ({ topic, partitions }));
+      return ofMember(
+        member,
+        (subtopology?.sourceTopics ?? []).map((topic) => ({ topic, partitions })),
+      );
     }),
   );
 }
@@ -146,10 +175,10 @@ function withoutOffset(assigned: Assignment, offsets: readonly GroupOffset[]): U
   if (assigned.length === 0) return [];
   const seen = new Set(offsets.map(({ topic, partition }) => `${topic} ${partition}`));
   const uncommitted: Uncommitted[] = [];
-  for (const { topic, partitions } of assigned)
+  for (const { topic, partitions, member } of assigned)
     for (const partition of partitions) {
       if (!seen.has(`${topic} ${partition}`))
-        uncommitted.push({ topic, partition, committed: undefined, lag: undefined });
+        uncommitted.push({ topic, partition, member, committed: undefined, lag: undefined });
       // A custom assignor can give a partition to several members.
       seen.add(`${topic} ${partition}`);
     }

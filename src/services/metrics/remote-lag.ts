@@ -1,8 +1,8 @@
 /** Asks other brokers. This module is bundled into a separate file: see scripts/bundles.mjs. */
 import { within, type Clock } from '../../base/index.ts';
 import {
+  beginnings,
   brokerTransport,
-  byPartition,
   Client,
   isKafkaError,
   listOffsets,
@@ -22,8 +22,9 @@ const PATIENCE_MS = 50;
 const LAST_FETCH_WITH_NAMES = 12;
 
 interface GroupOffset extends TopicPartition {
-  /** Without one, the lag counts from the log start offset. */
+  /** Without one, the lag counts from where the member began. */
   readonly committed: number | undefined;
+  readonly member?: { readonly clientId: string; readonly clientHost: string };
   lag: number | undefined;
 }
 
@@ -40,12 +41,16 @@ export async function addRemoteLags(offsets: readonly GroupOffset[], sources: So
   const client = open(sources);
   const measure = async (some: readonly GroupOffset[]): Promise<void> => {
     const uncommitted = some.filter(({ committed }) => committed === undefined);
-    const [lagOf, starts] = await Promise.all([
+    const [lagOf, beginningOf] = await Promise.all([
       measureLag(client, some, ONCE),
-      listOffsets(client, uncommitted, 'earliest', ONCE),
+      beginnings(client, uncommitted, ONCE),
     ]);
-    const startOf = byPartition(starts.filter(({ error }) => error === undefined));
-    for (const each of some) each.lag = lagOf(each, each.committed ?? startOf(each)?.offset).lag;
+    // In doubt the later beginning counts, so that an idle member raises no alert.
+    const positionOf = (each: GroupOffset): number | undefined => {
+      const { offset, highest = offset, error } = beginningOf(each, each.member);
+      return error === undefined ? highest : undefined;
+    };
+    for (const each of some) each.lag = lagOf(each, each.committed ?? positionOf(each)).lag;
   };
   const measuring: Promise<unknown>[] = [];
   for (let from = 0; from < offsets.length; from += PARTITIONS_PER_REQUEST) {

@@ -5,7 +5,7 @@
  * Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.
  */
 
-import { array, int16, int32, int64, int8, message, string, type Infer } from '../schema.ts';
+import { array, bool, int16, int32, int64, int8, message, string, uint32, type Infer } from '../schema.ts';
 
 export const ListOffsetsRequest = message(
   'ListOffsetsRequest',
@@ -22,6 +22,7 @@ export const ListOffsetsRequest = message(
       }),
     }),
     timeoutMs: int32().since(10).ignorable(),
+    withFirstFetches: bool().since(6).tagged(15000).ignorable(),
   }),
 );
 export type ListOffsetsRequest = Infer<typeof ListOffsetsRequest>;
@@ -39,6 +40,7 @@ export const ListOffsetsResponse = message(
         timestamp: int64().default(-1),
         offset: int64().default(-1),
         leaderEpoch: int32().since(4).default(-1),
+        firstFetches: array({ reader: uint32(), fetchOffset: int64() }).since(6).tagged(15000).ignorable(),
       }),
     }),
   }),

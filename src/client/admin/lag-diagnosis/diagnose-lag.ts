@@ -5,7 +5,7 @@ import { byPartition, partitionName, type PartitionOffset, type TopicPartition }
 import type { GroupLag, PartitionLag } from '../lag.ts';
 import { listOffsets, type Isolation } from '../log-offsets.ts';
 import { describeProducers, listTransactions } from '../transactions.ts';
-import { causesOf, durationText, isBehind, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import { causesOf, durationText, isBehind, positionOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
 import type { LagWatch } from './lag-watch.ts';
 import { nextRecords } from './next-records.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
@@ -123,8 +123,7 @@ async function boundsOf(client: Client, partitions: readonly TopicPartition[], t
   return { startOf, stableEndOf, errors };
 }
 
-const firstOffset = (each: PartitionLag, { startOf }: Bounds): number =>
-  Math.max(each.committed?.offset ?? 0, startOf(each) ?? 0);
+const firstOffset = (each: PartitionLag, { startOf }: Bounds): number => Math.max(positionOf(each), startOf(each) ?? 0);
 
 /** Notes the next record of each partition in the watch. Resolves to the reasons why some are missing. */
 async function readNext(

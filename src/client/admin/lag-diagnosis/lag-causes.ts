@@ -53,14 +53,22 @@ export function durationText(ms: number): string {
 export const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
   groupId.startsWith('connect-') ? 120_000 : type === 'streams' || assignor === 'stream' ? 60_000 : MIN_WATCH_MS;
 
+/** The time without a commit after which a partition is stuck. */
+export const patienceMsOf = (group: GroupLag, { lag, uncommitted }: PartitionLag, { rhythm }: LagWatch): number =>
+  Math.max(stuckMsOf(group), rhythm.patienceMs(lag ?? uncommitted));
+
+/** The first offset that the group has not committed. It can be below the log start offset. */
+export const positionOf = ({ committed, end = 0, uncommitted }: PartitionLag): number =>
+  committed?.offset ?? end - uncommitted;
+
 /** A lag of only transaction markers or deleted records does not count. */
 export const isBehind = ({ lag, uncommitted, next }: ExaminedPartition): boolean =>
   (lag ?? uncommitted) > 0 && next !== null;
 
-const nextPlace = ({ topic, partition, next, committed, start = 0 }: ExaminedPartition): PartitionOffset => ({
-  topic,
-  partition,
-  offset: next?.offset ?? Math.max(start, committed?.offset ?? 0),
+const nextPlace = (each: ExaminedPartition): PartitionOffset => ({
+  topic: each.topic,
+  partition: each.partition,
+  offset: each.next?.offset ?? Math.max(each.start ?? 0, positionOf(each)),
 });
 
 export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition[], watch: LagWatch): LagCause[] {
@@ -110,16 +118,13 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
     const text = `No member is assigned to ${partitionName(each)}. If the group no longer reads ${topic}, delete its offsets there.`;
     return isRebalancing(group.state) ? undefined : { kind: 'unassigned', text };
   }
+  if (each.mayBeIdle || Math.min(standsMs, watch.unoccupiedForMs(each)) < patienceMsOf(group, each, watch))
+    return undefined;
   const record = nextPlace(each);
   const text =
     `${member.clientId || member.memberId} on ${member.clientHost.replace(/^\//, '')} has committed nothing in ${partitionName(each)} ` +
     `for at least ${durationText(standsMs)}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`;
-  if (committed !== undefined) return { kind: 'stuck', text, record };
-  return {
-    kind: 'no commit',
-    text: `${text} With auto.offset.reset=latest, it may only wait for new records.`,
-    record,
-  };
+  return { kind: committed === undefined ? 'no commit' : 'stuck', text, record };
 }
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);

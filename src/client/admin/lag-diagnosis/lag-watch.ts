@@ -1,5 +1,6 @@
 import { partitionName, type TopicPartition } from '../../partitions.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
+import { CommitRhythm } from './commit-rhythm.ts';
 import type { NextRecord } from './next-records.ts';
 
 /** Two intervals of `auto.commit.interval.ms`. An offset that stands for a shorter time means nothing. */
@@ -28,6 +29,8 @@ interface PartitionState {
   readonly end: number | undefined;
   /** Since then the partition has had members, lag and this offset. */
   readonly standsSinceMs: number | undefined;
+  /** Whether the watch has seen the moment at which that began. */
+  readonly isSinceSeen: boolean;
   /** When it last had no lag. */
   readonly clearMs: number;
   readonly commits: readonly Commit[];
@@ -47,6 +50,9 @@ export const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Re
 
 /** Remembers how a group has changed. Kafka's APIs tell only its present state. */
 export class LagWatch {
+  readonly rhythm = new CommitRhythm();
+  /** By member id: when it last committed a large amount of work in any partition. */
+  #busyAt = new Map<string, number>();
   #firstMs: number | undefined;
   #nowMs = -Infinity;
   #rebalanceTimes: number[] = [];
@@ -58,6 +64,10 @@ export class LagWatch {
   /** @param atMs `Clock.elapsed` before the group was read */
   add(group: GroupLag, atMs: number): void {
     if (atMs < this.#nowMs) return;
+    // A longer gap, as while no page of the console is open, hides when a commit came.
+    const lastMs = this.#nowMs;
+    const isContinuous = atMs - lastMs <= MIN_WATCH_MS;
+    this.#busyAt = new Map(group.members.map(({ memberId }) => [memberId, this.#busyAt.get(memberId) ?? -Infinity]));
     this.#nowMs = atMs;
     this.#firstMs ??= atMs;
     const hasMembers = group.members.length > 0;
@@ -77,6 +87,15 @@ export class LagWatch {
         if (atMs - (commits.at(-2)?.atMs ?? -Infinity) < COMMIT_STEP_MS) commits.pop();
         commits.push({ atMs, offset, end });
       }
+      const isTimed = isContinuous && !isNew && old !== undefined;
+      // How many records a first commit has passed is unknown.
+      const passed = old?.offset === undefined && offset !== undefined ? 1 : advance;
+      if (isTimed && passed > 0) {
+        const pauseMs = atMs - (old.standsSinceMs ?? lastMs);
+        this.rhythm.add(pauseMs, old.isSinceSeen ? passed : undefined);
+        if (each.member !== undefined && (pauseMs >= MIN_WATCH_MS || (each.lag ?? 0) >= passed))
+          this.#busyAt.set(each.member.memberId, atMs);
+      }
       const same = old?.offset === offset ? old : undefined;
       // A lag of only transaction markers is none, until the partition grows.
       const hadOnlyMarkers = same?.reading?.next === null;
@@ -85,6 +104,7 @@ export class LagWatch {
       states.set(partitionName(each), {
         ...{ offset, end, commits, reading, blockedMs: same?.blockedMs },
         standsSinceMs: waiting > 0 && hasMembers ? (same?.standsSinceMs ?? atMs) : undefined,
+        isSinceSeen: same?.standsSinceMs === undefined ? isTimed : same.isSinceSeen,
         clearMs: waiting === 0 && end !== undefined ? atMs : isNew ? -Infinity : (old?.clearMs ?? -Infinity),
         produced: (old?.produced ?? 0) + Math.max(0, added),
       });
@@ -150,6 +170,11 @@ export class LagWatch {
   /** For how long the partition has had members and lag, but no commit. */
   standsForMs(partition: TopicPartition): number {
     return this.#nowMs - (this.#partitions.get(partitionName(partition))?.standsSinceMs ?? this.#nowMs);
+  }
+
+  /** The time since the member of the partition was working off a backlog. Most clients take one partition after the other. */
+  unoccupiedForMs({ member }: PartitionLag): number {
+    return this.#nowMs - (this.#busyAt.get(member?.memberId ?? '') ?? -Infinity);
   }
 
   /** The offsets that the partition has gained while it was watched. */

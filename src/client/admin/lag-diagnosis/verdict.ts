@@ -2,8 +2,15 @@
 import { counted } from '../../../base/index.ts';
 import { partitionName } from '../../partitions.ts';
 import type { GroupLag } from '../lag.ts';
-import { durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
-import type { LagWatch, Pace } from './lag-watch.ts';
+import {
+  durationText,
+  isBehind,
+  patienceMsOf,
+  stuckMsOf,
+  type ExaminedPartition,
+  type LagCause,
+} from './lag-causes.ts';
+import { MIN_WATCH_MS, type LagWatch, type Pace } from './lag-watch.ts';
 
 /** The worst first. `trend` is the coarser field of `groups describe --json`. */
 const VERDICTS = {
@@ -70,6 +77,17 @@ export function verdictOf(
   return group.total.error === undefined ? course : judged('unknown', 'The lag is unknown.');
 }
 
+/** Why a partition with lag has no estimate. */
+function doubtOf(each: ExaminedPartition, patienceMs: number, watch: LagWatch): string {
+  const name = partitionName(each);
+  const text = `No steady commits have been seen in ${name} yet, so there is no estimate.`;
+  if (each.mayBeIdle) return `${text} With auto.offset.reset=latest, its member may only wait for new records.`;
+  if (watch.standsForMs(each) < MIN_WATCH_MS) return text;
+  return watch.unoccupiedForMs(each) < watch.standsForMs(each)
+    ? `${text} Its member is working on another partition.`
+    : `${text} Its member may be working on a large poll, and counts as stuck after ${durationText(patienceMs)} of watching.`;
+}
+
 /** Judges by the pace of each partition, because a sum hides one that does not advance. */
 function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: LagWatch): Verdict {
   if (group.partitions.length === 0) return judged('no partitions', 'The group has no offsets and no assignment.');
@@ -79,8 +97,9 @@ function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: 
   for (const each of behind) {
     if (watch.lagsForMs(each) < commitMs) continue;
     const [name, lag, pace] = [partitionName(each), each.lag ?? 0, watch.paceOf(each)];
-    if (pace === undefined || watch.standsForMs(each) >= commitMs)
-      return judged('behind', `No steady commits have been seen in ${name} yet, so there is no estimate.`);
+    const patienceMs = patienceMsOf(group, each, watch);
+    if (pace === undefined || watch.standsForMs(each) >= patienceMs)
+      return judged('behind', doubtOf(each, patienceMs, watch));
     // Between two commits, every group has a lag.
     if (lag > (pace.consumed * commitMs) / 1000) late.push({ ...pace, name, lag });
   }

@@ -1,0 +1,43 @@
+import { readerHash } from '../../wire/records/index.ts';
+import type { CallOptions, Client } from '../client.ts';
+import { isKafkaError, type Outcome } from '../kafka-error.ts';
+import { byPartition, type TopicPartition } from '../partitions.ts';
+import type { MemberDescription } from './group-description.ts';
+import { listOffsetsFrom } from './log-offsets.ts';
+
+/** Where a member without a committed offset has begun to read. */
+export interface Beginning extends Outcome {
+  /** The lowest offset that is possible. That is the log start offset if the leader does not know, as Apache Kafka does not. */
+  readonly offset: number;
+  /** The highest one, which differs if consumers share a client id and a host; undefined if the leader does not know. */
+  readonly highest: number | undefined;
+}
+
+type Reader = Pick<MemberDescription, 'clientId' | 'clientHost'>;
+
+/** Asks the leaders. Returns a function that gives the beginning of a member in one of the partitions. */
+export async function beginnings(
+  client: Client,
+  partitions: readonly TopicPartition[],
+  options: CallOptions,
+): Promise<(partition: TopicPartition, member: Reader | undefined) => Beginning> {
+  const query = { timeoutMs: client.requestTimeoutMs, withFirstFetches: true } as const;
+  const results = await client.toLeaders(
+    partitions,
+    (send, share) => listOffsetsFrom(send, share, 'earliest', query),
+    options,
+  );
+  const resultOf = byPartition(
+    partitions.map(({ topic, partition }, at) => ({ topic, partition, result: results[at] })),
+  );
+  return (partition, member) => {
+    const result = resultOf(partition)?.result;
+    if (result === undefined || isKafkaError(result)) return { offset: -1, highest: undefined, error: result };
+    const reader = member && readerHash(member.clientId, member.clientHost);
+    const offsets = result.firstFetches
+      .filter((each) => each.reader === reader)
+      .map(({ fetchOffset }) => Math.max(fetchOffset, result.offset))
+      .sort((one, other) => one - other);
+    return { offset: offsets[0] ?? result.offset, highest: offsets.at(-1), error: undefined };
+  };
+}
