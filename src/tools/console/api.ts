@@ -112,6 +112,8 @@ export interface Calls {
   transactions: Call<Nothing, readonly Transaction[]>;
   transactionsGap: Call<Nothing, string | null>;
   abortTransaction: Call<{ readonly id: string; readonly startMs?: number | undefined }>;
+  /** JSON that fits the subjects of a topic. */
+  samples: Call<OfTopic, { readonly key: string | null; readonly value: string | null }>;
   subjects: Call<Nothing, readonly SubjectRow[]>;
   subject: Call<OfSubject, { readonly versions: readonly number[]; readonly compatibility: string | null }>;
   schema: Call<OfSubject & { readonly version: number }, SchemaVersion>;

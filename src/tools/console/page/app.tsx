@@ -53,6 +53,10 @@ function SignIn({ status }: { readonly status: Status }): JSX.Element {
           Use your Kafka account on <code>{status.bootstrapServers.split(',')[0]}</code>. The console has the rights of
           that user.
         </p>
+        <p>
+          If Ottla was started with <code>--secure</code>, the user is <code>admin</code>. The password is in{' '}
+          <code>client.properties</code> in the folder of that flag, by default <code>ottla-security</code>.
+        </p>
         <Form
           action="Sign in"
           canCancel={false}

@@ -20,6 +20,7 @@ const READING: ReadonlySet<string> = new Set<keyof Calls>([
   ...([
     'transactions',
     'transactionsGap',
+    'samples',
     'subjects',
     'subject',
     'schema',

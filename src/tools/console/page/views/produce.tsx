@@ -1,6 +1,6 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { Content, NewContent, RecordDetail } from '../../api.ts';
+import type { Content, NewContent, RecordDetail, SubjectRow } from '../../api.ts';
 import { call, useCall } from '../calls.ts';
 import { bytes, indented } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
@@ -15,9 +15,16 @@ type Part = 'key' | 'value';
 type Mode = 'text' | 'json' | 'schema' | 'base64' | 'null' | 'original';
 type Original = Content | null | undefined;
 
-/** @param hasSchema whether the topic has a subject for the part */
-function draftOf(original: Original, hasSchema = false): { readonly mode: Mode; readonly text: string } {
-  if (original === undefined) return { mode: hasSchema ? 'schema' : 'text', text: '' };
+/**
+ * @param hasSchema whether the topic has a subject for the part
+ * @param sample JSON that fits that subject
+ */
+function draftOf(
+  original: Original,
+  hasSchema = false,
+  sample?: string | null,
+): { readonly mode: Mode; readonly text: string } {
+  if (original === undefined) return { mode: hasSchema ? 'schema' : 'text', text: sample ? indented(sample) : '' };
   if (original === null) return { mode: 'null', text: '' };
   const { format, text, base64, schemaId } = original;
   if (base64.length > MAX_EDITED_LENGTH) return { mode: 'original', text: '' };
@@ -65,9 +72,10 @@ interface ProduceProps {
 /** The formats depend on the subjects, so the fields wait for them. */
 function WithSubjects(props: ProduceProps): JSX.Element {
   const { data, failure } = useCall('subjects', {});
-  if ((data ?? failure) === undefined) return <Skeleton />;
+  const samples = useCall('samples', { topic: props.topic });
+  if ((data ?? failure) === undefined || (samples.data ?? samples.failure) === undefined) return <Skeleton />;
   const problem = data === undefined && failure?.kind !== 'off' ? failure?.message : undefined;
-  return <Produce {...props} subjects={data?.map(({ name }) => name) ?? []} problem={problem} />;
+  return <Produce {...props} rows={data ?? []} samples={samples.data} problem={problem} />;
 }
 
 const PARTS = ['key', 'value'] as const;
@@ -75,12 +83,19 @@ const PARTS = ['key', 'value'] as const;
 function Produce({
   topic,
   original,
-  subjects,
+  rows,
+  samples,
   problem,
-}: ProduceProps & { readonly subjects: readonly string[]; readonly problem: string | undefined }): JSX.Element {
+}: ProduceProps & {
+  readonly rows: readonly SubjectRow[];
+  readonly samples: Readonly<Record<Part, string | null>> | undefined;
+  readonly problem: string | undefined;
+}): JSX.Element {
+  const subjects = rows.map(({ name }) => name);
+  const [chosen, setChosen] = useState({ key: `${topic}-key`, value: `${topic}-value` });
   const [drafts] = useState(() => ({
-    key: draftOf(original?.key, subjects.includes(`${topic}-key`)),
-    value: draftOf(original?.value, subjects.includes(`${topic}-value`)),
+    key: draftOf(original?.key, subjects.includes(`${topic}-key`), samples?.key),
+    value: draftOf(original?.value, subjects.includes(`${topic}-value`), samples?.value),
   }));
   const [modes, setModes] = useState({ key: drafts.key.mode, value: drafts.value.mode });
   /** The subjects of the topic that the record does not follow. The user sees them before it is sent. */
@@ -122,6 +137,7 @@ function Produce({
       run={send}
       onInput={({ text }) => {
         setModes({ key: text('key-mode') as Mode, value: text('value-mode') as Mode });
+        setChosen({ key: text('key-subject') || `${topic}-key`, value: text('value-subject') || `${topic}-value` });
         setIgnored([]);
       }}
     >
@@ -137,6 +153,10 @@ function Produce({
           draft={drafts[part]}
           original={original?.[part]}
           subjects={subjects}
+          isProtobuf={
+            original?.[part]?.message !== undefined ||
+            rows.some(({ name, type }) => name === chosen[part] && type === 'PROTOBUF')
+          }
           topic={topic}
         />
       ))}
@@ -186,10 +206,11 @@ interface PartProps {
   readonly draft: ReturnType<typeof draftOf>;
   readonly original: Original;
   readonly subjects: readonly string[] | undefined;
+  readonly isProtobuf: boolean;
   readonly topic: string;
 }
 
-function PartFields({ part, mode, draft, original, subjects, topic }: PartProps): JSX.Element {
+function PartFields({ part, mode, draft, original, subjects, isProtobuf, topic }: PartProps): JSX.Element {
   const title = part === 'key' ? 'Key' : 'Value';
   const choices = {
     ...(draft.mode === 'original' && { original: `Unchanged, ${bytes(((original?.base64.length ?? 0) * 3) / 4)}` }),
@@ -223,12 +244,14 @@ function PartFields({ part, mode, draft, original, subjects, topic }: PartProps)
               initial={id === undefined ? `${topic}-${part}` : ''}
               placeholder={id === undefined ? '' : `schema ${id}`}
             />
-            <Field
-              label="Protobuf message"
-              name={`${part}-message`}
-              initial={original?.message}
-              placeholder="The first"
-            />
+            {isProtobuf && (
+              <Field
+                label="Protobuf message"
+                name={`${part}-message`}
+                initial={original?.message}
+                placeholder="The first"
+              />
+            )}
           </>
         )}
       </div>

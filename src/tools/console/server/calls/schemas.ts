@@ -1,9 +1,11 @@
 import { isError } from '../../../../base/index.ts';
 import { asPathPart, compareNames } from '../../../../client/index.ts';
+import { decodedJson } from '../../../../services/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { failureOf, Refusal } from '../refusal.ts';
+import { avroSample, jsonSample } from '../samples.ts';
 import type { Session } from '../session.ts';
 
 interface Registered {
@@ -42,9 +44,45 @@ export async function hasSubject(session: Session, subject: string): Promise<boo
   }
 }
 
+/** JSON that the latest schema of a subject accepts; null if there is no such subject, or no sample was found. */
+async function sampleOf(session: Session, subject: string): Promise<string | null> {
+  const [registry, schemas] = [await session.registry(), session.schemas(new Set())];
+  const versionOf = (name: string, version: number | string): Promise<Registered> =>
+    registry.request('GET', `/subjects/${subjectPath(name)}/versions/${version}`);
+  if (!(await hasSubject(session, subject))) return null;
+  const { id, schema, schemaType = 'AVRO', references = [] } = await versionOf(subject, 'latest');
+  const encode = await schemas.encoder({ id });
+  const ofAvro = async (): Promise<unknown> => {
+    const referenced = await Promise.all(references.map((each) => versionOf(each.subject, each.version)));
+    return avroSample(
+      JSON.parse(schema),
+      referenced.map((each) => JSON.parse(each.schema) as unknown),
+      session.actionClient.clock.now(),
+    );
+  };
+  const attempts =
+    schemaType === 'JSON'
+      ? [false, true].map((isMinimal) => () => jsonSample(JSON.parse(schema), isMinimal))
+      : // A decoded Protobuf message has all its fields, with their defaults.
+        [schemaType === 'AVRO' ? ofAvro : () => ({})];
+  for (const attempt of attempts)
+    try {
+      const decoded = await schemas.decode(encode(await attempt()), undefined);
+      if (decoded !== undefined) return decodedJson(decoded);
+    } catch {
+      // The schema has a rule that the sample does not follow, such as a pattern.
+    }
+  return null;
+}
+
 export const schemaCalls: Handlers<
-  'subjects' | 'subject' | 'schema' | 'registerSchema' | 'setCompatibility' | 'deleteSubject'
+  'samples' | 'subjects' | 'subject' | 'schema' | 'registerSchema' | 'setCompatibility' | 'deleteSubject'
 > = {
+  async samples(session, input) {
+    const topic = input.text('topic');
+    return { key: await sampleOf(session, `${topic}-key`), value: await sampleOf(session, `${topic}-value`) };
+  },
+
   async subjects(session) {
     const registry = await session.registry();
     const rows = new Map<string, SubjectRow>();
