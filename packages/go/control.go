@@ -134,6 +134,9 @@ func (b *Broker) send(ctx context.Context, method, operation string, body io.Rea
 		return fmt.Errorf("ottla: %w", err)
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if b.process.token != "" {
+		request.Header.Set("Authorization", "Bearer "+b.process.token)
+	}
 	response, err := client.Do(request)
 	if err != nil {
 		return fmt.Errorf("ottla: %w", err)

@@ -39,9 +39,11 @@ type channel struct {
 
 // process is "ottla start" with a control API. It ends with its input, so also when the tests are killed.
 type process struct {
+	// channel is nil for a broker that another process has started.
 	channel *channel
 	// controlURL is set before ready is closed.
 	controlURL string
+	token      string
 	ready      chan struct{}
 	ended      chan struct{}
 	// keys is the folder of --secure, if this process has one of its own.
@@ -168,6 +170,9 @@ func isClosed(signal chan struct{}) bool {
 
 // kill is for a process that has not reacted within stopLimit.
 func (p *process) kill() {
+	if p.channel == nil {
+		return
+	}
 	_ = p.channel.owner.Kill()
 	<-p.ended
 	// A failed start has its own error.
@@ -179,6 +184,9 @@ func (p *process) kill() {
 // stop waits until the process has ended. Closing and killing fail only if it already has.
 func (p *process) stop() error {
 	p.isStopped.Store(true)
+	if p.channel == nil {
+		return nil
+	}
 	_ = p.channel.closeInput()
 	select {
 	case <-p.ended:

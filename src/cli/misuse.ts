@@ -1,12 +1,17 @@
+import { createRequire } from 'node:module';
 import type { Command } from 'commander';
+import type * as Hints from './usage-hints.ts';
 
 const MISUSED = 2;
 
-/**
- * Prints errors for unknown flags and commands with the prefix `ottla:`, and exits with the code for invalid options.
- */
+/** Prints usage errors with the prefix `ottla:` and a way on, and exits with the code for invalid options. */
 export function configureUsageErrors(command: Command): void {
-  command.configureOutput({ outputError: (text, write) => write(text.replace(/^error: /, 'ottla: ')) });
+  command.configureOutput({
+    outputError(text, write) {
+      const { withHint } = createRequire(import.meta.url)('./usage-hints.cjs') as typeof Hints;
+      write(withHint(command, text).replace(/^error: /, 'ottla: '));
+    },
+  });
   command.exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : MISUSED));
   for (const each of command.commands) configureUsageErrors(each);
 }

@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import { applyCommand } from './apply-command.ts';
 import { cloneCommand } from './clone/clone-command.ts';
 import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
@@ -12,15 +13,14 @@ import { traceCommand } from './trace-command.ts';
 /** Adds all commands but `start` and `run`. */
 export async function addOtherCommands(program: Command): Promise<void> {
   const commands = await import('../tools/commands/index.ts');
-  program
-    .addCommand(huntCommand())
-    .addCommand(logCommand())
-    .addCommand(controllerCommand())
-    .addCommand(restoreCommand())
-    .addCommand(cloneCommand(commands, process))
-    .addCommand(explainCommand())
-    .addCommand(traceCommand())
-    .addCommand(consoleCommand(commands))
-    .addCommand(proxyCommand(commands));
+  const add = (heading: string, ...all: Command[]): void => {
+    for (const command of all) program.addCommand(command.helpGroup(heading));
+  };
+  // The help lists everyday commands first.
+  program.addCommand(huntCommand());
   commands.addClientCommands(program, process);
+  add('For any Kafka cluster:', applyCommand(commands, process), consoleCommand(commands), proxyCommand(commands));
+  add('For any Kafka cluster:', cloneCommand(commands, process));
+  add('For a test that fails:', explainCommand(), traceCommand());
+  add('For recovery:', logCommand(), controllerCommand(), restoreCommand());
 }

@@ -16,6 +16,7 @@ import {
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { proxyOptions } from './proxy-options.ts';
+import { shellWord } from './shell-word.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
@@ -23,6 +24,10 @@ import { unknownVariables } from './unknown-variables.ts';
 export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../testing/index.ts')).startControlled(...args),
   loadContents: async (...args) => (await import('../testing/contents/index.ts')).loadContents(...args),
+  async warnOfDifferences(target, files, flags, logger) {
+    const command = ['ottla', 'apply', ...files, ...flags, '--execute'].map(shellWord).join(' ');
+    await (await import('../testing/apply/index.ts')).warnOfDifferences(target, files, command, logger);
+  },
 };
 
 export function startCommand(): Command {

@@ -59,6 +59,13 @@ export interface TestKit {
   startControlled(plan: ControlledPlan, control: ControlEndpoint, files: readonly string[]): Promise<RunningBrokers>;
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
+  /** @param flags those with which `ottla apply` reaches the brokers */
+  warnOfDifferences(
+    target: ContentsTarget,
+    files: readonly string[],
+    flags: readonly string[],
+    logger: Logger,
+  ): Promise<void>;
 }
 
 export interface ControlledPlan extends Plan {

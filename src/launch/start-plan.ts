@@ -15,7 +15,7 @@ import { canonicalHostName } from '../adapters/network/index.ts';
 import { clusterFolderNotes, type ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
-import { newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
+import { isAccessible, newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
 import { openClusterFolder } from './plan/open-cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
 import { checkPreloadedFolder } from './plan/preloaded-folder.ts';
@@ -38,6 +38,8 @@ export interface StartPlan extends Plan {
   readonly fs: FileSystem;
   /** The absolute paths of the data. */
   readonly folders: readonly string[];
+  /** Those that did not exist before this start. */
+  readonly newFolders: readonly string[];
 }
 
 type Planned = Omit<StartPlan, 'options' | 'fs' | 'isInMemory'>;
@@ -104,7 +106,8 @@ async function planNode(
   const nodes = isBroker ? singleNode(settings) : { brokers: [], controller: settings, schemaRegistry: undefined };
   const paths = isBroker ? config.get('log.dirs') : [config.get('metadata.log.dir')];
   const folders = paths.map((path) => resolve(path));
-  return { ...nodes, newClusterId: settings.clusterId, settings, container, secure, folders };
+  const newFolders = options.memory === true ? [] : folders.filter((path) => !isAccessible(path));
+  return { ...nodes, newClusterId: settings.clusterId, settings, container, secure, folders, newFolders };
 }
 
 async function planCluster(
@@ -118,6 +121,7 @@ async function planCluster(
   for (const note of settings.notes) logger.warn(note);
   if (options.image !== undefined && path !== undefined)
     for (const note of clusterFolderNotes(resolve(path), options, process.env)) logger.warn(note);
+  const newFolders = path === undefined || isAccessible(path) ? [] : [resolve(path)];
   const folders =
     path === undefined
       ? newClusterFolders(undefined, options.brokers)
@@ -132,5 +136,6 @@ async function planCluster(
     cluster,
     secure,
     folders: path === undefined ? [] : [resolve(path)],
+    newFolders,
   };
 }

@@ -1,6 +1,7 @@
 export { matchesAclFilter } from './acl-filter.ts';
 export {
   ACL_WILDCARD,
+  aclKey,
   AclOperation,
   AclPattern,
   AclPermission,

@@ -52,6 +52,7 @@ function keepCache<T>(started: T): T {
   return started;
 }
 
+export const attachBroker: typeof Testing.attachBroker = broker.attachBroker;
 export const matchers: typeof Testing.matchers = broker.matchers;
 export const replay: typeof Testing.replay = broker.replay;
 export const startBroker: typeof broker.startBroker = (options) => broker.startBroker(options).then(keepCache);

@@ -1,6 +1,16 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
 import { parseHttpAddress } from '../adapters/http/index.ts';
-import type { ReplayDifference, TestBroker, TestBrokerOptions, TestCluster, TestClusterOptions } from './api/index.ts';
+import type {
+  AttachedBroker,
+  AttachOptions,
+  ReplayDifference,
+  TestBroker,
+  TestBrokerOptions,
+  TestCluster,
+  TestClusterOptions,
+} from './api/index.ts';
+import { attachedBroker } from './attach/attached-broker.ts';
+import { withControlUrl } from './control/controlled.ts';
 import { brokerSettings, clusterSettings } from './input/options.ts';
 import { Kit } from './kit.ts';
 import { readRecording } from './recording/recording-files.ts';
@@ -30,7 +40,8 @@ export async function replay(path: string, bootstrapServers: string): Promise<re
  */
 export async function startBroker(options: TestBrokerOptions = {}): Promise<TestBroker> {
   const { settings, contents } = await brokerSettings(options);
-  return testBroker(await Kit.start(settings, contents));
+  const kit = await Kit.start(settings, contents);
+  return options.control === true ? withControlUrl(kit, testBroker(kit)) : testBroker(kit);
 }
 
 /**
@@ -39,5 +50,14 @@ export async function startBroker(options: TestBrokerOptions = {}): Promise<Test
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const { settings, contents } = await clusterSettings(options);
-  return testCluster(await Kit.start(settings, contents));
+  const kit = await Kit.start(settings, contents);
+  return options.control === true ? withControlUrl(kit, testCluster(kit)) : testCluster(kit);
+}
+
+/**
+ * Attaches to a broker or cluster in another process: that of `ottla run`, `ottla hunt`, `ottla start --control`, or
+ * `startBroker({ control: true })`. Rejects if its control API does not answer.
+ */
+export function attachBroker(options: AttachOptions = {}): Promise<AttachedBroker> {
+  return attachedBroker(options);
 }

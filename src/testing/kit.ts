@@ -84,7 +84,7 @@ export class Kit {
       this.traffic.findings.noteOldRecords((this.#endsAtStart = logEnds(nodes)));
       this.earlierTransactions.note(this.#endsAtStart);
       if (saved === undefined) await nodes.prepare();
-      await fill(nodes, contents);
+      for (const warning of await fill(nodes, contents)) warn(nodes.settings.logger, warning);
       warnOfIgnored(nodes.settings.logger, contents);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
@@ -130,7 +130,7 @@ export class Kit {
   }
 
   restore(saved: SavedNodes): Promise<void> {
-    const { faults, history, consumers, returning, emptyReads } = this.traffic;
+    const { faults, history, consumers, positions, returning, emptyReads } = this.traffic;
     this.activity.endTest();
     return this.nodes.exclusively(async () => {
       this.nodes.checkFits(saved);
@@ -143,7 +143,7 @@ export class Kit {
         disconnected();
         this.restores++;
         this.traffic.findings.reset();
-        for (const each of [history, consumers, this.clearedTransactions]) each.clear();
+        for (const each of [history, consumers, positions, this.clearedTransactions]) each.clear();
       });
       await this.#events.idle();
       await balance(this.nodes);

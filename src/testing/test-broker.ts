@@ -45,6 +45,7 @@ export function testBroker(kit: Kit): TestBroker {
     metricsPort: nodes.first.identity.metricsPort,
     schemaRegistryUrl: nodes.schemaRegistryUrl,
     proxyUrl: kit.proxy?.url,
+    controlUrl: undefined,
     security: nodes.settings.security,
     missing: kit.missing,
     // The snapshot of another broker brings its own id.

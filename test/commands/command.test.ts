@@ -91,7 +91,10 @@ describe('ottla start', () => {
       ]),
     );
     for (const [text, message] of [
-      ['{"topcis": []}', /^ottla: .*broken\.json has no topcis, only topics, records, users, groups, schemas, acls\n$/],
+      [
+        '{"topcis": []}',
+        /^ottla: .*broken\.json has no topcis, only topics, records, users, groups, schemas, acls, \$schema\n$/,
+      ],
       ['topics:\n- orders\n', /^ottla: .*broken\.json is not JSON: .*\n$/],
     ] as const) {
       writeFileSync(broken, text);

@@ -10,7 +10,9 @@ import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
-import { controllerReadyMessage, readyMessage } from './ready-message.ts';
+import { keepOutOfGit } from '../plan/folders.ts';
+import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
+import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
 import { proxyEndpointOf, proxyLines, startProxy } from './start-proxy.ts';
 
@@ -28,6 +30,8 @@ export async function finishStart(
 ): Promise<OpenConsole | undefined> {
   const { settings, container } = plan;
   const { logger, stopping, startedMs } = host;
+  if (container === undefined && supervisor === undefined)
+    for (const folder of plan.newFolders) keepOutOfGit(plan.fs, folder);
   if (!('brokers' in running)) {
     process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);
@@ -40,6 +44,7 @@ export async function finishStart(
   try {
     await loadContents(plan, running, host);
     if (stopping.isRequested) return undefined;
+    await compareContents(plan, running, host);
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
@@ -111,6 +116,20 @@ async function loadContents(
   // The next start would take half of a file's contents for complete.
   if (files.length > 0) stopping.waitFor(loading);
   await loading;
+}
+
+/** A start adds only what is missing, so an existing folder can differ from a changed file. */
+async function compareContents(plan: StartPlan, running: RunningBrokers, { testKit, logger }: Host): Promise<void> {
+  const { contents = [], secure } = plan.options;
+  const isNew = plan.isInMemory ? plan.isPreloaded !== true : plan.newFolders.length === plan.folders.length;
+  if (contents.length === 0 || isNew) return;
+  const { bootstrapServers, registryUrl, isSecured } = clientAddresses(plan, running);
+  const flags = [
+    ...['-b', bootstrapServers],
+    ...(registryUrl === undefined ? [] : ['--schema-registry', registryUrl]),
+    ...(isSecured ? ['-F', `${typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER}/client.properties`] : []),
+  ];
+  await testKit.warnOfDifferences(await running.contentsTarget(), contents, flags, logger);
 }
 
 /** After a power loss, the schemas and groups can be unavailable for longer than the timeout of a request. */

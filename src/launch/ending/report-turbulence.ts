@@ -2,14 +2,20 @@ import { printError } from '../process/print-error.ts';
 import type { RunningBrokers } from '../running.ts';
 
 const EXIT_FAILED = 1;
+const NO_CLIENT =
+  'warning: no Kafka client has connected to the broker. Does the command use the address in KAFKA_BOOTSTRAP_SERVERS? (docs/testing/run.md)';
 
-/** For the end of `ottla run`: prints unused rules, and what turbulence has done if the command has failed. Returns the exit code. */
+/** For the end of `ottla run`: prints unused rules and a missing client, and what turbulence has done if the command has failed. Returns the exit code. */
 export function reportTurbulence(running: RunningBrokers, code: number): number {
   const { describeTurbulence, hasHadClients, unusedFaults } = running;
   for (const rule of unusedFaults?.() ?? [])
     printError(new Error(`warning: this rule of --faults has changed no request, and so has tested nothing: ${rule}`));
   const done = describeTurbulence?.();
-  if (done === undefined) return code;
+  if (done === undefined) {
+    // From 126 on, the command has not started or was ended by a signal. The proxy has its own clients.
+    if (code < 126 && hasHadClients?.() === false && running.proxyUrl === undefined) printError(new Error(NO_CLIENT));
+    return code;
+  }
   if (code !== 0) process.stderr.write(`${done}\n`);
   if (code !== 0 || hasHadClients?.() === true) return code;
   printError(

@@ -61,12 +61,14 @@ export interface TestBrokerOptions extends Contents {
   readonly schemaRegistry?: boolean;
   /** Starts the HTTP proxy (Confluent's REST Proxy API) on a free port, with the broker's TLS and users. The default is false. */
   readonly proxy?: boolean;
+  /** Serves the control API on a free port, so that tests in other processes can call `attachBroker`. The default is false. */
+  readonly control?: boolean;
   /**
    * Requires TLS and a password. `broker.security` contains the generated certificates and credentials for clients; `users` can
    * also sign in, with PLAIN or SCRAM. The default is false.
    */
   readonly security?: boolean;
-  /** JSON files with `topics`, `records`, `users` and `groups`, in the form of these options. */
+  /** JSON or YAML files with `topics`, `records`, `users` and `groups`, in the form of these options. */
   readonly files?: readonly string[];
   /**
    * Lets the broker set the timestamps of all records, because those of clients do not follow `clock.advance`. The default is
@@ -123,6 +125,8 @@ export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, 
   readonly schemaRegistryUrl: string | undefined;
   /** URL of the HTTP proxy, with `proxy: true`. */
   readonly proxyUrl: string | undefined;
+  /** URL of the control API, with `control: true`. */
+  readonly controlUrl: string | undefined;
 
   /** APIs and versions of the release in `as` that Ottla does not have, such as `Fetch 0-3`. */
   readonly missing: readonly string[];

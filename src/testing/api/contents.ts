@@ -1,4 +1,4 @@
-import type { RecordToProduce } from './records.ts';
+import type { RecordSchema, RecordToProduce } from './records.ts';
 import type { TopicToCreate } from './topics.ts';
 
 /** Committed offsets by topic: a list with the offset of each partition, or one offset for all partitions. */
@@ -11,6 +11,17 @@ export type SchemaToRegister = ({ readonly schema: string | object } | { readonl
   /** The default version is the latest. */
   readonly references?: readonly { readonly name: string; readonly subject: string; readonly version?: number }[];
 };
+
+/**
+ * A file with one value in each line, a `.json` file with a list of values, or the output of `ottla consume --json`. In a contents file,
+ * the path is relative to that file.
+ */
+export interface RecordFile {
+  readonly file: string;
+  /** Encodes the values, which must then be JSON. */
+  readonly schema?: RecordSchema;
+  readonly keySchema?: RecordSchema;
+}
 
 /** Allows or denies operations on one or several resources. The name `*` stands for all resources of a type. */
 export interface AclToCreate {
@@ -39,7 +50,7 @@ export interface Contents {
   /** The schema of each subject, or its versions. They turn on the schema registry of a test broker. */
   readonly schemas?: Readonly<Record<string, SchemaToRegister | readonly SchemaToRegister[]>>;
   /** Records by topic. Topics that do not exist are created. */
-  readonly records?: Readonly<Record<string, readonly RecordToProduce[]>>;
+  readonly records?: Readonly<Record<string, readonly RecordToProduce[] | RecordFile>>;
   /** Passwords by user, for SCRAM-SHA-256 and SCRAM-SHA-512. */
   readonly users?: Readonly<Record<string, string>>;
   /** They turn on the authorizer of a test broker, with the user of `security` as a super user. */

@@ -1,4 +1,5 @@
 // The build publishes the declarations of this folder, so its files must import only from each other.
+export * from './attached.ts';
 export * from './broker.ts';
 export * from './cluster.ts';
 export * from './contents.ts';

@@ -14,7 +14,10 @@ export interface GroupMember {
 export interface WaitMethods {
   /** Resolves when the topic exists. */
   waitForTopic(topic: string, options?: WaitOptions): Promise<void>;
-  /** Resolves when the group is stable and has `members` members; without a number, at least one. 0 waits until all have left. */
+  /**
+   * Resolves when the group is stable and its members know where they begin, so that a record produced afterwards reaches it.
+   * `members` is their exact number; by default, at least one. 0 waits until all have left.
+   */
   waitForGroup(group: string, options?: WaitOptions & { readonly members?: number }): Promise<readonly GroupMember[]>;
   /** Resolves when the group has committed the end offsets of `topics`; by default, of its subscribed and committed topics. */
   waitForZeroLag(group: string, options?: WaitOptions & { readonly topics?: readonly string[] }): Promise<void>;

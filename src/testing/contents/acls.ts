@@ -2,7 +2,7 @@ import { ACL_WILDCARD, AclOperation, AclPattern, AclPermission, AclResource, typ
 import type { AclToCreate } from '../api/index.ts';
 import { checkProperties, checkType, checkValues, type PropertyTypes } from '../input/checks.ts';
 
-const PROPERTIES: PropertyTypes<keyof AclToCreate> = {
+export const ACL_PROPERTIES: PropertyTypes<keyof AclToCreate> = {
   principal: ['string'],
   operations: ['array'],
   topic: ['string'],
@@ -25,7 +25,7 @@ function operationCode(name: string): number {
 
 /** One of Kafka's ACLs for each resource and operation. */
 export function aclsOf(given: AclToCreate): Acl[] {
-  checkProperties('an ACL', given, PROPERTIES);
+  checkProperties('an ACL', given, ACL_PROPERTIES);
   const { principal, operations, cluster = false, prefixed = false, deny = false, host = ACL_WILDCARD } = given;
   checkType('the principal of an ACL', principal, ['string']);
   checkType('the operations of an ACL', operations, ['array']);

@@ -2,9 +2,9 @@
 import { dirname, resolve } from 'node:path';
 import { diskFileSystem, type FileError } from '../../base/index.ts';
 import { checkedTime, isPlainObject } from '../../services/serde/index.ts';
-import type { Contents } from '../api/index.ts';
-import { checkProperties, checkValues, type PropertyTypes } from '../input/checks.ts';
-import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
+import type { Contents, RecordFile } from '../api/index.ts';
+import { checkProperties, checkType, checkValues, type PropertyTypes } from '../input/checks.ts';
+import { MAX_JSON_BYTES, readJson, readText } from '../input/saved-json.ts';
 
 export const contentsProperties: PropertyTypes<keyof Contents> = {
   topics: ['array'],
@@ -15,6 +15,21 @@ export const contentsProperties: PropertyTypes<keyof Contents> = {
   acls: ['array'],
 };
 
+/** Editors find the JSON Schema of a file by `$schema`. */
+export const FILE_PROPERTIES: PropertyTypes = { ...contentsProperties, $schema: ['string'] };
+
+export const RECORD_FILE_PROPERTIES: PropertyTypes<keyof RecordFile> = {
+  file: ['string'],
+  schema: ['boolean', 'string', 'number', 'object'],
+  keySchema: ['boolean', 'string', 'number', 'object'],
+};
+
+/** The parser of YAML needs about a second for each MiB. */
+const MAX_YAML_BYTES = 8 * 1024 * 1024;
+
+export const isRecordFile = (records: readonly unknown[] | RecordFile): records is RecordFile =>
+  !Array.isArray(records);
+
 /** The contents for a broker cannot be read or created. */
 export class ContentsError extends Error {
   override name = 'ContentsError';
@@ -22,7 +37,11 @@ export class ContentsError extends Error {
 
 export function checkContents({ topics = [], records = {}, users = {}, groups = {}, schemas = {} }: Contents): void {
   checkValues('topics', topics, ['string', 'object']);
-  checkValues('records', records, ['array']);
+  checkValues('records', records, ['array', 'object']);
+  for (const [topic, each] of Object.entries(records).filter(([, given]) => isRecordFile(given))) {
+    checkProperties(`records.${topic}`, each, RECORD_FILE_PROPERTIES);
+    checkType(`records.${topic}.file`, (each as RecordFile).file, ['string']);
+  }
   checkValues('users', users, ['string']);
   checkValues('groups', groups, ['object']);
   checkValues('schemas', schemas, ['object', 'array']);
@@ -38,18 +57,29 @@ export function readFile(path: string): Buffer {
   throw new Error(`${path} has more than ${MAX_JSON_BYTES} bytes; divide it into several files`);
 }
 
-/** Reads a JSON file. Throws ContentsError with the path and the reason. */
-export function readContents(path: string): Contents {
+async function readJsonOrYaml(path: string): Promise<unknown> {
+  const bytes = readFile(path);
+  if (!/\.ya?ml$/i.test(path)) return readJson(path, bytes);
+  if (bytes.length > MAX_YAML_BYTES)
+    throw new Error(`${path} has more than ${MAX_YAML_BYTES} bytes; move its records into a file of records`);
+  return (await import('./yaml-text.ts')).parseYaml(path, readText(path, bytes));
+}
+
+export const readAllContents = (paths: readonly string[]): Promise<Contents[]> => Promise.all(paths.map(readContents));
+
+/** Reads a JSON or YAML file. Rejects with ContentsError, which has the path and the reason. */
+export async function readContents(path: string): Promise<Contents> {
   let place = '';
   try {
-    const contents = readJson(path, readFile(path)) as Contents;
-    checkProperties(path, contents, contentsProperties);
+    const contents = (await readJsonOrYaml(path)) as Contents;
+    checkProperties(path, contents, FILE_PROPERTIES);
     place = `${path}: `;
     checkContents(contents);
-    for (const [topic, records] of Object.entries(contents.records ?? {})) checkTimes(topic, records);
-    for (const schema of Object.values<unknown>(contents.schemas ?? {}).flat())
-      if (isPlainObject(schema) && typeof schema['file'] === 'string')
-        Object.assign(schema, { file: resolve(dirname(path), schema['file']) });
+    const { records = {}, schemas = {} } = contents;
+    for (const [topic, given] of Object.entries(records)) if (!isRecordFile(given)) checkTimes(topic, given);
+    for (const part of [...Object.values<unknown>(schemas).flat(), ...Object.values(records)])
+      if (isPlainObject(part) && typeof part['file'] === 'string')
+        Object.assign(part, { file: resolve(dirname(path), part['file']) });
     return contents;
   } catch (cause) {
     throw new ContentsError(place + (cause as Error).message, { cause });

@@ -11,6 +11,7 @@ import {
 } from '../../client/index.ts';
 import type { ContentsTarget } from '../../launch/index.ts';
 import type { Acl } from '../../metadata/index.ts';
+import { hasSchemaId, schemaHeaderOf, type Part } from '../../services/serde/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
 import { withTargetOf, type TestTarget } from '../access/target.ts';
@@ -18,27 +19,29 @@ import { createMissingTopics, newTopic, TOPIC_PROPERTIES } from '../access/topic
 import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
 import { checkValues, checkWholeNumber } from '../input/checks.ts';
 import { warnOfUnknown } from '../input/warnings.ts';
-import { encodeRecords } from '../records/producing.ts';
 import { RECORD_PROPERTIES } from '../records/record-input.ts';
+import { schemaWarnings, unencodedParts } from '../records/unencoded.ts';
 import { aclsOf } from './acls.ts';
-import { ContentsError, readContents } from './contents-input.ts';
+import { ContentsError, isRecordFile, readAllContents } from './contents-input.ts';
+import { recordsOf } from './record-file.ts';
 import { addSchemas, type Undo } from './schemas.ts';
 
 /**
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
- * the earlier ones are taken back, because the next start would take their results for complete.
+ * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
  */
-export async function fill(target: TestTarget, all: readonly Contents[]): Promise<void> {
+export async function fill(target: TestTarget, all: readonly Contents[]): Promise<string[]> {
   const undo: Undo = [];
   try {
     const acls = all.flatMap((contents) => contents.acls ?? []).flatMap(aclsOf);
     await addSchemas(target, all, undo);
-    await addTopics(target, all, undo);
+    const warnings = await addTopics(target, all, undo);
     for (const [groupId, offsets] of all.flatMap(({ groups = {} }) => Object.entries(groups)))
       await addGroup(target, groupId, offsets, undo);
     await addAcls(target, acls, undo);
     // Last, because a replaced password cannot be restored.
     await setPasswords(target.client, usersOf(all), systemRandom);
+    return warnings;
   } catch (cause) {
     const reasons = [(cause as Error).message];
     for (const step of undo.reverse())
@@ -54,25 +57,33 @@ export function warnOfIgnored(logger: Logger, all: readonly Contents[]): void {
   for (const { topics = [], records = {} } of all) {
     warnOfUnknown(logger, topics, TOPIC_PROPERTIES, (name) => `${name} is ignored in the topics of the contents`);
     for (const [topic, list] of Object.entries(records))
-      warnOfUnknown(logger, list, RECORD_PROPERTIES, (name) => `${name} is ignored in the records for ${topic}`);
+      if (!isRecordFile(list))
+        warnOfUnknown(logger, list, RECORD_PROPERTIES, (name) => `${name} is ignored in the records for ${topic}`);
   }
 }
 
-export const fillFromFiles = (running: ContentsTarget, files: readonly string[]): Promise<void> =>
-  withTargetOf(running, (target) => fill(target, files.map(readContents)));
+export const fillFromFiles = (running: ContentsTarget, files: readonly string[], logger: Logger): Promise<void> =>
+  withTargetOf(running, async (target) => {
+    for (const warning of await fill(target, await readAllContents(files))) logger.warn(warning);
+  });
 
 export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>
   Object.fromEntries(all.flatMap(({ users = {} }) => Object.entries(users)));
 
 const nameOf = (topic: TopicToCreate): string => (typeof topic === 'string' ? topic : topic.name);
 
-async function addTopics(target: TestTarget, all: readonly Contents[], undo: Undo): Promise<void> {
+/** Resolves to warnings. */
+async function addTopics(target: TestTarget, all: readonly Contents[], undo: Undo): Promise<string[]> {
   const exists = (name: unknown): boolean =>
     typeof name === 'string' && target.image().topics.byName(name) !== undefined;
   const declared = all.flatMap(({ topics = [] }) => topics).filter((topic) => !exists(nameOf(topic)));
-  const encoded: { readonly topic: string; readonly records: readonly RecordToAppend[] }[] = [];
-  for (const [topic, records] of all.flatMap((contents) => Object.entries(contents.records ?? {})))
-    if (!exists(topic)) encoded.push({ topic, records: await encodeRecords(target, topic, records) });
+  const encoded: { readonly topic: string; readonly records: readonly RecordToAppend[]; readonly parts: Part[] }[] = [];
+  for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
+    if (exists(topic)) continue;
+    const records = await recordsOf(target, topic, given);
+    const parts = isRecordFile(given) ? partsWithoutSchemaId(records) : unencodedParts(given);
+    encoded.push({ topic, records, parts });
+  }
   undo.push(async () => {
     const created = [...declared.map(nameOf), ...encoded.map(({ topic }) => topic)].filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
@@ -81,7 +92,15 @@ async function addTopics(target: TestTarget, all: readonly Contents[], undo: Und
   await createMissingTopics(target, declared.map(newTopic), ({ message }) => problems.push(message));
   if (problems.length > 0) throw new Error(problems.join('\n'));
   for (const { topic, records } of encoded) await appendRecords(target, topic, records);
+  return (await Promise.all(encoded.map(({ topic, parts }) => schemaWarnings(target, topic, parts)))).flat();
 }
+
+const partsWithoutSchemaId = (records: readonly RecordToAppend[]): Part[] =>
+  (['key', 'value'] as const).filter((part) =>
+    records.some(
+      ({ [part]: bytes, headers = [] }) => bytes !== null && !hasSchemaId(bytes, schemaHeaderOf(headers, part)),
+    ),
+  );
 
 function offsetsOf(target: TestTarget, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
   checkValues(`groups.${groupId}`, offsets, ['number', 'array']);

@@ -13,7 +13,7 @@ const CLUSTER_TIMEOUT_MS = 60_000;
 export async function loadContents(running: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void> {
   const { files, topics, users } = contents;
   // A further bundle, because the code for records and schemas would slow the start of a container.
-  if (files.length > 0) await (await import('./fill.ts')).fillFromFiles(running, files);
+  if (files.length > 0) await (await import('./fill.ts')).fillFromFiles(running, files, logger);
   if (topics.length + users.length > 0)
     await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
 }

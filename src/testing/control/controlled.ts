@@ -3,9 +3,9 @@ import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { ListenError } from '../../server/index.ts';
-import type { FaultRule, TestClusterOptions } from '../api/index.ts';
+import type { FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
 import { consoleTarget } from '../console.ts';
-import { readContents } from '../contents/contents-input.ts';
+import { readAllContents } from '../contents/contents-input.ts';
 import { readFaults } from '../faults/faults-file.ts';
 import { watchFindings } from '../findings/run-report.ts';
 import { clusterSettings } from '../input/options.ts';
@@ -16,6 +16,7 @@ import { testCluster } from '../test-cluster.ts';
 import type { Hunter } from '../traffic/hunter.ts';
 import { Brokers } from './ids.ts';
 
+const ANY_LOCAL_PORT = { host: '127.0.0.1', port: 0 };
 const MAX_CONNECTIONS = 100;
 /** Requests such as `waitForRecords` can take long. */
 const TIMEOUT_MS = 600_000;
@@ -33,7 +34,7 @@ export async function startControlled(
 ): Promise<RunningBrokers> {
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
-  const kit = await Kit.start({ ...settings, initialFaults }, files.map(readContents));
+  const kit = await Kit.start({ ...settings, initialFaults }, await readAllContents(files));
   return withControl(kit, endpoint, pendingWarnings);
 }
 
@@ -45,7 +46,15 @@ export async function startHunted(
 ): Promise<RunningBrokers & { readonly kit: Kit }> {
   const { settings, contents } = await clusterSettings(options);
   const kit = await Kit.start({ ...settings, initialFaults }, contents, hunter);
-  return { ...(await withControl(kit, { host: '127.0.0.1', port: 0 }, keepWarnings(settings.logger, []))), kit };
+  return { ...(await withControl(kit, ANY_LOCAL_PORT, keepWarnings(settings.logger, []))), kit };
+}
+
+/** The option `control` of a broker in the test's own process. Its warnings stay in this process. */
+export async function withControlUrl<T extends TestBroker>(kit: Kit, broker: T): Promise<T> {
+  const running = await withControl(kit, ANY_LOCAL_PORT, new Set());
+  const stop = (): Promise<void> => running.close();
+  const controlUrl = `http://${ANY_LOCAL_PORT.host}:${running.controlPort}`;
+  return Object.assign(broker, { controlUrl, stop, [Symbol.asyncDispose]: stop });
 }
 
 async function withControl(

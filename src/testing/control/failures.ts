@@ -26,3 +26,9 @@ const BY_ERROR_NAME = new Map<string, FailureCode>([
 
 export const failureOf = ({ name, message }: Error, more?: object): Response =>
   failure(BY_ERROR_NAME.get(name) ?? 'failed', message, more);
+
+/** The reverse of `failureOf`, for a client. */
+export function errorOf(code: string | undefined, message: string): Error {
+  const [name = 'Error'] = [...BY_ERROR_NAME].find(([, each]) => each === code) ?? [];
+  return Object.assign(new Error(message), { name });
+}

@@ -83,7 +83,7 @@ export class Findings {
   }
 }
 
-class FindingsError extends Error {
+export class FindingsError extends Error {
   override name = 'FindingsError';
 }
 

@@ -20,7 +20,7 @@ import {
 } from '../../launch/index.ts';
 import { registryConfigs } from '../../services/registry/index.ts';
 import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
-import { checkContents, contentsProperties, readContents } from '../contents/contents-input.ts';
+import { checkContents, contentsProperties, readAllContents } from '../contents/contents-input.ts';
 import { usersOf } from '../contents/fill.ts';
 import { addImpliedConfigs } from '../contents/implied-configs.ts';
 import { secure } from '../nodes/security.ts';
@@ -41,6 +41,7 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
   remoteStorage: ['boolean', 'string'],
   schemaRegistry: ['boolean'],
   proxy: ['boolean'],
+  control: ['boolean'],
   security: ['boolean'],
   files: ['array'],
   stampRecords: ['boolean'],
@@ -49,7 +50,7 @@ const OPTIONS: PropertyTypes<keyof TestBrokerOptions> = {
 };
 
 /** Programs for earlier releases may have options that resemble these, which must still be ignored. */
-const EXACT = ['proxy'];
+const EXACT = ['proxy', 'control'];
 
 interface ReadOptions {
   readonly settings: KitSettings;
@@ -117,7 +118,7 @@ async function settingsOf(
   const { config, port = 0, dataDir, files = [], logger = silentLogger } = options;
   checkValues('files', files, ['string']);
   checkContents(options);
-  const contents: Contents[] = [...files.map(readContents), options];
+  const contents: Contents[] = [...(await readAllContents(files)), options];
   warnOfReplaced(options, [controllerStoreConfigs.store], 'use startCluster with the option controllers');
   const given = propertiesOf(config);
   const security = options.security === true ? await secure(given, { port, users: usersOf(contents) }) : undefined;

@@ -1,5 +1,6 @@
 import { silentLogger } from '../../base/index.ts';
 import type {
+  AttachedBroker,
   FindingOptions,
   ReceivedRecord,
   RecordMatch,
@@ -45,9 +46,9 @@ interface MatcherResult {
   readonly message: () => string;
 }
 
-/** A test broker or a test cluster. */
+/** A test broker, a test cluster or an attached broker. */
 type Subject = Pick<
-  TestBroker,
+  TestBroker | AttachedBroker,
   'waitForTopic' | 'waitForRecords' | 'waitForGroup' | 'waitForZeroLag' | 'transcript' | 'findings'
 >;
 
@@ -77,17 +78,18 @@ async function resultOf(
   if (!isNot && during !== undefined) throw new Error('during is for matchers after .not; use timeout');
   if (isNot && (options.timeout ?? 0) !== 0)
     warn(silentLogger, 'after .not, a matcher ignores timeout; use during to watch for some time');
-  const withRequests = (message: string): string => {
-    const requests = (subject as Subject).transcript(SHOWN_REQUESTS);
-    return requests === '' ? message : `${message}\n\nThe last requests:\n${requests}`;
+  const result = async (pass: boolean, message: string): Promise<MatcherResult> => {
+    const requests = pass === isNot ? await (subject as Subject).transcript(SHOWN_REQUESTS) : '';
+    return { pass, message: () => (requests === '' ? message : `${message}\n\nThe last requests:\n${requests}`) };
   };
+  let what: string;
   try {
-    const what = await wait(isNot ? { ...ofWait, timeout: during ?? 0 } : ofWait);
-    return { pass: true, message: () => withRequests(`the broker has ${what}`) };
+    what = await wait(isNot ? { ...ofWait, timeout: during ?? 0 } : ofWait);
   } catch (error) {
     if (!VERDICTS.has((error as Error | undefined)?.name)) throw error;
-    return { pass: false, message: () => withRequests((error as Error).message) };
+    return result(false, (error as Error).message);
   }
+  return result(true, `the broker has ${what}`);
 }
 
 /** After `.not`, the timeout is no time for which a wait for no records must watch. */

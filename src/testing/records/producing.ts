@@ -100,7 +100,7 @@ function bytesOf(content: unknown, encode?: Encoder): Buffer | null {
 }
 
 /** Throws for a value whose JSON would lose its content. */
-function checkData(value: unknown, parents: readonly unknown[], hasSchema: boolean): void {
+export function checkData(value: unknown, parents: readonly unknown[], hasSchema: boolean): void {
   if (typeof value === 'number' && !Number.isFinite(value) && !hasSchema)
     throw new Error(`${value} cannot be written as JSON`);
   if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || 'toJSON' in value) return;

@@ -14,6 +14,7 @@ import { encodeRecords } from './producing.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
 import { RECORD_PROPERTIES } from './record-input.ts';
 import { hasRegistry, NO_REGISTRY } from './registry-access.ts';
+import { schemaWarnings, unencodedParts } from './unencoded.ts';
 
 const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
   count: ['number'],
@@ -58,7 +59,9 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
       const all = records.flat();
       const encoded = await encodeRecords(target, topic, all);
       warnOfUnknown(logger, all, RECORD_PROPERTIES, (name) => `produce ignores ${name} in records`);
-      return appendRecords(target, topic, encoded);
+      const stored = await appendRecords(target, topic, encoded);
+      for (const warning of await schemaWarnings(target, topic, unencodedParts(all))) warn(logger, warning);
+      return stored;
     },
     async records(topic) {
       const isSameTest = activity.currentTest();

@@ -22,12 +22,22 @@ interface OfMember {
 
 /** The members of groups whose last request came over a connection that is still open. */
 export class ConnectedMembers {
-  readonly #members = new Map<string, { readonly groupId: string; readonly connection: object }>();
+  readonly #members = new Map<
+    string,
+    { readonly groupId: string; readonly clientId: string; readonly connection: object }
+  >();
 
   /** @param except groups whose members are excluded */
   ids(except: readonly string[]): ReadonlySet<string> {
     return new Set(
       [...this.#members].filter(([, { groupId }]) => !except.includes(groupId)).map(([memberId]) => memberId),
+    );
+  }
+
+  /** The groups in which this client id has a member. */
+  groupsOf(clientId: string): ReadonlySet<string> {
+    return new Set(
+      [...this.#members.values()].filter((each) => each.clientId === clientId).map(({ groupId }) => groupId),
     );
   }
 
@@ -40,11 +50,11 @@ export class ConnectedMembers {
     if (APIS.has(exchange.api.apiKey)) this.#note(exchange, reply as OfMember);
   }
 
-  #note({ body, connection }: Exchange, message: OfMember | undefined): void {
+  #note({ body, clientId, connection }: Exchange, message: OfMember | undefined): void {
     const groupId = (body as OfMember | undefined)?.groupId ?? '';
     const memberId = message?.memberId ?? '';
     if (memberId === '' || this.#members.get(memberId)?.connection === connection) return;
-    this.#members.set(memberId, { groupId, connection });
+    this.#members.set(memberId, { groupId, clientId: clientId ?? '', connection });
     connection.onClosed(() => {
       if (this.#members.get(memberId)?.connection === connection) this.#members.delete(memberId);
     });

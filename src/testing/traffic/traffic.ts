@@ -21,6 +21,7 @@ import { GroupHistory } from './group-history.ts';
 import type { Hunter } from './hunter.ts';
 import { RetentionWarning } from './retention-warning.ts';
 import { ReturningClients } from './returning-clients.ts';
+import { StartPositions } from './start-positions.ts';
 
 /** Observes the requests of clients and their responses without changing them. */
 interface Observer {
@@ -46,6 +47,7 @@ export class Traffic implements BrokerHooks {
   readonly recorder: Recorder;
   readonly members = new ConnectedMembers();
   readonly consumers: Consumers;
+  readonly positions: StartPositions;
   readonly history: GroupHistory;
   readonly returning: ReturningClients;
   readonly emptyReads: EmptyReads;
@@ -64,6 +66,7 @@ export class Traffic implements BrokerHooks {
     const nodeIds = brokers.map((broker) => broker.config.get('node.id'));
     this.recorder = new Recorder(clock);
     this.consumers = new Consumers(names);
+    this.positions = new StartPositions(names);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
     this.emptyReads = new EmptyReads(image, logger);
@@ -90,7 +93,15 @@ export class Traffic implements BrokerHooks {
     this.#hunter = hunter;
     this.#isCluster = settings.controller !== undefined;
     const retention = new RetentionWarning(config, logger, () => ({ image: image(), now: clock.now() }));
-    this.#observers = [this.members, this.consumers, this.history, this.returning, this.emptyReads, retention];
+    this.#observers = [
+      this.members,
+      this.consumers,
+      this.positions,
+      this.history,
+      this.returning,
+      this.emptyReads,
+      retention,
+    ];
   }
 
   readonly onGroupEvent = (event: GroupEvent): void => {

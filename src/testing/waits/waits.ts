@@ -6,6 +6,7 @@ import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
 import { checkType, checkWholeNumber } from '../input/checks.ts';
 import type { Kit } from '../kit.ts';
 import { withCheckedNames } from './misspelt-names.ts';
+import { hasStartingMember } from './starting-members.ts';
 import { checkWaitOptions } from './waiting.ts';
 import { waitForZeroLag } from './zero-lag.ts';
 
@@ -28,19 +29,20 @@ async function waitForTopic({ nodes, activity }: Kit, topic: string, options: Wa
 }
 
 async function waitForGroup(
-  { nodes, activity, traffic }: Kit,
+  kit: Kit,
   groupId: string,
   options: WaitOptions & { readonly members?: number },
 ): Promise<readonly GroupMember[]> {
   checkType('group', groupId, ['string']);
   checkWaitOptions('waitForGroup', options, { members: ['number'] });
+  const { nodes, activity, traffic } = kit;
   const { members, timeout } = options;
   if (members !== undefined) checkWholeNumber('members', members);
   const size = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;
   const wanted = members === 0 ? 'Empty' : `Stable with ${size}`;
   let found = '';
   return activity.until(
-    async () => {
+    async (isLast) => {
       const group = await describeGroup(nodes, groupId);
       found = group === undefined ? 'does not exist' : `is ${group.state} with ${group.members.length}`;
       // A deleted group has no members. One that never existed is more likely a wrong name.
@@ -48,7 +50,9 @@ async function waitForGroup(
       const count = group.members.length;
       const isWanted =
         members === 0 ? count === 0 : group.state === 'Stable' && count > 0 && count === (members ?? count);
-      return isWanted ? group.members.map(({ memberId, clientId }) => ({ memberId, clientId })) : undefined;
+      // A paused member looks like one that is starting, so that is no reason to fail.
+      if (!isWanted || (!isLast && (await hasStartingMember(kit, group)))) return undefined;
+      return group.members.map(({ memberId, clientId }) => ({ memberId, clientId }));
     },
     {
       timeout,

@@ -1,6 +1,7 @@
 """A Kafka-wire-compatible broker for tests: `ottla.start()`, or the pytest fixture `ottla`."""
 
 from ._async import AsyncBroker, AsyncFault, start_async
+from ._attach import attach
 from ._broker import Broker, BrokerTime, Fault, Snapshot
 from ._control import ConditionError, OttlaError
 from ._findings import Finding
@@ -44,6 +45,7 @@ __all__ = [
     "Snapshot",
     "Topic",
     "Turbulence",
+    "attach",
     "start",
     "start_async",
 ]

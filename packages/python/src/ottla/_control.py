@@ -5,7 +5,7 @@ import json
 import re
 import threading
 from collections.abc import Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import timedelta
 from http.client import HTTPConnection, HTTPException
 from typing import Any
@@ -83,6 +83,8 @@ class Control:
     ended: threading.Event
     """After the end of the broker, another one can have its port."""
     fork: str | None = None
+    host: str = "127.0.0.1"
+    token: str | None = field(default=None, repr=False)
 
     def overview(self) -> Any:
         return self._send("GET", "", None, _ANSWER_SECONDS)
@@ -119,9 +121,12 @@ class Control:
             raise OttlaError("the broker does not answer; it may have stopped (its output has ended)")
         query = "" if self.fork is None else "?" + urlencode({"broker": self.fork})
         # Not urllib, which would follow http_proxy.
-        connection = HTTPConnection("127.0.0.1", self.port, timeout=limit)
+        connection = HTTPConnection(self.host, self.port, timeout=limit)
+        headers = {"content-type": "application/json"}
+        if self.token:
+            headers["authorization"] = f"Bearer {self.token}"
         try:
-            connection.request(method, f"/{operation}{query}", body, {"content-type": "application/json"})
+            connection.request(method, f"/{operation}{query}", body, headers)
             response = connection.getresponse()
             answer = json.load(response)
         except TimeoutError as error:

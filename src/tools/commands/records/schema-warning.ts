@@ -1,5 +1,6 @@
-import { describeConfigs, describeTopics, type ProducerRecord } from '../../../client/index.ts';
+import { describeTopics, type ProducerRecord } from '../../../client/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC, hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
+import { needsSchema } from '../../readable-records/index.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 
@@ -37,19 +38,11 @@ export class SchemaWarning {
     if (!(await this.#mayHaveRegistry())) return;
     const subject = `${this.#topic}-${part}`;
     const registry = await this.#session.registry(LOOKUP_MS);
-    await registry.request('GET', `/subjects/${encodeURIComponent(subject)}/versions`);
-    if (await this.#checksContent(part)) return;
+    if (!(await needsSchema(await this.#session.client(), registry, this.#topic, part))) return;
     this.#session.progress.clear();
     this.#session.output.note(
       `Warning: ${subject} has a schema, but ${part}s are sent without it, so deserializers will refuse them. --${part}-schema encodes them.`,
     );
-  }
-
-  /** Such a topic takes JSON without an id on purpose, and refuses everything else. */
-  async #checksContent(part: Part): Promise<boolean> {
-    const [topic] = await describeConfigs(await this.#session.client(), [{ type: 'topic', name: this.#topic }]);
-    const config = topic?.configs.find(({ name }) => name === 'ottla.schema.content.validation');
-    return config?.value?.includes(part) === true;
   }
 
   /** The default address is only a guess, which is tried if a registry keeps its topic in this cluster. */

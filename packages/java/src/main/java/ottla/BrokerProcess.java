@@ -32,6 +32,7 @@ final class BrokerProcess {
     private static final Pattern SETTINGS =
             Pattern.compile("(KAFKA_|OTTLA_(?!CACHE_DIR$)|SCHEMA_REGISTRY_).*|CLUSTER_ID|NODE_OPTIONS");
 
+    /** Null for a broker that another process has started. */
     private final Channel channel;
     private final Thread reader = new Thread(this::read, "ottla-output");
     /** The folder of --secure; null without it. */
@@ -46,6 +47,13 @@ final class BrokerProcess {
     private BrokerProcess(Channel channel, Path keys) {
         this.keys = keys;
         this.channel = channel;
+    }
+
+    /** Stands for the process of a broker that is already running. Stopping it only ends the use of the broker. */
+    static BrokerProcess attached(String url, Path keys) {
+        BrokerProcess process = new BrokerProcess(null, keys);
+        process.controlUrl = (url.contains("://") ? url : "http://" + url).replaceFirst("/$", "");
+        return process;
     }
 
     static BrokerProcess start(List<String> flags, boolean isSecure) {
@@ -110,7 +118,7 @@ final class BrokerProcess {
     }
 
     boolean isRunning() {
-        return !isStopped && reader.isAlive() && !isKilled;
+        return !isStopped && (channel == null || reader.isAlive()) && !isKilled;
     }
 
     boolean isStopped() {
@@ -124,13 +132,17 @@ final class BrokerProcess {
     /** Waits until the broker has ended. */
     void stop() {
         isStopped = true;
-        channel.stop(reader);
-        delete(keys);
+        if (channel != null) {
+            channel.stop(reader);
+            delete(keys);
+        }
     }
 
     void kill() {
         isKilled = true;
-        channel.kill();
+        if (channel != null) {
+            channel.kill();
+        }
     }
 
     /** Throws if the broker may still be running after {@link #stop}. */

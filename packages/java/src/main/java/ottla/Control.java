@@ -23,12 +23,14 @@ import java.util.stream.Stream;
 /**
  * Requests to the control API, for the broker of the process or, with an id, for a fork.
  *
+ * @param token null for an API without one
  * @param isRunning after the end of the broker, another one can have its port
  * @param answerMs how long the process may take for an answer, in addition to the timeout of a wait
  * @param warnings all that the responses of the process have carried
  */
 record Control(
         String url,
+        String token,
         BooleanSupplier isRunning,
         String fork,
         int answerMs,
@@ -41,12 +43,16 @@ record Control(
         JsonObject pass(String operation, Supplier<JsonObject> call);
     }
 
-    Control(String url, BooleanSupplier isRunning, String fork, int answerMs, List<String> warnings) {
-        this(url, isRunning, fork, answerMs, warnings, new AtomicReference<>((operation, call) -> call.get()));
+    Control(String url, String token, BooleanSupplier isRunning, String fork, int answerMs, List<String> warnings) {
+        this(url, token, isRunning, fork, answerMs, warnings, new AtomicReference<>((operation, call) -> call.get()));
     }
 
     Control(BrokerProcess process) {
-        this(process.controlUrl(), process::isRunning, null, ANSWER_MS, new CopyOnWriteArrayList<>());
+        this(process, null);
+    }
+
+    Control(BrokerProcess process, String token) {
+        this(process.controlUrl(), token, process::isRunning, null, ANSWER_MS, new CopyOnWriteArrayList<>());
     }
 
     JsonObject overview() {
@@ -83,7 +89,7 @@ record Control(
     }
 
     Control of(JsonObject forked) {
-        return new Control(url, isRunning, forked.getString("broker"), answerMs, warnings);
+        return new Control(url, token, isRunning, forked.getString("broker"), answerMs, warnings);
     }
 
     /** A socket ignores interruptions, so a wait that {@code @Timeout} has ended would continue in the next test. */
@@ -118,6 +124,9 @@ record Control(
             connection.setConnectTimeout(answerMs);
             connection.setReadTimeout(limitMs);
             connection.setRequestProperty("Connection", "close");
+            if (token != null) {
+                connection.setRequestProperty("Authorization", "Bearer " + token);
+            }
             if (body != null) {
                 connection.setRequestProperty("Content-Type", "application/json");
                 connection.setDoOutput(true);

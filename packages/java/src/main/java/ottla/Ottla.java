@@ -1,6 +1,8 @@
 package ottla;
 
 import com.grack.nanojson.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -59,6 +61,42 @@ public final class Ottla implements AutoCloseable {
     /** Starts a broker on a free port, with its data in memory. */
     public static Ottla start() {
         return builder().start();
+    }
+
+    /**
+     * Attaches to the broker of {@code ottla run} or {@code ottla hunt}, whose control API is in the variable
+     * {@code OTTLA_CONTROL_URL}. {@link #close} leaves the broker running.
+     */
+    public static Ottla attach() {
+        String url = System.getenv("OTTLA_CONTROL_URL");
+        if (url == null || url.isEmpty()) {
+            throw new OttlaException("there is no broker to attach to, because OTTLA_CONTROL_URL is not set: run the"
+                    + " tests with `ottla run -- COMMAND`, or give the url of a broker with --control", "notFound");
+        }
+        // With --secure, `ottla run` names a file in the folder of the keys.
+        Path keys = Optional.ofNullable(System.getenv("OTTLA_COMMAND_CONFIG"))
+                .map(file -> Path.of(file).getParent())
+                .filter(folder -> Files.exists(folder.resolve("librdkafka.conf")))
+                .orElse(null);
+        return attach(BrokerProcess.attached(url, keys), System.getenv("OTTLA_CONTROL_TOKEN"));
+    }
+
+    /** Attaches to the control API at this address, with the token in {@code OTTLA_CONTROL_TOKEN}, if that is set. */
+    public static Ottla attach(String url) {
+        return attach(url, System.getenv("OTTLA_CONTROL_TOKEN"));
+    }
+
+    /** Attaches to the control API at this address, with the token of {@code --control-token}. */
+    public static Ottla attach(String url, String token) {
+        return attach(BrokerProcess.attached(url, null), token);
+    }
+
+    private static Ottla attach(BrokerProcess process, String token) {
+        try {
+            return new Ottla(process, new Control(process, token));
+        } catch (OttlaException error) {
+            throw new OttlaException("cannot attach to " + process.controlUrl() + ": " + error.getMessage(), error);
+        }
     }
 
     public static OttlaBuilder builder() {

@@ -1,0 +1,14 @@
+import { Command } from 'commander';
+import type * as Commands from '../tools/commands/index.ts';
+
+/** @param commands loaded by the caller, because a broker does not need them */
+export function applyCommand({ defineOn }: typeof Commands, terminal: Commands.Terminal): Command {
+  const command = new Command('apply')
+    .description('preview or create the topics, configs, schemas, users and ACLs of a file; delete nothing')
+    .argument('<file...>', 'contents in JSON or YAML (docs/testing/contents.md)')
+    .option('--execute', 'make the changes; otherwise only show them, and exit with 3 if there are any');
+  return defineOn(terminal)(command, async (session, files: string[], { execute }: { readonly execute?: boolean }) => {
+    const { applyFiles } = await import('../testing/apply/index.ts');
+    await applyFiles(session, files, execute === true);
+  });
+}

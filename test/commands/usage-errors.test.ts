@@ -1,0 +1,26 @@
+/** A typing mistake gets the right spelling, or the usage. */
+import { expect, test } from '@jest/globals';
+import { ottla } from '../kit/command.ts';
+
+test.each([
+  ['topics create --topic orders', 'ottla topics create orders'],
+  ['topics create orders --replicas=3', '--replication-factor'],
+  ['topics --list', 'ottla topics list'],
+  ['topics --create --topic orders', 'ottla topics create'],
+  ['consume orders --brokers localhost:1', '--bootstrap-server'],
+  ['consume orders --from-beginning', 'Leave it out'],
+  ['consume orders --folow', 'Did you mean --follow'],
+  ['groups reset kitchen --to-earliest', '--to earliest'],
+  ['run node --no-warnings -e 0', 'ottla run -- npm test'],
+  ['schemas register order.avsc', 'Usage: ottla schemas register [options] <subject>'],
+  ['status', 'ottla cluster health'],
+])('ottla %s says: %s', async (line, advice) => {
+  const run = ottla(line.split(' '));
+  expect([await run.ended, run.output()]).toEqual([2, expect.stringContaining(advice)]);
+});
+
+test('the help lists everyday commands before those for recovery', async () => {
+  const run = ottla(['--help']);
+  await run.ended;
+  expect(run.output()).toMatch(/\n {2}start .*\n {2}topics.*\n {2}apply .*For recovery:\n {2}log /s);
+});
