@@ -17,6 +17,7 @@ const LAYERS: Readonly<Record<string, number>> = {
   wire: 1,
   http: 1,
   regex: 1,
+  'schema-json': 1,
   'object-store': 1,
   'quorum-store': 1,
   'remote-segments': 3,

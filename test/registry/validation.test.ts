@@ -199,16 +199,39 @@ describe('the check of the content', () => {
     expect(await outcome('[{"drink":"tea"},{}]')).toMatch(/\/1 must have required property 'drink'/);
   });
 
-  test('ends a pattern that backtracks, and the broker goes on', async () => {
+  test('decides a pattern that backtracks in linear time, for a bad record and for a good one', async () => {
     const { register, outcome } = await stage(CONTENT);
-    await register(json({ type: 'string', pattern: '^(a+)+$' }));
-    expect(await outcome(`"${'a'.repeat(60)}!"`)).toMatch(/takes more than \d+ ms/);
+    await register(json({ properties: { a: { pattern: '^(a+)+$' }, b: { pattern: '^(a+)+$|!' } } }));
+    const slow = `${'a'.repeat(60)}!`;
+    expect(await outcome(JSON.stringify({ a: slow }))).toMatch(/must match pattern/);
+    expect(await outcome(JSON.stringify({ b: slow }))).toBe('stored');
+  });
+
+  test.each([
+    ['takes too long', { pattern: '^(?=a)(a+)+$|!' }, `"${'a'.repeat(60)}!"`, /takes more than \d+ ms/],
+    ['cannot read a pattern', { items: { pattern: '\\X' } }, '["a"]', /pattern .X cannot be matched/],
+    ['overflows the stack', { items: { $ref: '#' } }, '['.repeat(50_000) + ']'.repeat(50_000), /call stack/],
+  ])('that %s gets an error that clients retry, and logs the reason', async (_, schema, value, reason) => {
+    const { logger, register, send, outcome } = await stage(CONTENT);
+    await register(json(schema));
+    expect(await send(value)).toMatchObject({ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, recordErrors: [] });
+    expect(logger.lines.find(({ message }) => message.includes('refused a batch'))?.fields?.['reason']).toMatch(reason);
     expect(await outcome('"aa"')).toBe('stored');
+  });
+
+  test('stores the first record of a large schema, and a long list of unique objects', async () => {
+    const { register, outcome } = await stage(CONTENT);
+    const optional = (maxLength: number) => ({ anyOf: [{ type: 'string', maxLength }, { type: 'null' }] });
+    const properties = Object.fromEntries(Array.from({ length: 5_000 }, (_, at) => [`field${at}`, optional(at)]));
+    await register(json({ items: { properties }, uniqueItems: true }));
+    const list = Array.from({ length: 5_000 }, (_, id) => ({ id, field9: 'tea' }));
+    expect(await outcome(JSON.stringify(list))).toBe('stored');
+    expect(await outcome(JSON.stringify([...list, { field9: 'tea', id: 7 }]))).toMatch(/items ## 7 and 5000/);
   });
 
   test('lets other clients through during a long batch', async () => {
     const { broker, register, send } = await stage(CONTENT);
-    await register(json({ type: 'string', not: { pattern: '^(a+)+$' } }));
+    await register(json({ type: 'string', not: { pattern: '^(?=a)(a+)+$' } }));
     await send('"b"');
     let isDone = false;
     const slow = send(...Array.from({ length: 600 }, () => `"${'a'.repeat(17)}!"`)).finally(() => (isDone = true));

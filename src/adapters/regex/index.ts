@@ -1,2 +1,10 @@
-export { compileJavaPattern, PatternTimeoutError, unlessTimeout, type JavaPattern } from './java-pattern.ts';
+export {
+  compileJavaPattern,
+  interruptibleJavaPattern,
+  loadRe2,
+  PatternTimeoutError,
+  unlessTimeout,
+  type JavaPattern,
+} from './java-pattern.ts';
+export { javaScriptPattern, regExpOf } from './javascript-pattern.ts';
 export { javaPatternProblem } from './translation.ts';

@@ -46,6 +46,31 @@ export function compileJavaPattern(text: string): JavaPattern | string {
   return typeof translation === 'string' ? translation : new TranslatedPattern(text, translation);
 }
 
+/**
+ * Compiles a pattern for a caller that limits the time itself and then repeats its work. JavaScript's engine is usually faster than RE2, so it
+ * runs first, and each interrupted search changes the engine. Returns the reason if the pattern is invalid or not supported.
+ */
+export function interruptibleJavaPattern(text: string): Pick<JavaPattern, 'find'> | string {
+  const translation = translate(text);
+  if (typeof translation === 'string') return translation;
+  const native = new RegExp(translation.javaScript, 'u');
+  let re2: RE2JS | undefined;
+  let isSearching = false;
+  return {
+    find(input) {
+      if (isSearching) re2 = re2 === undefined ? compileRe2(translation) : undefined;
+      isSearching = true;
+      const isFound = re2 === undefined || differsInRe2(translation, input) ? native.test(input) : re2.test(input);
+      isSearching = false;
+      return isFound;
+    },
+  };
+}
+
+/** With the flag `m`, Java's `^` does not match in an empty text. */
+const differsInRe2 = ({ hasLineAnchors }: Translation, text: string): boolean =>
+  hasLineAnchors && /^$|[\n\r\x85\u2028\u2029]/.test(text);
+
 type Groups = Readonly<Record<string, string | null | undefined>>;
 
 class TranslatedPattern implements JavaPattern {
@@ -81,10 +106,8 @@ class TranslatedPattern implements JavaPattern {
   }
 
   #re2For(text: string): RE2JS | undefined {
-    const { hasLineAnchors, size } = this.#translation;
-    // With the flag `m`, Java's `^` does not match in an empty text.
-    const differs = hasLineAnchors && /^$|[\n\r\x85\u2028\u2029]/.test(text);
-    return differs || size * text.length > MAX_RE2_STEPS ? undefined : this.#re2;
+    const isTooLong = this.#translation.size * text.length > MAX_RE2_STEPS;
+    return isTooLong || differsInRe2(this.#translation, text) ? undefined : this.#re2;
   }
 
   #backtrack<T>(run: (source: string) => T): T {
@@ -114,9 +137,12 @@ class TranslatedPattern implements JavaPattern {
   }
 }
 
+/** Call it before `interruptibleJavaPattern` runs under a time limit: an interrupted `require` leaves its module empty for ever. */
+export const loadRe2 = (): typeof import('re2js') => createRequire(import.meta.url)('re2js') as typeof import('re2js');
+
 function compileRe2({ re2, size }: Translation): RE2JS | undefined {
   if (re2 === undefined || size > MAX_RE2_SIZE) return undefined;
-  const { RE2JS } = createRequire(import.meta.url)('re2js') as typeof import('re2js');
+  const { RE2JS } = loadRe2();
   try {
     return RE2JS.compile(re2);
   } catch (error) {

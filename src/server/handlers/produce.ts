@@ -13,7 +13,7 @@
  * - The first batch of a transaction for a partition, and all later requests on the connection, wait until the transaction
  *   coordinator has confirmed that the partition belongs to the transaction. Up to v11 the client has added the partition; from
  *   v12 on the broker adds it (KIP-890). v11 can return TRANSACTION_ABORTABLE, older versions return INVALID_TXN_STATE.
- * - On a topic with schema validation, a bad record gives INVALID_RECORD; while the schemas cannot be read, NOT_ENOUGH_REPLICAS.
+ * - On a topic with schema validation, a bad record gives INVALID_RECORD; one that cannot be checked now, NOT_ENOUGH_REPLICAS.
  * - v8 returns the invalid records (KIP-467); v10 the current leader (KIP-951); v13 uses topic ids.
  * - ApiVersions lists v0-2, although they are not supported: librdkafka disables compression without them (KAFKA-18659).
  */

@@ -1,3 +1,5 @@
+import { isError } from '../../base/index.ts';
+
 export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
 
 /** A schema with the schemas that it refers to. */
@@ -16,6 +18,16 @@ export type Normalize = (part: unknown) => unknown;
 
 /** Runs work, or throws if that takes too long. */
 export type Limit = <T>(work: () => T) => T;
+
+/** A value has reached a part of its schema that cannot be applied, such as a reference without a target. */
+export class UnusableSchemaError extends Error {
+  override name = 'UnusableSchemaError';
+}
+
+/** Whether an error of a check leaves open if the value fits. The room on the stack depends on the caller and on the compiler. */
+export const isUndecided = (error: unknown): boolean =>
+  isError(error, 'UnusableSchemaError') ||
+  (isError(error, 'RangeError') && error.message.endsWith('Maximum call stack size exceeded'));
 
 /** Looks at the bytes after the schema id. */
 export interface Checker {

@@ -6,6 +6,8 @@ const MAY_LOSE_DIGITS = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 /** The conversion of longer integers to bigint and back takes more than linear time. */
 const MAX_BIGINT_DIGITS = 1_000;
 
+export const mayLoseDigits = (json: string): boolean => MAY_LOSE_DIGITS.test(json);
+
 function parseNumber(text: string): unknown {
   const number = Number(text);
   if (isInteger(text) && text.length <= MAX_BIGINT_DIGITS) return Number.isSafeInteger(number) ? number : BigInt(text);
@@ -14,7 +16,7 @@ function parseNumber(text: string): unknown {
 
 /** Like `JSON.parse`. An integer beyond 2^53 becomes a bigint; another number that a double would round, a LosslessNumber. */
 export function parseExactJson(text: string): unknown {
-  if (!MAY_LOSE_DIGITS.test(text)) return JSON.parse(text);
+  if (!mayLoseDigits(text)) return JSON.parse(text);
   return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
 }
 

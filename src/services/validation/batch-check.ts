@@ -3,14 +3,22 @@ import { withinCpuTime, type WaitingWork } from '../../base/index.ts';
 import type { RecordError } from '../../storage/index.ts';
 import { PREFIX_BYTES, schemaHeaderOf, type Part } from '../serde/index.ts';
 import type { RecordCursor } from '../../wire/records/index.ts';
+import type { LongRuns } from './long-runs.ts';
 import type { PartCheck } from './part-check.ts';
 
 /** A step ends after this many keys and values, or bytes. */
 const STEP = { fields: 256, bytes: 64 * 1024 } as const;
-/** The CPU time for the content of one key or value is the sum of these. Ordinary schemas need less than a tenth. */
-const LIMIT = { ms: 50, msPerKiB: 0.5 } as const;
+/** The CPU time for the content of one key or value: `ms` at first, then `longMs`, each plus `msPerKiB`. */
+const LIMIT = { ms: 50, longMs: 250, msPerKiB: 0.5 } as const;
 /** The check of a batch ends at this number of bad records. */
 const MAX_ERRORS = 100;
+
+export interface Verdict {
+  /** The bad records, one error for each. */
+  readonly errors: readonly RecordError[];
+  /** Why the check has ended at a record that may be good. */
+  readonly undecided?: string | undefined;
+}
 
 interface Field {
   readonly batchIndex: number;
@@ -25,10 +33,15 @@ function prefixOf(cursor: RecordCursor, part: Part): number {
   return cursor.bytes.readUIntBE(part === 'key' ? cursor.keyAt : cursor.valueAt, PREFIX_BYTES);
 }
 
-/** The bad records, one error for each. Null passes, so that tombstones work. @throws CorruptRecordError */
-export function* errorsIn(cursor: RecordCursor, checks: readonly PartCheck[]): WaitingWork<RecordError[]> {
+/** Null passes, so that tombstones work. @throws CorruptRecordError */
+export function* verdictOn(
+  cursor: RecordCursor,
+  checks: readonly PartCheck[],
+  longRuns: LongRuns,
+): WaitingWork<Verdict> {
   const errors = new Map<number, string>();
   const isLimited = checks.some(({ readsContent }) => readsContent);
+  let undecided: string | undefined;
   let step: Field[] = [];
   let stepBytes = 0;
   for (let batchIndex = 0, hasMore = true; hasMore && errors.size < MAX_ERRORS; batchIndex++) {
@@ -43,35 +56,56 @@ export function* errorsIn(cursor: RecordCursor, checks: readonly PartCheck[]): W
       stepBytes += bytes?.length ?? 0;
     }
     if (hasMore && (batchIndex + 1) % STEP.fields !== 0 && stepBytes < STEP.bytes) continue;
-    if (step.length > 0 && !(yield* checkStep(step, isLimited, errors))) break;
+    if (step.length > 0) undecided = yield* checkStep(step, isLimited ? longRuns : undefined, errors);
+    if (undecided !== undefined) break;
     [step, stepBytes] = [[], 0];
     if (hasMore) yield;
   }
-  return [...errors].slice(0, MAX_ERRORS).map(([batchIndex, message]) => ({ batchIndex, message }));
+  return {
+    errors: [...errors].slice(0, MAX_ERRORS).map(([batchIndex, message]) => ({ batchIndex, message })),
+    undecided,
+  };
 }
 
-/** Adds to `errors`. Returns false if a field has used up its time. */
-function* checkStep(fields: readonly Field[], isLimited: boolean, errors: Map<number, string>): WaitingWork<boolean> {
+const undecidedAt = ({ batchIndex, check: { rule } }: Field, reason: string): string =>
+  `The ${rule.part} with index ${batchIndex} cannot be checked for ${rule.topic}: ${reason}`;
+
+/**
+ * Adds to `errors`. Returns the reason if it has ended at a field that it cannot judge.
+ * @param longRuns undefined if the checks need no time limit
+ */
+function* checkStep(
+  fields: readonly Field[],
+  longRuns: LongRuns | undefined,
+  errors: Map<number, string>,
+): WaitingWork<string | undefined> {
   let at = 0;
-  const refuse = ({ batchIndex, check: { rule } }: Field, text: string): void =>
-    void errors.set(batchIndex, errors.get(batchIndex) ?? `The ${rule.part} is invalid for ${rule.topic}: ${text}`);
   // It can be interrupted anywhere, and goes on at the field that it has not finished.
-  const work = (): Promise<void> | undefined => {
-    for (let field = fields[at]; field !== undefined; field = fields[++at]) {
+  const work = (end: number): Promise<void> | string | undefined => {
+    for (; at < end; at++) {
+      const field = fields[at] as Field;
       const misfit = field.check.misfitOf(field.bytes, field.header);
       if (misfit instanceof Promise) return misfit;
-      if (misfit !== undefined) refuse(field, misfit.text);
+      if (misfit?.kind === 'undecided') return undecidedAt(field, misfit.text);
+      const { part, topic } = field.check.rule;
+      if (misfit !== undefined && !errors.has(field.batchIndex))
+        errors.set(field.batchIndex, `The ${part} is invalid for ${topic}: ${misfit.text}`);
     }
     return undefined;
   };
+  const all = (): ReturnType<typeof work> => work(fields.length);
   for (let first = fields[at]; first !== undefined; first = fields[at]) {
-    const limitMs = Math.ceil(LIMIT.ms + (LIMIT.msPerKiB * first.bytes.length) / 1024);
-    const result = isLimited ? withinCpuTime(limitMs, work) : { value: work() };
+    const sizeMs = Math.ceil((LIMIT.msPerKiB * first.bytes.length) / 1024);
+    let result = longRuns === undefined ? { value: all() } : withinCpuTime(LIMIT.ms + sizeMs, all);
     if (result === undefined && fields[at] === first) {
-      refuse(first, `its check takes more than ${limitMs} ms; look for a pattern in the schema that backtracks`);
-      return false;
+      // The first run may have spent its time on warming up.
+      yield;
+      const long = longRuns?.run(LIMIT.longMs + sizeMs, () => work(at + 1));
+      if (typeof long === 'string') return undecidedAt(first, `its check ${long}; look for a pattern that backtracks`);
+      result = long;
     }
+    if (typeof result?.value === 'string') return result.value;
     if (at < fields.length) yield result?.value;
   }
-  return true;
+  return undefined;
 }

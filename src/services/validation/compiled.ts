@@ -1,10 +1,13 @@
 /** Compiles users' schemas within a limit of time, and keeps the results. */
-import { messageOf, withinCpuTime } from '../../base/index.ts';
+import { messageOf, type Clock } from '../../base/index.ts';
 import { checkerOf, type Checker, type SchemaSource } from '../serde/index.ts';
 import { subjectInContextOf, type RegistryState, type Version } from '../registry/index.ts';
+import { LongRuns } from './long-runs.ts';
 
 /** Once for each schema. One with a thousand fields takes about a tenth of it. */
 const COMPILE_MS = 1_000;
+/** A compilation that has failed is tried again after this time, because the cause may have ended. */
+const RETRY_MS = 1_000;
 const MAX_SCHEMAS = 1_000;
 
 /** A checker, or the reason why the schema cannot be used. */
@@ -27,24 +30,32 @@ function sourceOf(state: RegistryState, root: Version): SchemaSource {
   return { type: root.schemaType, text: root.schema, references };
 }
 
-function limited<T>(work: () => T): T {
-  const result = withinCpuTime(COMPILE_MS, work);
-  if (result === undefined) throw new Error(`it takes more than ${COMPILE_MS} ms to compile`);
-  return result.value;
-}
-
 export class CompiledSchemas {
-  readonly #known = new Map<Version, Compiled | Promise<void>>();
+  readonly #clock: Clock;
+  readonly #longRuns: LongRuns;
+  readonly #known = new Map<Version, Checker | Promise<void> | { readonly reason: string; readonly atMs: number }>();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#longRuns = new LongRuns(clock);
+  }
 
   /** Call it again after its promise. */
   of(state: RegistryState, version: Version): Compiled | Promise<void> {
     const known = this.#known.get(version);
-    if (known !== undefined) return known;
+    if (known !== undefined && !('reason' in known)) return known;
+    if (known !== undefined && this.#clock.elapsed() - known.atMs < RETRY_MS) return known.reason;
     if (this.#known.size >= MAX_SCHEMAS) this.#known.clear();
-    const compiling = (async () => checkerOf(sourceOf(state, version), limited))()
-      .catch(messageOf)
+    const compiling = (async () => checkerOf(sourceOf(state, version), (work) => this.#limited(work)))()
+      .catch((error: unknown) => ({ reason: messageOf(error), atMs: this.#clock.elapsed() }))
       .then((compiled) => void this.#known.set(version, compiled));
     this.#known.set(version, compiling);
     return compiling;
+  }
+
+  #limited<T>(work: () => T): T {
+    const result = this.#longRuns.run(COMPILE_MS, work);
+    if (typeof result === 'string') throw new Error(`its compilation ${result}`);
+    return result.value;
   }
 }

@@ -1,6 +1,6 @@
 /** The rule for one key or value. Topics with validation and the finding `wrong-encoding` both use it. */
 import { messageOf } from '../../base/index.ts';
-import { unframe, type Checker, type Part } from '../serde/index.ts';
+import { isUndecided, unframe, type Checker, type Part } from '../serde/index.ts';
 import { aliased, parseSubject, type RegistryState, type Version } from '../registry/index.ts';
 import type { CompiledSchemas } from './compiled.ts';
 
@@ -15,8 +15,9 @@ export interface PartRule {
   readonly checksContent: boolean;
 }
 
+/** `undecided` says nothing about the record. */
 export type Misfit = { readonly text: string } & (
-  | { readonly kind: 'no id' | 'unknown id' | 'unusable schema' | 'content' }
+  | { readonly kind: 'no id' | 'unknown id' | 'undecided' | 'content' }
   | { readonly kind: 'subject'; readonly subjects: readonly string[] }
 );
 
@@ -79,10 +80,12 @@ export class PartCheck {
     const checker = this.#compiled.of(this.#state, version);
     if (checker instanceof Promise) return checker;
     if (typeof checker === 'string')
-      return { kind: 'unusable schema', text: `its schema ${version.id} cannot be used: ${checker}` };
+      return { kind: 'undecided', text: `its schema ${version.id} cannot be used: ${checker}` };
     try {
       return check(checker);
     } catch (error) {
+      if (isUndecided(error))
+        return { kind: 'undecided', text: `schema ${version.id} cannot be applied: ${messageOf(error)}` };
       return { kind: 'content', text: `the bytes do not fit schema ${version.id}: ${messageOf(error)}` };
     }
   }

@@ -10,24 +10,26 @@ import {
   type RecordBatch,
 } from '../../wire/records/index.ts';
 import type { RegistryState } from '../registry/index.ts';
-import { errorsIn } from './batch-check.ts';
+import { verdictOn, type Verdict } from './batch-check.ts';
 import { CompiledSchemas } from './compiled.ts';
+import { LongRuns } from './long-runs.ts';
 import { PartCheck, type Misfit, type PartRule } from './part-check.ts';
 import { Schemas, type SchemasOptions } from './schemas.ts';
 
-type Errors = readonly RecordError[];
-
-const refusal = (errorCode: number, errorMessage: string, recordErrors: Errors = []): Refusal => ({
+const refusal = (errorCode: number, errorMessage: string, recordErrors: readonly RecordError[] = []): Refusal => ({
   stage: 'records',
   errorCode,
   errorMessage,
   recordErrors,
 });
 
+const passes = ({ errors, undecided }: Verdict): boolean => errors.length === 0 && undecided === undefined;
+
 export class Validator {
   readonly #schemas: Schemas;
   readonly #clock: Clock;
-  readonly #compiled = new CompiledSchemas();
+  readonly #compiled: CompiledSchemas;
+  readonly #longRuns: LongRuns;
   readonly #checks = new WeakMap<
     readonly PartRule[],
     { revision: number; state: RegistryState; checks: PartCheck[] }
@@ -38,6 +40,8 @@ export class Validator {
   constructor(options: SchemasOptions) {
     this.#schemas = new Schemas(options);
     this.#clock = options.clock;
+    this.#compiled = new CompiledSchemas(options.clock);
+    this.#longRuns = new LongRuns(options.clock);
   }
 
   /** Undefined if the batch passes. Never rejects. Returns no promise if its schemas are known and the check is short. */
@@ -69,43 +73,49 @@ export class Validator {
     rules: readonly PartRule[],
   ): undefined | Promise<Refusal | undefined> {
     const { revision } = this.#schemas;
-    const first = known && this.#errorsIn(records, rules, known);
-    if (first !== undefined && !(first instanceof Promise) && first.length === 0) return undefined;
+    const first = known && this.#verdictOn(records, rules, known);
+    if (first !== undefined && !(first instanceof Promise) && passes(first)) return undefined;
     return (async () => {
-      let errors = await first;
-      if (errors?.length === 0) return undefined;
+      let verdict = await first;
+      if (verdict !== undefined && passes(verdict)) return undefined;
       // The schema may have been registered a moment ago.
       const latest = await this.#schemas.latest().catch(messageOf);
       if (typeof latest === 'string')
         return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, `The schemas are not available: ${latest}`);
-      if (errors === undefined || revision !== this.#schemas.revision)
-        errors = await this.#errorsIn(records, rules, latest);
+      if (verdict === undefined || revision !== this.#schemas.revision)
+        verdict = await this.#verdictOn(records, rules, latest);
+      const { errors, undecided } = verdict;
       const [error] = errors;
-      if (error === undefined) return undefined;
+      // Producers give a record up after INVALID_RECORD, so only a record that is known to be bad gets it.
+      if (error === undefined)
+        return undecided === undefined ? undefined : refusal(ErrorCode.NOT_ENOUGH_REPLICAS, undecided);
       const message = `Schema validation has refused ${counted(errors.length, 'record')}, first that with index ${error.batchIndex}. ${error.message}`;
       return refusal(ErrorCode.INVALID_RECORD, message, errors);
     })();
   }
 
   /** The log refuses a malformed batch with its own error before it looks at this result. */
-  #errorsIn(records: Buffer, rules: readonly PartRule[], state: RegistryState): Errors | Promise<Errors> {
-    const malformed = (error: unknown): Errors => [{ batchIndex: 0, message: messageOf(error) }];
+  #verdictOn(records: Buffer, rules: readonly PartRule[], state: RegistryState): Verdict | Promise<Verdict> {
+    const unread = (error: unknown): Verdict => ({
+      errors: [],
+      undecided: `The batch cannot be read: ${messageOf(error)}`,
+    });
     try {
       const batch = batchAt(records);
-      if (batch === undefined) return malformed('the batch is incomplete');
+      if (batch === undefined) return unread('it is incomplete');
       const run = () => resultInSlices(this.#clock, this.#checking(batch, rules, state));
       const isLarge = batch.isCompressed && estimatedBytes(batch.compressionType, batch.recordBytes) > MAX_SYNC_BYTES;
-      const errors = isLarge ? this.#largeBatches.run(async () => run()) : run();
-      return errors instanceof Promise ? errors.catch(malformed) : errors;
+      const verdict = isLarge ? this.#largeBatches.run(async () => run()) : run();
+      return verdict instanceof Promise ? verdict.catch(unread) : verdict;
     } catch (error) {
-      return malformed(error);
+      return unread(error);
     }
   }
 
-  *#checking(batch: RecordBatch, rules: readonly PartRule[], state: RegistryState): WaitingWork<Errors> {
+  *#checking(batch: RecordBatch, rules: readonly PartRule[], state: RegistryState): WaitingWork<Verdict> {
     const options = { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' } as const;
     const cursor = yield* openingRecords(batch, options, this.#clock);
-    return yield* errorsIn(cursor, this.#checksOf(rules, state));
+    return yield* verdictOn(cursor, this.#checksOf(rules, state), this.#longRuns);
   }
 
   #checksOf(rules: readonly PartRule[], state: RegistryState): readonly PartCheck[] {

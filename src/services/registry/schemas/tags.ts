@@ -1,5 +1,5 @@
 /** Tags of records and fields, such as `PII`. Rules and data catalogs select data by tags, which are part of a schema's text. */
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../json-text.ts';
+import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../../schema-json/index.ts';
 import type { SchemaEntity, SchemaProblem, TagChanges } from './schema-type.ts';
 
 /** The attribute with the tags in Avro and JSON schemas. */

@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import { numberText } from '../exact-json.ts';
 import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
 import { checkedTime } from '../times.ts';
-import type { Definition } from './avro-types.ts';
+import { nameAt, type Definition } from './avro-types.ts';
 
 /** Nanoseconds in the unit of each logical type that is a point in time. */
 const TIME_UNITS: ReadonlyMap<string | undefined, bigint> = new Map([
@@ -67,7 +67,7 @@ export function scalarToAvro(definition: Definition, value: unknown): unknown {
       return bytesOf(value, definition);
     case 'enum':
       if (!symbols.includes(value as string)) throw misfit(value, `one of ${symbols.join(', ')}`);
-      return value;
+      return nameAt(symbols.indexOf(value as string));
     default:
       if (type === 'string' && types.isDate(value)) return value.toISOString();
       if (type !== (value === null ? 'null' : typeof value)) throw misfit(value, `of type ${String(type)}`);
@@ -75,7 +75,8 @@ export function scalarToAvro(definition: Definition, value: unknown): unknown {
   }
 }
 
-export function scalarFromAvro({ type, logicalType, scale = 0 }: Definition, value: unknown): unknown {
+export function scalarFromAvro({ type, logicalType, scale = 0, symbols }: Definition, value: unknown): unknown {
+  if (type === 'enum') return symbols?.[Number((value as string).slice(1))];
   if (typeof value === 'bigint') return narrowed(value);
   if (type === 'float' || type === 'double') return floatValue(value as number, type);
   if (!Buffer.isBuffer(value)) return value;

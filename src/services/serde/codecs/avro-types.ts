@@ -1,13 +1,18 @@
-/** Builds the types of avsc, which read and write the binary encoding. */
+/**
+ * Builds the types of avsc, which read and write the binary encoding. avsc refuses names that older registries hold, such as
+ * `my-db.orders`, so it gets numbers for types, fields and symbols. Their names are in the definitions.
+ */
 import avsc, { type ForSchemaOptions, type Schema, type Type } from 'avsc';
 import { counted } from '../../../base/index.ts';
 import type { SchemaSource } from '../codec.ts';
-import { isPlainObject, parseExactJson } from '../exact-json.ts';
+import { parseExactJson } from '../exact-json.ts';
 import { inField } from './objects.ts';
 
 /** The JSON of a type that is not a union. */
 export interface Definition {
   readonly type: unknown;
+  /** Of a record, enum or fixed; with its namespace. */
+  readonly name?: string | undefined;
   readonly logicalType?: string;
   readonly precision?: number;
   readonly scale?: number;
@@ -17,6 +22,9 @@ export interface Definition {
   readonly values?: unknown;
   readonly fields?: readonly { readonly name: string; readonly type: unknown; readonly default?: unknown }[];
 }
+
+/** The name of a field or a symbol in the values of avsc. */
+export const nameAt = (index: number): string => `_${index}`;
 
 const definitions = new WeakMap<Type, Definition>();
 
@@ -61,8 +69,12 @@ export function checkBinary(type: Type, payload: Buffer): void {
 
 /** Returns the position after a value. */
 function skip(type: Type, payload: Buffer, start: number): number {
+  const { fields = [] } = definitionOf(type);
   if (type instanceof avsc.types.RecordType)
-    return type.fields.reduce((at, field) => inField(field.name, () => skip(field.type, payload, at)), start);
+    return type.fields.reduce(
+      (at, field, i) => inField(fields[i]?.name ?? i, () => skip(field.type, payload, at)),
+      start,
+    );
   const { offset } = type.decode(payload, start);
   if (offset < 0) throw new Error('the bytes end too early');
   return offset;
@@ -82,34 +94,68 @@ const bigintType = (): Type =>
     compare: (one: bigint, other: bigint) => Math.sign(Number(one - other)),
   });
 
-const KINDS = /^(null|boolean|int|float|double|bytes|string|record|error|enum|array|map|fixed)$/;
+const PRIMITIVE = /^(null|boolean|int|long|float|double|bytes|string)$/;
+const NAMED = /^(record|error|enum|fixed)$/;
+
+const qualified = (name: string, namespace: string): string =>
+  name.includes('.') || namespace === '' ? name.replace(/^\./, '') : `${namespace}.${name}`;
 
 export function avroTypeOf({ text, references }: SchemaSource): Type {
-  const adapted = new WeakSet();
-  const typeOf = (schema: unknown): Type => avsc.Type.forSchema(schema as Schema, options);
-  const build = (definition: Definition): Type => {
-    const { type, items, values, fields } = definition;
+  const registry: Record<string, Type> = {};
+  /** The key in `registry` for each full name. */
+  const keys = new Map<string, string>();
+  const primitives = new Map<string, Type>();
+  // The type of a field is a function, because a record that contains itself must be registered first.
+  const typeHook = (schema: unknown): Type | undefined =>
+    typeof schema === 'function' ? (schema as () => Type)() : undefined;
+  const options: Partial<ForSchemaOptions> = { wrapUnions: true, omitRecordMethods: true, registry, typeHook };
+  const create = (schema: unknown): Type => avsc.Type.forSchema(schema as Schema, options);
+  const known = (name: string): Type | undefined => registry[keys.get(name) ?? ''];
+
+  const build = (definition: Definition, namespace: string): Type => {
+    const { type, name, size, symbols, items, values, fields = [] } = definition;
     if (type === 'long') return bigintType();
-    // avsc gets no defaults, because it refuses some that registries accept.
-    const schema = {
-      ...definition,
-      fields: fields?.map((field) => ({ name: field.name, type: field.type })),
-      ...(type === 'array' && { items: new Element(typeOf(items)) }),
-      ...(type === 'map' && { values: new Element(typeOf(values)) }),
-    };
-    adapted.add(schema);
-    return typeOf(schema);
+    if (type === 'array') return create({ type, items: new Element(typeOf(items, namespace)) });
+    if (type === 'map') return create({ type, values: new Element(typeOf(values, namespace)) });
+    if (name === undefined) return create({ type });
+    const key = `${name.replace(/\W|^\d/g, '_')}_${keys.size}`;
+    keys.set(name, key);
+    const inner = name.slice(0, Math.max(0, name.lastIndexOf('.')));
+    return create({
+      type,
+      name: key,
+      size,
+      // avsc needs at least one symbol. It gets no defaults, because it refuses some that registries accept.
+      symbols: Array.from({ length: symbols?.length || 1 }, (_, at) => nameAt(at)),
+      fields: fields.map((field, at) => ({ name: nameAt(at), type: () => typeOf(field.type, inner) })),
+    });
   };
-  const typeHook = (schema: unknown): Type | undefined => {
-    if (!isPlainObject(schema) || adapted.has(schema)) return undefined;
-    const { type: kind } = schema;
-    if (typeof kind !== 'string' || (kind !== 'long' && !KINDS.test(kind))) return typeOf(kind);
-    const definition = { ...schema, type: kind === 'error' ? 'record' : kind };
-    const type = build(definition);
-    definitions.set(type, definition);
+
+  const named = (name: string, namespace: string): Type => {
+    if (PRIMITIVE.test(name) && !primitives.has(name)) primitives.set(name, typeOf({ type: name }, namespace));
+    const type = primitives.get(name) ?? known(qualified(name, namespace)) ?? known(name);
+    if (type === undefined) throw new Error(`undefined type name: ${name}`);
     return type;
   };
-  const options: Partial<ForSchemaOptions> = { wrapUnions: true, omitRecordMethods: true, typeHook };
-  for (const referenced of new Set(references.values())) typeOf(parseExactJson(referenced));
-  return typeOf(parseExactJson(text));
+
+  function typeOf(schema: unknown, outer: string): Type {
+    if (typeof schema === 'string') return named(schema, outer);
+    if (Array.isArray(schema) && schema.length === 0) return typeOf({ type: 'enum', name: '[]', symbols: [] }, outer);
+    if (Array.isArray(schema)) return create(schema.map((branch) => typeOf(branch, outer)));
+    const given = schema as Definition & { readonly namespace?: string | null };
+    const { type: kind, namespace } = given;
+    if (typeof kind !== 'string' || !(PRIMITIVE.test(kind) || NAMED.test(kind) || kind === 'array' || kind === 'map'))
+      return typeOf(kind, outer);
+    const name = NAMED.test(kind) ? qualified(given.name ?? '', namespace ?? outer) : undefined;
+    // Two references can contain the same type.
+    const repeated = name === undefined ? undefined : known(name);
+    if (repeated !== undefined) return repeated;
+    const definition = { ...given, type: kind === 'error' ? 'record' : kind, name };
+    const type = build(definition, outer);
+    definitions.set(type, definition);
+    return type;
+  }
+
+  for (const referenced of references.values()) typeOf(parseExactJson(referenced), '');
+  return typeOf(parseExactJson(text), '');
 }

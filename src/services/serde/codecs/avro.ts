@@ -6,7 +6,7 @@ import type { Type, types } from 'avsc';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { misfit } from '../scalars.ts';
 import { scalarFromAvro, scalarToAvro } from './avro-scalars.ts';
-import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary } from './avro-types.ts';
+import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, nameAt, readBinary } from './avro-types.ts';
 import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
 
 export function avroCodec(source: SchemaSource): Codec {
@@ -25,15 +25,29 @@ export function avroCodec(source: SchemaSource): Codec {
     },
     checker: () => ({
       check: (payload) => (isRaw ? undefined : checkBinary(type, payload)),
-      recordName: () => type.name,
+      recordName: () => definitionOf(type).name,
     }),
   };
 }
 
 const kindOf = (type: Type): unknown => definitionOf(type).type;
 const isObjectType = (type: Type): boolean => kindOf(type) === 'record' || kindOf(type) === 'map';
-const fieldTypeOf = (record: Type, name: string): Type | undefined =>
-  ((record as types.RecordType).field(name) as types.Field | undefined)?.type;
+
+const fieldTypes = new WeakMap<Type, ReadonlyMap<string, Type>>();
+
+function fieldTypeOf(record: Type, name: string): Type | undefined {
+  let byName = fieldTypes.get(record);
+  if (byName === undefined) {
+    const { fields = [] } = definitionOf(record);
+    byName = new Map((record as types.RecordType).fields.map(({ type }, at) => [fields[at]?.name ?? '', type]));
+    fieldTypes.set(record, byName);
+  }
+  return byName.get(name);
+}
+
+/** The name of a branch in users' values, and in those of avsc. */
+const branchNameOf = (branch: Type): string => definitionOf(branch).name ?? avscNameOf(branch);
+const avscNameOf = ({ branchName = '' }: Type): string => branchName;
 
 /** @param isDefault whether the value is in Avro's JSON encoding, as a default is, where bytes are characters up to U+00FF */
 function toAvro(type: Type, value: unknown, isDefault = false): unknown {
@@ -57,16 +71,16 @@ const unknownField = (record: Type, value: Fields): string | undefined =>
   Object.keys(value).find((name) => value[name] !== undefined && fieldTypeOf(record, name) === undefined);
 
 function recordToAvro(record: Type, value: Fields, isDefault: boolean): Fields {
-  const { fields = [] } = definitionOf(record);
+  const { name: recordName = '', fields = [] } = definitionOf(record);
   const unknown = unknownField(record, value);
   if (unknown !== undefined)
-    throw new Error(`${record.name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`);
+    throw new Error(`${recordName} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`);
   return Object.fromEntries(
-    (record as types.RecordType).fields.map(({ name, type }, i) => {
+    fields.map(({ name, default: fallback }, at) => {
       const isGiven = Object.hasOwn(value, name) && value[name] !== undefined;
-      const given = isGiven ? value[name] : fields[i]?.default;
+      const given = isGiven ? value[name] : fallback;
       if (given === undefined) throw new Error(`the field ${name} is missing`);
-      return [name, inField(name, () => toAvro(type, given, isDefault || !isGiven))];
+      return [nameAt(at), inField(name, () => toAvro(fieldTypeOf(record, name) as Type, given, isDefault || !isGiven))];
     }),
   );
 }
@@ -93,11 +107,11 @@ const candidatesFor = (union: Type, value: unknown): readonly Type[] =>
     .sort((one, other) => PREFERRED.indexOf(kindOf(one)) - PREFERRED.indexOf(kindOf(other)));
 
 /** Reads `{ "branch": value }`. */
-function namedBranch(union: Type, value: unknown): { name: string; branch: Type; inner: unknown } | undefined {
+function namedBranch(union: Type, value: unknown, nameOf = branchNameOf): { branch: Type; inner: unknown } | undefined {
   const [entry, second] = hasFields(value) ? Object.entries(value) : [];
   if (entry === undefined || second !== undefined) return undefined;
-  const branch = branchesOf(union).find(({ branchName }) => branchName === entry[0]);
-  return branch && { name: entry[0], branch, inner: entry[1] };
+  const branch = branchesOf(union).find((each) => nameOf(each) === entry[0]);
+  return branch && { branch, inner: entry[1] };
 }
 
 function unionToAvro(union: Type, value: unknown, isDefault: boolean): unknown {
@@ -107,7 +121,7 @@ function unionToAvro(union: Type, value: unknown, isDefault: boolean): unknown {
   for (const { branch, inner } of named === undefined ? plain : [named, ...plain]) {
     try {
       const converted = toAvro(branch, inner, isDefault);
-      return converted === null ? null : { [branch.branchName ?? '']: converted };
+      return converted === null ? null : { [avscNameOf(branch)]: converted };
     } catch (error) {
       reasons.push((error as Error).message);
     }
@@ -121,24 +135,29 @@ function unambiguous(union: Type, branch: Type, value: unknown): unknown {
   const candidates = candidatesFor(union, value).filter(isObjectType);
   const earlier = candidates.slice(0, candidates.indexOf(branch));
   const isAmbiguous = earlier.some((other) => attempt(() => toAvro(other, value)) !== undefined);
-  return isAmbiguous ? { [branch.branchName ?? '']: value } : value;
+  return isAmbiguous ? { [branchNameOf(branch)]: value } : value;
 }
 
 /** @param isStandard for Avro's JSON encoding: every union names its branch, and bytes are characters up to U+00FF */
 function fromAvro(type: Type, value: unknown, isStandard = false): unknown {
   switch (kindOf(type)) {
     case 'union': {
-      const named = namedBranch(type, value);
+      const named = namedBranch(type, value, avscNameOf);
       if (named === undefined) return null;
       const inner = fromAvro(named.branch, named.inner, isStandard);
-      return isStandard ? { [named.name]: inner } : unambiguous(type, named.branch, inner);
+      return isStandard ? { [branchNameOf(named.branch)]: inner } : unambiguous(type, named.branch, inner);
     }
     case 'array':
       return (value as readonly unknown[]).map((each) => fromAvro(elementTypeOf(type), each, isStandard));
     case 'map':
       return mapValues(value as Fields, (each) => fromAvro(elementTypeOf(type), each, isStandard));
     case 'record':
-      return mapValues(value as Fields, (each, name) => fromAvro(fieldTypeOf(type, name) as Type, each, isStandard));
+      return Object.fromEntries(
+        (type as types.RecordType).fields.map((field, at) => [
+          definitionOf(type).fields?.[at]?.name,
+          fromAvro(field.type, (value as Fields)[field.name], isStandard),
+        ]),
+      );
     default:
       return isStandard && Buffer.isBuffer(value)
         ? value.toString('latin1')
@@ -170,6 +189,7 @@ function normalizedUnion(union: Type, part: Fields | readonly unknown[]): unknow
   const selected = namedBranch(
     union,
     attempt(() => toAvro(union, part)),
+    avscNameOf,
   )?.branch;
   const fits = (branch: Type): boolean => {
     if (!hasFields(part)) return kindOf(branch) === 'array';

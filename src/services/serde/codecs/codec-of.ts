@@ -12,7 +12,7 @@ export async function compilerOf(type: SchemaType): Promise<(source: SchemaSourc
     case 'PROTOBUF':
       return (await import('./protobuf.ts')).protobufCodec;
     case 'JSON':
-      return (await import('./json-schema.ts')).jsonCodec;
+      return (await import('./json-schema/json-codec.ts')).jsonCodec;
     default:
       throw new Error('only AVRO, PROTOBUF and JSON are supported');
   }

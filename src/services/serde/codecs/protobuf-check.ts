@@ -2,9 +2,13 @@
 import { isUtf8 } from 'node:buffer';
 import protobuf, { type Field, type Reader, type Type } from 'protobufjs';
 import { inField } from './objects.ts';
+import { WIRE_TYPE } from './protobuf-groups.ts';
 
-const WIRE_TYPE = { varint: 0, length: 2, group: 3 } as const;
 const SCALARS: Readonly<Record<string, number | undefined>> = protobuf.types.basic;
+
+/** proto2 allows any bytes in a string. */
+const needsUtf8 = (field: Field): boolean =>
+  (field as { readonly _features?: { readonly utf8_validation?: string } })._features?.utf8_validation !== 'NONE';
 
 function checkField(field: Field, wireType: number, reader: Reader, depth: number): void {
   const { map, repeated, resolvedType: type } = field;
@@ -16,7 +20,7 @@ function checkField(field: Field, wireType: number, reader: Reader, depth: numbe
   if (map || wireType !== WIRE_TYPE.length) return void reader.skipType(wireType);
   const bytes = reader.bytes();
   if (isMessage) checkFields(type, bytes, depth + 1);
-  else if (field.type === 'string' && !isUtf8(bytes)) throw new Error('the text is not UTF-8');
+  else if (field.type === 'string' && !isUtf8(bytes) && needsUtf8(field)) throw new Error('the text is not UTF-8');
 }
 
 export function checkFields(type: Type, bytes: Uint8Array, depth = 0): void {

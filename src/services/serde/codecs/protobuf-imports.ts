@@ -1,9 +1,10 @@
 /** The files that a Protobuf schema can import without a reference. */
-import protobuf, { type INamespace, type Root } from 'protobufjs';
+import protobuf, { type INamespace, type NamespaceBase, type Root } from 'protobufjs';
 import api from 'protobufjs/google/protobuf/api.json' with { type: 'json' };
 import descriptor from 'protobufjs/google/protobuf/descriptor.json' with { type: 'json' };
 import sourceContext from 'protobufjs/google/protobuf/source_context.json' with { type: 'json' };
 import types from 'protobufjs/google/protobuf/type.json' with { type: 'json' };
+import { withoutGroupsInOneofs } from './protobuf-groups.ts';
 
 const enumOf = (name: string, values: string): string =>
   `enum ${name} { ${values
@@ -86,6 +87,15 @@ function addBuiltIn(root: Root, file: INamespace): void {
   namespace.addJSON(Object.fromEntries(Object.entries(nested).filter(([name]) => namespace.get(name) === null)));
 }
 
+/** Two references can contain the same type. The first definition counts. */
+function addMissing(target: NamespaceBase, source: NamespaceBase): void {
+  for (const nested of [...source.nestedArray]) {
+    const isPackage = Object.getPrototypeOf(nested) === protobuf.Namespace.prototype;
+    if (isPackage) addMissing(target.define(nested.name), nested as NamespaceBase);
+    else if (target.get(nested.name) === null) target.add(nested);
+  }
+}
+
 /** Adds files and their imports. An unknown file is skipped, which matters only if a field has one of its types. */
 export function addImports(root: Root, paths: readonly string[], references: ReadonlyMap<string, string>): void {
   const all = new Set([...paths, ...references.keys()]);
@@ -94,7 +104,14 @@ export function addImports(root: Root, paths: readonly string[], references: Rea
     const file = builtIn(path);
     const text = references.get(path) ?? knownText(path);
     if (file !== null) addBuiltIn(root, file);
-    else if (text !== undefined)
-      for (const imported of protobuf.parse(text, root, { keepCase: true }).imports ?? []) all.add(imported);
+    else if (text !== undefined) {
+      const {
+        root: own,
+        imports = [],
+        weakImports = [],
+      } = protobuf.parse(withoutGroupsInOneofs(text), { keepCase: true });
+      addMissing(root, own);
+      for (const imported of [...imports, ...weakImports]) all.add(imported);
+    }
   }
 }

@@ -2,9 +2,10 @@
  * A Protobuf record names its message by the indexes that lead to it in the schema: their count and each index, as zigzag varints.
  * The count 0 stands for the first message (Confluent's MessageIndexes).
  */
-import protobuf, { type NamespaceBase, type Reader, type Type } from 'protobufjs';
+import protobuf, { type Field, type NamespaceBase, type Reader, type Type } from 'protobufjs';
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
 import { checkFields } from './protobuf-check.ts';
+import { mayBeGroup, withGroupsAsMessages, withoutGroupsInOneofs } from './protobuf-groups.ts';
 import { addImports } from './protobuf-imports.ts';
 import { protoJson } from './protobuf-json.ts';
 import { restoreMaps } from './protobuf-maps.ts';
@@ -16,9 +17,11 @@ interface Message {
   readonly normalize: Normalize;
 }
 
+/** Confluent's serializers do not count groups. */
 function messagesIn(parent: NamespaceBase, path: readonly number[]): Message[] {
   return parent.nestedArray
     .filter((nested) => nested instanceof protobuf.Type)
+    .filter((type) => (type as { readonly group?: boolean }).group !== true)
     .flatMap((type, i) => {
       const indexes = [...path, i];
       return [{ type, indexes, normalize: (part) => normalizedMessage(type, part) }, ...messagesIn(type, indexes)];
@@ -42,16 +45,28 @@ function messageNamed(messages: readonly Message[], name: string | undefined): M
   );
 }
 
+const hasField = (parent: NamespaceBase, fits: (field: Field) => boolean): boolean =>
+  (parent instanceof protobuf.Type && parent.fieldsArray.some(fits)) ||
+  parent.nestedArray.some((nested) => nested instanceof protobuf.Namespace && hasField(nested, fits));
+
 const FIRST_TAG = 8;
+const NEWER_SYNTAX = /^(syntax = "proto3"|edition = )/m;
 
 export function protobufCodec({ text, references }: SchemaSource): Codec {
-  const { root, package: packageName, imports = [] } = protobuf.parse(text, { keepCase: true });
+  const parsed = protobuf.parse(withoutGroupsInOneofs(text), { keepCase: true });
+  const { root, package: packageName, imports = [], weakImports = [] } = parsed;
   // Before the imports, which can add messages to the same package.
   const messages = messagesIn(packageName === undefined ? root : root.define(packageName), []);
-  addImports(root, imports, references);
+  addImports(root, [...imports, ...weakImports], references);
+  // Options extend messages of descriptor.proto, which the registry knows without an import.
+  for (const extension of [...root.deferred]) extension.parent?.remove(extension);
   root.resolveAll();
   restoreMaps(root);
   root.resolveAll();
+  const mayHaveGroups =
+    [text, ...references.values()].some((each) => !NEWER_SYNTAX.test(each)) && hasField(root, mayBeGroup);
+  const readable = (type: Type, bytes: Uint8Array): Uint8Array =>
+    mayHaveGroups ? withGroupsAsMessages(type, bytes) : bytes;
   const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
   /** The message that a payload names, and its bytes. */
   const open = (payload: Buffer): readonly [Message, Buffer] => {
@@ -69,14 +84,15 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
     decode: (payload, isStandardJson) => {
       const [{ type, normalize }, bytes] = open(payload);
       return {
-        value: (isStandardJson === true ? protoJson : fromMessage)(type, type.decode(bytes)),
+        value: (isStandardJson === true ? protoJson : fromMessage)(type, type.decode(readable(type, bytes))),
         normalize,
         message: type.fullName.slice(1),
       };
     },
     checker: () => ({
       check: (payload) => {
-        const [{ type }, bytes] = open(payload);
+        const [{ type }, given] = open(payload);
+        const bytes = readable(type, given);
         checkFields(type, bytes);
         // For maps, groups, packed numbers and required fields.
         type.decode(bytes);

@@ -1,5 +1,5 @@
 /** Avro schemas as a graph. All uses of a named type share one object, and a type can contain itself. */
-import type { Json } from '../../json-text.ts';
+import type { Json } from '../../../schema-json/index.ts';
 
 export const PRIMITIVES = ['string', 'bytes', 'int', 'long', 'float', 'double', 'boolean', 'null'] as const;
 export type PrimitiveName = (typeof PRIMITIVES)[number];

@@ -1,6 +1,6 @@
 /** The schema with `normalize=true`: attributes sorted, names absolute (Confluent's AvroSchemaUtils.toNormalizedString). */
 import { canonicalDouble } from '../../../../config/index.ts';
-import { isJsonArray, isJsonObject, JsonNumber, sortedJson, type Json } from '../../json-text.ts';
+import { isJsonArray, isJsonObject, JsonNumber, sortedJson, type Json } from '../../../schema-json/index.ts';
 import {
   isNamed,
   resolve,

@@ -7,7 +7,7 @@ import {
   printJson,
   type Json,
   type JsonObject,
-} from '../../json-text.ts';
+} from '../../../schema-json/index.ts';
 import { canonicalDouble } from '../../../../config/index.ts';
 import { isSameDefinition, printAvro } from './printer.ts';
 import {

@@ -1,6 +1,6 @@
 /** Prints the stored text of an Avro schema, with attributes in the order of org.apache.avro.Schema.toString. */
 import { canonicalDouble } from '../../../../config/index.ts';
-import { JsonNumber, printJson, type Json } from '../../json-text.ts';
+import { JsonNumber, printJson, type Json } from '../../../schema-json/index.ts';
 import { isNamed, PRIMITIVES, resolve, type AvroType, type Field, type Name, type NamedType } from './avro-type.ts';
 
 const TYPE_NAMES: readonly string[] = [...PRIMITIVES, 'record', 'enum', 'array', 'map', 'union', 'fixed'];

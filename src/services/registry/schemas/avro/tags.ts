@@ -6,7 +6,7 @@ import {
   stringAt,
   type Json,
   type JsonObject,
-} from '../../json-text.ts';
+} from '../../../schema-json/index.ts';
 import { isProblem, type SchemaEntity, type SchemaProblem, type SchemaTag, type TagChanges } from '../schema-type.ts';
 import { changedTags, jsonTags, withJsonTags } from '../tags.ts';
 import { nameOf, resolve, type Attributes, type AvroType } from './avro-type.ts';

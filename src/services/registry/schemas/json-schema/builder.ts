@@ -1,15 +1,17 @@
 /** Builds the nodes of a schema from its JSON. */
 import {
-  stringAt,
   isJsonArray,
   isJsonObject,
   JsonNumber,
   printJson,
   sortedJson,
+  stringAt,
+  type Document,
+  type Draft,
   type Json,
   type JsonObject,
-} from '../../json-text.ts';
-import type { Document, ReferencedSchema } from './document.ts';
+  type ReferencedSchema,
+} from '../../../schema-json/index.ts';
 import {
   resolved,
   type ArrayNode,
@@ -20,8 +22,6 @@ import {
   type StringNode,
 } from './model.ts';
 import { nameMatcher } from './patterns.ts';
-
-export type Draft = '4' | '6' | '7' | '2019-09' | '2020-12';
 
 const NUMBER_KEYS = ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'];
 const STRING_KEYS = ['minLength', 'maxLength', 'pattern', 'format'];

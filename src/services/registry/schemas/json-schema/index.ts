@@ -1,6 +1,8 @@
 /** JSON Schema, drafts 4 to 2020-12. */
 import { isError } from '../../../../base/index.ts';
 import {
+  Document,
+  draftOf,
   isJsonObject,
   parseJson,
   printDecimal,
@@ -9,7 +11,7 @@ import {
   stringAt,
   type Json,
   type JsonObject,
-} from '../../json-text.ts';
+} from '../../../schema-json/index.ts';
 import type {
   CompatibilityPolicy,
   ParsedSchema,
@@ -18,10 +20,9 @@ import type {
   SchemaType,
   TagChanges,
 } from '../schema-type.ts';
-import { NodeBuilder, type Draft } from './builder.ts';
+import { NodeBuilder } from './builder.ts';
 import { compareSchemas } from './comparison.ts';
 import { describe } from './difference.ts';
-import { Document } from './document.ts';
 import { metaSchemas, metaSchemaProblem } from './meta-schemas.ts';
 import type { Node } from './model.ts';
 import { taggedEntities, withEntityTags } from './tags.ts';
@@ -117,19 +118,6 @@ class JsonSchema implements ParsedSchema {
     for (const [name, text] of this.#references) others.set(name, new Document(parseJson(text), others));
     return new Document(this.#json, others);
   }
-}
-
-const DRAFTS: readonly (readonly [url: RegExp, draft: Draft])[] = [
-  [/draft-04/, '4'],
-  [/draft-06/, '6'],
-  [/2019-09/, '2019-09'],
-  [/2020-12/, '2020-12'],
-];
-
-/** Draft 7 unless `$schema` names another. */
-function draftOf(json: Json): Draft {
-  const url = isJsonObject(json) ? json.get('$schema') : undefined;
-  return DRAFTS.find(([pattern]) => typeof url === 'string' && pattern.test(url))?.[1] ?? '7';
 }
 
 function propertiesOf(json: Json): JsonObject | undefined {

@@ -3,9 +3,7 @@ import { Ajv, type Options } from 'ajv';
 import { Ajv2019 } from 'ajv/dist/2019.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import draft04 from 'ajv-draft-04';
-import { parseJson } from '../../json-text.ts';
-import type { Draft } from './builder.ts';
-import { Document } from './document.ts';
+import { Document, parseJson, type Draft } from '../../../schema-json/index.ts';
 
 // The meta-schemas themselves need no strict checks. ajv does not check the formats that they require: values.ts does.
 const OPTIONS: Options = { strict: false, validateFormats: false, logger: false };

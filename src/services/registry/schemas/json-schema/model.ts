@@ -2,7 +2,7 @@
  * Schemas in the form in which versions are compared. Each group of keywords is a node, as in everit-json-schema, which
  * Confluent's registry uses. A schema with several groups is an `allOf` of their nodes.
  */
-import type { Json, JsonObject } from '../../json-text.ts';
+import type { Json, JsonObject } from '../../../schema-json/index.ts';
 
 interface Common {
   readonly id?: string | undefined;

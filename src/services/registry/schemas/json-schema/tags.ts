@@ -3,7 +3,7 @@
  * root, such as `object.items.array.object.price`. Members of `allOf`, `anyOf` and `oneOf` are numbered in the order of
  * Confluent's JsonSchemaComparator.
  */
-import { isJsonObject, type Json, type JsonObject } from '../../json-text.ts';
+import { isJsonObject, type Json, type JsonObject } from '../../../schema-json/index.ts';
 import { isProblem, type SchemaEntity, type SchemaProblem, type SchemaTag, type TagChanges } from '../schema-type.ts';
 import { changedTags, jsonTags, withJsonTags } from '../tags.ts';
 import type { Node } from './model.ts';

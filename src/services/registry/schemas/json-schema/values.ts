@@ -1,6 +1,5 @@
 /** Checks the regular expressions and URIs in a schema, which meta-schemas do not check. */
-import { isJsonArray, isJsonObject, type Json, type JsonObject } from '../../json-text.ts';
-import type { Draft } from './builder.ts';
+import { isJsonArray, isJsonObject, type Draft, type Json, type JsonObject } from '../../../schema-json/index.ts';
 import { isPattern } from './patterns.ts';
 
 const URI = /^(?:(?![^/?#]*:)|[a-z][a-z\d+.-]*:[^#])(?:[^\s"<>\\^`{|}%]|%[\da-f]{2})*$/i;

@@ -1,5 +1,5 @@
 /** Resolves `$ref` in a document and in those that it refers to. */
-import { isJsonArray, isJsonObject, stringAt, type Json, type JsonObject } from '../../json-text.ts';
+import { isJsonArray, isJsonObject, stringAt, type Json, type JsonObject } from './json-text.ts';
 
 export class UnresolvedReferenceError extends Error {
   override name = 'UnresolvedReferenceError';
@@ -11,7 +11,7 @@ export interface ReferencedSchema {
 }
 
 /** The root, or a subschema with an `$id`: references inside of it are relative to it (JSON Schema 2020-12, 8.2.1). */
-interface Resource {
+export interface Resource {
   readonly json: Json;
   readonly uri: string;
   readonly anchors: Map<string, Json>;
@@ -45,10 +45,15 @@ export class Document {
    * @param holder the object with the `$ref`
    */
   find(reference: string, holder: JsonObject): ReferencedSchema {
-    const { root, resources } = this.#index;
-    const found = this.#findFrom(resources.get(holder) ?? root, reference) ?? this.#findFrom(root, reference);
+    const found = this.#findFrom(this.resourceOf(holder), reference) ?? this.#findFrom(this.#index.root, reference);
     if (found === undefined) throw new UnresolvedReferenceError(`unable to resolve reference ${reference}`);
     return found;
+  }
+
+  /** The root or the innermost subschema with an `$id` that contains an object. */
+  resourceOf(json: Json): Resource {
+    const { root, resources } = this.#index;
+    return resources.get(json) ?? root;
   }
 
   get #index(): Index {
