@@ -7,7 +7,7 @@ import type { LogIdentity } from '../cluster-view.ts';
 import type { IncidentOptions } from '../incident.ts';
 import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
-import { byTopic } from '../partitions.ts';
+import { byPartition, byTopic } from '../partitions.ts';
 import type { PartitionQueue, ProducerId } from './partition-queue.ts';
 import type { Appended } from './repeats.ts';
 import { LAST_VERSIONS, type Transactions } from './transactions.ts';
@@ -155,13 +155,16 @@ export class BatchSender {
         partition: index,
         errorCode: errorCode === ErrorCode.DUPLICATE_SEQUENCE_NUMBER ? ErrorCode.NONE : errorCode,
         errorMessage: recordErrors[0]?.batchIndexErrorMessage ?? errorMessage,
+        recordErrors,
         baseOffset,
         logAppendTimeMs,
       })),
     );
+    const partOf = byPartition(parts);
     return resultsFor(queues, parts).map((result, at) => {
       const queue = queues[at] as PartitionQueue;
       if (isKafkaError(result)) {
+        queue.first.recordErrors = partOf(queue)?.recordErrors ?? [];
         if (AFTER_APPEND.has(result.code)) doubt(queue);
         return result;
       }

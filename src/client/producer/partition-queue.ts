@@ -22,6 +22,8 @@ export class PendingBatch {
   isSealed = false;
   /** Set if a request with this batch had no clear result: the producer id that it had, or null without one. */
   doubtfulAs: ProducerId | null | undefined;
+  /** The bad records that the last response has named (KIP-467). */
+  recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string | null }[] = [];
 
   constructor(createdAt: number) {
     this.createdAt = createdAt;
@@ -38,18 +40,14 @@ export class PendingBatch {
     return true;
   }
 
-  halves(): readonly PendingBatch[] {
+  /** Distributes the records to `count` sealed batches, and returns those that are not empty. A record without a part is left out. */
+  split(count: number, partOf: (at: number) => number | undefined): readonly PendingBatch[] {
     const records = recordsOf(new RecordBatch(this.builder.build({}), 0), { maxBytes: Infinity });
-    const [first, second] = [new PendingBatch(this.createdAt), new PendingBatch(this.createdAt)];
+    const parts = Array.from({ length: count }, () => new PendingBatch(this.createdAt));
     for (const [at, record] of records.entries())
-      (2 * at < records.length ? first : second).add(
-        record,
-        this.receipts[at] as Receipt,
-        this.tags[at] ?? 0,
-        Infinity,
-      );
-    first.isSealed = second.isSealed = true;
-    return [first, second];
+      parts[partOf(at) ?? count]?.add(record, this.receipts[at] as Receipt, this.tags[at] ?? 0, Infinity);
+    for (const part of parts) part.isSealed = true;
+    return parts.filter(({ tags }) => tags.length > 0);
   }
 }
 

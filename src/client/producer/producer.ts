@@ -1,4 +1,4 @@
-import { assert, groupBy, type Timer } from '../../base/index.ts';
+import { assert, forEachInSlices, groupBy, type Timer } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { RecordHeader, RecordInput } from '../../wire/records/index.ts';
 import type { Client } from '../client.ts';
@@ -6,7 +6,7 @@ import { missingPartition } from '../cluster-view.ts';
 import type { Incident } from '../incident.ts';
 import { asValue, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Lane } from '../lane.ts';
-import { type PartitionOffset } from '../partitions.ts';
+import { partitionName, type PartitionOffset } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { BatchSender, type SenderOptions } from './batch-sender.ts';
 import { confirmAll } from './confirmation.ts';
@@ -54,6 +54,9 @@ const NO_HEADERS: readonly RecordHeader[] = [];
 const TOO_LARGE: readonly number[] = [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.RECORD_LIST_TOO_LARGE];
 /** After these errors a batch is split, until only the records fail that cause them. */
 const CAUSED_BY_RECORDS: readonly number[] = [...TOO_LARGE, ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP];
+
+/** Ottla's schema validation names at most this many bad records of a batch. */
+const MAX_NAMED = 100;
 
 /** Collects records in batches and appends each once, in the order of its partition. */
 export class Producer {
@@ -167,10 +170,10 @@ export class Producer {
       open--;
     };
     const receipt: Receipt = { delivered: settle, failed: settle };
-    for (const [at, record] of records.entries()) {
+    await forEachInSlices(this.#client.clock, records.entries(), ([at, record]) => {
       this.#add(record, receipt, at);
-      if (!this.#hasRoom()) await this.drained();
-    }
+      return this.#hasRoom() ? undefined : this.drained();
+    });
     await this.#until(() => open === 0);
     return results;
   }
@@ -290,7 +293,7 @@ export class Producer {
     } else if (isKafkaError(result) && CAUSED_BY_RECORDS.includes(result.code) && tags.length > 1) {
       if (TOO_LARGE.includes(result.code))
         queue.maxBatchBytes = Math.min(queue.maxBatchBytes, queue.first.builder.bytes / 2);
-      this.#replace(queue, 1, queue.first.halves());
+      this.#replace(queue, 1, this.#partsToRetry(queue, result));
     } else {
       receipts.forEach((each, at) => each.failed(result, tags[at] ?? 0));
       // A stopped producer leaves no gap in a partition.
@@ -299,6 +302,28 @@ export class Producer {
     queue.isSending = false;
     this.#schedule(queue);
     this.#progress.notify();
+  }
+
+  /** Fails the records that the broker has named. If it has named none, halving the batch finds them. */
+  #partsToRetry(queue: PartitionQueue, { code }: KafkaError): readonly PendingBatch[] {
+    const { first: batch } = queue;
+    const { receipts, tags } = batch;
+    const named = batch.recordErrors.filter(({ batchIndex }) => batchIndex in tags);
+    const halfOf = (at: number): number => (2 * at < tags.length ? 0 : 1);
+    if (named.length === 0) return batch.split(2, halfOf);
+    if (this.#options.onFailed === undefined && receipts.includes(this.#receipt)) {
+      // The first failure stops this producer, so the records before it are sent first, and the bad one alone.
+      const bad = named.reduce((least, { batchIndex }) => Math.min(least, batchIndex), Infinity);
+      return batch.split(3, (at) => 1 + Math.sign(at - bad));
+    }
+    const reasons = new Map(named.map((each) => [each.batchIndex, each.batchIndexErrorMessage]));
+    // An error takes more memory than a small record.
+    const errors = new Map(
+      [...new Set(reasons.values())].map((it) => [it, new KafkaError(code, partitionName(queue), it)]),
+    );
+    for (const [at, reason] of reasons) receipts[at]?.failed(errors.get(reason) as KafkaError, tags[at] ?? 0);
+    // Without halves, each further list of bad records would take a copy of the whole rest.
+    return batch.split(2, (at) => (reasons.has(at) ? undefined : reasons.size < MAX_NAMED ? 0 : halfOf(at)));
   }
 
   /** Replaces the first `count` batches of a queue. */
