@@ -1,7 +1,7 @@
 import { Command, Option } from 'commander';
 import { diskFileSystem, systemClock } from '../base/index.ts';
 import type * as Commands from '../tools/commands/index.ts';
-import { consumerOptions, producerOptions, readPropertiesLayer } from '../client/index.ts';
+import { consumerOptions, parseBootstrapServers, producerOptions, readPropertiesLayer } from '../client/index.ts';
 import type { Properties } from '../config/index.ts';
 import { isLoopback, type HttpSecurity } from '../adapters/http/index.ts';
 import { DEFAULT_PROXY_PORT, listenForCallers, openLog, writeProxyState } from '../launch/index.ts';
@@ -16,6 +16,8 @@ interface Options {
   readonly advertisedUrl?: string;
   readonly tls?: string;
   readonly image?: true;
+  readonly bootstrapServer?: string;
+  readonly commandConfig?: string;
 }
 
 const KEY_STORE = /^ssl\.keystore\.(location|key)$/;
@@ -36,6 +38,11 @@ export function proxyCommand({ defineOn, registryUrlOf, UsageError }: typeof Com
     for (const [name, value] of rest.client)
       process.env[`OTTLA_CLIENT_${name.toUpperCase().replaceAll('.', '_')}`] ??= value;
     const given = await session.properties();
+    // The default address would hide a file that was not filled in until the first request fails.
+    const { commandConfig: file, bootstrapServer } = options;
+    const hasOnlyDefaults = given.size === 1 && given.get('bootstrap.servers') === 'localhost:9092' && !bootstrapServer;
+    if (file !== undefined && hasOnlyDefaults && readPropertiesLayer(file, diskFileSystem).size === 0)
+      throw new UsageError(`${file} has no properties: write bootstrap.servers into it, or add --bootstrap-server`);
     const protocol = given.get('security.protocol')?.toUpperCase() ?? 'PLAINTEXT';
     const hasSasl = protocol.startsWith('SASL_');
     if (protocol === 'SSL' && [...given.keys()].some((name) => KEY_STORE.test(name)))
@@ -51,6 +58,7 @@ export function proxyCommand({ defineOn, registryUrlOf, UsageError }: typeof Com
     if (rest.unused.length > 0) output.note(`These variables have no effect: ${rest.unused.join(', ')}.`);
     // Reports invalid properties now. The brokers may start later.
     if (!hasSasl) await session.client();
+    parseBootstrapServers(properties.get('bootstrap.servers') ?? '');
     producerOptions(properties);
     consumerOptions(new Map([...properties, ['group.id', 'any']]));
     const target = {

@@ -89,6 +89,17 @@ test.each([
   expect(run.output()).toContain(message);
 });
 
+test.each([
+  ['', 'has no properties'],
+  ['security.protocol=SASL_PLAINTEXT\nbootstrap.servers=', 'bootstrap.servers is missing'],
+])('the command does not start with the properties %j', async (text, message) => {
+  const file = join(folder, 'proxy.properties');
+  writeFileSync(file, text);
+  const run = ottla(['proxy', '--port', '0', '--command-config', file]);
+  expect(await run.ended).toBe(2);
+  expect(run.output()).toContain(message);
+});
+
 test('the proxy of a local cluster keeps other web pages out, and commits when it stops', async () => {
   const start = [
     'start',

@@ -1,5 +1,6 @@
 /** Consumer instances: above all, a commit covers only records that an answer has contained. */
-import { request } from 'node:http';
+import { once } from 'node:events';
+import { request, type IncomingMessage } from 'node:http';
 import { expect, test } from '@jest/globals';
 import { SimulatedClock, silentLogger } from '../../src/base/index.ts';
 import type { TestBrokerOptions } from '../../src/testing/index.ts';
@@ -131,14 +132,54 @@ test('without its broker, an instance answers with an error instead of no record
   }
 });
 
+test.each(['closes', 'stays open'])(
+  'an answer is returned again if its connection %s before it is sent',
+  async (how) => {
+    const own = await broker({ proxy: true });
+    const http = proxyAt(own.proxyUrl);
+    for (let count = 0; count < 8; count++) await http.produceValues('orders', 'x'.repeat(1_000_000));
+    const instance = await http.instance('g', ['orders'], { format: 'binary', 'fetch.min.bytes': 8_000_000 });
+    const unread = request(`${own.proxyUrl}${instance.path}/records?timeout=60000`).end();
+    const [response] = (await once(unread, 'response')) as [IncomingMessage];
+    response.on('error', () => {});
+    if (how === 'closes') unread.destroy();
+    await instance.call('POST /offsets');
+    unread.destroy();
+    expect(await committed(instance)).toMatchObject({ offsets: [{ offset: 0 }] });
+    expect((await instance.read('max_bytes=1&timeout=10000'))[0]?.offset).toBe(0);
+  },
+);
+
+test('after an answer that got lost, a new instance with manual commits returns its records', async () => {
+  const { http } = await withOrders();
+  const first = await http.instance('g', ['orders'], MANUAL);
+  await first.read('max_bytes=1&timeout=10000');
+  await first.call('POST /offsets');
+  await first.read();
+  await first.call('DELETE');
+  expect(await (await http.instance('g', ['orders'], MANUAL)).values()).toEqual([2, 3]);
+});
+
+test("a commit can have Redpanda's form", async () => {
+  const { http } = await withOrders();
+  const instance = await http.instance('g', ['orders'], MANUAL);
+  await instance.read();
+  await instance.call('POST /offsets', { partitions: [{ ...FIRST, offset: 1 }] });
+  expect(await committed(instance)).toMatchObject({ offsets: [{ offset: 2 }] });
+  await instance.call('POST /offsets', { partitions: [] });
+  expect(await committed(instance)).toMatchObject({ offsets: [{ offset: 3 }] });
+  expect(await instance.call('POST /offsets', { partitions: [], offsets: [] })).toMatchObject(refusal(422));
+});
+
 test('a record that cannot be decoded is returned once, in an error', async () => {
   const { http } = await withOrders();
   await http.produce('orders', { records: [{ value: 'ew==' }, { value: 'NQ==' }] }, 'binary');
   const { call, values } = await http.instance('g', ['orders']);
   expect(await values()).toEqual([1, 2, 3]);
-  expect((await call('GET /records?timeout=10000')).body).toMatchObject({
-    error_code: 40801,
-    record: { offset: 3, value: 'ew==' },
+  // HTTP libraries would repeat the request after the status 408.
+  expect(await call('GET /records?timeout=10000')).toMatchObject({
+    status: 422,
+    body: { error_code: 40801, record: { offset: 3, value: 'ew==' } },
   });
   expect(await values()).toEqual([5]);
 });

@@ -4,6 +4,7 @@ import { request, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { startBroker, type TestBroker } from '../../src/testing/index.ts';
+import { fc } from '../kit/fast-check.ts';
 import { mediaType, proxyAt, refusal } from '../kit/proxy.ts';
 
 let broker: TestBroker;
@@ -232,4 +233,43 @@ describe('v3', () => {
       body: { successes: [{ id: 'a', offset: 0 }], failures: [{ id: 'b', error_code: 400 }] },
     });
   });
+});
+
+test("a record can have Strimzi's timestamp", async () => {
+  await http.produce('timed', { records: [{ value: 1, timestamp: 1_700_000_000_000 }] });
+  expect(await broker.records('timed')).toMatchObject([{ timestamp: 1_700_000_000_000 }]);
+});
+
+test('a long request gets the offset of each record, in v2 and in a batch of v3', async () => {
+  const numbers = [...Array(2_500).keys()];
+  const { body } = await http.produceValues('long', ...numbers);
+  expect(body).toMatchObject({ offsets: numbers.map((offset) => ({ offset })), value_schema_id: null });
+  const entries = numbers.map((id) => ({ id, value: { type: 'STRING', data: id === 7 ? id : 'x' } }));
+  expect((await http.send('POST /v3/clusters/any/topics/long/records:batch', { entries })).body).toMatchObject({
+    successes: numbers.filter((id) => id !== 7).map((id, at) => ({ id, offset: 2_500 + at })),
+    failures: [{ id: 7, error_code: 400 }],
+  });
+});
+
+test('a body is accepted only if it is JSON, wherever it is damaged', async () => {
+  const good = String.raw` { "key_schema":"[,\"", "records" : [ {"value":[1,{"a":"],\\"}]} , {"key":"{"} ] } `;
+  expect((await http.produce('damaged', good)).body).toMatchObject({ offsets: [{ offset: 0 }, { offset: 1 }] });
+  const damages = fc.tuple(fc.nat(good.length), fc.nat(1), fc.constantFrom('', ...'[]{}",:\\ '.split('')));
+  const isJson = (text: string): Promise<boolean> =>
+    new Response(text).json().then(
+      () => true,
+      () => false,
+    );
+  await fc.assert(
+    fc.asyncProperty(damages, async ([at, removed, added]) => {
+      const body = good.slice(0, at) + added + good.slice(at + removed);
+      expect((await isJson(body)) ? [200, 422] : [400, 422]).toContain((await http.produce('damaged', body)).status);
+    }),
+  );
+});
+
+test('a check that takes too long is no verdict on the record', async () => {
+  const value_schema = JSON.stringify({ pattern: '^(?=a)(a+)+$|!' });
+  const records = [{ value: 'a' }, { value: `${'a'.repeat(60)}!` }];
+  expect(await http.produce('slow', { value_schema, records }, 'jsonschema')).toMatchObject(refusal(50003));
 });

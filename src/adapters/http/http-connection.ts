@@ -1,4 +1,4 @@
-import type { IncomingMessage } from 'node:http';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../base/index.ts';
 
@@ -14,6 +14,8 @@ export class HttpConnection {
   readonly #timeoutMs: number;
   /** Requests that have no response yet. */
   readonly #requests = new Set<IncomingMessage>();
+  /** A response that waits behind another one gets no event when the connection closes. */
+  readonly #unsent = new Set<(isSent: boolean) => void>();
   #deadline: Timer | undefined;
   #since: number;
 
@@ -21,7 +23,10 @@ export class HttpConnection {
     this.#socket = socket;
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
-    socket.on('close', () => this.#deadline?.cancel());
+    socket.on('close', () => {
+      this.#deadline?.cancel();
+      for (const settle of this.#unsent) settle(false);
+    });
     socket.on('error', () => this.close());
     this.#since = clock.elapsed();
     this.#checkAfter(timeoutMs);
@@ -42,6 +47,20 @@ export class HttpConnection {
       this.#requests.delete(request);
       this.#since = this.#clock.elapsed();
     }
+  }
+
+  /** Resolves to true when the system has taken the whole response, and to false if the connection closes before. */
+  sent(response: ServerResponse): Promise<boolean> {
+    const { socket } = response.req;
+    if (this.#socket.destroyed) return Promise.resolve(false);
+    return new Promise((settle) => {
+      this.#unsent.add(settle);
+      // Node also emits this event after a write that has failed.
+      response.prependListener('finish', () => {
+        this.#unsent.delete(settle);
+        settle(!socket.destroyed && !this.#socket.destroyed && socket.errored === null);
+      });
+    });
   }
 
   /** Gives the client of a streamed response its whole time again. */

@@ -182,7 +182,9 @@ export class HttpListener {
       // A request to a proxy has a whole URL.
       const path = url.replace(/^https?:\/\/[^/?]*|\?.*/g, '');
       const query = /\?(.*)/.exec(url)?.[1] ?? '';
-      const plain = { method, path, query, headers, body: request, isAbandoned: () => !socket.writable };
+      const connection = this.#bySocket.get(socket);
+      const sent = connection?.sent(response) ?? Promise.resolve(false);
+      const plain = { method, path, query, headers, body: request, isAbandoned: () => !socket.writable, sent };
       try {
         await sendPlain(
           await this.#answer(
@@ -191,12 +193,13 @@ export class HttpListener {
             () => UNAUTHORIZED,
           ),
           response,
-          () => this.#bySocket.get(socket)?.renew(),
+          sent,
+          () => connection?.renew(),
         );
       } catch (error) {
         logger.error(`${name} cannot be shown`, { error });
         if (response.headersSent) return;
-        await sendPlain({ status: 500, headers: {}, body: `${name} cannot be shown; see the log\n` }, response);
+        await sendPlain({ status: 500, headers: {}, body: `${name} cannot be shown; see the log\n` }, response, sent);
       }
     };
   }

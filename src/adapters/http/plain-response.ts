@@ -19,27 +19,40 @@ export interface PlainRequest {
   readonly body: AsyncIterable<Buffer>;
   /** Whether the client has closed the connection. */
   isAbandoned(): boolean;
+  /** Resolves to true when the system has taken the whole response, and to false if the connection closes before. */
+  readonly sent: Promise<boolean>;
 }
+
+/** A larger body waits for its client as bytes. As text it would stay on the heap too. */
+const MAX_TEXT_LENGTH = 16 * 1024;
 
 /**
  * Rejects if the body does. The connection is then closed, so that the client cannot take a part for the whole.
+ * @param sent as in PlainRequest
  * @param onPiece called for each piece of a streamed body
  */
 export async function sendPlain(
   { status, headers, body }: PlainResponse,
   response: ServerResponse,
+  sent: Promise<boolean>,
   onPiece?: () => void,
 ): Promise<void> {
   if (typeof body === 'string') {
-    response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(body) }).end(body);
+    const content = body.length > MAX_TEXT_LENGTH ? Buffer.from(body) : body;
+    response.writeHead(status, { ...headers, 'content-length': Buffer.byteLength(content) }).end(content);
     return;
   }
   response.writeHead(status, headers);
   let goOn = (): void => {};
-  response.on('drain', () => goOn()).on('close', () => goOn());
+  const state = { isClosed: false };
+  response.on('drain', () => goOn());
+  void sent.then(() => {
+    state.isClosed = true;
+    goOn();
+  });
   try {
     for await (const piece of response.req.method === 'HEAD' ? [] : body) {
-      if (response.destroyed) return;
+      if (state.isClosed) return;
       onPiece?.();
       if (!response.write(piece)) await new Promise<void>((done) => (goOn = done));
     }

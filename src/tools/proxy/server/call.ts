@@ -1,10 +1,11 @@
 /** A request as the routes see it, and their answers. */
+import { isUtf8 } from 'node:buffer';
 import * as v from 'valibot';
-import { decodeTextFile } from '../../../base/index.ts';
+import { decodeTextFile, detectEncoding, pauseIfDue, systemClock, withoutByteOrderMark } from '../../../base/index.ts';
 import type { PlainRequest, PlainResponse } from '../../../adapters/http/index.ts';
 import type { Caller } from './caller.ts';
 import { checking, CODE, ProxyError } from './errors.ts';
-import { busy, MAX_BODY_BYTES, tooLarge, type HeldBytes } from './limits.ts';
+import { BODY_COPIES, busy, MAX_BODY_BYTES, tooLarge, type HeldBytes } from './limits.ts';
 
 export const V2 = 'application/vnd.kafka.v2+json';
 export const JSON_TYPE = 'application/json';
@@ -34,6 +35,34 @@ export const answerText = (body: PlainResponse['body'], type: string, status = 2
 export const answer = (value: unknown, type = V2, status = 200): PlainResponse =>
   answerText(JSON.stringify(value), type, status);
 
+/** The elements of a long list in one piece of an answer. */
+const PIECE = 1_000;
+
+/** The JSON of a list, in pieces. The results of a large request take less memory than their text. */
+export async function* listText<T>(
+  items: readonly T[],
+  jsonOf: (item: T, at: number) => unknown,
+): AsyncGenerator<string> {
+  for (let start = 0; start < items.length; start += PIECE) {
+    const piece = items.slice(start, start + PIECE).map((item, at) => jsonOf(item, start + at));
+    yield (start === 0 ? '' : ',') + JSON.stringify(piece).slice(1, -1);
+    if (items.length > PIECE) await pauseIfDue(systemClock);
+  }
+}
+
+/** @param count the number of elements in the lists of `pieces`. A short answer is sent as a whole, with its length. */
+export async function answerPieces(
+  pieces: AsyncIterable<string>,
+  count: number,
+  type: string,
+  status: number,
+): Promise<PlainResponse> {
+  if (count > PIECE) return answerText(pieces, type, status);
+  let text = '';
+  for await (const piece of pieces) text += piece;
+  return answerText(text, type, status);
+}
+
 /** Jackson, which Confluent's proxy uses, also takes a number or a boolean in quotes. */
 export const integer = (min = 0, max = Number.MAX_SAFE_INTEGER) =>
   v.pipe(
@@ -46,50 +75,64 @@ export const int32 = (min = 0) => integer(min, 2 ** 31 - 1);
 /** A name in Kafka's protocol has a length of 16 bits. */
 export const name = v.pipe(v.string(), v.nonEmpty(), v.maxBytes(32_767));
 
-/** Throws ProxyError with the path of the first wrong field. */
+/** Throws ProxyError with the path of the first wrong field. @param path that of the value in the request */
 export function shaped<S extends v.GenericSchema>(
   schema: S,
   value: unknown,
   code: number = CODE.badField,
+  path?: string,
 ): v.InferOutput<S> {
   const result = v.safeParse(schema, value, { abortEarly: true });
   if (result.success) return result.output;
   const [issue] = result.issues;
   const isMissing = issue.received === 'undefined';
   const problem = issue.expected === 'never' ? 'there is no such field' : isMissing ? 'it is missing' : issue.message;
-  throw new ProxyError(code, `${v.getDotPath(issue) ?? 'the request'}: ${problem.slice(0, 200)}`);
+  throw new ProxyError(
+    code,
+    `${[path, v.getDotPath(issue)].filter(Boolean).join('.') || 'the request'}: ${problem.slice(0, 200)}`,
+  );
 }
 
 export const queryOf = ({ request }: Call): unknown => Object.fromEntries(new URLSearchParams(request.query));
 
-export interface Json {
-  /** Undefined for an empty body. */
-  readonly value: unknown;
-  /** The same in UTF-8, with numbers as they were written. */
-  readonly text: Buffer;
-}
+/** A parsed object or list takes this many bytes, however short its text is. */
+const PARSED_BYTES = 64;
+/** Parsing a shorter text takes little memory. */
+const SHORT_BYTES = 64 * 1024;
 
-export function jsonOf(bytes: Buffer): Json {
-  const text = decodeTextFile(bytes).trim();
-  const value = text === '' ? undefined : checking('the body is not JSON', (): unknown => JSON.parse(text));
-  return { value, text: Buffer.from(text) };
+/** Converts text of any encoding. */
+export const inUtf8 = (bytes: Buffer): Buffer =>
+  isUtf8(bytes) && detectEncoding(bytes.subarray(0, 1024)) === 'utf-8'
+    ? withoutByteOrderMark(bytes)
+    : Buffer.from(decodeTextFile(bytes));
+
+/** Parses UTF-8. Undefined for a text of only white space. */
+export function parsed(json: Buffer, held: HeldBytes, what = 'the body'): unknown {
+  if (json.length > SHORT_BYTES) {
+    let count = 0;
+    for (const opening of '{[')
+      for (let at = json.indexOf(opening); at >= 0; at = json.indexOf(opening, at + 1)) count++;
+    held.add(count * PARSED_BYTES);
+  }
+  const text = json.toString().trim();
+  return text === '' ? undefined : checking(`${what} is not JSON`, (): unknown => JSON.parse(text));
 }
 
 /** Reads a body that it refuses to the end too, because many clients read the answer only then. */
-export async function readJson({ request, held }: Call): Promise<Json> {
+export async function readBody({ request, held }: Call): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   let refusal: ProxyError | undefined;
   for await (const chunk of request.body) {
     length += chunk.length;
-    refusal ??= length > MAX_BODY_BYTES ? tooLarge('the body') : held.set(length) ? undefined : busy();
+    refusal ??= length > MAX_BODY_BYTES ? tooLarge('the body') : held.set(BODY_COPIES * length) ? undefined : busy();
     if (refusal === undefined) chunks.push(chunk);
     else held.set((chunks.length = 0));
   }
   if (refusal !== undefined) throw refusal;
-  return jsonOf(Buffer.concat(chunks));
+  return inUtf8(Buffer.concat(chunks));
 }
 
 /** An empty body counts as `{}`. */
 export const bodyOf = async <S extends v.GenericSchema>(call: Call, schema: S): Promise<v.InferOutput<S>> =>
-  shaped(schema, (await readJson(call)).value ?? {});
+  shaped(schema, parsed(await readBody(call), call.held) ?? {});

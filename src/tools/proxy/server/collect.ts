@@ -1,18 +1,21 @@
 /** Collects the records for one answer. */
 import * as v from 'valibot';
-import { messageOf } from '../../../base/index.ts';
+import { messageOf, pauseIfDue, systemClock } from '../../../base/index.ts';
 import type { ConsumedRecord } from '../../../client/index.ts';
 import { integer, queryOf, shaped, type Call } from './call.ts';
 import type { ProxyError } from './errors.ts';
 import { recordJson, type Format } from './formats.ts';
-import { busy, MAX_BODY_BYTES } from './limits.ts';
+import { busy, MAX_BODY_BYTES, RECORD_BYTES } from './limits.ts';
 
 /** What a record adds to an answer besides its key, value and headers. */
-const RECORD_BYTES = 64;
+const FRAME_BYTES = 64;
 /** An answer with enough bytes waits this long for the records of further partitions, ms. */
 const LINGER_MS = 5;
 /** The longest time for which a request whose client has gone holds its instance, ms. */
 const STEP_MS = 250;
+const STEP_RECORDS = 200;
+/** A first record counts as at most this much, so that one of any size can pass. */
+const MAX_FIRST_BYTES = 8 * MAX_BODY_BYTES;
 
 const QUERY = v.object({ timeout: v.optional(integer(-1)), max_bytes: v.optional(integer(-1)) });
 
@@ -53,8 +56,9 @@ export async function collect(
   const deadline = caller.client.deadline(Math.min(timeout < 0 ? defaultMs : timeout, maxMs));
   const texts: string[] = [];
   const result = (): Collected => ({ answer: `[${texts.join()}]`, count: texts.length });
-  let [bytes, memory] = [0, 0];
-  if (!held.set(0)) throw busy();
+  let [bytes, answerBytes, memory] = [0, 0, 0];
+  const reserved = held.bytes;
+  if (!held.set(reserved)) throw busy();
   try {
     for (let isLast = false; !isLast && !request.isAbandoned();) {
       const hasEnough = texts.length > 0 && bytes >= minBytes;
@@ -62,12 +66,16 @@ export async function collect(
       for (const record of records) polled.push(record);
       for (const record of records) {
         bytes += sizeOf(record);
-        memory += sizeOf(record) + RECORD_BYTES;
-        const isFull = !held.set(memory) || memory > MAX_BODY_BYTES || (maxBytes > 0 && bytes > maxBytes);
+        answerBytes += sizeOf(record) + FRAME_BYTES;
+        const isFull = answerBytes > MAX_BODY_BYTES || (maxBytes > 0 && bytes > maxBytes);
         if (isFull && texts.length > 0) return result();
         const json = await recordJson(record, format, caller.schemas);
+        // The text is there twice: alone, and in the answer.
+        memory += sizeOf(record) + RECORD_BYTES + (typeof json === 'string' ? 2 * json.length : 0);
+        if (!held.set(Math.max(reserved, texts.length > 0 ? memory : Math.min(memory, MAX_FIRST_BYTES)))) throw busy();
         if (typeof json !== 'string') return texts.length > 0 ? result() : { answer: json, count: 1 };
         texts.push(json);
+        if (texts.length % STEP_RECORDS === 0) await pauseIfDue(systemClock);
       }
       isLast = deadline.leftMs === 0 || (hasEnough && records.length === 0);
     }

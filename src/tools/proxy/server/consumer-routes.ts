@@ -58,6 +58,11 @@ const NEW_INSTANCE = v.strictObject({
 const PARTITION = { topic: name, partition: int32() };
 const metadata = v.nullish(v.pipe(v.string(), v.maxBytes(32_767)));
 const OFFSETS = v.nullish(v.array(v.strictObject({ ...PARTITION, offset: integer(), metadata })));
+/** Redpanda names the list `partitions`, and takes an empty one for all positions. */
+const COMMIT = v.pipe(
+  v.strictObject({ offsets: OFFSETS, partitions: OFFSETS }),
+  v.check(({ offsets, partitions }) => !offsets || !partitions, 'send either offsets or partitions'),
+);
 const PARTITIONS = v.strictObject({ partitions: v.array(v.strictObject(PARTITION)) });
 const SUBSCRIPTION = v.strictObject({ topics: v.nullish(v.array(name)), topic_pattern: v.nullish(name) });
 const TIME = v.union([integer(), v.pipe(v.string(), v.transform(parseTime), v.number())], 'expected an ISO time');
@@ -183,7 +188,8 @@ export function consumerRoutes(instances: Instances): Routes {
           offsets: offsets.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata })),
         });
       }),
-      POST: route(v.strictObject({ offsets: OFFSETS }), async (instance, { offsets }) => {
+      POST: route(COMMIT, async (instance, body) => {
+        const offsets = body.offsets ?? (body.partitions?.length ? body.partitions : undefined);
         // The caller names the last record that it has processed, and Kafka stores the next offset.
         await instance.commit(
           offsets?.map((each) => ({ ...each, offset: each.offset + 1, metadata: each.metadata ?? '' })),

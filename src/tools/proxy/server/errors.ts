@@ -1,8 +1,8 @@
-/** The error codes of Confluent's REST Proxy. The first three digits of a code are its HTTP status. */
+/** The error codes of Confluent's REST Proxy. The first three digits of a code are its HTTP status, with one exception. */
 import { isError, messageOf } from '../../../base/index.ts';
 import { isKafkaError, isMissingTopic } from '../../../client/index.ts';
 import type { Refusal } from '../../caller/index.ts';
-import type { RegistryRequestError } from '../../../services/serde/index.ts';
+import { isUndecided, type RegistryRequestError } from '../../../services/serde/index.ts';
 import { ErrorCode, errorName, isRetriable } from '../../../wire/index.ts';
 
 export const CODE = {
@@ -53,7 +53,9 @@ export interface ErrorBody {
   readonly message: string;
 }
 
-export const statusOf = (code: number): number => Number(String(code).slice(0, 3));
+/** HTTP libraries repeat a GET after the status 408 without telling their caller, who would then miss the undecodable record. */
+export const statusOf = (code: number): number =>
+  code === CODE.undecodable ? CODE.badField : Number(String(code).slice(0, 3));
 
 export const errorBody = (error: unknown): ErrorBody => ({
   error_code: codeOf(error),
@@ -95,6 +97,7 @@ export function checking<T>(where: string, run: () => T): T {
     return run();
   } catch (error) {
     if (isError(error, 'ProxyError')) throw error;
-    throw new ProxyError(CODE.badData, `${where}: ${messageOf(error)}`);
+    const code = isError(error) && isUndecided(error.cause) ? CODE.retriable : CODE.badData;
+    throw new ProxyError(code, `${where}: ${messageOf(error)}`);
   }
 }

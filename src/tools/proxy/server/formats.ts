@@ -27,9 +27,6 @@ export const isFormat = (text: string): text is Format => (FORMATS as readonly s
 export const fieldsOf = (json: Buffer | undefined): ReadonlyMap<string, Buffer> =>
   new Map(json === undefined ? [] : membersOf(json).map(({ name, json }) => [name, json]));
 
-export const elementsOf = (json: Buffer | undefined): Buffer[] =>
-  json === undefined ? [] : membersOf(json).map(({ json }) => json);
-
 export const headerOf = (key: string, base64: string | null | undefined): RecordHeader => ({
   key,
   value: typeof base64 === 'string' ? checking(`the header ${key}`, () => bytesOfBase64(base64)) : null,

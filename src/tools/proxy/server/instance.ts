@@ -27,6 +27,9 @@ const OUTAGE_MS = 6_000;
 /** The wait for the brokers before an empty answer, ms. Elections usually end within it. */
 const CHECK_MS = 3_000;
 
+/** The time for which a further request waits until the answer before it is sent, ms. */
+const SEND_MS = 5_000;
+
 export interface InstanceSettings extends Wanted {
   readonly group: string;
   readonly name: string;
@@ -46,6 +49,8 @@ export class Instance {
   readonly requests = new Sequence();
   /** The offset after the highest returned record, by `partitionName`. A seek or a rebalance can move the position below it. */
   readonly #returned = new Map<string, number>();
+  /** The last answer, until it is known whether its records count as returned. */
+  #unsent: { readonly sent: Promise<boolean>; readonly settle: (isSent: boolean) => void } | undefined;
   #source: Source | undefined;
   #consumer: Consumer | undefined;
   #outage: { readonly error: KafkaError; readonly atMs: number } | undefined;
@@ -95,16 +100,35 @@ export class Instance {
       if (count === 0) await this.#checkBrokers();
       else this.#outage = undefined;
       returned = call.request.isAbandoned() ? 0 : count;
+      if (typeof answer !== 'string') this.#warn(answer);
+      return answer;
+    } finally {
+      if (returned > 0) this.#releaseAfter(call.request.sent, consumer, polled, returned);
+      else consumer.release(polled);
+      if (hasFailed && returned === 0) await this.#stop();
+    }
+  }
+
+  /** Call it before each request. The records of an answer that is not completely sent by then are returned again. */
+  async settle(): Promise<void> {
+    const unsent = this.#unsent;
+    unsent?.settle(await within(systemClock, SEND_MS, unsent.sent, false));
+  }
+
+  /** No commit covers the first `count` polled records before their answer is sent. */
+  #releaseAfter(sent: Promise<boolean>, consumer: Consumer, polled: readonly ConsumedRecord[], count: number): void {
+    const settle = (isSent: boolean): void => {
+      if (this.#unsent?.sent !== sent) return;
+      this.#unsent = undefined;
+      const returned = isSent ? count : 0;
       for (const each of polled.slice(0, returned)) {
         const name = partitionName(each);
         this.#returned.set(name, Math.max(this.#returned.get(name) ?? 0, each.offset + 1));
       }
-      if (typeof answer !== 'string') this.#warn(answer);
-      return answer;
-    } finally {
       consumer.release(polled.slice(returned));
-      if (hasFailed && returned === 0) await this.#stop();
-    }
+    };
+    this.#unsent = { sent, settle };
+    void sent.then(settle);
   }
 
   /** Rejects if the instance does not have one of the partitions. */

@@ -40,9 +40,11 @@ export class Instances {
       new ProxyError(CODE.notFound, `Consumer instance not found: ${name} in group ${group}`);
     if (instance === undefined) throw missing();
     try {
-      return await instance.requests.run(() =>
-        this.#usedMs.has(instance) ? work(instance) : Promise.reject(missing()),
-      );
+      return await instance.requests.run(async () => {
+        await instance.settle();
+        if (!this.#usedMs.has(instance)) throw missing();
+        return work(instance);
+      });
     } finally {
       if (this.#usedMs.has(instance)) this.#usedMs.set(instance, this.#clock.elapsed());
     }
@@ -82,6 +84,6 @@ export class Instances {
 
   #end(instance: Instance): Promise<void> {
     this.remove(instance);
-    return instance.requests.run(() => instance.readFrom(undefined));
+    return instance.requests.run(() => instance.settle().then(() => instance.readFrom(undefined)));
   }
 }

@@ -1,13 +1,75 @@
-import { busy, MAX_BODY_BYTES, tooLarge, type HeldBytes } from './limits.ts';
+/** Cuts the records out of a body without parsing it, so that each can be parsed in a step of its own. */
+import { resultInSlices, systemClock, type Work } from '../../../base/index.ts';
+import { parsed, readBody, type Call } from './call.ts';
+import { CODE, ProxyError } from './errors.ts';
+import { BODY_COPIES, busy, MAX_BODY_BYTES, RECORD_BYTES, tooLarge, type HeldBytes } from './limits.ts';
 
-const [QUOTE, BACKSLASH, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = Buffer.from('"\\[]{}');
+const [QUOTE, BACKSLASH, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, COMMA] = Buffer.from('"\\[]{},');
+const STEP_BYTES = 64 * 1024;
+
+/** The positions of the brackets and commas of the last list that is a field of a JSON object. */
+function* separatorsIn(json: Buffer, onElement: () => void): Work<number[]> {
+  let separators: number[] = [];
+  let [depth, isInString, isInList] = [0, false, false];
+  const scan = (start: number): number => {
+    let at = start;
+    for (const end = Math.min(json.length, start + STEP_BYTES); at < end; at++) {
+      const byte = json[at];
+      if (byte === QUOTE) isInString = !isInString;
+      else if (isInString) at += byte === BACKSLASH ? 1 : 0;
+      else if (byte === OPEN_OBJECT || byte === OPEN_LIST) {
+        if (++depth === 2 && byte === OPEN_LIST) [separators, isInList] = [[at], true];
+      } else if (byte === COMMA || byte === CLOSE_OBJECT || byte === CLOSE_LIST) {
+        if (isInList && depth === 2) {
+          separators.push(at);
+          onElement();
+          isInList = byte === COMMA;
+        }
+        if (byte !== COMMA) depth--;
+      }
+    }
+    return at;
+  };
+  for (let at = scan(0); at < json.length; at = scan(at)) yield;
+  return separators;
+}
+
+export interface BodyWithList {
+  /** The parsed body, in which the list is empty. */
+  readonly envelope: unknown;
+  readonly elements: readonly Buffer[];
+}
+
+/** Reads a body with one list of records, and holds memory for each. The caller must parse them with `parsedElement`. */
+export async function readList(call: Call): Promise<BodyWithList> {
+  const { held } = call;
+  const json = await readBody(call);
+  let count = 0;
+  // Before the memory for the positions is used. A request that can never fit must not be told to try again.
+  const separators = await resultInSlices(
+    systemClock,
+    separatorsIn(json, () => held.check(++count * RECORD_BYTES)),
+  );
+  held.add(count * RECORD_BYTES);
+  const [first = 0, last = first] = [separators[0], separators.at(-1)];
+  if (first === last) return { envelope: parsed(json, held), elements: [] };
+  const envelope = parsed(Buffer.concat([json.subarray(0, first + 1), json.subarray(last)]), held);
+  const elements = separators.slice(1).map((end, at) => json.subarray((separators[at] as number) + 1, end));
+  return { envelope, elements: elements.length === 1 && elements[0]?.every((byte) => byte <= 0x20) ? [] : elements };
+}
+
+export function parsedElement(json: Buffer, held: HeldBytes, path: string): unknown {
+  const value = parsed(json, held, path);
+  if (value === undefined) throw new ProxyError(CODE.badData, `${path} is not JSON: it is empty`);
+  return value;
+}
 
 /** Cuts a stream of JSON objects without parsing them. Yields those that each chunk completes, and at the end the rest. */
 export async function* jsonObjects(body: AsyncIterable<Buffer>, held: HeldBytes): AsyncGenerator<Buffer[], void> {
   let begun: Buffer[] = [];
   let [begunBytes, depth, isInString, isEscaped] = [0, 0, false, false];
   for await (const chunk of body) {
-    if (!held.set(begunBytes + chunk.length)) throw busy();
+    if (!held.set(BODY_COPIES * (begunBytes + chunk.length))) throw busy();
     const objects: Buffer[] = [];
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {

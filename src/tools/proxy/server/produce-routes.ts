@@ -1,21 +1,15 @@
 /** Producing in v2. */
 import * as v from 'valibot';
-import type { ProducerRecord } from '../../../client/index.ts';
+import { mapInSlices, systemClock } from '../../../base/index.ts';
+import type { PartitionOffset, ProducerRecord } from '../../../client/index.ts';
 import type { PlainResponse } from '../../../adapters/http/index.ts';
 import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
-import { answer, int32, readJson, shaped, V2, type Call, type Routes } from './call.ts';
+import { answerPieces, int32, integer, listText, shaped, V2, type Call, type Routes } from './call.ts';
+import { encodeAll } from './encoding.ts';
 import { checking, CODE, errorBody, ProxyError, statusOf } from './errors.ts';
-import {
-  elementsOf,
-  fieldsOf,
-  FORMATS,
-  formatsIn,
-  headerOf,
-  isFormat,
-  mediaTypeOf,
-  SCHEMA_TYPES,
-  type Format,
-} from './formats.ts';
+import { fieldsOf, FORMATS, formatsIn, headerOf, isFormat, mediaTypeOf, SCHEMA_TYPES, type Format } from './formats.ts';
+import { parsedElement, readList } from './json-stream.ts';
+import { RECORD_BYTES } from './limits.ts';
 import type { Schema } from './schemas.ts';
 import { noPartition } from './topic-routes.ts';
 
@@ -25,11 +19,12 @@ const RECORD = v.strictObject({
   key: v.nullish(v.unknown(), null),
   value: v.nullish(v.unknown(), null),
   partition: v.nullish(int32()),
-  /** As in Strimzi's bridge. */
+  /** These two as in Strimzi's bridge. */
+  timestamp: v.nullish(integer()),
   headers: v.nullish(v.array(v.strictObject({ key: v.string(), value: v.nullish(v.string()) }))),
 });
 const REQUEST = v.strictObject({
-  records: v.pipe(v.array(RECORD), v.nonEmpty('the list is empty')),
+  records: v.array(v.unknown()),
   key_schema: v.nullish(v.string()),
   key_schema_id: v.nullish(int32()),
   value_schema: v.nullish(v.string()),
@@ -52,6 +47,7 @@ async function schemaOf(
   topic: string,
   format: Format,
   request: Request,
+  records: readonly ProducerRecord[],
   part: Part,
 ): Promise<Schema | undefined> {
   const type = SCHEMA_TYPES[format];
@@ -59,7 +55,7 @@ async function schemaOf(
   const id = request[`${part}_schema_id`] ?? undefined;
   const text = id === undefined ? (request[`${part}_schema`] ?? undefined) : undefined;
   if ((id ?? text) !== undefined) return call.caller.schemas.find({ subject: `${topic}-${part}`, type, id, text });
-  if (request.records.every((record) => record[part] === null)) return undefined;
+  if (records.every((record) => record[part] === null)) return undefined;
   const code = part === 'key' ? CODE.noKeySchema : CODE.noValueSchema;
   throw new ProxyError(
     code,
@@ -67,46 +63,82 @@ async function schemaOf(
   );
 }
 
-async function produce(call: Call, topic: string, number?: string): Promise<PlainResponse> {
-  const format = formatOf(call);
-  const { value, text } = await readJson(call);
-  const request = shaped(REQUEST, value);
-  const schemas = {
-    key: await schemaOf(call, topic, format, request, 'key'),
-    value: await schemaOf(call, topic, format, request, 'value'),
+/** Unless the format is binary, the key and the value of the result are JSON. */
+function recordOf({ held }: Call, topic: string, format: Format, json: Buffer, path: string): ProducerRecord {
+  const record = shaped(RECORD, parsedElement(json, held, path), CODE.badField, path);
+  const fields = fieldsOf(format === 'binary' ? undefined : json);
+  const bytesOf = (part: Part): Buffer | null =>
+    record[part] === null ? null : (fields.get(part) ?? checking(`${path}.${part}`, () => bytesOfBase64(record[part])));
+  held.add(RECORD_BYTES * (record.headers?.length ?? 0));
+  return {
+    topic,
+    partition: record.partition ?? undefined,
+    key: bytesOf('key'),
+    value: bytesOf('value'),
+    headers: record.headers?.map(({ key, value }) => headerOf(key, value)),
+    timestampMs: record.timestamp ?? undefined,
   };
-  const texts = format === 'binary' ? [] : elementsOf(fieldsOf(text).get('records'));
-  const records = request.records.map((record, at): ProducerRecord => {
-    const fields = fieldsOf(texts[at]);
-    const bytesOf = (part: Part): Buffer | null =>
-      checking(`records.${at}.${part}`, () => {
-        // A forgotten value must not become a tombstone, unless its schema allows null.
-        if (record[part] === null && part === 'value') schemas.value?.encode(NULL);
-        if (record[part] === null) return null;
-        const json = fields.get(part);
-        return json === undefined ? bytesOfBase64(record[part]) : (schemas[part]?.encode(json) ?? json);
-      });
-    return {
-      topic,
-      partition: number === undefined ? (record.partition ?? undefined) : Number(number),
-      key: bytesOf('key'),
-      value: bytesOf('value'),
-      headers: record.headers?.map(({ key, value }) => headerOf(key, value)),
-    };
+}
+
+type Schemas = Readonly<Record<Part, Schema | undefined>>;
+
+function encoded({ held }: Call, record: ProducerRecord, schemas: Schemas, at: number): ProducerRecord {
+  const bytesOf = (part: Part): Buffer | null =>
+    checking(`records.${at}.${part}`, () => {
+      const json = record[part];
+      // A forgotten value must not become a tombstone, unless its schema allows null.
+      if (json === null && part === 'value') schemas.value?.encode(NULL);
+      return json && (schemas[part]?.encode(json) ?? json);
+    });
+  const [key, value] = [bytesOf('key'), bytesOf('value')];
+  held.add((key?.length ?? 0) + (value?.length ?? 0));
+  return { ...record, key, value };
+}
+
+/** A function of its own, so that the body is released before the wait for the brokers. */
+async function recordsOf(
+  call: Call,
+  topic: string,
+  number: string | undefined,
+): Promise<{ records: ProducerRecord[]; schemas: Schemas }> {
+  const format = formatOf(call);
+  const { envelope, elements } = await readList(call);
+  const request = shaped(REQUEST, envelope);
+  if (elements.length === 0) throw new ProxyError(CODE.badField, 'records: the list is empty');
+  const given = await mapInSlices(systemClock, elements.entries(), ([at, json]) => {
+    const record = recordOf(call, topic, format, json, `records.${at}`);
+    return number === undefined ? record : { ...record, partition: Number(number) };
   });
+  const schemas = {
+    key: await schemaOf(call, topic, format, request, given, 'key'),
+    value: await schemaOf(call, topic, format, request, given, 'value'),
+  };
+  if (SCHEMA_TYPES[format] === undefined) return { records: given, schemas };
+  const encode = (record: ProducerRecord, at: number): ProducerRecord => encoded(call, record, schemas, at);
+  return { records: await encodeAll(given, { encode, hasTimeLimit: format === 'jsonschema' }), schemas };
+}
+
+async function produce(call: Call, topic: string, number?: string): Promise<PlainResponse> {
+  const { records, schemas } = await recordsOf(call, topic, number);
   const { producer } = call.caller;
   const count = await producer.open(topic);
   if (number !== undefined && !(/^\d+$/.test(number) && Number(number) < count)) throw noPartition(topic, number);
-  const offsets = (await producer.sendEach(records)).map((result, at) => {
+  const results = await producer.sendEach(records);
+  const offsetOf = (result: PartitionOffset | Error, at: number): object => {
     if ('offset' in result)
       return { partition: result.partition, offset: result.offset, error_code: null, error: null };
     const { error_code: code, message: error } = errorBody(result);
     const isOutside = (records[at]?.partition ?? 0) >= count;
     return { partition: null, offset: null, error_code: isOutside ? CODE.noPartition : code, error };
-  });
-  const denial = [CODE.notSignedIn, CODE.denied].find((code) => offsets.some((each) => each.error_code === code));
-  const ids = { key_schema_id: schemas.key?.id ?? null, value_schema_id: schemas.value?.id ?? null };
-  return answer({ offsets, ...ids }, V2, denial === undefined ? 200 : statusOf(denial));
+  };
+  async function* pieces(): AsyncGenerator<string> {
+    yield '{"offsets":[';
+    yield* listText(results, offsetOf);
+    yield `],"key_schema_id":${schemas.key?.id ?? null},"value_schema_id":${schemas.value?.id ?? null}}`;
+  }
+  const codes = [...new Set(results.filter((each) => !('offset' in each)))].map((error) => errorBody(error).error_code);
+  const denial = [CODE.notSignedIn, CODE.denied].find((code) => codes.includes(code));
+  return answerPieces(pieces(), results.length, V2, denial === undefined ? 200 : statusOf(denial));
 }
 
 export const produceRoutes: Routes = { '/topics/*': { POST: produce }, '/topics/*/partitions/*': { POST: produce } };

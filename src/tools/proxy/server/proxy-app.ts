@@ -56,20 +56,25 @@ export class ProxyApp {
       held.set(0);
       leave();
     };
+    // A client that does not read keeps its answer in memory.
+    const untilSent = (response: PlainResponse): PlainResponse => {
+      if (typeof response.body === 'string') held.set(Math.max(held.bytes, response.body.length));
+      void request.sent.then(finish);
+      return response;
+    };
     try {
       const entered = await this.#callers.enter(authorization, client);
       leave = entered.leave;
       const baseUrl = advertisedUrl ?? `${hasTls ? 'https' : 'http'}://${host}`;
       const response = await this.#route({ request, caller: entered.caller, held, baseUrl });
       if (typeof response.body !== 'string') return { ...response, body: followedBy(response.body, finish) };
-      finish();
-      return response;
+      return untilSent(response);
     } catch (error) {
-      finish();
+      held.set(0);
       const body = errorBody(error);
       if (body.error_code === CODE.internal && !request.isAbandoned()) logger.error('the HTTP proxy failed', { error });
       const response = answer(body, V3.test(request.path) ? JSON_TYPE : V2, statusOf(body.error_code));
-      return response.status === 401 ? { ...response, headers: UNAUTHORIZED.headers } : response;
+      return untilSent(response.status === 401 ? { ...response, headers: UNAUTHORIZED.headers } : response);
     }
   };
 

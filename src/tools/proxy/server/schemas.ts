@@ -1,5 +1,5 @@
 /** Finds and registers the schemas that requests name, with the rights of one caller. */
-import { isError, messageOf, systemClock, withinCpuTime } from '../../../base/index.ts';
+import { isError, messageOf, systemClock } from '../../../base/index.ts';
 import {
   decodedJson,
   parseExactJson,
@@ -13,8 +13,6 @@ import { CODE, ProxyError } from './errors.ts';
 /** A schema that has been found is used for this time without a further request, ms. */
 const KEEP_MS = 60_000;
 const MAX_KEPT = 100;
-/** Limit for one value, ms. The pattern of a JSON Schema can take any time, and the proxy may run in a broker. */
-const CHECK_MS = 500;
 
 /** Without `text`, `id` and `version`, it means the latest version. */
 export interface SchemaQuery {
@@ -30,7 +28,7 @@ export interface Schema {
   readonly id: number;
   readonly version: number;
   readonly type: SchemaType;
-  /** Throws if the JSON does not fit. */
+  /** Throws if the JSON does not fit. With a JSON Schema, it needs the time limit of `encodeAll`. */
   readonly encode: (json: Buffer) => Buffer;
 }
 
@@ -108,13 +106,9 @@ async function load({ registry, serde }: Session, query: SchemaQuery): Promise<S
   if (type !== (query.type ?? type))
     throw new ProxyError(CODE.badSchema, `schema ${id} has the type ${type}, not ${query.type}`);
   const encoder = await serde.encoder({ subject, version }).catch(asBadSchema);
-  const encode = (json: Buffer): Buffer => encoder(parseExactJson(json.toString()), json);
-  const encodeInTime = (json: Buffer): Buffer => {
-    const encoded = withinCpuTime(CHECK_MS, () => encode(json));
-    if (encoded === undefined) throw new Error(`the check against schema ${id} takes more than ${CHECK_MS} ms`);
-    return encoded.value;
-  };
-  return { subject, id, version, type, encode: type === 'JSON' ? encodeInTime : encode };
+  // A JSON Schema stores the text, and parses it itself.
+  const encode = (json: Buffer): Buffer => encoder(type === 'JSON' ? undefined : parseExactJson(json.toString()), json);
+  return { subject, id, version, type, encode };
 }
 
 async function versionOf(

@@ -58,6 +58,8 @@ async function readPartition(call: Call, topic: string, number: string): Promise
       CODE.refused,
       `offset ${offset} is outside the log, which starts at ${start} and ends at ${end}`,
     );
+  // Before the fetch, because many readers may start at the same time.
+  if (offset < end) call.held.add(FETCH_BYTES);
   const reader = new Reader(call.caller.client, { offsetReset: 'none', maxBytes: FETCH_BYTES });
   try {
     reader.add([{ topic, partition: partition.partition, offset, end: Infinity }]);

@@ -1,12 +1,14 @@
 /** Turns the records of v3 into those of Kafka. */
 import * as v from 'valibot';
-import { isoTime, laterTurn, parseTime, systemClock } from '../../../base/index.ts';
+import { isoTime, mapInSlices, parseTime, pauseIfDue, systemClock } from '../../../base/index.ts';
 import type { ProducerRecord } from '../../../client/index.ts';
 import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
-import { int32, integer, shaped, type Json } from './call.ts';
+import { int32, integer, parsed, shaped, type Call } from './call.ts';
 import type { Caller } from './caller.ts';
+import { encodeAll } from './encoding.ts';
 import { checking, CODE, errorBody, ProxyError, type ErrorBody } from './errors.ts';
 import { fieldsOf, headerOf } from './formats.ts';
+import { RECORD_BYTES, type HeldBytes } from './limits.ts';
 import type { Schema, SchemaQuery } from './schemas.ts';
 
 const SCHEMA_TYPES = { AVRO: 'AVRO', JSONSCHEMA: 'JSON', PROTOBUF: 'PROTOBUF' } as const;
@@ -50,6 +52,11 @@ interface Encoded {
   readonly description?: object;
 }
 
+interface EncodedRecord {
+  readonly record: ProducerRecord;
+  readonly description: object;
+}
+
 export interface Delivered {
   readonly topic_name: string;
   readonly partition_id: number;
@@ -59,29 +66,37 @@ export interface Delivered {
 /** Records that arrive together, for one topic. */
 class Encoding {
   readonly #caller: Caller;
+  readonly #held: HeldBytes;
   readonly #topic: string;
   readonly #latest = new Map<string, Schema>();
+  hasJsonSchema = false;
 
-  constructor(caller: Caller, topic: string) {
+  constructor({ caller, held }: Call, topic: string) {
     this.#caller = caller;
+    this.#held = held;
     this.#topic = topic;
   }
 
-  async record({ value, text }: Json): Promise<{ readonly record: ProducerRecord; readonly description: object }> {
-    const given = shaped(RECORD, value, CODE.badData);
+  /** Finds the schemas of a record. Resolves to the function that encodes it. */
+  async prepare(text: Buffer): Promise<() => EncodedRecord> {
+    const given = shaped(RECORD, parsed(text, this.#held), CODE.badData);
     const { partition_id: partition, timestamp: timestampMs = systemClock.now() } = given;
+    this.#held.add(RECORD_BYTES * (given.headers?.length ?? 0));
     const headers = given.headers?.map(({ name, value }) => headerOf(name, value));
-    const encode = (part: Part): Promise<Encoded> =>
-      this.#data(part, given[part], () => fieldsOf(fieldsOf(text).get(part)).get('data') as Buffer);
-    const [key, content] = [await encode('key'), await encode('value')];
-    return {
-      record: { topic: this.#topic, partition, key: key.bytes, value: content.bytes, headers, timestampMs },
-      description: { timestamp: isoTime(timestampMs), key: key.description, value: content.description },
+    const encodeKey = await this.#data('key', given.key, text);
+    const encodeValue = await this.#data('value', given.value, text);
+    return () => {
+      const [key, content] = [encodeKey(), encodeValue()];
+      return {
+        record: { topic: this.#topic, partition, key: key.bytes, value: content.bytes, headers, timestampMs },
+        description: { timestamp: isoTime(timestampMs), key: key.description, value: content.description },
+      };
     };
   }
 
-  async #data(part: Part, given: Data | undefined, json: () => Buffer): Promise<Encoded> {
-    if (given?.data === undefined) return { bytes: null };
+  async #data(part: Part, given: Data | undefined, record: Buffer): Promise<() => Encoded> {
+    const json = (): Buffer => fieldsOf(fieldsOf(record).get(part)).get('data') as Buffer;
+    if (given?.data === undefined) return () => ({ bytes: null });
     const { type, data, ...choice } = given;
     if (type === 'BINARY' || type === 'STRING' || type === 'JSON') {
       if (Object.values(choice).some((each) => each !== undefined))
@@ -94,7 +109,7 @@ class Encoding {
           : type === 'JSON'
             ? json()
             : Buffer.from(data as string);
-      return { bytes, description: { type, size: bytes.length } };
+      return () => ({ bytes, description: { type, size: bytes.length } });
     }
     const { schema: text, schema_id: id, schema_version: version } = given;
     if (
@@ -108,11 +123,15 @@ class Encoding {
     const query = { type: type && SCHEMA_TYPES[type], text, id, version };
     const subject = given.subject ?? (await this.#subject(part, given, query));
     const schema = await this.#caller.schemas.find({ ...query, subject }, this.#latest);
-    const bytes = checking(`${part}.data`, () => schema.encode(json()));
+    this.hasJsonSchema ||= schema.type === 'JSON';
     const ofSchema = { subject, schema_id: schema.id, schema_version: schema.version };
-    return {
-      bytes,
-      description: { type: schema.type === 'JSON' ? 'JSONSCHEMA' : schema.type, ...ofSchema, size: bytes.length },
+    return () => {
+      const bytes = checking(`${part}.data`, () => schema.encode(json()));
+      this.#held.add(bytes.length);
+      return {
+        bytes,
+        description: { type: schema.type === 'JSON' ? 'JSONSCHEMA' : schema.type, ...ofSchema, size: bytes.length },
+      };
     };
   }
 
@@ -129,35 +148,46 @@ class Encoding {
   }
 }
 
-/** Resolves to a result for each record, in their order. @param records each may throw, which fails only that record */
-export async function produceEach(
-  caller: Caller,
+async function encodeEach(
+  call: Call,
   topic: string,
-  records: readonly (() => Json)[],
-): Promise<(Delivered | ErrorBody)[]> {
-  const encoding = new Encoding(caller, topic);
-  const results: (Delivered | ErrorBody)[] = [];
-  const encoded: (Awaited<ReturnType<Encoding['record']>> & { readonly at: number })[] = [];
-  for (const [at, read] of records.entries()) {
+  records: readonly Buffer[],
+): Promise<(EncodedRecord | ErrorBody)[]> {
+  const encoding = new Encoding(call, topic);
+  const prepared: ((() => EncodedRecord) | ErrorBody)[] = [];
+  for (const text of records) {
+    if (prepared.length > 0) await pauseIfDue(systemClock);
+    prepared.push(await encoding.prepare(text).catch(errorBody));
+  }
+  const encode = (each: (typeof prepared)[number]): EncodedRecord | ErrorBody => {
     try {
-      encoded.push({ ...(await encoding.record(read())), at });
+      return typeof each === 'function' ? each() : each;
     } catch (error) {
-      results[at] = errorBody(error);
-      // The record may have used up its time limit.
-      await laterTurn(systemClock);
+      return errorBody(error);
     }
-  }
-  if (encoded.length === 0) return results;
-  const places = await caller.producer.open(topic).then(
-    () => caller.producer.sendEach(encoded.map(({ record }) => record)),
-    (error: Error) => encoded.map(() => error),
-  );
-  for (const [index, place] of places.entries()) {
-    const { at, description } = encoded[index] as (typeof encoded)[number];
-    results[at] =
-      'offset' in place
-        ? { topic_name: topic, partition_id: place.partition, offset: place.offset, ...description }
-        : errorBody(place);
-  }
-  return results;
+  };
+  return encodeAll(prepared, { encode, hasTimeLimit: encoding.hasJsonSchema, onTimeout: errorBody });
+}
+
+/** Resolves to a result for each record, in their order. A record that cannot be encoded fails alone. */
+export async function produceEach(
+  call: Call,
+  topic: string,
+  records: readonly Buffer[],
+): Promise<(Delivered | ErrorBody)[]> {
+  const { producer } = call.caller;
+  // A record has twice as many objects as in v2.
+  call.held.add(2 * RECORD_BYTES * records.length);
+  const encoded = await encodeEach(call, topic, records);
+  const good = encoded.flatMap((each) => ('record' in each ? each.record : []));
+  const send = async (): ReturnType<typeof producer.sendEach> =>
+    producer.open(topic).then(() => producer.sendEach(good));
+  const places = good.length === 0 ? [] : await send().catch((error: Error) => good.map(() => error));
+  let next = 0;
+  return mapInSlices(systemClock, encoded, (each) => {
+    if (!('record' in each)) return each;
+    const place = places[next++] as (typeof places)[number];
+    if (!('offset' in place)) return errorBody(place);
+    return { topic_name: topic, partition_id: place.partition, offset: place.offset, ...each.description };
+  });
 }

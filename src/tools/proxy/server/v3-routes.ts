@@ -1,19 +1,24 @@
 /** The part of v3 that is offered: the id of the cluster, and producing. */
 import * as v from 'valibot';
+import { mapInSlices, systemClock } from '../../../base/index.ts';
 import type { PlainResponse } from '../../../adapters/http/index.ts';
-import { answer, answerText, JSON_TYPE, jsonOf, readJson, shaped, type Call, type Routes } from './call.ts';
+import {
+  answer,
+  answerPieces,
+  answerText,
+  inUtf8,
+  JSON_TYPE,
+  listText,
+  shaped,
+  type Call,
+  type Routes,
+} from './call.ts';
 import { CODE, errorBody, ProxyError } from './errors.ts';
-import { elementsOf, fieldsOf } from './formats.ts';
-import { jsonObjects } from './json-stream.ts';
+import { jsonObjects, parsedElement, readList } from './json-stream.ts';
 import { produceEach } from './v3-records.ts';
 
-const BATCH = v.strictObject({
-  entries: v.pipe(
-    v.array(v.looseObject({ id: v.union([v.string(), v.number()]) })),
-    v.nonEmpty('the list is empty'),
-    v.check((all) => new Set(all.map(({ id }) => String(id))).size === all.length, 'two entries have the same id'),
-  ),
-});
+const BATCH = v.strictObject({ entries: v.array(v.unknown()) });
+const ENTRY = v.object({ id: v.union([v.string(), v.number()]) });
 
 export const notOffered = (): ProxyError =>
   new ProxyError(
@@ -30,7 +35,8 @@ const clusterJson = ({ baseUrl }: Call, id: string): object => ({
 });
 
 /** Each line answers one record. As in Confluent's proxy, the id of the cluster is not checked. */
-async function* answerLines({ request, caller, held }: Call, clusterId: string, topic: string): AsyncGenerator<string> {
+async function* answerLines(call: Call, clusterId: string, topic: string): AsyncGenerator<string> {
+  const { request, held } = call;
   const line = (value: object): string => `${JSON.stringify(value)}\r\n`;
   // Not `for await`, whose end would close the connection before the last answer.
   const chunks = request.body[Symbol.asyncIterator]();
@@ -39,11 +45,7 @@ async function* answerLines({ request, caller, held }: Call, clusterId: string, 
   try {
     for await (const objects of jsonObjects(body, held)) {
       isEmpty = false;
-      const results = await produceEach(
-        caller,
-        topic,
-        objects.map((bytes) => () => jsonOf(bytes)),
-      );
+      const results = await produceEach(call, topic, objects.map(inUtf8));
       yield results
         .map((each) => line('offset' in each ? { error_code: 200, cluster_id: clusterId, ...each } : each))
         .join('');
@@ -57,15 +59,26 @@ async function* answerLines({ request, caller, held }: Call, clusterId: string, 
 }
 
 async function produceBatch(call: Call, clusterId: string, topic: string): Promise<PlainResponse> {
-  const { value, text } = await readJson(call);
-  const { entries } = shaped(BATCH, value, CODE.badData);
-  const records = elementsOf(fieldsOf(text).get('entries')).map((text, at) => () => ({ value: entries[at], text }));
-  const results = (await produceEach(call.caller, topic, records)).map((each, at) => ({
-    id: entries[at]?.id,
-    ...each,
-  }));
-  const successes = results.filter((each) => 'offset' in each).map((each) => ({ ...each, cluster_id: clusterId }));
-  return answer({ successes, failures: results.filter((each) => !('offset' in each)) }, JSON_TYPE, 207);
+  const { envelope, elements } = await readList(call);
+  shaped(BATCH, envelope, CODE.badData);
+  const ids = await mapInSlices(systemClock, elements.entries(), ([at, json]) => {
+    const path = `entries.${at}`;
+    return shaped(ENTRY, parsedElement(json, call.held, path), CODE.badData, path).id;
+  });
+  if (ids.length === 0) throw new ProxyError(CODE.badData, 'entries: the list is empty');
+  if (new Set(ids.map(String)).size < ids.length)
+    throw new ProxyError(CODE.badData, 'entries: two entries have the same id');
+  const results = await produceEach(call, topic, elements);
+  const placesOf = (isDelivered: boolean): number[] =>
+    [...results.keys()].filter((at) => 'offset' in (results[at] ?? {}) === isDelivered);
+  async function* pieces(): AsyncGenerator<string> {
+    yield '{"successes":[';
+    yield* listText(placesOf(true), (at) => ({ id: ids[at], ...results[at], cluster_id: clusterId }));
+    yield '],"failures":[';
+    yield* listText(placesOf(false), (at) => ({ id: ids[at], ...results[at] }));
+    yield ']}';
+  }
+  return answerPieces(pieces(), results.length, JSON_TYPE, 207);
 }
 
 export const v3Routes: Routes = {
