@@ -4,8 +4,8 @@ import { checkerOf, type Checker, type SchemaSource } from '../serde/index.ts';
 import { subjectInContextOf, type RegistryState, type Version } from '../registry/index.ts';
 import { LongRuns } from './long-runs.ts';
 
-/** Once for each schema. One with a thousand fields takes about a tenth of it. */
-const COMPILE_MS = 1_000;
+/** Once for each schema. A schema of 1 MiB, the most that the registry stores by default, takes up to a second. */
+const LIMIT = { ms: 1_000, msPerKiB: 3, maxMs: 4_000 } as const;
 /** A compilation that has failed is tried again after this time, because the cause may have ended. */
 const RETRY_MS = 1_000;
 const MAX_SCHEMAS = 1_000;
@@ -46,16 +46,20 @@ export class CompiledSchemas {
     if (known !== undefined && !('reason' in known)) return known;
     if (known !== undefined && this.#clock.elapsed() - known.atMs < RETRY_MS) return known.reason;
     if (this.#known.size >= MAX_SCHEMAS) this.#known.clear();
-    const compiling = (async () => checkerOf(sourceOf(state, version), (work) => this.#limited(work)))()
+    const compiling = (async () => this.#compile(sourceOf(state, version)))()
       .catch((error: unknown) => ({ reason: messageOf(error), atMs: this.#clock.elapsed() }))
       .then((compiled) => void this.#known.set(version, compiled));
     this.#known.set(version, compiling);
     return compiling;
   }
 
-  #limited<T>(work: () => T): T {
-    const result = this.#longRuns.run(COMPILE_MS, work);
-    if (typeof result === 'string') throw new Error(`its compilation ${result}`);
-    return result.value;
+  #compile(source: SchemaSource): Promise<Checker> {
+    const length = [...source.references.values()].reduce((sum, text) => sum + text.length, source.text.length);
+    const limitMs = Math.min(LIMIT.maxMs, LIMIT.ms + Math.ceil((LIMIT.msPerKiB * length) / 1024));
+    return checkerOf(source, (work) => {
+      const result = this.#longRuns.run(limitMs, work);
+      if (typeof result === 'string') throw new Error(`its compilation ${result}`);
+      return result.value;
+    });
   }
 }

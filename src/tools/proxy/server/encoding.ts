@@ -4,6 +4,8 @@ import { CODE, ProxyError } from './errors.ts';
 
 /** Limit for one record, ms. The pattern of a JSON Schema can take any time. */
 const CHECK_MS = 500;
+/** The limit of a first run, ms. */
+const FIRST_MS = 100;
 /** Setting a time limit takes as long as encoding twenty records, so the records of this time share one, ms. */
 const STEP_MS = 2;
 
@@ -28,7 +30,7 @@ function* encoding<T, R>(items: readonly T[], { encode, hasTimeLimit, onTimeout 
   };
   for (let failed = -1; results.length < items.length;) {
     if (!hasTimeLimit) step();
-    else if (withinCpuTime(CHECK_MS, step) === undefined) {
+    else if (withinCpuTime(failed === results.length ? CHECK_MS : FIRST_MS, step) === undefined) {
       // The second run has less to warm up, and matches patterns in linear time.
       if (failed !== results.length) failed = results.length;
       else if (onTimeout === undefined) throw tooSlow();

@@ -1,4 +1,4 @@
-import { groupBy, Sequence, systemClock, systemRandom, within } from '../../../base/index.ts';
+import { groupBy, Sequence, systemClock, systemRandom, within, type Slots } from '../../../base/index.ts';
 import {
   allSucceeded,
   byPartition,
@@ -30,6 +30,9 @@ const CHECK_MS = 3_000;
 /** The time for which a further request waits until the answer before it is sent, ms. */
 const SEND_MS = 5_000;
 
+/** After a longer answer, the next fetch will probably be large too. */
+const BACKLOG_LENGTH = 64 * 1024;
+
 export interface InstanceSettings extends Wanted {
   readonly group: string;
   readonly name: string;
@@ -51,11 +54,15 @@ export class Instance {
   readonly #returned = new Map<string, number>();
   /** The last answer, until it is known whether its records count as returned. */
   #unsent: { readonly sent: Promise<boolean>; readonly settle: (isSent: boolean) => void } | undefined;
+  readonly #largeFetches: Slots;
+  #mayHaveBacklog = true;
   #source: Source | undefined;
   #consumer: Consumer | undefined;
   #outage: { readonly error: KafkaError; readonly atMs: number } | undefined;
 
-  constructor(caller: Caller, settings: InstanceSettings) {
+  /** @param largeFetches shared by all instances, because the memory for a fetch can only be counted when it has arrived */
+  constructor(caller: Caller, settings: InstanceSettings, largeFetches: Slots) {
+    this.#largeFetches = largeFetches;
     this.caller = caller;
     this.settings = settings;
   }
@@ -89,11 +96,16 @@ export class Instance {
     const polled: ConsumedRecord[] = [];
     let returned = 0;
     let hasFailed = false;
-    const poll = (waitMs: number): Promise<ConsumedRecord[]> =>
+    const pollNow = (waitMs: number): Promise<ConsumedRecord[]> =>
       consumer.poll(waitMs).catch((error: unknown) => {
         hasFailed = true;
         throw error;
       });
+    const poll = (waitMs: number): Promise<ConsumedRecord[]> => {
+      if (!this.#mayHaveBacklog || this.assignment.length === 0) return pollNow(waitMs);
+      this.#mayHaveBacklog = false;
+      return this.#largeFetches.run(() => pollNow(waitMs));
+    };
     consumer.hold();
     try {
       const { answer, count } = await collect(call, this.settings, poll, polled);
@@ -101,8 +113,10 @@ export class Instance {
       else this.#outage = undefined;
       returned = call.request.isAbandoned() ? 0 : count;
       if (typeof answer !== 'string') this.#warn(answer);
+      else if (answer.length > BACKLOG_LENGTH) this.#mayHaveBacklog = true;
       return answer;
     } finally {
+      if (returned < polled.length) this.#mayHaveBacklog = true;
       if (returned > 0) this.#releaseAfter(call.request.sent, consumer, polled, returned);
       else consumer.release(polled);
       if (hasFailed && returned === 0) await this.#stop();

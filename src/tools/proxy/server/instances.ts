@@ -1,4 +1,4 @@
-import type { Clock } from '../../../base/index.ts';
+import { Slots, type Clock } from '../../../base/index.ts';
 import type { Caller } from './caller.ts';
 import { CODE, ProxyError } from './errors.ts';
 import { Instance, type InstanceSettings } from './instance.ts';
@@ -14,6 +14,7 @@ export class Instances {
   readonly #usedMs = new Map<Instance, number>();
   /** In the order of their last read. */
   readonly #fetchingAhead = new Set<Instance>();
+  readonly #largeFetches = new Slots(MAX_FETCHING_AHEAD);
 
   constructor(clock: Clock) {
     this.#clock = clock;
@@ -28,7 +29,7 @@ export class Instances {
         CODE.busy,
         `the proxy has ${MAX_INSTANCES} consumer instances: delete those that are not used`,
       );
-    const instance = new Instance(caller, settings);
+    const instance = new Instance(caller, settings, this.#largeFetches);
     this.#byCaller.set(caller, own.set(keyOf(settings), instance));
     this.#usedMs.set(instance, this.#clock.elapsed());
   }

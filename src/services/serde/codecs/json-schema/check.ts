@@ -14,7 +14,7 @@ export interface Scope {
 }
 
 /** The names or indexes that `unevaluatedProperties` and `unevaluatedItems` skip. Undefined if neither applies. */
-export type Evaluated = Set<string | number> | undefined;
+type Evaluated = Set<string | number> | undefined;
 
 export type Check<T = unknown> = (value: T, scope: Scope | undefined, evaluated: Evaluated) => Failure | undefined;
 
@@ -51,7 +51,7 @@ export function tentatively(
   return failure;
 }
 
-export function* reasonsOf(failure: Failure, path = ''): Generator<string> {
+export function* reasonsOf(failure: Failure, path = ''): Generator<string, void> {
   if ('member' in failure) return yield* reasonsOf(failure.inner, `${path}/${failure.member}`);
   for (const cause of failure.causes ?? []) yield* reasonsOf(cause, path);
   yield `${path || 'it'} ${failure.message}`;

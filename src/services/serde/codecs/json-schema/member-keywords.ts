@@ -1,9 +1,8 @@
 /** The keywords for the members of arrays and objects. */
 import { isJsonArray, isJsonObject, JsonNumber, type Json } from '../../../schema-json/index.ts';
-import { isPlainObject } from '../../exact-json.ts';
 import type { Fields } from '../objects.ts';
-import { allOf, PASS, requiring, type Check, type Failure, type Scope } from './check.ts';
-import { identityOf, searchFor, sizeCheck, type Keywords } from './scalar-keywords.ts';
+import { allOf, PASS, type Check, type Failure, type Scope } from './check.ts';
+import { identityOf, isObject, searchFor, sizeCheck, type Keywords } from './scalar-keywords.ts';
 
 /** The check of a subschema. */
 export type CheckOf = (schema: Json | undefined) => Check;
@@ -73,14 +72,15 @@ export const arrayCheck = (keywords: Keywords, checkOf: CheckOf): Check<readonly
     keywords('uniqueItems') === true ? duplicateIn : undefined,
   ]);
 
-const requiredCheck = (names: Json | undefined, condition = ''): Check<Fields> =>
-  allOf(
-    (isJsonArray(names) ? names : [])
-      .filter((name) => typeof name === 'string')
-      .map((name) =>
-        requiring<Fields>(`must have required property '${name}'${condition}`, (it) => Object.hasOwn(it, name)),
-      ),
-  );
+function requiredCheck(given: Json | undefined, condition = ''): Check<Fields> {
+  if (!isJsonArray(given)) return PASS;
+  const names = given.filter((name) => typeof name === 'string');
+  return (object) => {
+    for (const name of names)
+      if (!Object.hasOwn(object, name)) return { message: `must have required property '${name}'${condition}` };
+    return undefined;
+  };
+}
 
 function propertiesCheck(keywords: Keywords, checkOf: CheckOf): Check<Fields> | undefined {
   const named = new Map(entriesOf(keywords('properties')).map(([name, schema]) => [name, checkOf(schema)]));
@@ -138,7 +138,7 @@ export function withUnevaluated(others: Check, keywords: Keywords, checkOf: Chec
     .map((schema) => (schema === undefined ? undefined : checkOf(schema)));
   if (items === undefined && properties === undefined) return others;
   return (value, scope, evaluated) => {
-    const check = Array.isArray(value) ? items : isPlainObject(value) ? properties : undefined;
+    const check = Array.isArray(value) ? items : isObject(value) ? properties : undefined;
     if (check === undefined) return others(value, scope, evaluated);
     const own = new Set<string | number>();
     let failure = others(value, scope, own);

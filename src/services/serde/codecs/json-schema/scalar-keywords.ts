@@ -1,14 +1,19 @@
 /** The keywords without subschemas that apply to any value, to numbers and to text. */
+import { LosslessNumber } from 'lossless-json';
 import { interruptibleJavaPattern, javaScriptPattern } from '../../../../adapters/regex/index.ts';
 import { isJsonArray, JsonNumber, printJson, type Json } from '../../../schema-json/index.ts';
-import { compareNumbers, isPlainObject, numberText, parseExactJson } from '../../exact-json.ts';
+import { compareNumbers, parseExactJson } from '../../exact-json.ts';
+import type { Fields } from '../objects.ts';
 import { allOf, requiring, type Check } from './check.ts';
 
 /** The value of a keyword; undefined if the schema lacks it, or its draft does not know it. */
 export type Keywords = (name: string) => Json | undefined;
 
 export const isNumber = (value: unknown): boolean =>
-  typeof value === 'number' || (typeof value !== 'string' && numberText(value) !== undefined);
+  typeof value === 'number' || typeof value === 'bigint' || value instanceof LosslessNumber;
+
+export const isObject = (value: unknown): value is Fields =>
+  typeof value === 'object' && value !== null && !Array.isArray(value) && !(value instanceof LosslessNumber);
 
 const TYPES: ReadonlyMap<Json, (value: unknown) => boolean> = new Map<Json, (value: unknown) => boolean>([
   ['null', (value) => value === null],
@@ -17,13 +22,13 @@ const TYPES: ReadonlyMap<Json, (value: unknown) => boolean> = new Map<Json, (val
   ['number', isNumber],
   ['integer', (value) => isNumber(value) && !(Math.abs(Number(value) % 1) > 0)],
   ['array', Array.isArray],
-  ['object', isPlainObject],
+  ['object', isObject],
 ]);
 
 /** The same text for equal values, whatever the order of their properties. */
 export function identityOf(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(identityOf).join()}]`;
-  if (!isPlainObject(value)) return typeof value === 'string' ? JSON.stringify(value) : String(value);
+  if (!isObject(value)) return typeof value === 'string' ? JSON.stringify(value) : String(value);
   const members = Object.keys(value).map((name) => `${JSON.stringify(name)}:${identityOf(value[name])}`);
   return `{${members.sort().join()}}`;
 }

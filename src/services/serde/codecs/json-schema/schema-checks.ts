@@ -12,10 +12,9 @@ import {
   type Json,
   type JsonObject,
 } from '../../../schema-json/index.ts';
-import { isPlainObject } from '../../exact-json.ts';
 import { allOf, PASS, requiring, tentatively, type Check, type Failure, type Scope } from './check.ts';
 import { arrayCheck, objectCheck, withUnevaluated, type CheckOf } from './member-keywords.ts';
-import { isNumber, numberCheck, textCheck, valueCheck, type Keywords } from './scalar-keywords.ts';
+import { isNumber, isObject, numberCheck, textCheck, valueCheck, type Keywords } from './scalar-keywords.ts';
 
 const SINCE_2020 = ['prefixItems', '$dynamicRef'];
 const SINCE_2019 = [
@@ -33,7 +32,7 @@ const UNKNOWN_KEYWORDS: Readonly<Record<Draft, readonly string[]>> = {
 const REFUSE = requiring('is not allowed', () => false);
 
 /** Up to draft 7 the specification ignores the keywords beside `$ref`, and those of later drafts. ajv applies them. */
-export type Reading = 'specification' | 'ajv';
+type Reading = 'specification' | 'ajv';
 
 export class SchemaChecks {
   /** For referenced documents that name no draft. */
@@ -112,7 +111,7 @@ function kindCheck(keywords: Keywords, checkOf: CheckOf): Check | undefined {
     if (typeof value === 'string') return text(value, scope, evaluated);
     if (Array.isArray(value)) return array(value, scope, evaluated);
     if (isNumber(value)) return number(value, scope, evaluated);
-    return isPlainObject(value) ? object(value, scope, evaluated) : undefined;
+    return isObject(value) ? object(value, scope, evaluated) : undefined;
   };
 }
 
