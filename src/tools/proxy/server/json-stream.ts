@@ -34,7 +34,7 @@ function* separatorsIn(json: Buffer, onElement: () => void): Work<number[]> {
   return separators;
 }
 
-export interface BodyWithList {
+interface BodyWithList {
   /** The parsed body, in which the list is empty. */
   readonly envelope: unknown;
   readonly elements: readonly Buffer[];
