@@ -1,6 +1,7 @@
 import { systemClock } from '../../base/index.ts';
 import { partitionName, type TopicPartition } from '../../client/index.ts';
 import {
+  ApiVersions,
   ConsumerGroupHeartbeat,
   Fetch,
   ListOffsets,
@@ -12,8 +13,8 @@ import type { TopicNames } from '../faults/partitions.ts';
 import type { Exchange } from './exchange.ts';
 
 /** A client sends these between its assignment and its first fetch. */
-const LOOKUPS = [OffsetFetch, ListOffsets].map(({ request }) => request.apiKey);
-const HEARTBEATS = [ConsumerGroupHeartbeat, ShareGroupHeartbeat].map(({ request }) => request.apiKey);
+const LOOKUPS = [OffsetFetch, ApiVersions, ListOffsets].map(({ request }) => request.apiKey);
+const ASSIGNING = [SyncGroup, ConsumerGroupHeartbeat, ShareGroupHeartbeat].map(({ request }) => request.apiKey);
 
 interface Fetching {
   readonly clientId: string;
@@ -29,7 +30,9 @@ export class StartPositions {
   readonly #fetching = new Map<object, Fetching>();
   /** By group: when a member last got an assignment, ms. */
   readonly #assignedAt = new Map<string, number>();
-  /** By client id: its last request or response with offsets, ms. */
+  /** The members of the consumer protocol that have not yet confirmed their last assignment. */
+  readonly #unacknowledged = new Set<string>();
+  /** By client id: its last request or response of `LOOKUPS`, ms. */
   readonly #lookedUpAt = new Map<string, number>();
 
   constructor(names: TopicNames) {
@@ -50,13 +53,24 @@ export class StartPositions {
     return systemClock.elapsed() - Math.max(this.#assignedAt.get(groupId) ?? 0, this.#lookedUpAt.get(clientId) ?? 0);
   }
 
+  isUnacknowledged(memberId: string): boolean {
+    return this.#unacknowledged.has(memberId);
+  }
+
   clear(): void {
+    this.#unacknowledged.clear();
     this.#assignedAt.clear();
     this.#lookedUpAt.clear();
   }
 
   requested(exchange: Exchange): void {
     this.#noteLookup(exchange);
+    const heartbeat = exchange.bodyOf(ConsumerGroupHeartbeat.request);
+    // A negative epoch leaves the group.
+    const isAnswer =
+      heartbeat !== undefined && ((heartbeat.topicPartitions?.length ?? 0) > 0 || heartbeat.memberEpoch < 0);
+    if (isAnswer && this.#unacknowledged.delete(heartbeat.memberId))
+      this.#assignedAt.set(heartbeat.groupId, systemClock.elapsed());
     const fetch = exchange.bodyOf(Fetch.request);
     if (fetch === undefined) return;
     const fetching = this.#fetchingOf(exchange);
@@ -73,11 +87,16 @@ export class StartPositions {
   answered(exchange: Exchange, reply: unknown): void {
     this.#noteLookup(exchange);
     const { apiKey } = exchange.api;
-    const isAssignment = HEARTBEATS.includes(apiKey)
-      ? Boolean((reply as { readonly assignment?: unknown } | undefined)?.assignment)
-      : apiKey === SyncGroup.request.apiKey;
-    const { groupId } = (isAssignment ? (exchange.body ?? {}) : {}) as { readonly groupId?: string };
-    if (groupId !== undefined) this.#assignedAt.set(groupId, systemClock.elapsed());
+    const { assignment, memberId } = (reply ?? {}) as {
+      readonly assignment?: unknown;
+      readonly memberId?: string | null;
+    };
+    if (!ASSIGNING.includes(apiKey) || !assignment) return;
+    this.#assignedAt.set(
+      (exchange.body as { readonly groupId?: string } | undefined)?.groupId ?? '',
+      systemClock.elapsed(),
+    );
+    if (apiKey === ConsumerGroupHeartbeat.request.apiKey && memberId) this.#unacknowledged.add(memberId);
   }
 
   #noteLookup({ api, clientId }: Exchange): void {

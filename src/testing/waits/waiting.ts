@@ -87,10 +87,9 @@ export class Activity {
   /**
    * Resolves to the first result of `check` that is not undefined. Rejects with WaitTimeoutError only after a complete check,
    * and with another error if the brokers could not answer.
-   * @param check is told whether the timeout has passed
    */
   async until<T>(
-    check: (isLast: boolean) => Promise<T | undefined>,
+    check: () => Promise<T | undefined>,
     { timeout = DEFAULT_TIMEOUT_MS, subject, missing }: UntilOptions,
   ): Promise<T> {
     const timeoutMs = milliseconds(timeout);
@@ -99,8 +98,7 @@ export class Activity {
     const isSameTest = this.currentTest();
     for (;;) {
       await this.#watched.ready();
-      const isLast = systemClock.elapsed() >= end;
-      const result = await this.#unlessStuck(check(isLast), end, after).catch(async (error: unknown) => {
+      const result = await this.#unlessStuck(check(), end, after).catch(async (error: unknown) => {
         await this.#watched.ready();
         // The client gives up on an outage earlier than a long wait does.
         if (isKafkaError(error) && isRetriable(error.code) && systemClock.elapsed() + MIN_CHECK_MS < end)
@@ -109,8 +107,8 @@ export class Activity {
       });
       if (result !== undefined && subject !== undefined && !isSameTest()) this.#warnOfLate(subject);
       if (result !== undefined) return result;
-      if (isLast) break;
-      if (systemClock.elapsed() < end) await this.#next();
+      if (systemClock.elapsed() >= end) break;
+      await this.#next();
     }
     const seed = this.#watched.turbulenceSeed();
     const under = seed === undefined ? '' : ` under turbulence with the seed ${seed}`;

@@ -1,4 +1,5 @@
 /** The waits for topics, groups and transactions. */
+import { milliseconds } from '../../base/index.ts';
 import { describeGroup } from '../access/groups.ts';
 import { spreadMetadata } from '../access/settling.ts';
 import { lastTransaction } from '../access/transactions.ts';
@@ -6,7 +7,7 @@ import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
 import { checkType, checkWholeNumber } from '../input/checks.ts';
 import type { Kit } from '../kit.ts';
 import { withCheckedNames } from './misspelt-names.ts';
-import { hasStartingMember } from './starting-members.ts';
+import { untilMembersHaveStarted } from './starting-members.ts';
 import { checkWaitOptions } from './waiting.ts';
 import { waitForZeroLag } from './zero-lag.ts';
 
@@ -41,8 +42,8 @@ async function waitForGroup(
   const size = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;
   const wanted = members === 0 ? 'Empty' : `Stable with ${size}`;
   let found = '';
-  return activity.until(
-    async (isLast) => {
+  const stable = await activity.until(
+    async () => {
       const group = await describeGroup(nodes, groupId);
       found = group === undefined ? 'does not exist' : `is ${group.state} with ${group.members.length}`;
       // A deleted group has no members. One that never existed is more likely a wrong name.
@@ -50,9 +51,7 @@ async function waitForGroup(
       const count = group.members.length;
       const isWanted =
         members === 0 ? count === 0 : group.state === 'Stable' && count > 0 && count === (members ?? count);
-      // A paused member looks like one that is starting, so that is no reason to fail.
-      if (!isWanted || (!isLast && (await hasStartingMember(kit, group)))) return undefined;
-      return group.members.map(({ memberId, clientId }) => ({ memberId, clientId }));
+      return isWanted ? group.members.map(({ memberId, clientId }) => ({ memberId, clientId })) : undefined;
     },
     {
       timeout,
@@ -60,6 +59,9 @@ async function waitForGroup(
       missing: () => [`group ${groupId} ${found}, not ${wanted}`, ...traffic.history.explain(groupId)].join('\n'),
     },
   );
+  // A timeout of 0 asks for one look at the group.
+  if (stable.length > 0 && milliseconds(timeout ?? 1) > 0) await untilMembersHaveStarted(kit, groupId);
+  return stable;
 }
 
 async function waitForTransaction(
