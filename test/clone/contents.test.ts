@@ -97,6 +97,27 @@ test('a cluster of three has every replica, also if a leader of the source fails
   }
 });
 
+test('a topic of one broker gets three replicas in three, and outlives one of them', async () => {
+  const clone = cloneOf(await broker({ records: { orders: numbered(0, 5) } }));
+  const said = await clone.execute('--brokers 3');
+  expect(said).toContain('Topics with one replica in the source get 3: orders');
+  expect(said).not.toMatch(/(factor|replicas)=1/);
+  await clone.execute();
+  expect(await clone.run('--verify')).toMatchObject(EQUAL);
+  const copy = await startCluster({ from: clone.folder });
+  try {
+    await copy.waitForReplicas();
+    const { out } = await commandsFor(copy.bootstrapServers).run('topics describe orders');
+    expect(out).toMatch(/^0 +\d+ +\d+,\d+,\d+ /m);
+    expect(out).not.toMatch(/min\.insync\.replicas\W+1/);
+    await (await copy.leader('orders')).kill();
+    await copy.produce('orders', { value: 'later' });
+    expect(await copy.records('orders')).toHaveLength(6);
+  } finally {
+    await copy.stop();
+  }
+});
+
 describe('transactions', () => {
   async function transactions(count: number) {
     const source = await broker({ topics: [{ name: 'orders', config: { 'retention.ms': -1 } }] });

@@ -20,6 +20,9 @@ import { readSettings, type Settings } from './source/settings.ts';
 import { clonedConfigs, deleteRetentionMsOf, isCompacted } from './source/topic-configs.ts';
 import { readTopics, stillExisting, type SourcePartition, type SourceTopic } from './source/topics.ts';
 
+/** For a topic with one replica, so that it outlives a node of the new cluster. */
+const DEFAULT_REPLICAS = 3;
+
 export interface CloneSource {
   readonly client: Client;
   /** Its schemas replace the source's `_schemas`, or with `isFallback` are read only if there is no such topic. */
@@ -45,6 +48,8 @@ export interface PlannedTopic {
   readonly id: string;
   readonly sourceId: string | undefined;
   readonly configs: Readonly<Record<string, string>>;
+  /** Whether it has one replica in the source, and several here. */
+  readonly hasMoreReplicas: boolean;
   /** Also true if the configs are unknown. */
   readonly mayBeCompacted: boolean;
   /** That of the source. */
@@ -170,9 +175,13 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
   const { selection, askedAt, brokers, place, startOf, lasts, logsOf, isUntouched, purpose, random, omissions } =
     context;
   const { name, id: sourceId, replicationFactor } = topic;
-  const replicas = Math.min(brokers, before?.partitions[0]?.replicas.length ?? replicationFactor);
+  const wanted = replicationFactor === 1 ? DEFAULT_REPLICAS : replicationFactor;
+  const replicas = Math.min(brokers, before?.partitions[0]?.replicas.length ?? wanted);
+  if (replicas === 1 && brokers > 1)
+    omissions.miss('a second replica, which `ottla topics replicate` adds after the start', name);
   if (replicas < replicationFactor) omissions.miss(`replicas beyond the first ${replicas} (--brokers)`, name);
-  const cloned = { name, replicas, brokers, keepsRecords: selection.keepsRecords };
+  const hasMoreReplicas = replicationFactor === 1 && replicas > 1;
+  const cloned = { name, replicas, hasMoreReplicas, brokers, keepsRecords: selection.keepsRecords };
   const configs = clonedConfigs(topic.configs, cloned, omissions);
   const mayBeCompacted = isCompacted(configs) || topic.configs === undefined;
   const deleteRetentionMs = deleteRetentionMsOf(topic.configs, configs);
@@ -201,7 +210,7 @@ function planTopic(topic: SourceTopic, before: TopicProgress | undefined, contex
     return extended(each, { replicas: placed ?? next, start, kept, recopied, isUnchanged });
   });
   const id = sourceId ?? before?.id ?? randomUuid(random);
-  return { name, id, sourceId, configs, mayBeCompacted, deleteRetentionMs, partitions };
+  return { name, id, sourceId, configs, hasMoreReplicas, mayBeCompacted, deleteRetentionMs, partitions };
 }
 
 /** Resolves to the id of the source's cluster. */

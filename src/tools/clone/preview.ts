@@ -87,10 +87,17 @@ export function previewSections(plan: ClonePlan): string[] {
     topic: `the schemas in ${SCHEMAS_TOPIC}`,
     registry: `${counted(plan.schemas?.versions ?? 0, 'schema version')} of the registry`,
   };
+  const raised = plan.topics.filter(({ hasMoreReplicas }) => hasMoreReplicas);
+  const replicas = raised[0]?.partitions[0]?.replicas.length;
   const flags = partFlags(plan.selection);
   return [
     [
       `Also ${schemas === null ? '' : `${ofSchemas[schemas]}, `}the offsets of ${counted(groups.length, 'group')}, ${counted(acls, 'ACL')} and ${counted(quotas, 'quota')}.`,
+      ...(replicas === undefined
+        ? []
+        : [
+            `Topics with one replica in the source get ${replicas}: ${shortened(raised.map(({ name }) => name)).join(', ')}`,
+          ]),
       ...(acls === 0 ? [] : ['ACLs apply only if Ottla starts with an authorizer (docs/operating/security.md).']),
       ...(flags.length === 0 ? [] : [`This is a part of the source: ${flags.join(' ')}`]),
       plan.selection.keepsRecords

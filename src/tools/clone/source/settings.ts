@@ -30,6 +30,7 @@ const NOTICED =
 /** Those from which a new topic gets its settings. */
 const OF_NEW_TOPICS =
   /^(num\.partitions|default\.replication\.factor|min\.insync\.replicas|message\.max\.bytes|compression\.type|unclean\.leader\.election\.enable|log\.(retention\.\w+|roll\.\w+|segment\.bytes|cleanup\.policy|message\.timestamp\.type|cleaner\.delete\.retention\.ms))$/;
+const OF_REPLICATION = /^(default\.replication\.factor|min\.insync\.replicas)$/;
 const QUOTAS = /^((producer|consumer)_byte_rate|request_percentage|controller_mutation_rate|connection_creation_rate)$/;
 const QUOTA_ENTITIES = ['user', 'client-id', 'ip'];
 
@@ -64,7 +65,10 @@ async function configsOf(client: Client): Promise<ConfigEntry[]> {
 /** A vendor marks its own defaults as defaults, so only the values count. */
 function nameConfigs(configs: readonly ConfigEntry[], brokers: number, omissions: Omissions): void {
   const defaults = clusterProperties(brokers);
+  // The defaults of a source with one replica would undo the replication of the new cluster.
+  const isUnreplicated = configs.some(({ name, value }) => name === 'default.replication.factor' && value === '1');
   for (const { name, value, configSource: source } of configs) {
+    if (isUnreplicated && value === '1' && OF_REPLICATION.test(name)) continue;
     if (value === null || value === (defaults.get(name) ?? brokerConfigs.get(name)?.defaultValue)) continue;
     if (OF_NEW_TOPICS.test(name)) omissions.missDefault(`${name}=${value}`);
     else if (NOTICED.test(name) && source !== configSource.default && value !== brokerConfigs.get(name)?.defaultValue)

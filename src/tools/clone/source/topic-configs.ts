@@ -25,6 +25,8 @@ interface ClonedTopic {
   readonly name: string;
   /** In the new cluster. */
   readonly replicas: number;
+  /** Whether it has one replica in the source, and several here. */
+  readonly hasMoreReplicas?: boolean;
   readonly brokers: number;
   readonly keepsRecords: boolean;
 }
@@ -36,7 +38,7 @@ interface ClonedTopic {
  */
 export function clonedConfigs(
   entries: readonly ConfigEntry[] | undefined,
-  { name: topic, replicas, brokers, keepsRecords }: ClonedTopic,
+  { name: topic, replicas, hasMoreReplicas, brokers, keepsRecords }: ClonedTopic,
   omissions: Omissions,
 ): Record<string, string> {
   const configs: Record<string, string> = {};
@@ -46,6 +48,8 @@ export function clonedConfigs(
     const isOwn = source === configSource.topic;
     const definition = topicConfigs.get(name);
     if (value === null || OF_REASSIGNMENT.test(name)) continue;
+    // The source's default was for one replica.
+    if (name === MIN_ISR && !isOwn && hasMoreReplicas === true) continue;
     if (name === 'remote.storage.enable' && value === 'true')
       omissions.miss('tiered storage is off, and all records are in the folder', topic);
     if (OF_TIERS.test(name)) continue;
