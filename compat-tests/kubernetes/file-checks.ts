@@ -116,6 +116,22 @@ export const fileChecks: Checks = {
     for (const advice of ADVICE) assert.ok(refusal.includes(advice), advice);
   },
 
+  async "a file that may rely on the defaults of Bitnami's chart is told how ours differ"() {
+    const notesOf = (values: object): Promise<string> =>
+      shell(`helm install ottla '${CHART}' --dry-run=client --values -`, JSON.stringify(values)).catch(String);
+    const cases: [values: object, nodes: boolean, sasl: boolean][] = [
+      [{ heapOpts: '-Xmx1g' }, true, true],
+      [{ kraft: { enabled: true } }, true, true],
+      [{ heapOpts: '-Xmx1g', replicaCount: 3 }, false, true],
+      [BITNAMI, false, false],
+      [{ enabled: true, persistence: { size: '1Gi' } }, false, false],
+    ];
+    for (const [values, ...expected] of cases) {
+      const text = await notesOf(values);
+      assert.deepEqual([text.includes('three by default'), text.includes('SASL by default')], expected, text);
+    }
+  },
+
   async 'the values that every chart has reach the objects'() {
     const text = await render(EVERYTHING);
     const nodes = /^kind: StatefulSet[^]*?^---/m.exec(text)?.[0] ?? '';

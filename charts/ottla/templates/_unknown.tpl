@@ -2,13 +2,28 @@
 {{- define "ottla.unknownValues" -}}
 {{- $table := .Files.Get "files/names.yaml" | fromYaml }}
 {{- $found := dict }}
-{{- include "ottla.visitValues" (list (dict "root" . "table" $table "found" $found) "" .Values) }}
+{{- include "ottla.visitValues" (list (dict "root" . "table" $table "found" $found "seen" dict) "" .Values) }}
 {{- range $advice, $paths := $found }}
 {{ join ", " $paths }}: {{ $advice }}
 {{- end }}
 {{- end }}
 
-{{/* Takes the state of ottla.unknownValues, the path of a section with its dot, and the section. Adds paths to `found`. */}}
+{{/* For values with names of Bitnami's chart, one line for each default of that chart on which they may rely. */}}
+{{- define "ottla.otherDefaults" -}}
+{{- $table := .Files.Get "files/names.yaml" | fromYaml }}
+{{- $seen := dict }}
+{{- include "ottla.visitValues" (list (dict "root" . "table" $table "found" dict "seen" $seen) "" .Values) }}
+{{- if contains "bitnami" .Values.image.repository }}{{ $_ := set $seen "image.repository" true }}{{ end }}
+{{- $paths := keys $seen | join "\n" }}
+{{- if and $seen (eq (int .Values.replicaCount) 1) (not (regexMatch `(?m)^controller\.replicaCount$` $paths)) (not (.Values.broker).replicaCount) }}
+these values start one node, where Bitnami's chart has three by default: for three, write replicaCount: 3
+{{- end }}
+{{- if and $seen (eq .Values.listeners.client.protocol "PLAINTEXT") (not (regexMatch `(?m)^(auth\.clientProtocol|listeners\.\w+\.protocol|allowPlaintextListener)$` $paths)) }}
+with these values clients need no password, where Bitnami's chart has SASL by default: for SASL, write listeners.client.protocol: SASL_PLAINTEXT and sasl.existingSecret
+{{- end }}
+{{- end }}
+
+{{/* Takes the state of ottla.unknownValues, the path of a section with its dot, and the section. Adds paths to `found`, and those of Bitnami to `seen`. */}}
 {{- define "ottla.visitValues" -}}
 {{- $state := first . }}
 {{- $prefix := index . 1 }}
@@ -18,6 +33,12 @@
   {{- $name := $path }}
   {{- range $pattern, $replacement := $state.table.renamed }}{{ $name = regexReplaceAll $pattern $name $replacement }}{{ end }}
   {{- $advice := "" }}
+  {{- $isBitnami := ne $name $path }}
+  {{- if not (contains (print " " $name " ") $own) }}
+    {{- range $state.table.rules }}{{ $isBitnami = or $isBitnami (regexMatch (printf "^(%s)$" .names) $name) }}{{ end }}
+  {{- end }}
+  {{- /* `enabled` is the switch of any dependency. */}}
+  {{- if and $isBitnami (ne $path "enabled") (not (contains (print " " $path ".") $own)) }}{{ $_ := set $state.seen $path true }}{{ end }}
   {{- /* Nothing but empty values. */}}
   {{- if not (regexReplaceAll `"[^"]*":|""|null|[][{},]` (toJson $value) "") }}
   {{- else if eq (print $path "=" $value) "controller.replicaCount=0" }}
