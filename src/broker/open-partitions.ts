@@ -130,5 +130,6 @@ export function openPartitions(
   cleanups.add(every(clock, staticConfig.get('replica.lag.time.max.ms') / 2, () => replicas.removeLagging()));
   const checkpointMs = staticConfig.get('replica.high.watermark.checkpoint.interval.ms');
   cleanups.add(every(clock, checkpointMs, () => replicas.checkpointHighWatermarks()));
+  cleanups.add(every(clock, checkpointMs, () => replicas.compareSaved()));
   return { replicas, coordinators, producerIds, throttles };
 }

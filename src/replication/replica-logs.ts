@@ -238,6 +238,19 @@ export class ReplicaLogs {
       .then(() => this.#unconfirmed--);
   }
 
+  /** Releases a withheld replica because the operator has chosen it as the leader. Returns a Kafka error code. */
+  releaseOnRequest(log: PartitionLog): number {
+    if (this.losses.hasLostStart(log)) return ErrorCode.INELIGIBLE_REPLICA;
+    const { topic, partition } = log;
+    if (!this.withheld.has(log)) return ErrorCode.NONE;
+    this.#options.logger.warn('`ottla cluster recover` lets a replica lead that may lack records', {
+      topic,
+      partition,
+    });
+    this.release(log);
+    return ErrorCode.NONE;
+  }
+
   /** An outstanding report of directories could overwrite the one of a move. */
   delaysMove(log: PartitionLog): boolean {
     return this.#unconfirmed > 0 || this.#misplaced.length > 0 || this.withheld.has(log);

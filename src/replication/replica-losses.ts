@@ -31,6 +31,8 @@ export class ReplicaLosses {
   readonly #options: ReplicaLossesOptions;
   readonly #logs: Logs;
   readonly #syncs: Promise<void>[] = [];
+  /** For logs that had lost committed records at the start: their former high watermark, and the leader epoch at the start. */
+  readonly #lostEnds = new WeakMap<PartitionLog, { readonly offset: number; readonly leaderEpoch: number }>();
 
   constructor(options: ReplicaLossesOptions, logs: Logs) {
     this.#options = options;
@@ -53,6 +55,10 @@ export class ReplicaLosses {
     if ((isStarting || partition.replicas.length === 1) && this.#isMarked(log))
       this.#reportDamage(log, 'a stray folder marks a loss');
     if (!isStarting) return;
+    for (const { incomplete } of this.#options.directories.online) {
+      const offset = incomplete.takeCommittedEnd(log.topic, log.partition);
+      if (offset !== undefined) this.#lostEnds.set(log, { offset, leaderEpoch: partition.leaderEpoch });
+    }
     withheld.check(log, partition, image);
     if (log.config.tiering !== undefined && withheld.knownLoss(log, partition) !== undefined)
       this.incompleteTiered.add(log);
@@ -64,18 +70,32 @@ export class ReplicaLosses {
     const { topic, partition } = log;
     // The replicas that a reassignment adds have only what they have copied.
     const others = replicas.filter((id) => id !== nodeId && !addingReplicas.includes(id));
-    if (others.length === 0) {
-      const affected = directories.online.filter(({ incomplete }) => incomplete.wasDestroyed(topic, partition));
-      // A folder that is missing in another directory was moved here, unless this log is a new one.
-      if (affected.some((each) => each === directories.directoryOf(log) || log.logEndOffset === 0))
-        this.#markLoss(log, 'an only replica has lost synced records', image);
+    const affected = directories.online.filter(({ incomplete }) => incomplete.wasDestroyed(topic, partition));
+    // A folder that is missing in another directory was moved here, unless this log is a new one.
+    const wasDestroyed = affected.some((each) => each === directories.directoryOf(log) || log.logEndOffset === 0);
+    const lostFrom = this.#lostFrom(log) ?? Infinity;
+    this.#lostEnds.delete(log);
+    if (others.length === 0 || lostFrom < firstBaseOffset(log) || lostFrom >= log.logEndOffset) {
+      if (wasDestroyed)
+        this.#markLoss(log, `${others.length === 0 ? 'an only replica' : 'a leader'} has lost records`, image);
       return;
     }
-    const lostFrom = this.#lostFrom(log) ?? Infinity;
-    if (lostFrom < firstBaseOffset(log) || lostFrom >= log.logEndOffset) return;
     const fields = { topic, partition, lostFrom, brokers: others.join() };
     logger.warn('consumers skip lost records that other replicas may have: copy the folders on these brokers', fields);
     this.#markLoss(log, 'a log leads with a gap', image);
+  }
+
+  /**
+   * Must be called when the metadata of a follower change. In the ISR, it has all that its leader had at the election. The leader may
+   * not know that it lacks committed records, because each broker stores its high watermarks at its own time.
+   */
+  checkCopied(log: PartitionLog, { leader, isr }: Partition, image: MetadataImage): void {
+    const lost = this.#lostEnds.get(log);
+    if (lost === undefined || leader === NO_LEADER || !isr.includes(this.#options.nodeId)) return;
+    this.#lostEnds.delete(log);
+    const isReplaced = lost.offset > log.logStartOffset && log.epochOf(lost.offset - 1) > lost.leaderEpoch;
+    if (isReplaced || log.logEndOffset < lost.offset)
+      this.#markLoss(log, 'a replica has lost records that its leader lacks too', image);
   }
 
   #lostFrom(log: PartitionLog): number | undefined {
@@ -83,6 +103,11 @@ export class ReplicaLosses {
     if (offset === undefined || offset >= log.logEndOffset || !log.config.cleanupPolicy.compact) return offset;
     // Compaction may have merged the segments around the loss.
     return log.segmentSizes.findLast(([baseOffset]) => baseOffset <= offset)?.[0] ?? offset;
+  }
+
+  /** Whether followers would delete records that this log has lost, because they are before its start. */
+  hasLostStart(log: PartitionLog): boolean {
+    return (this.#lostFrom(log) ?? Infinity) < firstBaseOffset(log);
   }
 
   /** Must precede `truncateAtLoss` while clients are served. */

@@ -21,6 +21,7 @@ import type { ReplicationThrottles } from './replication-throttle.ts';
 import { BrokerTraffic, TopicTraffic } from './topic-traffic.ts';
 import { ReplicaLogs, type ReplicaLogsOptions } from './replica-logs.ts';
 import { ReplicaMoves, type ReplicaMovesOptions } from './replica-moves.ts';
+import { SavedLosses } from './saved-losses.ts';
 import type { WithheldReplica } from './withheld-replicas.ts';
 
 /** Notified when this broker becomes leader of a partition or stops leading it.  */
@@ -50,6 +51,7 @@ export class Replicas {
   readonly #logger: Logger;
   readonly #logs: ReplicaLogs;
   readonly #moves: ReplicaMoves;
+  readonly #savedLosses: SavedLosses;
   readonly #leaderContext: LeaderContext;
   readonly #followingSettings: FollowingSettings;
   readonly #throttles: ReplicationThrottles;
@@ -75,6 +77,7 @@ export class Replicas {
     this.#clock = options.clock;
     this.#logger = options.logger;
     this.#logs = new ReplicaLogs(options);
+    this.#savedLosses = new SavedLosses(options);
     this.#moves = new ReplicaMoves({ ...options, delaysMove: (log) => this.#logs.delaysMove(log) });
     // The metadata that are being applied, because the high watermark depends on whether a follower is fenced in them.
     this.#leaderContext = { ...options, broker: (id) => this.#image?.brokers.get(id) };
@@ -331,6 +334,7 @@ export class Replicas {
       const isNewEpoch = former.update(partition);
       const hadLoss = former.lostFrom !== undefined;
       this.#logs.losses.truncateAtLoss(former);
+      this.#logs.losses.checkCopied(former.log, partition, image);
       if (!isNeeded) following.stop(former);
       else if (isNewEpoch || hadLoss) following.start(former);
       // One update can remove a replica and add it again. The controller then knows neither its directory nor the target of its move.
@@ -473,6 +477,17 @@ export class Replicas {
   /** Writes the log start offsets, so that deleted records stay deleted after a crash. */
   checkpointLogStartsLater(raised?: readonly PartitionLog[]): Promise<void> {
     return this.#directories.checkpointLogStartsLater(raised);
+  }
+
+  /** Removes the marks of saved records that are all in the log again. Called periodically. */
+  compareSaved(): void {
+    void this.#savedLosses.compare();
+  }
+
+  /** Lets a withheld replica take part in elections. Returns a Kafka error code. */
+  release(topic: string, partition: number): number {
+    const replica = this.replica(topic, partition);
+    return typeof replica === 'number' ? replica : this.#logs.releaseOnRequest(replica.log);
   }
 
   /** Moves a replica to another log directory, given by its absolute path (AlterReplicaLogDirs). Returns a Kafka error code. */

@@ -59,3 +59,5 @@ export { refuseUnfinished, UNFINISHED_CLONE, UNFINISHED_RESTORE } from './direct
 export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';
+export { MissingRecords } from './damage/missing-records.ts';
+export { SavedRecords, type SavedRecord } from './damage/saved-records.ts';

@@ -14,6 +14,7 @@ import type { ProducerSnapshots } from './producers/producer-snapshots.ts';
 import type { ProducerStates } from './producers/producer-state.ts';
 import type { ReadView } from './reading/read-plan.ts';
 import { loadLog } from './recovery/loading.ts';
+import { SUFFIX } from './segments/file-names.ts';
 import { FolderEntries } from './segments/folder-entries.ts';
 import type { LogConfig } from './segments/log-config.ts';
 import type { PartitionLogOptions } from './segments/log-types.ts';
@@ -135,6 +136,10 @@ export class LogState {
       this,
       options.firstDirtyOffset && Math.min(options.firstDirtyOffset, loaded.logEndOffset),
     );
+    // A failed read fails only its request, so the replica would go on leading without these records.
+    this.context.onMissingFile = (error) => {
+      if (!this.isUnavailable && this.firstMissingSegment() !== undefined) onFailed(error);
+    };
   }
 
   /** Whether the log is closed or offline, so that its files are no longer used. */
@@ -147,6 +152,17 @@ export class LogState {
     return this.config.tiering === undefined
       ? logStartOffset
       : Math.max(logStartOffset, this.segments.first.baseOffset);
+  }
+
+  /** Implements `PartitionLog.firstMissingSegment`. */
+  firstMissingSegment(): number | undefined {
+    const { all } = this.segments;
+    return all.find(
+      (segment, at) =>
+        segment.baseOffset < this.flusher.recoveryPoint &&
+        (all[at + 1]?.baseOffset ?? this.logEndOffset) > this.logStartOffset &&
+        this.context.fs.info(segment.path(SUFFIX.log)) === undefined,
+    )?.baseOffset;
   }
 
   /** The state that read plans are based on. */

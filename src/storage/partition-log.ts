@@ -166,6 +166,11 @@ export class PartitionLog {
     return this.#state.segments.all.map(({ baseOffset, size }) => [baseOffset, size]);
   }
 
+  /** The base offset of the first synced segment whose file is gone, unless its records are deleted. @throws FileError */
+  firstMissingSegment(): number | undefined {
+    return this.#state.firstMissingSegment();
+  }
+
   get producers(): readonly Readonly<ProducerEntry>[] {
     return [...this.#state.producers.entries()];
   }

@@ -45,3 +45,4 @@ export { AnnounceCandidate } from './announce-candidate.ts';
 export { DescribeCandidate } from './describe-candidate.ts';
 export { DescribeVoter } from './describe-voter.ts';
 export { ManageEtcd, TunnelEtcd } from './managed-etcd.ts';
+export { ELECTABLE_PATH } from './electable-path.ts';

@@ -1,6 +1,6 @@
 /** `ottla cluster damage` shows what an operator can do about a damaged partition, and its advice works. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
@@ -94,4 +94,28 @@ test('a damaged leader beside a complete replica loses nothing in a repair, and 
   });
   expect((await run('cluster damage')).code).toBe(0);
   expect((await cluster?.records('orders'))?.map(({ value }) => value)).toEqual(['first', 'second', 'third']);
+});
+
+test('health and damage name one command, which elects the longest running log although it is withheld', async () => {
+  const dataDir = join(folder, 'data');
+  const started = (cluster = await startCluster({ brokers: 3, dataDir }));
+  const { run, json } = commandsFor(started.bootstrapServers);
+  await json('topics create orders --partitions 1 --replication-factor 3 --config min.insync.replicas=1');
+  await json('topics move orders -p 0 --to 1,2,3 --execute');
+  const [shorter, absent, longest] = started.brokers;
+  await started.produce('orders', { value: 'first' });
+  for (const broker of [shorter, absent]) await broker?.stop();
+  await started.produce('orders', { value: 'second' });
+  const path = join(dataDir, 'broker3', SEGMENT);
+  const { size } = statSync(path);
+  await started.produce('orders', { value: 'lost' });
+  await longest?.stop();
+  truncateSync(path, size);
+  for (const broker of [shorter, longest]) await broker?.restart();
+
+  const messages = [await run('cluster health'), await run('cluster damage')];
+  const named = messages.map(({ out }) => [...out.matchAll(/`ottla ([^`]+)`/g)].map(([, words]) => words));
+  expect(named).toEqual([['cluster recover --execute'], ['cluster recover --execute']]);
+  expect(await json(named[0]?.[0] ?? '')).toMatchObject({ elections: [{ leader: 3, endOffset: 2, down: [2] }] });
+  expect((await started.records('orders')).map(({ value }) => value)).toEqual(['first', 'second']);
 });

@@ -11,7 +11,11 @@ const SEGMENT = `/data/__consumer_offsets-0/${'0'.repeat(20)}.log`;
 
 test.each([
   ['cannot be opened', (): number => FIELD.magic, /broker 1 cannot read __consumer_offsets-0/],
-  ['cannot be loaded', (size: number): number => size - 5, /broker 1 has found damage in __consumer_offsets-0/],
+  [
+    'cannot be loaded',
+    (size: number): number => size - 5,
+    /broker 1 has found damage or a loss in __consumer_offsets-0/,
+  ],
 ])(
   'if the log of a coordinator %s, the list of groups does not count as complete, nor the cluster as healthy',
   async (_, positionIn, problem) => {

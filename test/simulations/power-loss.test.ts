@@ -19,7 +19,9 @@ async function check(crashedDisk: CrashedDisk, name: string, seed: number, again
   const logger = new RecordingLogger();
   try {
     const result = await checkAfterCrash(crashedDisk, { name, seed, isCut: (step) => step === again }, logger);
-    expect(logger.lines.filter(({ message }) => message.includes('has lost synced records'))).toEqual([]);
+    const losses = logger.lines.filter(({ message }) => message.includes('an only replica has lost'));
+    // Only this topic acknowledges records before a sync.
+    expect(losses.filter(({ fields }) => fields?.['topic'] !== 'quick')).toEqual([]);
     return result;
   } catch (error) {
     const lines = logger.lines.map(({ level, message, fields }) => `${level} ${message} ${JSON.stringify(fields)}`);

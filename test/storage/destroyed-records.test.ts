@@ -180,7 +180,7 @@ test('a folder whose deletion a kill has interrupted is no loss', async () => {
   expect(await statusOf('/health')).toBe(200);
 });
 
-test('a power loss that takes only unsynced records leaves no mark', async () => {
+test('a power loss leaves a mark only if it takes records below the stored high watermark', async () => {
   const fs = new MemoryFileSystem({ simulateCrashes: true });
   await restart(fs, { 'log.flush.offset.checkpoint.interval.ms': '10' });
   await createTopic(wire, 'orders');
@@ -193,8 +193,8 @@ test('a power loss that takes only unsynced records leaves no mark', async () =>
   withoutFolder.removeTree('/data/orders-0');
   for (const crashed of [...disks, withoutFolder]) {
     await restart(crashed);
-    expect(await statusOf('/health')).toBe(200);
     ends.push((await fetchFrom(wire, 'orders', 0)).highWatermark);
+    expect(await statusOf('/health')).toBe(ends.at(-1) === 1 ? 200 : 503);
   }
-  expect(ends.slice(0, -1)).toContain(0);
+  expect(new Set(ends.slice(0, -1))).toEqual(new Set([0, 1]));
 });

@@ -153,37 +153,43 @@ function choicesFor({ topic }: TopicPartition, replicas: readonly ReplicaState[]
           : `nothing: it copies the records from broker ${complete.broker}`,
     });
   }
-  if (having('held back').length > 0)
-    choices.push(
-      {
-        action:
-          'Wait. When the brokers of all replicas run, the most complete log leads; their warnings name any obstacle.',
-        loses: 'only what that log lacks',
-      },
-      {
-        action: `Accept a loss: run \`ottla configs set --topic ${topic} unclean.leader.election.enable=true\`, and undo that when the partition has a leader.`,
-        loses: 'the records that the new leader lacks, which the other replicas then delete',
-      },
-    );
-  return choices.concat(replicas.flatMap(({ marks }) => marks).flatMap((mark) => choicesAt(mark, replicas.length > 1)));
+  const isHeldBack = having('held back').length > 0;
+  if (isHeldBack && having('down').length === 0)
+    choices.push({
+      action:
+        'Wait. When the brokers of all replicas run, the most complete log leads; their warnings name any obstacle.',
+      loses: 'only what that log lacks',
+    });
+  if (isHeldBack)
+    choices.push({
+      action: 'Elect the longest running log: run `ottla cluster recover --execute`.',
+      loses: 'the records that this log lacks; a broker that returns with them saves them',
+    });
+  const marks = replicas.flatMap((each) => each.marks);
+  return marks.length === 0 ? choices : choices.concat(choicesAt(topic, marks, replicas.length > 1));
 }
 
-function choicesAt({ broker, path, sizeBytes }: StrayFolder, isReplicated: boolean): Choice[] {
-  const accept = `remove ${path}/loss on broker ${broker}`;
+function choicesAt(topic: string, marks: readonly StrayFolder[], isReplicated: boolean): Choice[] {
+  const accept = `remove ${marks.map(({ broker, path }) => `${path}/loss on broker ${broker}`).join(', and ')}`;
+  const saved = marks.filter(({ sizeBytes }) => sizeBytes > 0);
   const choices: Choice[] = [];
-  if (sizeBytes > 0)
+  // Clients cannot write to internal topics.
+  const acceptsRecords = !topic.startsWith('__');
+  const commands = saved.map(({ broker, path }) => `\`ottla cluster resend ${path} --execute\` on broker ${broker}`);
+  if (saved.length > 0 && acceptsRecords)
     choices.push({
-      action: `Send the saved records in ${path} again (docs/operating/storage.md), and ${accept}.`,
+      action: `Send the saved records that the log lacks: run ${commands.join(', then ')}. Then take the next choice.`,
       loses: 'their offsets and order',
     });
-  else if (isReplicated)
+  else if (isReplicated && acceptsRecords)
     choices.push({
-      action: `Copy this partition's folders on the other brokers, send the missing records again, and ${accept}.`,
+      action:
+        "If the leader has a gap, another replica may have its records: run `ottla cluster resend` on a copy of that replica's folder. Then take the next choice.",
       loses: 'their offsets and order, and records that no replica has',
     });
-  else
+  else if (!isReplicated)
     choices.push({
-      action: `Stop broker ${broker}, bring back its disk or a backup of its data folder, and start it. When the records are back, remove the file \`loss\` that this command still names.`,
+      action: `Stop broker ${marks[0]?.broker}, bring back its disk or a backup of its data folder, and start it. When the records are back, remove the file \`loss\` that this command still names.`,
       loses: 'the records that were written since, unless you copy the present folder first',
     });
   return [

@@ -110,7 +110,7 @@ export async function examineHealth(client: Client, lane: Lane): Promise<Health>
 }
 
 function waitForBrokers(brokers: readonly BrokerLoad[], partitions: readonly PartitionDescription[]): string[] {
-  const waiting = waitingPartitions({ brokers, partitions });
+  const waiting = waitingPartitions({ brokers, partitions }).filter(({ down }) => down.length > 0);
   const ids = [...new Set(waiting.flatMap(({ down }) => down))].sort((one, other) => one - other);
   if (waiting.length === 0) return [];
   return [
@@ -183,7 +183,7 @@ async function examineLogs(client: Client, id: number, hosted: readonly Replicas
   };
   return found(
     ...problemWith(ErrorCode.KAFKA_STORAGE_ERROR, 'cannot read'),
-    ...problemWith(ErrorCode.CORRUPT_MESSAGE, 'has found damage in'),
+    ...problemWith(ErrorCode.CORRUPT_MESSAGE, 'has found damage or a loss in'),
   );
 }
 

@@ -1,12 +1,12 @@
 /** Leaders for partitions that wait for a broker which is down. A plain unclean election takes the first replica, not the longest log. */
-import { ErrorCode } from '../../wire/index.ts';
+import { ELECTABLE_PATH, ErrorCode } from '../../wire/index.ts';
 import type { Client } from '../client.ts';
 import { asValue, isKafkaError, KafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, partitionName, type TopicPartition } from '../partitions.ts';
 import { readLayout, type Layout } from './layout.ts';
 import { listOffsetsFrom } from './log-offsets.ts';
-import { electLeaders, listReassignments, reassign } from './reassignments.ts';
-import type { PartitionDescription } from './topics.ts';
+import { electLeaders, listReassignments, moveReplicas, reassign } from './reassignments.ts';
+import { describeTopics, type PartitionDescription } from './topics.ts';
 
 interface WaitingPartition extends PartitionDescription {
   /** The brokers of its replicas that are down. */
@@ -19,13 +19,14 @@ export interface Recovery extends Pick<WaitingPartition, 'topic' | 'partition' |
   readonly endOffset: number;
 }
 
-/** The partitions without a leader that have replicas both on running brokers and on others. */
+/** The partitions without a leader that have a running replica, and one whose broker is down or withholds it. */
 export function waitingPartitions({ brokers, partitions }: Pick<Layout, 'brokers' | 'partitions'>): WaitingPartition[] {
   const running = new Set(brokers.flatMap(({ id, isUp }) => (isUp ? id : [])));
   return partitions
     .filter(({ leader }) => leader < 0)
     .map((each) => ({ ...each, down: each.replicas.filter((id) => !running.has(id)) }))
-    .filter(({ down, replicas }) => down.length > 0 && down.length < replicas.length);
+    .filter(({ down, replicas }) => down.length < replicas.length && replicas.length > 1)
+    .filter(({ down, offlineReplicas }) => down.length + offlineReplicas.length > 0);
 }
 
 /** Compares the logs of the running replicas of each waiting partition. */
@@ -51,8 +52,12 @@ export async function planRecovery(client: Client): Promise<Recovery[]> {
     const logs = [];
     for (const { id, ends } of answers) {
       const end = ends.get(each);
-      if (isKafkaError(end)) return refused(end.code, `broker ${id} does not tell the end of its log`);
-      if (end !== undefined) logs.push({ ...end, id, isOffline: each.offlineReplicas.includes(id) });
+      if (isKafkaError(end))
+        return refused(end.code, `broker ${id} does not tell the end of its log; run \`ottla cluster damage\``);
+      if (end === undefined) continue;
+      // Ottla tells the first lost offset in the timestamp.
+      const intactEnd = end.timestamp < 0 ? end.offset : Math.min(end.timestamp, end.offset);
+      logs.push({ ...end, id, intactEnd, isOffline: each.offlineReplicas.includes(id) });
     }
     // Ottla tells the epoch of the last record, Apache Kafka the current one.
     const hasEpochs = logs.every(({ leaderEpoch }) => leaderEpoch < each.leaderEpoch);
@@ -60,18 +65,68 @@ export async function planRecovery(client: Client): Promise<Recovery[]> {
       (one, other) =>
         (hasEpochs ? other.leaderEpoch - one.leaderEpoch : 0) ||
         other.offset - one.offset ||
+        other.intactEnd - one.intactEnd ||
         Number(one.isOffline) - Number(other.isOffline) ||
         replicas.indexOf(one.id) - replicas.indexOf(other.id),
     );
-    if (best?.isOffline === false)
-      return { topic, partition, replicas, down, leader: best.id, endOffset: best.offset, error: undefined };
-    const why = `the longest log is offline on broker ${best?.id}, as in the first minute after a power loss; try again, or run \`ottla cluster damage\``;
-    return refused(ErrorCode.REPLICA_NOT_AVAILABLE, why);
+    if (best === undefined) return refused(ErrorCode.REPLICA_NOT_AVAILABLE, 'no replica runs');
+    return { topic, partition, replicas, down, leader: best.id, endOffset: best.offset, error: undefined };
   });
 }
 
-/** Puts each chosen replica first for the time of an unclean election. Returns the plan with the errors of these steps. */
+/** Elects the chosen replicas. Returns the plan with the errors of its steps. */
 export async function executeRecovery(client: Client, plan: readonly Recovery[]): Promise<Recovery[]> {
+  const stateNow = async (): Promise<(each: TopicPartition) => PartitionDescription | undefined> =>
+    byPartition((await describeTopics(client)).flatMap(({ partitions }) => partitions));
+  let stateOf = await stateNow();
+  const isWithheld = (each: Recovery): boolean =>
+    stateOf(each)?.leader === -1 && stateOf(each)?.offlineReplicas.includes(each.leader) === true;
+  let result = withErrors(plan, await release(client, withoutError(plan).filter(isWithheld)));
+  // An election would take a shorter log until the controller knows of the release.
+  const deadline = client.deadline();
+  while (withoutError(result).some(isWithheld) && (await deadline.backOff())) stateOf = await stateNow();
+  const late = withoutError(result).filter(isWithheld);
+  result = withErrors(
+    result,
+    late.map((each) => failed(each, ErrorCode.REQUEST_TIMED_OUT, `the log of broker ${each.leader} is still offline`)),
+  );
+  // The controller elects a released last leader by itself, and brokers may have elected another replica meanwhile.
+  const leaderless = withoutError(result).filter((each) => (stateOf(each)?.leader ?? -1) < 0);
+  result = result.map((each) => {
+    const leader = stateOf(each)?.leader ?? -1;
+    return leader < 0 || leader === each.leader || each.error !== undefined
+      ? each
+      : failed(each, ErrorCode.ELECTION_NOT_NEEDED, `broker ${leader} leads it already`);
+  });
+  return withErrors(result, await elect(client, leaderless));
+}
+
+const failed = (each: Recovery, code: number, why: string): Recovery => ({
+  ...each,
+  error: new KafkaError(code, partitionName(each), why),
+});
+
+/** Asks the brokers to stop withholding the chosen replicas from elections. */
+async function release(client: Client, plan: readonly Recovery[]): Promise<Recovery[]> {
+  const results = await moveReplicas(
+    client,
+    plan.map((each) => ({ ...each, nodeId: each.leader, path: ELECTABLE_PATH })),
+  );
+  return withErrors(plan, results).map((each) => {
+    const code = each.error?.code;
+    if (code === ErrorCode.LOG_DIR_NOT_FOUND)
+      return failed(
+        each,
+        code,
+        `broker ${each.leader} withholds the longest log, and needs a newer Ottla to release it`,
+      );
+    const why = `broker ${each.leader} has lost its first records, which its followers would delete too: stop it, and run this command again`;
+    return code === ErrorCode.INELIGIBLE_REPLICA ? failed(each, code, why) : each;
+  });
+}
+
+/** Puts each chosen replica first for the time of an unclean election. */
+async function elect(client: Client, plan: readonly Recovery[]): Promise<Recovery[]> {
   const moveOf = byPartition(await listReassignments(client));
   // A request with the target of a reassignment in progress continues that reassignment.
   const targetOf = (each: Recovery): number[] => each.replicas.filter((id) => !moveOf(each)?.removing.includes(id));

@@ -166,7 +166,7 @@ export class LeaderRecovery {
     if (this.#isClosed || this.#reported.has(replica)) return;
     this.#reported.add(replica);
     this.#options.logger.warn(
-      'cannot elect the replica with the most complete log; trying again. kafka-leader-election.sh --election-type unclean elects the first running replica, which can lose records',
+      'cannot elect the replica with the most complete log; trying again. `ottla cluster damage` shows the choices',
       { topic: replica.topic, partition: replica.partition, error },
     );
   }

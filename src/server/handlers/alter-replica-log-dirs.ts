@@ -2,8 +2,11 @@
  * AlterReplicaLogDirs v1-2: moves replicas of this broker to other log directories (KIP-113). The response follows when the
  * moves have started; DescribeLogDirs shows their progress. If a partition is named twice, the last directory applies. A replica
  * that this broker does not have yet gets an error, but is created in the requested directory.
+ *
+ * Unlike in Apache Kafka, the path ELECTABLE_PATH moves nothing: it lets a withheld replica lead. `ottla cluster recover` uses this.
  */
 import type { Replicas } from '../../replication/index.ts';
+import { ELECTABLE_PATH } from '../../wire/index.ts';
 import { AlterReplicaLogDirs } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
@@ -21,7 +24,10 @@ export function alterReplicaLogDirs({ replicas }: { readonly replicas: Replicas 
       topicName,
       partitions: [...paths].map(([partitionIndex, path]) => ({
         partitionIndex,
-        errorCode: replicas.move(topicName, partitionIndex, path),
+        errorCode:
+          path === ELECTABLE_PATH
+            ? replicas.release(topicName, partitionIndex)
+            : replicas.move(topicName, partitionIndex, path),
       })),
     }));
     return { results };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { makeDurableDirectory, MemoryFileSystem, nextTurn, SeededRandom, systemClock } from '../../base/index.ts';
 import { CleanerFixture } from '../compaction/cleaner-fixture.ts';
-import { lostSegments } from '../directories/segment-inventory.ts';
+import { lostSegments, segmentWithoutLog } from '../directories/segment-inventory.ts';
 import { verifyDirectory } from '../inspection/verify-directory.ts';
 import { checkEndedTransactions, checkLog, foundAmong } from './checks-fixture.ts';
 import { NO_HISTORY, sentRecords, type History } from './history-fixture.ts';
@@ -125,7 +125,11 @@ async function check({ name: accidents, fs: crashed, history }: Crash, shape: Sh
   );
   const lostFrom = fixture.directory.incomplete.offsetOf('orders', 0) ?? Infinity;
   // A compacted log may lose unsynced batches in its middle. A follower repeats an interrupted full truncation.
-  const hasGap = history.cleanup.policy !== 'delete' && lostFrom < end && lostFrom >= history.writtenEnd;
+  // So may any log if the power loss keeps the index of a segment without its log file, which looks like a deletion by hand.
+  const lacksSegment =
+    crashed.info(log.directory) !== undefined && segmentWithoutLog(crashed, log.directory, 0) !== undefined;
+  const hasGap =
+    (history.cleanup.policy !== 'delete' || lacksSegment) && lostFrom < end && lostFrom >= history.writtenEnd;
   // Unsynced batches below the log start offset may be lost, with their changes of the producer state.
   const isKnown = !hasGap && start <= history.writtenEnd && history.truncation !== 'full';
   if (isKnown) await checkLog(log, { ...history, sent });
@@ -138,7 +142,8 @@ async function check({ name: accidents, fs: crashed, history }: Crash, shape: Sh
   const mayHaveLoss = endsAtGap || end < history.committedEnd || history.truncation !== 'none';
   assert.ok(lostFrom === Infinity || mayHaveLoss, `the log counts as incomplete from ${lostFrom}, and ends at ${end}`);
   const wasDestroyed = fixture.directory.incomplete.wasDestroyed('orders', 0);
-  assert.ok(!wasDestroyed || history.truncation !== 'none', 'a crash counts as a loss of synced records');
+  const mayBeDestroyed = end < history.committedEnd || history.truncation !== 'none';
+  assert.ok(!wasDestroyed || mayBeDestroyed, 'a crash counts as a loss of synced or committed records');
   fixture.directory.close();
   // A kill can leave a producer snapshot unsynced, which a later power loss tears. Its next use rebuilds the state from the batches.
   const mayBeTorn = (path: string): boolean => path.endsWith('.snapshot') && /kill.*power loss/.test(accidents);

@@ -23,6 +23,8 @@ export interface StrayFolder {
 export class StrayFolders {
   /** Includes the folders that the operator has removed since the start. */
   readonly names = new Set<string>();
+  /** The folders that this process has marked only for their saved records, by path. Each saving replaces the value. */
+  readonly savedLosses = new Map<string, Replica>();
   readonly #fs: FileSystem;
   readonly #path: string;
 
@@ -36,12 +38,19 @@ export class StrayFolders {
     return fileIn(this.#path, folderName(replica));
   }
 
-  /** Creates the replica's folder unless it exists. */
-  *making(replica: Replica, isLoss: boolean): DiskSteps {
+  /**
+   * Creates the replica's folder unless it exists.
+   * @param mark the reason for the mark of a loss: records that are `saved` here, or that are `lost` altogether
+   */
+  *making(replica: Replica, mark: 'saved' | 'lost' | undefined): DiskSteps {
     const folder = this.folderOf(replica);
+    const { topic, partition, topicId } = replica;
+    const hasOtherReason = mark === 'lost' || (this.hasLoss(replica) && !this.savedLosses.has(folder));
+    if (hasOtherReason) this.savedLosses.delete(folder);
+    else if (mark === 'saved') this.savedLosses.set(folder, { topic, partition, topicId });
     this.#fs.makeDirectory(folder);
     this.names.add(folderName(replica));
-    if (isLoss) this.#fs.open(fileIn(folder, LOSS_MARKER), { create: true }).close();
+    if (mark !== undefined) this.#fs.open(fileIn(folder, LOSS_MARKER), { create: true }).close();
     yield* [folder, this.#path].map((path) => syncableDirectory(this.#fs, path));
   }
 
@@ -62,6 +71,11 @@ export class StrayFolders {
     return (
       this.names.size > 0 && this.names.has(folderName(replica)) && hasLossMarker(this.#fs, this.folderOf(replica))
     );
+  }
+
+  /** @throws FileError */
+  removeMark(folder: string): void {
+    this.#fs.remove(fileIn(folder, LOSS_MARKER));
   }
 
   /** Undefined if the folder was removed. */

@@ -33,7 +33,7 @@ export interface DirectoryCheckpointsOptions {
   /** Whether no partition had one. */
   readonly isEmpty: boolean;
   /** Called at startup for a partition without a folder that had records. */
-  readonly onMissing: (partition: string, wasSynced: boolean) => void;
+  readonly onMissing: (partition: string, checkpoint: CheckpointName, offset: number) => void;
   /** Written before the checkpoints, which would erase the signs of a loss. */
   readonly incomplete: IncompleteLogs;
   readonly logs: () => Iterable<PartitionLog>;
@@ -93,7 +93,7 @@ export class DirectoryCheckpoints {
         offsets.delete(partition);
         if (offset === 0) continue;
         this.#stale.add(name);
-        onMissing(partition, name === CHECKPOINT.recoveryPoint);
+        onMissing(partition, name, offset);
       }
       return offsets;
     } catch (error) {

@@ -27,6 +27,8 @@ export class IncompleteLogs {
   readonly #withoutFolder = new Set<string>();
   /** See `wasDestroyed`. */
   readonly #destroyed = new Set<string>();
+  /** See `takeCommittedEnd`. */
+  readonly #committedEnds = new Map<string, number>();
   #changes = 0;
   #storedChanges = 0;
 
@@ -73,7 +75,24 @@ export class IncompleteLogs {
     return true;
   }
 
-  /** Whether the log has lost synced records, which no power loss explains and no repair has accepted. */
+  /** Like `add`, for records that were synced or committed. */
+  addDestroyed(partition: string, offset: number, reason: string): void {
+    if (this.add(partition, offset, reason)) this.markDestroyed(partition);
+  }
+
+  noteCommittedEnd(partition: string, highWatermark: number): void {
+    this.#committedEnds.set(partition, highWatermark);
+  }
+
+  /** The stored high watermark of a log that ended before it at this start. Only the first call returns it. */
+  takeCommittedEnd(topic: string, partition: number): number | undefined {
+    const name = partitionDirectoryName(topic, partition);
+    const end = this.#committedEnds.get(name);
+    this.#committedEnds.delete(name);
+    return end;
+  }
+
+  /** Whether the log has lost synced or committed records, and no repair has accepted that. */
   wasDestroyed(topic: string, partition: number): boolean {
     return this.#destroyed.has(partitionDirectoryName(topic, partition));
   }

@@ -11,6 +11,7 @@ import {
   type Random,
   type WaitingWork,
 } from '../../base/index.ts';
+import { SavedRecords } from '../damage/saved-records.ts';
 import { StrayFolders } from '../damage/stray-folders.ts';
 import { readCleanShutdown, removeCleanShutdown, writeCleanShutdown, type SegmentSizes } from './clean-shutdown.ts';
 import { DeletedFolders } from './deleted-folders.ts';
@@ -155,10 +156,13 @@ export class LogDirectory {
       incomplete: this.incomplete,
       isFound: (partition) => this.unopened.has(partition),
       isEmpty: this.isEmpty,
-      onMissing: (partition, wasSynced) => {
+      onMissing: (partition, checkpoint, offset) => {
         // A deletion or a move renames the folder before it writes the checkpoints.
         const mayBeDeleted = shutdown === undefined && this.#deleted.leftovers.has(partition);
-        this.incomplete.addMissingFolder(partition, wasSynced && !mayBeDeleted);
+        const wasCommitted = checkpoint === CHECKPOINT.highWatermark && !mayBeDeleted;
+        const wasSynced = checkpoint === CHECKPOINT.recoveryPoint && !mayBeDeleted;
+        this.incomplete.addMissingFolder(partition, wasSynced || wasCommitted);
+        if (wasCommitted) this.incomplete.noteCommittedEnd(partition, offset);
       },
       logs: () => [...this.#logs.values(), ...this.#replaced.values()],
       futureLogs: () => [...this.#futures].flatMap(([name, log]) => (this.#replaced.has(name) ? [] : [log])),
@@ -179,8 +183,7 @@ export class LogDirectory {
       checkpointLogStarts: () => this.checkpointLogStartsLater(),
     });
     for (const { partition, offset } of lostSegments(fs, path, shutdown))
-      if (this.incomplete.add(partition, offset, 'a segment is missing, or shorter than before'))
-        this.incomplete.markDestroyed(partition);
+      this.incomplete.addDestroyed(partition, offset, 'a segment is missing, or shorter than before');
     runSteps(this.incomplete.writing());
     removeCleanShutdown(fs, path);
     // A killed process may have removed the marker without a sync.
@@ -240,12 +243,23 @@ export class LogDirectory {
   fail(error: Error): void {
     if (this.#isOffline) return;
     this.#isOffline = true;
+    if (isFileError(error) && error.code === 'ENOENT' && !this.#isClosed)
+      this.#attempt(() => this.#noteMissingSegments());
     for (const log of this.#allLogs()) log.fail(error);
     for (const listener of this.#failedListeners) listener(error);
     // Requests that wait for one of the logs get their error first.
     this.#clock.endOfTurn(() => {
       for (const log of this.#allLogs()) this.#attempt(() => log.abandon());
     });
+  }
+
+  /** A failed directory gets no clean shutdown marker, whose list of segments would show the loss to the next start. */
+  #noteMissingSegments(): void {
+    for (const [name, log] of this.#logs) {
+      const offset = log.firstMissingSegment();
+      if (offset !== undefined) this.incomplete.addDestroyed(name, offset, 'a segment is missing');
+    }
+    runSteps(this.incomplete.writing());
   }
 
   /**
@@ -284,10 +298,15 @@ export class LogDirectory {
 
   /** Marks a partition as damaged. A disk failure takes the directory offline. */
   async markLoss(log: Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>, mayBlock: boolean): Promise<void> {
-    const steps = this.strays.making(log, true);
+    const steps = this.strays.making(log, 'lost');
     if (mayBlock) this.#attempt(() => runSteps(steps));
     else await this.#attemptLater(runStepsLater(steps));
     this.incomplete.accept(partitionDirectoryName(log.topic, log.partition));
+  }
+
+  /** @throws FileError */
+  savedRecordsIn(strayFolder: string): SavedRecords {
+    return new SavedRecords(this.#fs, strayFolder);
   }
 
   /** Makes the folder of a log that cannot be opened a stray one, so that its replica starts again with an empty log. */

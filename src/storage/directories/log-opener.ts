@@ -1,12 +1,12 @@
 import { join, sep } from 'node:path';
-import { isError } from '../../base/index.ts';
+import { isError, runSteps } from '../../base/index.ts';
 import { OnlyCopyGuard } from '../damage/only-copy.ts';
 import { StrayFolders } from '../damage/stray-folders.ts';
 import { PartitionLog } from '../partition-log.ts';
 import type { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import { partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
-import type { PartitionLogOptions } from '../segments/log-types.ts';
+import type { PartitionLogOptions, SegmentPath } from '../segments/log-types.ts';
 import { OpenSegments } from '../segments/open-segments.ts';
 import { PageCache } from '../segments/page-cache.ts';
 import type { ParentFolder } from '../segments/parent-folder.ts';
@@ -14,6 +14,7 @@ import { isTopicIdTorn } from '../segments/partition-metadata.ts';
 import { WriteScheduler } from '../segments/write-scheduler.ts';
 import type { DirectoryCheckpoints } from './directory-checkpoints.ts';
 import type { IncompleteLogs } from './incomplete-logs.ts';
+import { segmentWithoutLog } from './segment-inventory.ts';
 
 export interface LogOpenerOptions extends Pick<
   PartitionLogOptions,
@@ -68,8 +69,9 @@ export class LogOpener {
     const { topic, partition, config, onlyCopy } = options;
     const name = partitionDirectoryName(topic, partition);
     const { recoveryPoint = 0, highWatermark = 0 } = checkpoints.offsetsOf(name);
-    const hasLoss = incomplete.offsetOf(topic, partition) !== undefined;
     const directory = `${this.#prefix}${name}`;
+    if (!cleanShutdown && found !== undefined && !config.cleanupPolicy.compact) this.#checkSegments(name);
+    const hasLoss = incomplete.offsetOf(topic, partition) !== undefined;
     // A gap may come from `ottla log repair` instead of a power loss, so a truncation could delete synced segments.
     const keepsGaps = checkpoints.areRecoveryPointsLost || hasLoss;
     const gaps: number[] = [];
@@ -93,12 +95,38 @@ export class LogOpener {
       removeLostEnd(log, incomplete.offsetOf(topic, partition) ?? Infinity);
     // A killed process may have left unsynced batches, which `flush.messages` requires to be synced before they are read.
     if (log.logEndOffset - log.recoveryPoint >= config.flushMessages) log.flush();
-    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark))
+    if (log.logEndOffset < Math.max(recoveryPoint, highWatermark)) {
       incomplete.add(name, log.logEndOffset, 'it ends before its last checkpoint');
-    if (log.logEndOffset < recoveryPoint) incomplete.markDestroyed(name);
+      incomplete.markDestroyed(name);
+    }
+    if (log.logEndOffset < highWatermark) incomplete.noteCommittedEnd(name, highWatermark);
     if (config.tiering !== undefined && log.tiers.lacksProducerState)
       incomplete.add(name, log.logStartOffset, 'the producer snapshot at its first local offset is missing');
     return log;
+  }
+
+  /** Must precede the recovery, which removes indexes without a segment, and takes an unknown gap for the end of the log. */
+  #checkSegments(name: string): void {
+    const { fs, checkpoints, incomplete } = this.#options;
+    const { logStartOffset = 0, firstDirtyOffset = 0 } = checkpoints.offsetsOf(name);
+    const offset = segmentWithoutLog(fs, `${this.#prefix}${name}`, Math.max(logStartOffset, firstDirtyOffset));
+    if (offset === undefined) return;
+    incomplete.addDestroyed(name, offset, 'a segment is missing');
+    runSteps(incomplete.writing());
+  }
+
+  /** Saves the segments that recovery removes after a gap. A deleted segment looks like the unsynced end of the one before it. */
+  #saveAfterGap(
+    replica: Pick<PartitionLog, 'topic' | 'partition' | 'topicId'>,
+    gap: number,
+    later: readonly SegmentPath[],
+  ): void {
+    const { strays, incomplete } = this.#options;
+    const name = partitionDirectoryName(replica.topic, replica.partition);
+    incomplete.addDestroyed(name, gap, `the segments after a gap are saved in ${strays.folderOf(replica)}`);
+    runSteps(incomplete.writing());
+    runSteps(strays.making(replica, undefined));
+    for (const { path, baseOffset } of later.toReversed()) runSteps(strays.saving(replica, path, baseOffset));
   }
 
   /** Whether a power loss can explain the missing topic id of a folder. The first sync of a log includes the id. */
@@ -141,6 +169,10 @@ export class LogOpener {
       highWatermark,
       firstDirtyOffset,
       onGap,
+      beforeRemovalAtGap:
+        onlyCopy === 'certain' && topicId !== undefined
+          ? (gap, later) => this.#saveAfterGap({ topic, partition, topicId }, gap, later)
+          : undefined,
       openSegments: this.#openSegments,
       pageCache: this.#pageCache,
       writeScheduler: this.#writeScheduler,

@@ -35,9 +35,29 @@ export function lostSegments(fs: FileSystem, directory: string, shutdown: Invent
     return missing.find(([base]) => base >= from)?.[0];
   };
   return Object.entries(shutdown?.segments ?? {}).flatMap(([partition, sizes]) => {
-    const withBatches = sizes.filter(([, bytes]) => bytes > 0);
-    return lostAt(partition, firstLost(partition, withBatches));
+    // An empty last segment may have no file. An earlier one is listed as empty if its file was deleted before the shutdown.
+    const withFiles = sizes.filter(([, bytes], at) => bytes > 0 || at < sizes.length - 1);
+    return lostAt(partition, firstLost(partition, withFiles));
   });
+}
+
+/**
+ * The first segment between two others of which a partition's folder has only an index. A crash has no list of segments.
+ * @param explainedEnd deletion or compaction may have removed the segments up to this offset
+ * @throws FileError
+ */
+export function segmentWithoutLog(fs: FileSystem, folder: string, explainedEnd: number): number | undefined {
+  const names = fs.list(folder);
+  const bases = offsetsAmong(names, SUFFIX.log);
+  const known = new Set([...bases, ...offsetsAmong(names, SUFFIX.log + SUFFIX.deleted)]);
+  // A roll writes the time index. If that has reached the disk, a journal has kept the older name of the log file too.
+  return offsetsAmong(names, SUFFIX.timeIndex).find(
+    (offset) =>
+      !known.has(offset) &&
+      fs.info(fileIn(folder, fileName(offset, SUFFIX.timeIndex)))?.size !== 0 &&
+      offset > (bases[0] ?? Infinity) &&
+      (bases.find((base) => base > offset) ?? 0) > explainedEnd,
+  );
 }
 
 const firstBaseIn = (fs: FileSystem, folder: string): number | undefined =>

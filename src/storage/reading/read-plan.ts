@@ -72,6 +72,8 @@ export function planRead(view: ReadView, request: ReadRequest): ReadPlan | ReadR
   for (let index = floorSegment(segments, from); index < segments.length; index++) {
     const segment = segments[index] as Segment;
     if (Math.max(from, segment.baseOffset) >= limit || (maxBytes === 0 && !minOneBatch)) break;
+    // A deleted file has the size 0 too. Opening it fails, so that no reader skips its records.
+    if (index < segments.length - 1 && segment.size === 0) segment.file();
     const end = endOfReadable(view, index, limit);
     const position = segment.positionOf(from, end);
     const nextOffset = segments[index + 1]?.baseOffset;

@@ -82,7 +82,7 @@ function* savingFormerFiles(
   for (const name of names) {
     const offset = offsetOfFormerName(name);
     if (offset === undefined) continue;
-    yield* strays.making(replica, false);
+    yield* strays.making(replica, undefined);
     yield* strays.saving(replica, fileIn(directory, name), offset);
     logger.warn('moved a file with records that the log may lack', { name, to: strays.folderOf(replica) });
   }

@@ -61,6 +61,12 @@ export function recover(
       const path = previous.path(SUFFIX.log);
       const reason = `the next segment begins at ${segment.baseOffset}`;
       guard?.atGap(previous, nextOffset, segment);
+      const later = segments.slice(index).filter(({ size }) => size > 0);
+      if (later.length > 0)
+        options.beforeRemovalAtGap?.(
+          nextOffset,
+          later.map((each) => ({ baseOffset: each.baseOffset, path: each.path(SUFFIX.log) })),
+        );
       logger.warn('truncated a log at the end of an incomplete segment', { path, reason, offset: nextOffset });
       removeFrom(index);
       break;

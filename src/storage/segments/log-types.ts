@@ -41,6 +41,8 @@ export interface PartitionLogOptions {
   readonly isReplicated?: boolean | undefined;
   /** If set, recovery reports a gap between segments instead of truncating the log there. */
   readonly onGap?: ((offset: number) => void) | undefined;
+  /** Without `onGap`, called with the offset of a gap and the segments with batches after it. It may move their files away. */
+  readonly beforeRemovalAtGap?: ((offset: number, later: readonly SegmentPath[]) => void) | undefined;
   /** Shared by all logs of a log directory. */
   readonly openSegments?: OpenSegments | undefined;
   readonly pageCache?: PageCache | undefined;
@@ -175,4 +177,10 @@ export interface EpochEnd {
 export interface AbortedTransaction {
   readonly producerId: number;
   readonly firstOffset: number;
+}
+
+/** The log file of a segment. */
+export interface SegmentPath {
+  readonly baseOffset: number;
+  readonly path: string;
 }

@@ -17,5 +17,7 @@ export interface SegmentContext {
   /** The changes of files that wait for a sync. */
   readonly steps: OrderedSteps;
   readonly pageCache: PageCache;
+  /** Called when the log file of a segment does not exist. Set when the log is open. */
+  onMissingFile?: (error: Error) => void;
   readonly indexIntervalBytes: () => number;
 }

@@ -1,4 +1,4 @@
-import { FileError, runSteps, type DiskSteps, type File } from '../../base/index.ts';
+import { FileError, isFileError, runSteps, type DiskSteps, type File } from '../../base/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import { BatchPositions } from './batch-positions.ts';
 import { CorruptSegmentError } from './corrupt-segment-error.ts';
@@ -106,7 +106,12 @@ export class Segment implements Releasable {
     const create = this.#mustCreateFile;
     if (create) entries.make();
     this.#mustCreateFile = false;
-    return fs.open(this.path(SUFFIX.log), { create });
+    try {
+      return fs.open(this.path(SUFFIX.log), { create });
+    } catch (error) {
+      if (isFileError(error) && error.code === 'ENOENT' && !this.#isDropped) this.#context.onMissingFile?.(error);
+      throw error;
+    }
   }
 
   get indexes(): SegmentIndexes {

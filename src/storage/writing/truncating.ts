@@ -101,7 +101,7 @@ function savingRecords(
   if (shortened !== undefined) parts.push({ segment: shortened, position: shortened.size });
   function* steps(): DiskSteps {
     if (saving === undefined || parts.length === 0) return;
-    yield* strays.making(log, saving === 'as a loss');
+    yield* strays.making(log, saving === 'as a loss' ? 'saved' : undefined);
     for (const { segment, position } of parts)
       yield* strays.saving(log, segment.path(SUFFIX.log), segment.baseOffset, position);
     const fields = { topic, partition, endOffset, path: strays.folderOf(log) };

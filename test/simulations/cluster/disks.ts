@@ -4,6 +4,8 @@ import type { Process } from './process.ts';
 
 /** A broker that stops by itself, because another process has replaced it, serves no partition any more. */
 const STOPPING = /Replicas\.close/;
+/** A directory stores the loss of a segment before it fails, because that can stop the broker. */
+const FAILING = /LogDirectory\.#noteMissingSegments/;
 /** A replica completes its writes on the event loop when its role or its log directory changes (docs/design/performance.md). */
 const CHANGING = /Replicas\.end|PartitionLeader\.update|ReplicaMove\.#tryToReplace/;
 /** So does a roll, for the batches that have overtaken its preparation. Random delays cause that. */
@@ -39,7 +41,7 @@ export class Disks {
       if (fs.isKnownSlow() && SEGMENT.test(path) && isServing()) this.#note(`write ${path}`, writers);
     };
     fs.slowSync = (path, isBlocking) => {
-      if (isBlocking && isServing()) this.#note(`sync ${path}`, [STOPPING]);
+      if (isBlocking && isServing()) this.#note(`sync ${path}`, [STOPPING, FAILING]);
       if (isBlocking || random === undefined) return undefined;
       return sleep(clock, random.below(SYNC_MS[random.chance(5) ? 1 : 0]));
     };

@@ -143,6 +143,31 @@ test('saved records count as damage until their folder is removed, also after a 
     expect(follower.failure).toBeUndefined();
   }));
 
+test('saved records count as damage until their producer has sent all of them again', () =>
+  staged(async (stage, leader, follower) => {
+    const { cluster, client } = stage;
+    await client.createTopic([[1, 2]]);
+    await stage.produce();
+    await cluster.down(leader);
+    const sends = ['record 3', 'record 4'].map((value) => client.produceAttempt(0, value, {}));
+    for (const send of sends) await client.retry(() => send(2));
+    await cluster.down(follower);
+    await stage.start(leader);
+    const topicPartitions = [{ topic: TOPIC, partitions: [0] }];
+    await client.send(1, ElectLeaders, { electionType: 1, topicPartitions, ...TIMEOUT });
+    await follow(stage);
+    const reports = [await stage.reportsDamage(2)];
+    for (const send of sends) {
+      await send(1);
+      await cluster.time.sleep(CHECKED_MS);
+      reports.push(await stage.reportsDamage(2));
+    }
+    expect([reports, savedValues(follower)]).toEqual([
+      [true, true, false],
+      ['record 3', 'record 4'],
+    ]);
+  }));
+
 test('a move to another disk does not end before the records are saved', () =>
   staged(
     async (stage, leader, follower) => {

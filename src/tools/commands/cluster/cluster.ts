@@ -22,6 +22,7 @@ import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
 import { balance, drain, moveFlags, noteVoters } from './moving.ts';
 import { recover } from './recover.ts';
+import { resend } from './resend.ts';
 
 export function clusterCommand(define: Define): Command {
   const cluster = new Command('cluster').description('show the health of the brokers, balance or drain them');
@@ -43,6 +44,11 @@ export function clusterCommand(define: Define): Command {
   define(cluster.command('recover'), recover)
     .description('preview or elect the longest running logs of partitions that wait for a broker which is down')
     .option('--execute', 'elect them, and give up the records that only that broker has');
+  define(cluster.command('resend'), resend)
+    .description('preview or send the saved records of a stray folder that their partition lacks')
+    .argument('<folder>', "a stray folder, or a copy of a replica's folder with its name")
+    .option('--uncertain', 'also send records of unfinished transactions, and those before the start of the log')
+    .option('--execute', 'send them, with new offsets');
   define(cluster.command('reassignments'), reassignments)
     .description('list the reassignments in progress')
     .option('--cancel', 'cancel them, and remove the throttle of an interrupted move');
