@@ -1,16 +1,16 @@
 /** The upgrade and the accidents of an ordinary year, with the steps of the manual. The same clients stay connected throughout. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { copyFileSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { eventually } from '../../test/kit/until.ts';
 import { killAtExit } from '../children.ts';
 import { OTTLA } from '../cluster/cluster.ts';
 import { Program } from '../program.ts';
 import type { Tally } from '../tally.ts';
 import { etcdProgram, releasedOttla } from '../toolchain.ts';
+import { powerCut } from './power-cut.ts';
 import { Stage } from './stage.ts';
 import { CONTROLLER_PORT, type Node, type Voters } from './voters.ts';
 
@@ -103,31 +103,6 @@ async function wrongEtcd(voters: Voters, program: string): Promise<void> {
   node.firstInPath = undefined;
   await node.start();
   await voters.controller();
-}
-
-/** The controller fences the absent node last, so that its replicas stay eligible leaders. */
-async function powerCut(stage: Stage): Promise<void> {
-  const { voters } = stage;
-  const dead = await voters.controller();
-  const survivors = voters.brokers.filter((node) => node !== dead);
-  await Promise.all(voters.brokers.map((node) => node.kill()));
-  for (const { dataFolder } of survivors) {
-    // A broker takes copied files for a reboot of its machine.
-    const file = join(dataFolder, 'meta.properties');
-    copyFileSync(file, `${file}.new`);
-    renameSync(`${file}.new`, file);
-  }
-  await Promise.all(survivors.map((node) => node.start()));
-  await eventually(async () => {
-    const health = await voters.fail('cluster', 'health');
-    if (health.includes('`ottla cluster recover --execute`')) await voters.run('cluster', 'recover', '--execute');
-    assert.match(health, new RegExp(`broker ${dead.id} is down`));
-    assert.doesNotMatch(health, /without a leader/);
-  }, 150_000);
-  await stage.assertWorks('on two nodes');
-  dead.wipe();
-  await dead.start();
-  await stage.settle();
 }
 
 /** Each burner has a session of its own, because Linux shares the CPU between sessions first. */
