@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { isError, pauseIfDue, type Clock, type Logger } from '../base/index.ts';
 import {
+  markerIdOf,
   MissingRecords,
   type LogDirectories,
   type LogDirectory,
@@ -20,9 +21,13 @@ interface Options {
 
 interface Comparison {
   readonly missing: MissingRecords;
+  /** Without its marker, a transaction would get the result of the next one. */
+  readonly markerIds: Set<string>;
   /** The log is compared up to this offset. */
   offset: number;
 }
+
+const isComplete = ({ missing, markerIds }: Comparison): boolean => missing.isEmpty && markerIds.size === 0;
 
 /**
  * Removes the mark of a stray folder when the log has all its saved records. That is common: a failed leader saves batches that it has
@@ -66,7 +71,7 @@ export class SavedLosses {
     const comparison = this.#comparisons.get(saving) ?? (await this.#begin(directory.savedRecordsIn(folder)));
     this.#comparisons.set(saving, comparison);
     await this.#readLog(log, comparison);
-    if (!comparison.missing.isEmpty || strays.savedLosses.get(folder) !== saving) return;
+    if (!isComplete(comparison) || strays.savedLosses.get(folder) !== saving) return;
     strays.savedLosses.delete(folder);
     strays.removeMark(folder);
     logger.info('the log has all saved records, so nothing is lost', { topic, partition, path: folder });
@@ -79,21 +84,22 @@ export class SavedLosses {
       await pauseIfDue(this.#options.clock);
     }
     if (saved.damaged.size > 0) throw new Error('some saved batches are damaged');
-    return { missing, offset: saved.start.offset };
+    return { missing, markerIds: saved.markerIds, offset: saved.start.offset };
   }
 
   /** Reads the committed batches that are new since the last call. */
   async #readLog(log: PartitionLog, comparison: Comparison): Promise<void> {
-    const { missing } = comparison;
+    const { missing, markerIds } = comparison;
     if (comparison.offset >= log.highWatermark) return;
     for (const batch of log.loadingBatches(Math.max(comparison.offset, log.localStartOffset))) {
       if ('then' in batch) {
         await batch;
         continue;
       }
-      if (missing.isEmpty || batch.nextOffset > log.highWatermark) return;
+      if (isComplete(comparison) || batch.nextOffset > log.highWatermark) return;
       comparison.offset = batch.nextOffset;
-      if (!batch.isControl && missing.mayHave(batch.baseTimestamp)) {
+      if (batch.isControl) markerIds.delete(markerIdOf(batch));
+      else if (missing.mayHave(batch.baseTimestamp)) {
         await prepareCompression(batch.compressionType);
         for (const record of recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES })) missing.take(record);
       }

@@ -60,4 +60,4 @@ export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';
 export { MissingRecords } from './damage/missing-records.ts';
-export { SavedRecords, type SavedRecord } from './damage/saved-records.ts';
+export { markerIdOf, SavedRecords, type SavedRecord } from './damage/saved-records.ts';

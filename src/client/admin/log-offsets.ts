@@ -75,6 +75,8 @@ interface BrokerQuery extends Pick<ListOffsetsOptions, 'isolation' | 'lane'> {
   readonly withFirstFetches?: true;
   /** Sends Kafka's debugging replica id, which followers answer too. */
   readonly ofAnyReplica?: true;
+  /** A broker that has another leader epoch for the partition returns an error (KIP-320). */
+  readonly leaderEpochOf?: (partition: TopicPartition) => number | undefined;
 }
 
 /** Asks one broker, without retries. Rejects with UNSUPPORTED_VERSION if it is too old for the question. */
@@ -82,13 +84,17 @@ export async function listOffsetsFrom(
   send: Send,
   partitions: readonly TopicPartition[],
   at: OffsetSpec,
-  { isolation, timeoutMs, lane, ofAnyReplica, withFirstFetches }: BrokerQuery,
+  { isolation, timeoutMs, lane, ofAnyReplica, withFirstFetches, leaderEpochOf }: BrokerQuery,
 ): Promise<(ListedPart | KafkaError)[]> {
   const timestamp = typeof at === 'number' ? at : TIMESTAMPS[at];
   const replicaId = ofAnyReplica ? -2 : -1;
   // A broker refuses a partition that a request names twice.
   const distinct = new Map(partitions.map((each) => [partitionName(each), each])).values();
-  const topics = byTopic(distinct, ({ partition }) => ({ partitionIndex: partition, timestamp }));
+  const topics = byTopic(distinct, (each) => ({
+    partitionIndex: each.partition,
+    timestamp,
+    currentLeaderEpoch: leaderEpochOf?.(each) ?? -1,
+  }));
   const body = (version: number) => {
     const needed = FIRST_VERSIONS.get(timestamp) ?? 0;
     if (version >= needed)

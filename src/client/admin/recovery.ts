@@ -8,6 +8,12 @@ import { listOffsetsFrom } from './log-offsets.ts';
 import { electLeaders, listReassignments, moveReplicas, reassign } from './reassignments.ts';
 import { describeTopics, type PartitionDescription } from './topics.ts';
 
+/** The metadata of two brokers differ for a moment. */
+const OTHER_EPOCH: ReadonlySet<number | undefined> = new Set([
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+  ErrorCode.FENCED_LEADER_EPOCH,
+]);
+
 interface WaitingPartition extends PartitionDescription {
   /** The brokers of its replicas that are down. */
   readonly down: readonly number[];
@@ -31,11 +37,22 @@ export function waitingPartitions({ brokers, partitions }: Pick<Layout, 'brokers
 
 /** Compares the logs of the running replicas of each waiting partition. */
 export async function planRecovery(client: Client): Promise<Recovery[]> {
+  const deadline = client.deadline();
+  let plan = await compareLogs(client);
+  while (plan.some(({ error }) => OTHER_EPOCH.has(error?.code)) && (await deadline.backOff()))
+    plan = await compareLogs(client);
+  return plan;
+}
+
+async function compareLogs(client: Client): Promise<Recovery[]> {
   const layout = await readLayout(client);
   const waiting = waitingPartitions(layout);
+  const stateOf = byPartition(waiting);
+  // A broker that still knows a leader would tell that leader's epoch instead of the one of its last record.
+  const leaderEpochOf = (each: TopicPartition): number | undefined => stateOf(each)?.leaderEpoch;
   const endsOn = async (id: number) => {
     const hosted = waiting.filter(({ replicas, down }) => replicas.includes(id) && !down.includes(id));
-    const query = { timeoutMs: client.requestTimeoutMs, ofAnyReplica: true } as const;
+    const query = { timeoutMs: client.requestTimeoutMs, ofAnyReplica: true, leaderEpochOf } as const;
     const ends =
       hosted.length === 0
         ? []

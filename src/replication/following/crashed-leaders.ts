@@ -46,7 +46,7 @@ export class CrashedLeaders {
     if (replicas.length > 0 && this.#deadline === undefined) {
       this.#deadline = clock.elapsed() + CRASHED_LEADER_WAIT_MS;
       logger.warn(
-        `this broker may have lost unsynced records, so the partitions that it led last wait up to ${CRASHED_LEADER_WAIT_MS / 1_000} s for their other replicas; request no unclean election meanwhile`,
+        `this broker may have lost unsynced records, so the partitions that it led last wait up to ${CRASHED_LEADER_WAIT_MS / 1_000} s for their other replicas; only \`ottla cluster recover\` should end the wait earlier`,
         { partitions: replicas.length },
       );
     }

@@ -16,12 +16,18 @@ export interface SavedRecord extends Record {
   readonly isUndecided: boolean;
 }
 
+/** Equal for a transaction marker and its repetition by the coordinator. */
+export const markerIdOf = (batch: RecordBatch): string =>
+  `${batch.producerId} ${batch.producerEpoch} ${markerOf(batch)?.isAbort}`;
+
 /** The records in a stray folder or in the folder of a partition. Its methods throw FileError, and the errors of `recordsOf`. */
 export class SavedRecords {
   /** In offset order. */
   readonly files: readonly SegmentPath[];
   /** The files in which a read has skipped damaged bytes. */
   readonly damaged = new Set<string>();
+  /** The transaction markers, after a read. See `markerIdOf`. */
+  readonly markerIds = new Set<string>();
   /** The place of the first batch, after a read. Equal records before it are other ones. */
   start = { offset: Infinity, leaderEpoch: -1 };
   readonly #fs: FileSystem;
@@ -43,6 +49,7 @@ export class SavedRecords {
         this.start = { offset: batch.baseOffset, leaderEpoch: batch.partitionLeaderEpoch };
       const marker = batch.isControl ? markerOf(batch) : undefined;
       if (marker === undefined) continue;
+      this.markerIds.add(markerIdOf(batch));
       const ofProducer = markers.get(batch.producerId) ?? [];
       ofProducer.push({ offset: batch.baseOffset, isAbort: marker.isAbort });
       markers.set(batch.producerId, ofProducer);
