@@ -23,6 +23,7 @@ export interface HealthSources {
   readonly standbyProblem: () => string | undefined;
 }
 
+/** The health check of the container image recognizes its first words. */
 const DAMAGED_LOGS =
   'a log is damaged or cannot be opened: see the errors of the broker, and run `ottla cluster damage`';
 
