@@ -41,6 +41,7 @@ test('an only replica that has lost its records names the file whose removal acc
   await broker.close();
   expect(health).toMatchObject({ code: 1, out: expect.stringContaining('orders-0: run `ottla cluster damage`') });
   expect(damage).toMatchObject({ code: 1, out: expect.stringContaining('bring back its disk or a backup') });
+  expect(damage.out).toContain('After a power cut, no backup has the lost records');
   expect(after.map(({ code }) => code)).toEqual([0, 0]);
 });
 

@@ -189,7 +189,7 @@ function choicesAt(topic: string, marks: readonly StrayFolder[], isReplicated: b
     });
   else if (!isReplicated)
     choices.push({
-      action: `Stop broker ${marks[0]?.broker}, bring back its disk or a backup of its data folder, and start it. When the records are back, remove the file \`loss\` that this command still names.`,
+      action: `After a power cut, no backup has the lost records, so take the next choice. If a disk or files are missing, stop broker ${marks[0]?.broker}, bring back its disk or a backup of its data folder, and start it. When the records are back, remove the file \`loss\` that this command still names.`,
       loses: 'the records that were written since, unless you copy the present folder first',
     });
   return [
