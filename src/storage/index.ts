@@ -55,7 +55,12 @@ export { TransactionIndex } from './segments/transaction-index.ts';
 export { firstRecord } from './reading/timestamp-search.ts';
 export type { ProducerEntry } from './producers/producer-entry.ts';
 export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer-snapshot.ts';
-export { refuseUnfinished, UNFINISHED_CLONE, UNFINISHED_RESTORE } from './directories/unfinished-commands.ts';
+export {
+  EMPTY_FOLDER_NAMES,
+  refuseUnfinished,
+  UNFINISHED_CLONE,
+  UNFINISHED_RESTORE,
+} from './directories/unfinished-commands.ts';
 export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';

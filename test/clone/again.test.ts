@@ -37,6 +37,19 @@ async function largeSource(): Promise<TestBroker> {
   return source;
 }
 
+test('a folder with only a .gitignore counts as empty, and each run keeps that file', async () => {
+  const source = await broker({ records: { orders: numbered(0, 5) } });
+  const folder = newFolder();
+  mkdirSync(folder);
+  writeFileSync(join(folder, '.gitignore'), '*\n');
+  const clone = cloneOf(source, folder);
+  await clone.execute();
+  await source.produce('orders', { value: 'new' });
+  await clone.execute();
+  expect(readFileSync(join(folder, '.gitignore'), 'utf8')).toBe('*\n');
+  await expectEqual(clone, source);
+});
+
 test('a second run copies only what is new', async () => {
   const source = await largeSource();
   const clone = cloneOf(source);

@@ -1,5 +1,5 @@
 /** `ottla restore` after all data folders are lost, with remote storage in a folder. */
-import { cpSync, existsSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { beforeAll, describe, expect, jest, test } from '@jest/globals';
@@ -445,6 +445,14 @@ describe('two clusters and one storage', () => {
     const before = objectsOf(store, 'orders').length;
     await append(await start(store, { dataDir: old.dataDir }), 'orders', [5, 6]);
     await until(() => objectsOf(store, 'orders').length > before);
+  });
+
+  test('a data folder with only a .gitignore counts as empty, and keeps that file', async () => {
+    const dataDir = newFolder();
+    mkdirSync(dataDir, { recursive: true });
+    writeFileSync(join(dataDir, '.gitignore'), '*\n');
+    expect(await restore(lostStore(), dataDir, '--execute')).toMatchObject({ code: 0 });
+    expect(readFileSync(join(dataDir, '.gitignore'), 'utf8')).toBe('*\n');
   });
 
   test('a data folder with files is refused before the storage changes', async () => {

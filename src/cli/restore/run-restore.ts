@@ -29,7 +29,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
-import { diskNameProblem, UNFINISHED_RESTORE } from '../../storage/index.ts';
+import { diskNameProblem, EMPTY_FOLDER_NAMES, UNFINISHED_RESTORE } from '../../storage/index.ts';
 import { shellWord } from '../shell-word.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
@@ -133,9 +133,8 @@ async function fillFolder(folder: string, write: () => Promise<string>): Promise
   return clusterId;
 }
 
-/** The root of a new volume has a folder `lost+found`. */
 const contentOf = (folder: string): string[] =>
-  fs.info(folder) === undefined ? [] : fs.list(folder).filter((name) => name !== 'lost+found');
+  fs.info(folder) === undefined ? [] : fs.list(folder).filter((name) => !EMPTY_FOLDER_NAMES.has(name));
 
 function refuseUsedFolder(folder: string): void {
   refuseFile(fs, folder);

@@ -11,6 +11,9 @@ export const UNFINISHED_REPAIR = 'ottla-repair.unfinished';
 /** `ottla restore` keeps this file until the folder is complete. A partly written folder could start as an empty cluster. */
 export const UNFINISHED_RESTORE = 'ottla-restore.unfinished';
 
+/** A clone or restore takes a folder with only these for empty. The root of a new volume has the first, and a start writes the second. */
+export const EMPTY_FOLDER_NAMES: ReadonlySet<string> = new Set(['lost+found', '.gitignore']);
+
 const PROBLEMS = {
   [UNFINISHED_RESTORE]: 'is an incomplete restore: empty it, and run `ottla restore` again',
   [UNFINISHED_CLONE]: 'is an incomplete clone: run the same `ottla clone --execute` until it succeeds',

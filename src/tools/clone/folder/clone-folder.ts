@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { isFileError, makeDurableDirectory, type DirectoryLock, type FileSystem } from '../../../base/index.ts';
 import { hasCandidateFolder, metadataEndOffset } from '../../../metadata/index.ts';
 import type { FolderServices, NewFolders, NodeFolder } from '../../../remote/new-cluster/index.ts';
-import { parsePartitionDirectoryName, UNFINISHED_CLONE } from '../../../storage/index.ts';
+import { EMPTY_FOLDER_NAMES, parsePartitionDirectoryName, UNFINISHED_CLONE } from '../../../storage/index.ts';
 import { storedBatches } from '../../../storage/inspection/index.ts';
 import type { RecordBatch } from '../../../wire/records/index.ts';
 import { CloneError } from '../clone-error.ts';
@@ -152,11 +152,12 @@ export class CloneFolder {
       );
   }
 
-  /** The root of a new volume has a folder `lost+found`. A run that was killed at once leaves only files of its own. */
+  /** A run that was killed at once leaves only files of its own. */
   #refuseContent(): void {
     const { fs, path } = this;
     const isForeign = (name: string): boolean =>
-      name === PROGRESS_FILE || !(name === 'lost+found' || name.startsWith('.lock') || name.includes('ottla-clone.'));
+      name === PROGRESS_FILE ||
+      !(EMPTY_FOLDER_NAMES.has(name) || name.startsWith('.lock') || name.includes('ottla-clone.'));
     if (fs.info(path) !== undefined && fs.list(path).some(isForeign))
       throw new CloneError(`${path} is not empty, and is not a clone: choose another --data-dir`);
   }
