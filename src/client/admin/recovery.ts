@@ -98,23 +98,20 @@ export async function executeRecovery(client: Client, plan: readonly Recovery[])
   let stateOf = await stateNow();
   const isWithheld = (each: Recovery): boolean =>
     stateOf(each)?.leader === -1 && stateOf(each)?.offlineReplicas.includes(each.leader) === true;
-  let result = withErrors(plan, await release(client, withoutError(plan).filter(isWithheld)));
+  const released = withErrors(plan, await release(client, withoutError(plan).filter(isWithheld)));
   // An election would take a shorter log until the controller knows of the release.
   const deadline = client.deadline();
-  while (withoutError(result).some(isWithheld) && (await deadline.backOff())) stateOf = await stateNow();
-  const late = withoutError(result).filter(isWithheld);
-  result = withErrors(
-    result,
-    late.map((each) => failed(each, ErrorCode.REQUEST_TIMED_OUT, `the log of broker ${each.leader} is still offline`)),
-  );
+  while (withoutError(released).some(isWithheld) && (await deadline.backOff())) stateOf = await stateNow();
   // The controller elects a released last leader by itself, and brokers may have elected another replica meanwhile.
-  const leaderless = withoutError(result).filter((each) => (stateOf(each)?.leader ?? -1) < 0);
-  result = result.map((each) => {
-    const leader = stateOf(each)?.leader ?? -1;
-    return leader < 0 || leader === each.leader || each.error !== undefined
-      ? each
-      : failed(each, ErrorCode.ELECTION_NOT_NEEDED, `broker ${leader} leads it already`);
+  const leaderOf = (each: Recovery): number => stateOf(each)?.leader ?? -1;
+  const result = released.map((each) => {
+    if (each.error !== undefined || leaderOf(each) === each.leader) return each;
+    if (leaderOf(each) >= 0)
+      return failed(each, ErrorCode.ELECTION_NOT_NEEDED, `broker ${leaderOf(each)} leads it already`);
+    if (!isWithheld(each)) return each;
+    return failed(each, ErrorCode.REQUEST_TIMED_OUT, `the log of broker ${each.leader} is still offline`);
   });
+  const leaderless = withoutError(result).filter((each) => leaderOf(each) < 0);
   return withErrors(result, await elect(client, leaderless));
 }
 
