@@ -1,13 +1,14 @@
-/** A segment of an only replica is deleted, and its broker is killed before it has stored a recovery point. */
+/** A segment of an only replica is deleted. */
 import { expect, test } from '@jest/globals';
-import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
+import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { commandsFor } from '../kit/client-command.ts';
+import { until } from '../kit/until.ts';
 
 const VALUES = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(100));
 const SECOND = `/data/orders-0/${'1'.padStart(20, '0')}`;
 
-/** Returns the values after the next start, and the result of the health check. */
+/** Kills the broker before it has stored a recovery point. Returns the values after the next start, and the result of the health check. */
 async function afterDeletion(suffixes: readonly string[]) {
   const running = new MemoryFileSystem();
   const first = await startBrokerIn({ fs: running, clock: systemClock });
@@ -43,4 +44,22 @@ test('without its indexes it looks like an unsynced end, and the later segments 
     saved: VALUES.slice(2),
     health: 1,
   });
+});
+
+test('a running broker that misses it asks for a restart', async () => {
+  const fs = new MemoryFileSystem();
+  const first = await startBrokerIn({ fs, clock: systemClock });
+  const before = commandsFor(`127.0.0.1:${first.port}`);
+  await before.json('topics create orders --config internal.segment.bytes=200');
+  for (const input of VALUES) await before.run('produce orders', { input });
+  await first.broker.close();
+
+  const logger = new RecordingLogger();
+  const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger });
+  fs.remove(`${SECOND}.log`);
+  await commandsFor(`127.0.0.1:${port}`).run('consume orders --timeout 1s');
+  const losses = () => logger.lines.map(({ message }) => message).filter((each) => each.includes('has lost records'));
+  await until(() => losses().length > 0);
+  await broker.close();
+  expect(losses()).toEqual([expect.stringContaining('restart the broker')]);
 });

@@ -257,7 +257,8 @@ export class LogDirectory {
   #noteMissingSegments(): void {
     for (const [name, log] of this.#logs) {
       const offset = log.firstMissingSegment();
-      if (offset !== undefined) this.incomplete.addDestroyed(name, offset, 'a segment is missing');
+      if (offset !== undefined)
+        this.incomplete.addDestroyed(name, offset, 'a segment is missing; restart the broker to go on');
     }
     runSteps(this.incomplete.writing());
   }
