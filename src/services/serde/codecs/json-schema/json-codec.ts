@@ -10,6 +10,7 @@ import { compactJson } from '../../json-text.ts';
 import { attempt } from '../objects.ts';
 import { reasonsOf, type Failure } from './check.ts';
 import { SchemaChecks } from './schema-checks.ts';
+import { sharedSearches } from './searches.ts';
 
 loadRe2();
 
@@ -56,8 +57,9 @@ interface Compiled {
 function compile(source: SchemaSource): Compiled {
   const document = documentOf(source);
   const { root } = document;
-  const specified = new SchemaChecks(draftOf(root), 'specification').of(root, document);
-  const ofAjv = new SchemaChecks(draftOf(root), 'ajv').of(root, document);
+  const searchFor = sharedSearches();
+  const specified = new SchemaChecks(draftOf(root), 'specification', searchFor).of(root, document);
+  const ofAjv = new SchemaChecks(draftOf(root), 'ajv', searchFor).of(root, document);
   // Confluent's serializer for Java follows the specification, and that for JavaScript uses ajv. Within oneOf, each can be stricter.
   const failureOf = (value: unknown): Failure | undefined => {
     const failure = specified(value, undefined, undefined);

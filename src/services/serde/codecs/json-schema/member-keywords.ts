@@ -2,7 +2,8 @@
 import { isJsonArray, isJsonObject, JsonNumber, type Json } from '../../../schema-json/index.ts';
 import type { Fields } from '../objects.ts';
 import { allOf, PASS, type Check, type Failure, type Scope } from './check.ts';
-import { identityOf, isObject, searchFor, sizeCheck, type Keywords } from './scalar-keywords.ts';
+import { identityOf, isObject, sizeCheck, type Keywords } from './scalar-keywords.ts';
+import type { SearchFor } from './searches.ts';
 
 /** The check of a subschema. */
 export type CheckOf = (schema: Json | undefined) => Check;
@@ -82,7 +83,7 @@ function requiredCheck(given: Json | undefined, condition = ''): Check<Fields> {
   };
 }
 
-function propertiesCheck(keywords: Keywords, checkOf: CheckOf): Check<Fields> | undefined {
+function propertiesCheck(keywords: Keywords, checkOf: CheckOf, searchFor: SearchFor): Check<Fields> | undefined {
   const named = new Map(entriesOf(keywords('properties')).map(([name, schema]) => [name, checkOf(schema)]));
   const patterns = entriesOf(keywords('patternProperties')).map(([pattern, schema]) => ({
     isIn: searchFor(pattern),
@@ -115,7 +116,7 @@ function namesCheck(check: Check): Check<Fields> | undefined {
   };
 }
 
-export function objectCheck(keywords: Keywords, checkOf: CheckOf): Check<Fields> {
+export function objectCheck(keywords: Keywords, checkOf: CheckOf, searchFor: SearchFor): Check<Fields> {
   const dependents = ['dependencies', 'dependentRequired', 'dependentSchemas']
     .flatMap((keyword) => entriesOf(keywords(keyword)))
     .map(([name, needed]): Check<Fields> => {
@@ -126,7 +127,7 @@ export function objectCheck(keywords: Keywords, checkOf: CheckOf): Check<Fields>
     sizeCheck<Fields>(keywords, 'Properties', 'properties', (object) => Object.keys(object).length),
     requiredCheck(keywords('required')),
     namesCheck(checkOf(keywords('propertyNames'))),
-    propertiesCheck(keywords, checkOf),
+    propertiesCheck(keywords, checkOf, searchFor),
     ...dependents,
   ]);
 }

@@ -1,10 +1,10 @@
 /** The keywords without subschemas that apply to any value, to numbers and to text. */
 import { LosslessNumber } from 'lossless-json';
-import { interruptibleJavaPattern, javaScriptPattern } from '../../../../adapters/regex/index.ts';
 import { isJsonArray, JsonNumber, printJson, type Json } from '../../../schema-json/index.ts';
 import { compareNumbers, parseExactJson } from '../../exact-json.ts';
 import type { Fields } from '../objects.ts';
 import { allOf, requiring, type Check } from './check.ts';
+import type { SearchFor } from './searches.ts';
 
 /** The value of a keyword; undefined if the schema lacks it, or its draft does not know it. */
 export type Keywords = (name: string) => Json | undefined;
@@ -107,24 +107,9 @@ export function sizeCheck<T>(keywords: Keywords, name: string, unit: string, siz
   ]);
 }
 
-const NOT_ASCII = /[\x80-\uffff]/;
-
-/**
- * Reads a pattern as the registry does: in Java's syntax, or else in JavaScript's. Beyond ASCII both readings count, because
- * serializers differ there: only in Java is a no-break space no `\s`.
- */
-export function searchFor(pattern: string): (text: string) => boolean {
-  const java = interruptibleJavaPattern(pattern);
-  const other = javaScriptPattern(pattern);
-  if (typeof java !== 'string')
-    return (text) => java.find(text) || (NOT_ASCII.test(text) && other?.test(text) === true);
-  if (other === undefined) throw new Error(`the pattern ${pattern} cannot be matched: ${java}`);
-  return (text) => other.test(text);
-}
-
 const codePointsIn = (text: string): number => text.replace(/[\ud800-\udbff][\udc00-\udfff]/g, ' ').length;
 
-export function textCheck(keywords: Keywords): Check<string> {
+export function textCheck(keywords: Keywords, searchFor: SearchFor): Check<string> {
   const pattern = keywords('pattern');
   return allOf([
     sizeCheck(keywords, 'Length', 'characters', codePointsIn),

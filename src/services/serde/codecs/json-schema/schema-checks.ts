@@ -15,6 +15,7 @@ import {
 import { allOf, PASS, requiring, tentatively, type Check, type Failure, type Scope } from './check.ts';
 import { arrayCheck, objectCheck, withUnevaluated, type CheckOf } from './member-keywords.ts';
 import { isNumber, isObject, numberCheck, textCheck, valueCheck, type Keywords } from './scalar-keywords.ts';
+import type { SearchFor } from './searches.ts';
 
 const SINCE_2020 = ['prefixItems', '$dynamicRef'];
 const SINCE_2019 = [
@@ -38,11 +39,13 @@ export class SchemaChecks {
   /** For referenced documents that name no draft. */
   readonly #draft: Draft;
   readonly #reading: Reading;
+  readonly #searchFor: SearchFor;
   readonly #checks = new Map<JsonObject, Check>();
 
-  constructor(draft: Draft, reading: Reading) {
+  constructor(draft: Draft, reading: Reading, searchFor: SearchFor) {
     this.#draft = draft;
     this.#reading = reading;
+    this.#searchFor = searchFor;
   }
 
   of(json: Json | undefined, document: Document): Check {
@@ -67,12 +70,17 @@ export class SchemaChecks {
       return typeof reference === 'string' ? this.#reference(keyword, reference, json, document) : undefined;
     });
     if (isOld && this.#reading === 'specification' && references[0] !== undefined) return references[0];
-    const others = allOf([
+    const applied = allOf([
       valueCheck(keywords),
       ...references,
-      kindCheck(keywords, checkOf),
+      kindCheck(keywords, checkOf, this.#searchFor),
       logicCheck(keywords, checkOf),
     ]);
+    // OpenAPI's generators write `nullable` beside `allOf` or `$ref` for an optional object.
+    const allowsNull = this.#reading === 'ajv' && json.get('nullable') === true && !json.has('type');
+    const others: Check = allowsNull
+      ? (value, ...rest) => (value === null ? undefined : applied(value, ...rest))
+      : applied;
     if (isOld) return others;
     const check = withUnevaluated(others, keywords, checkOf);
     const resource = document.resourceOf(json);
@@ -101,11 +109,11 @@ export class SchemaChecks {
 }
 
 /** The keywords that apply to one kind of value. */
-function kindCheck(keywords: Keywords, checkOf: CheckOf): Check | undefined {
-  const text = textCheck(keywords);
+function kindCheck(keywords: Keywords, checkOf: CheckOf, searchFor: SearchFor): Check | undefined {
+  const text = textCheck(keywords, searchFor);
   const number = numberCheck(keywords);
   const array = arrayCheck(keywords, checkOf);
-  const object = objectCheck(keywords, checkOf);
+  const object = objectCheck(keywords, checkOf, searchFor);
   if ([text, number, array, object].every((check) => check === PASS)) return undefined;
   return (value, scope, evaluated) => {
     if (typeof value === 'string') return text(value, scope, evaluated);
