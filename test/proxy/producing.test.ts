@@ -14,6 +14,7 @@ beforeAll(async () => {
   const topics = [
     { name: 'two', partitions: 2 },
     { name: 'small', config: { 'max.message.bytes': 500 } },
+    { name: 'checked', config: { 'ottla.schema.content.validation': 'value' } },
   ];
   broker = await startBroker({ proxy: true, schemaRegistry: true, topics });
   http = proxyAt(broker.proxyUrl);
@@ -272,4 +273,17 @@ test('a check that takes too long is no verdict on the record', async () => {
   const value_schema = JSON.stringify({ pattern: '^(?=a)(a+)+$|!' });
   const records = [{ value: 'a' }, { value: `${'a'.repeat(60)}!` }];
   expect(await http.produce('slow', { value_schema, records }, 'jsonschema')).toMatchObject(refusal(50003));
+});
+
+test('a record that the broker cannot check does not fail the records of other requests', async () => {
+  const value_schema = JSON.stringify({ pattern: '^(?=a)(a+)+$|!' });
+  await http.produce('checked', { value_schema, records: [{ value: 'a' }] }, 'jsonschema');
+  const values = ['a', `${'a'.repeat(60)}!`, 'aa', 'aaa'];
+  const answers = await Promise.all(values.map((value) => http.produceValues('checked', value)));
+  const delivered = { error_code: null };
+  const undecided = { error_code: 50003, error: expect.stringContaining('cannot be checked') };
+  expect(answers.map(({ body }) => body)).toMatchObject(
+    [delivered, undecided, delivered, delivered].map((result) => ({ offsets: [result] })),
+  );
+  expect(await broker.records('checked')).toHaveLength(4);
 });

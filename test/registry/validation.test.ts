@@ -207,6 +207,12 @@ describe('the check of the content', () => {
     expect(await outcome(JSON.stringify({ b: slow }))).toBe('stored');
   });
 
+  test('refuses a bad record at the first attempt if a pattern backtracks, also with a letter beyond ASCII', async () => {
+    const { register, send } = await stage(CONTENT);
+    await register(json({ pattern: String.raw`^([a-z]+\s?)*$` }));
+    expect(await send(`"${'a'.repeat(60)}ü"`)).toMatchObject({ errorCode: ErrorCode.INVALID_RECORD });
+  });
+
   test.each([
     ['takes too long', { pattern: '^(?=a)(a+)+$|!' }, `"${'a'.repeat(60)}!"`, /takes more than \d+ ms/],
     ['cannot read a pattern', { items: { pattern: '\\X' } }, '["a"]', /pattern .X cannot be matched/],
@@ -214,7 +220,10 @@ describe('the check of the content', () => {
   ])('that %s gets an error that clients retry, and logs the reason', async (_, schema, value, reason) => {
     const { logger, register, send, outcome } = await stage(CONTENT);
     await register(json(schema));
-    expect(await send(value)).toMatchObject({ errorCode: ErrorCode.NOT_ENOUGH_REPLICAS, recordErrors: [] });
+    expect(await send('"aa"', value)).toMatchObject({
+      errorCode: ErrorCode.NOT_ENOUGH_REPLICAS,
+      recordErrors: [{ batchIndex: 1 }],
+    });
     expect(logger.lines.find(({ message }) => message.includes('refused a batch'))?.fields?.['reason']).toMatch(reason);
     expect(await outcome('"aa"')).toBe('stored');
   });

@@ -8,7 +8,7 @@ import type { IncidentOptions } from '../incident.ts';
 import { checked, isKafkaError, KafkaError } from '../kafka-error.ts';
 import type { Send } from '../lane.ts';
 import { byPartition, byTopic } from '../partitions.ts';
-import type { PartitionQueue, ProducerId } from './partition-queue.ts';
+import type { PartitionQueue, PendingBatch, ProducerId } from './partition-queue.ts';
 import type { Appended } from './repeats.ts';
 import { LAST_VERSIONS, type Transactions } from './transactions.ts';
 
@@ -22,6 +22,11 @@ export interface SenderOptions extends IncidentOptions {
   readonly compression?: CompressionType | undefined;
   /** Limit from `write` to the acknowledgement, ms. By default the timeout of the client. */
   readonly deliveryTimeoutMs?: number | undefined;
+  /**
+   * For a producer that several senders share, ms. If a broker cannot check a record against its schema for this long, the records of
+   * that sender fail, so that those of the others can pass.
+   */
+  readonly undecidedTimeoutMs?: number | undefined;
 }
 
 /** The last version of Produce with topic names. */
@@ -166,13 +171,22 @@ export class BatchSender {
       if (isKafkaError(result)) {
         queue.first.recordErrors = partOf(queue)?.recordErrors ?? [];
         if (AFTER_APPEND.has(result.code)) doubt(queue);
-        return result;
+        if (!this.#givesUpUndecided(queue.first, result)) return result;
+        queue.first.undecided = queue.first.receipts[queue.first.recordErrors[0]?.batchIndex ?? 0];
+        settle(queue, result);
+        return undefined;
       }
       this.#checkOffsets(queue, requests[at] as Sent, result);
       queue.sequence = incrementSequence(queue.sequence, queue.first.tags.length);
       settle(queue, result.baseOffset);
       return undefined;
     });
+  }
+
+  /** Ottla names the record that it cannot check. A batch that may be in the log must not change. */
+  #givesUpUndecided({ recordErrors, doubtfulAs, createdAt }: PendingBatch, { code }: KafkaError): boolean {
+    const isUndecided = code === ErrorCode.NOT_ENOUGH_REPLICAS && recordErrors.length > 0 && doubtfulAs === undefined;
+    return isUndecided && this.#client.clock.elapsed() - createdAt >= (this.#options.undecidedTimeoutMs ?? Infinity);
   }
 
   #checkOffsets(queue: PartitionQueue, { log, records }: Sent, appended: Appended): void {

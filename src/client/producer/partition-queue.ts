@@ -24,6 +24,8 @@ export class PendingBatch {
   doubtfulAs: ProducerId | null | undefined;
   /** The bad records that the last response has named (KIP-467). */
   recordErrors: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string | null }[] = [];
+  /** The sender whose records are given up after `undecidedTimeoutMs`. */
+  undecided: Receipt | undefined;
 
   constructor(createdAt: number) {
     this.createdAt = createdAt;

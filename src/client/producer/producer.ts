@@ -285,11 +285,15 @@ export class Producer {
 
   #settle(queue: PartitionQueue, result: number | Error): void {
     const { topic, partition } = queue;
-    const { receipts, tags } = queue.first;
+    const { receipts, tags, undecided } = queue.first;
     if (typeof result === 'number') {
       this.#replace(queue, 1, []);
       this.delivered += tags.length;
       receipts.forEach((each, at) => each.delivered?.({ topic, partition, offset: result + at }, tags[at] ?? 0));
+    } else if (undecided !== undefined) {
+      for (const [at, each] of receipts.entries()) if (each === undecided) each.failed(result, tags[at] ?? 0);
+      const others = queue.first.split(1, (at) => (receipts[at] === undecided ? undefined : 0));
+      this.#replace(queue, 1, others);
     } else if (isKafkaError(result) && CAUSED_BY_RECORDS.includes(result.code) && tags.length > 1) {
       if (TOO_LARGE.includes(result.code))
         queue.maxBatchBytes = Math.min(queue.maxBatchBytes, queue.first.builder.bytes / 2);

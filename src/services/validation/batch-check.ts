@@ -16,8 +16,8 @@ const MAX_ERRORS = 100;
 export interface Verdict {
   /** The bad records, one error for each. */
   readonly errors: readonly RecordError[];
-  /** Why the check has ended at a record that may be good. */
-  readonly undecided?: string | undefined;
+  /** Why the check has ended at a record that may be good. Only text if no single record is the cause. */
+  readonly undecided?: RecordError | string | undefined;
 }
 
 interface Field {
@@ -41,7 +41,7 @@ export function* verdictOn(
 ): WaitingWork<Verdict> {
   const errors = new Map<number, string>();
   const isLimited = checks.some(({ readsContent }) => readsContent);
-  let undecided: string | undefined;
+  let undecided: RecordError | undefined;
   let step: Field[] = [];
   let stepBytes = 0;
   for (let batchIndex = 0, hasMore = true; hasMore && errors.size < MAX_ERRORS; batchIndex++) {
@@ -67,8 +67,10 @@ export function* verdictOn(
   };
 }
 
-const undecidedAt = ({ batchIndex, check: { rule } }: Field, reason: string): string =>
-  `The ${rule.part} with index ${batchIndex} cannot be checked for ${rule.topic}: ${reason}`;
+const undecidedAt = ({ batchIndex, check: { rule } }: Field, reason: string): RecordError => ({
+  batchIndex,
+  message: `The ${rule.part} with index ${batchIndex} cannot be checked for ${rule.topic}: ${reason}`,
+});
 
 /**
  * Adds to `errors`. Returns the reason if it has ended at a field that it cannot judge.
@@ -78,10 +80,10 @@ function* checkStep(
   fields: readonly Field[],
   longRuns: LongRuns | undefined,
   errors: Map<number, string>,
-): WaitingWork<string | undefined> {
+): WaitingWork<RecordError | undefined> {
   let at = 0;
   // It can be interrupted anywhere, and goes on at the field that it has not finished.
-  const work = (end: number): Promise<void> | string | undefined => {
+  const work = (end: number): Promise<void> | RecordError | undefined => {
     for (; at < end; at++) {
       const field = fields[at] as Field;
       const misfit = field.check.misfitOf(field.bytes, field.header);
@@ -104,8 +106,9 @@ function* checkStep(
       if (typeof long === 'string') return undecidedAt(first, `its check ${long}; look for a pattern that backtracks`);
       result = long;
     }
-    if (typeof result?.value === 'string') return result.value;
-    if (at < fields.length) yield result?.value;
+    const stop = result?.value;
+    if (stop !== undefined && !(stop instanceof Promise)) return stop;
+    if (at < fields.length) yield stop;
   }
   return undefined;
 }

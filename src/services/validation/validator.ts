@@ -23,6 +23,11 @@ const refusal = (errorCode: number, errorMessage: string, recordErrors: readonly
   recordErrors,
 });
 
+const retriable = (cause: RecordError | string): Refusal =>
+  typeof cause === 'string'
+    ? refusal(ErrorCode.NOT_ENOUGH_REPLICAS, cause)
+    : refusal(ErrorCode.NOT_ENOUGH_REPLICAS, cause.message, [cause]);
+
 const passes = ({ errors, undecided }: Verdict): boolean => errors.length === 0 && undecided === undefined;
 
 export class Validator {
@@ -80,15 +85,13 @@ export class Validator {
       if (verdict !== undefined && passes(verdict)) return undefined;
       // The schema may have been registered a moment ago.
       const latest = await this.#schemas.latest().catch(messageOf);
-      if (typeof latest === 'string')
-        return refusal(ErrorCode.NOT_ENOUGH_REPLICAS, `The schemas are not available: ${latest}`);
+      if (typeof latest === 'string') return retriable(`The schemas are not available: ${latest}`);
       if (verdict === undefined || revision !== this.#schemas.revision)
         verdict = await this.#verdictOn(records, rules, latest);
       const { errors, undecided } = verdict;
       const [error] = errors;
       // Producers give a record up after INVALID_RECORD, so only a record that is known to be bad gets it.
-      if (error === undefined)
-        return undecided === undefined ? undefined : refusal(ErrorCode.NOT_ENOUGH_REPLICAS, undecided);
+      if (error === undefined) return undecided === undefined ? undefined : retriable(undecided);
       const message = `Schema validation has refused ${counted(errors.length, 'record')}, first that with index ${error.batchIndex}. ${error.message}`;
       return refusal(ErrorCode.INVALID_RECORD, message, errors);
     })();

@@ -7,6 +7,8 @@ import { Schemas } from './schemas.ts';
 export const TIMEOUT_MS = 30_000;
 /** The wait for a topic that the broker may be creating, ms. */
 const OPEN_MS = 2_000;
+/** The time for which a record that the broker cannot validate holds up its partition, ms. It covers the broker's pause after a long check. */
+const UNDECIDED_MS = 2_000;
 
 /** The connections for the requests with the same credentials. All of them have the rights of that user. */
 export class Caller {
@@ -28,7 +30,7 @@ export class Caller {
       failsFast: true,
     });
     const options = producerOptions(new Map([['delivery.timeout.ms', String(TIMEOUT_MS)], ...properties]));
-    this.producer = new Producer(this.client, { ...options, openTimeoutMs: OPEN_MS });
+    this.producer = new Producer(this.client, { ...options, openTimeoutMs: OPEN_MS, undecidedTimeoutMs: UNDECIDED_MS });
     this.schemas = new Schemas(() => registryOf(target, identity));
   }
 }
