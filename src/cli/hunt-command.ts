@@ -1,16 +1,26 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { holdProcess, messageOf, milliseconds } from '../base/index.ts';
 import type { HuntFlags } from '../testing/hunt/index.ts';
+import { parsePort } from './console-options.ts';
 import { shellWord } from './shell-word.ts';
 import { parseConfigs } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
 
+const SHELL_FLAGS = ['app', 'results', 'reset'] as const;
+
 export function huntCommand(): Command {
   const command = new Command('hunt')
-    .description('find where an application loses records, by running a command again and again under faults')
-    .usage('[options] -- <command...>')
-    .argument('<command...>', 'tests, or any program that writes records and ends (docs/testing/turbulence.md)')
-    .option('--app <command line>', 'a service that runs beside the command, and that the hunt kills and restarts')
+    .description('find where a service loses records, by running it again and again under faults')
+    .usage('[options] [-- <command...>]')
+    .argument('[command...]', 'tests, or any program that writes records and ends (docs/testing/hunt.md)')
+    .option('--app <command line>', 'the service, which the hunt starts, kills and replaces')
+    .option(
+      '--input <topic=file...>',
+      'records to send to the service, one in each line; or a contents file without topic=',
+    )
+    .option('--results <command line>', 'prints the results outside Kafka, one in each line, such as a query with psql')
+    .option('--reset <command line>', 'empties those results before each run')
+    .option('-p, --port <port>', 'port of the first broker; two more follow it (default any free ones)', parsePort)
     .addOption(
       new Option('--time <duration>', 'the limit for the whole hunt; the search gets two thirds of it')
         .argParser(parseDuration)
@@ -26,21 +36,34 @@ export function huntCommand(): Command {
     .option('--contents <file...>', 'JSON files with topics, schemas and records to create (docs/testing/contents.md)')
     .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs);
   return command.action(async (words: string[], flags: HuntFlags) => {
-    if (process.argv.at(-words.length - 1) !== '--')
+    if (words.length > 0 && process.argv.at(-words.length - 1) !== '--')
       command.error('error: write -- before the command: ottla hunt -- npm test');
-    if (flags.app?.trim() === '') command.error("error: --app needs a command line, such as 'node service.js'");
-    if (flags.app !== undefined && process.platform === 'win32')
-      command.error('error: --app needs the process groups of Linux or macOS; on Windows, use WSL');
+    if (flags.input !== undefined && flags.app === undefined)
+      command.error("error: --input needs the service that reads it, such as --app 'node service.js'");
+    if (words.length === 0 && flags.input === undefined)
+      command.error(
+        "error: name a service and its input, or a command: ottla hunt --app 'node service.js' --input orders=orders.jsonl",
+      );
+    for (const name of SHELL_FLAGS) {
+      if (flags[name]?.trim() === '') command.error(`error: --${name} needs a command line`);
+      if (flags[name] !== undefined && process.platform === 'win32')
+        command.error(`error: --${name} needs the shell and the process groups of Linux or macOS; on Windows, use WSL`);
+    }
     const { startHunted } = await import('../testing/index.ts');
     const { hunt } = await import('../testing/hunt/index.ts');
-    const replay = ['ottla', 'hunt', ...replayFlags(flags), '--', ...words].map(shellWord).join(' ');
+    const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
+      .map(shellWord)
+      .join(' ');
     process.exit(await holdProcess(hunt({ ...flags, words, replay, startCluster: startHunted })));
   });
 }
 
-function replayFlags({ app, save, faults, failOnDuplicates, allowReordering, contents, config }: HuntFlags): string[] {
+function replayFlags(flags: HuntFlags): string[] {
+  const { input, port, save, faults, failOnDuplicates, allowReordering, contents, config } = flags;
   return [
-    ...(app === undefined ? [] : ['--app', app]),
+    ...SHELL_FLAGS.flatMap((name) => (flags[name] === undefined ? [] : [`--${name}`, flags[name]])),
+    ...(input === undefined ? [] : ['--input', ...input]),
+    ...(port === undefined ? [] : ['--port', String(port)]),
     ...(failOnDuplicates ? ['--fail-on-duplicates'] : []),
     ...(allowReordering ? ['--allow-reordering'] : []),
     ...(contents === undefined ? [] : ['--contents', ...contents]),

@@ -11,6 +11,7 @@ import {
   OffsetFetch,
   Produce,
   ShareAcknowledge,
+  ShareFetch,
   StreamsGroupHeartbeat,
   TxnOffsetCommit,
 } from '../../wire/messages/index.ts';
@@ -29,9 +30,8 @@ import { offsetsOf, readerKey } from '../findings/reads.ts';
 import { contentOf, mapRecords } from '../findings/record-contents.ts';
 import { dataBatches, isAborted, placeKey, type Place, type StoredRecords } from '../findings/stored-records.ts';
 import type { Exchange } from '../traffic/exchange.ts';
-import { idOf, type Ledger, type Offer, type Written } from './ledger.ts';
+import { idOf, KEPT_BYTES, type Ledger, type Offer, type Written } from './ledger.ts';
 
-const KEPT_BYTES = 80;
 const LATEST = -1;
 
 const writtenOf = (topicName: string, record: RecordCursor): Written => ({
@@ -44,7 +44,7 @@ const writtenOf = (topicName: string, record: RecordCursor): Written => ({
 export class Bookkeeper implements Check {
   readonly apis = [
     ...[Produce, Fetch, ListOffsets, OffsetFetch, OffsetCommit, TxnOffsetCommit, EndTxn, ShareAcknowledge],
-    ...[JoinGroup, ConsumerGroupHeartbeat, StreamsGroupHeartbeat],
+    ...[ShareFetch, JoinGroup, ConsumerGroupHeartbeat, StreamsGroupHeartbeat],
   ];
   readonly #ledger: Ledger;
   readonly #stored: StoredRecords;
@@ -52,8 +52,10 @@ export class Bookkeeper implements Check {
   readonly #readEnds = new Map<string, number>();
   readonly #firstFetches = new Map<string, number>();
   readonly #committed = new Map<string, Map<string, number>>();
-  /** By client and partition, from its OffsetFetch to its next Fetch. */
-  readonly #starts = new Map<string, { readonly groupId: string; latest?: number }>();
+  /** By client and partition, from its OffsetFetch to its next Fetch. Without a group, from its ListOffsets. */
+  readonly #starts = new Map<string, { readonly groupId?: string; latest?: number }>();
+  /** The ids of the clients that have asked for the offsets of a group. */
+  readonly #groupClients = new Set<string>();
 
   constructor(ledger: Ledger, stored: StoredRecords) {
     this.#ledger = ledger;
@@ -68,6 +70,7 @@ export class Bookkeeper implements Check {
     if (produce !== undefined) return this.#produces(produce, request);
     const fetch = exchange.bodyOf(Fetch.request);
     if (fetch !== undefined) return this.#fetches(fetch, request);
+    if (request.api === 'ShareFetch') return this.#delivers(request);
     const commit = exchange.bodyOf(OffsetCommit.request) ?? exchange.bodyOf(TxnOffsetCommit.request);
     if (commit !== undefined) return { answered: (result) => this.#commits(commit, result, request) };
     if (request.api === 'OffsetFetch') return void this.#asksForOffsets(exchange, request);
@@ -102,7 +105,7 @@ export class Bookkeeper implements Check {
         })))
           list.push(record);
         this.#readEnds.set(placeKey(place), batch.nextOffset);
-        if (list === this.#ledger.stored) this.#ledger.progressMs = systemClock.elapsed();
+        if (list === this.#ledger.stored) this.#ledger.progressMs = this.#ledger.workMs = systemClock.elapsed();
       }
     }
     return isComplete;
@@ -138,15 +141,16 @@ export class Bookkeeper implements Check {
     return this.#stored.topics().flatMap((topic) => topic.partitions.map(({ index }) => ({ topic, partition: index })));
   }
 
-  #count({ api, client, link }: SeenRequest, isAnswered: boolean): void {
+  #count({ api, client, link, arrivedMs }: SeenRequest, isAnswered: boolean): void {
     const clientId = stableName(client.id);
     const key = `${api} ${clientId}`;
     const before = this.#ledger.callers.get(key);
-    const calls = (before?.calls ?? 0) + 1;
+    const times = before?.times ?? [];
+    times.push(arrivedMs);
     this.#ledger.callers.set(key, {
       api,
       clientId,
-      calls,
+      times,
       link,
       isAnswered: isAnswered && before?.isAnswered !== false,
     });
@@ -197,7 +201,7 @@ export class Bookkeeper implements Check {
   }
 
   #fetches({ topics }: FetchRequest, request: SeenRequest): Outcome {
-    const { positions, deliveries } = this.#ledger;
+    const { positions } = this.#ledger;
     for (const named of topics) {
       const topic = this.#stored.topicOf(named);
       if (topic === undefined) continue;
@@ -205,11 +209,16 @@ export class Bookkeeper implements Check {
         const key = placeKey({ topic, partition });
         const position = positions.get(key) ?? { topic, partition, offsets: new Map() };
         positions.set(key, position);
+        this.#noteJump({ topic, partition }, fetchOffset, request, !position.offsets.has(request.link));
         position.offsets.set(request.link, fetchOffset);
-        this.#noteJump({ topic, partition }, fetchOffset, request);
         if (!this.#firstFetches.has(key)) this.#firstFetches.set(key, fetchOffset);
       }
     }
+    return this.#delivers(request);
+  }
+
+  #delivers(request: SeenRequest): Outcome {
+    const { deliveries } = this.#ledger;
     return {
       answered: (_, response) => {
         for (const named of (response as Input<typeof Fetch.response>).responses ?? [])
@@ -224,19 +233,20 @@ export class Bookkeeper implements Check {
     };
   }
 
-  #noteJump(place: Place, to: number, request: SeenRequest): void {
+  #noteJump(place: Place, to: number, request: SeenRequest, isFirstFetch: boolean): void {
     const key = readerKey(request.client.id, place);
     const start = this.#starts.get(key);
     this.#starts.delete(key);
-    if (start?.latest !== to) return;
-    const committed = this.#committed.get(placeKey(place))?.get(start.groupId);
+    if (start?.latest !== to || (start.groupId === undefined && !isFirstFetch)) return;
+    const committed = this.#committed.get(placeKey(place))?.get(start.groupId ?? '');
     const from = committed ?? this.#firstFetches.get(placeKey(place)) ?? 0;
-    const hadOffset = committed !== undefined;
-    if (from < to) this.#ledger.jumps.push({ ...place, request, from, to, hadOffset, atMs: request.arrivedMs });
+    const had = start.groupId === undefined ? 'no group' : committed === undefined ? 'no offset' : 'offset';
+    if (from < to) this.#ledger.jumps.push({ ...place, request, from, to, had, atMs: request.arrivedMs });
   }
 
   #asksForOffsets(exchange: Exchange, { client }: SeenRequest): void {
     const body = exchange.bodyOf(OffsetFetch.request);
+    this.#groupClients.add(client.id);
     for (const { groupId, topics } of body === undefined ? [] : [body, ...body.groups])
       for (const named of topics ?? []) {
         const topic = this.#stored.topicOf(named);
@@ -252,9 +262,11 @@ export class Bookkeeper implements Check {
       const topic = this.#stored.topicOf({ name });
       const ofTopic = asked.find((each) => each.name === name)?.partitions ?? [];
       for (const { partitionIndex: partition = 0, offset = -1 } of partitions) {
-        const start = topic && this.#starts.get(readerKey(client.id, { topic, partition }));
         const isLatest = ofTopic.some((each) => each.partitionIndex === partition && each.timestamp === LATEST);
-        if (start !== undefined && isLatest) start.latest = offset;
+        if (topic === undefined || !isLatest) continue;
+        const key = readerKey(client.id, { topic, partition });
+        const start = this.#starts.get(key) ?? (this.#groupClients.has(client.id) ? undefined : {});
+        if (start !== undefined) this.#starts.set(key, { ...start, latest: offset });
       }
     }
   }

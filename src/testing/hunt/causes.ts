@@ -55,14 +55,38 @@ export const CAUSES = {
   },
   earlyCommit: {
     text: 'The offset of the input was committed before its result was stored, so nobody processed the input again.',
+    // The requests do not show whether a commit is automatic.
     fix: {
-      java: 'Set enable.auto.commit=false, and commit an offset only after its work has ended and its sends have succeeded.',
+      java: 'Commit an offset only after its work has ended and its sends have succeeded. An automatic commit includes all records of the last poll().',
       librdkafka:
-        'Set enable.auto.offset.store=false, and store an offset only after its work has ended and its results are delivered.',
+        'Store or commit an offset only after its work has ended and its results are delivered. By default, the client stores it when it hands out the record (enable.auto.offset.store).',
       kafkajs:
-        'Await the work and its send() in eachMessage, or commit with autoCommit: false after the worker has finished.',
-      other: 'Commit an offset only after its work has ended and its results are acknowledged.',
+        'Commit an offset only after its work and its send() have ended. An automatic commit follows when eachMessage or eachBatch returns.',
+      other: 'Commit an offset only after its work has ended and its results are stored.',
     },
+  },
+  committedAtStop: {
+    text: 'After SIGTERM, the application committed the offset of an input whose result it had not stored.',
+    fix: {
+      kafkajs:
+        'On SIGTERM, finish each record whose offset gets committed. If eachBatch returns early, eachBatchAutoResolve commits the whole batch.',
+      other: 'On SIGTERM, finish each record whose offset gets committed, and close the consumer after that.',
+    },
+  },
+  diedWithRecord: {
+    text: 'The process ended with a record that it had accepted, before a broker had stored it. The record was only in its memory.',
+    fix: {
+      other:
+        'Confirm a request only after the broker has acknowledged its record, or first store the record in a database (an outbox).',
+    },
+  },
+  removedAtStart: {
+    text: 'The result was there before the restart, and is gone after it. Its input was committed, so nobody processed it again.',
+    fix: { other: 'Keep the stored results when the application starts.' },
+  },
+  noGroup: {
+    text: 'The consumer has no group, so nothing keeps its position, and it began again at the end of the partition.',
+    fix: { other: 'Give the consumer a group id and commit its offsets, or store its position with its results.' },
   },
   noOffset: {
     text: 'The group had no committed offset yet, so its consumer began again at the end of the partition.',
@@ -104,6 +128,15 @@ export const CAUSES = {
       ],
     ],
   },
+  resentLate: {
+    text: 'The producer is idempotent, but it sent later records before it sent the failed one again.',
+    fix: { other: 'After a failed send, send no later record of that key until the failed one is acknowledged.' },
+    bugs: [SARAMA_SEQUENCES],
+  },
+  storedTwice: {
+    text: 'The application stored the result twice, as it does if it processes its input again.',
+    fix: { other: 'Store results under a unique key, so that a repetition changes nothing.' },
+  },
   retried: {
     text: 'The producer is not idempotent, so the broker could not recognize its retry.',
     fix: FIXES.idempotence,
@@ -125,7 +158,7 @@ export const CAUSES = {
     fix: { other: 'Write results and offsets in one transaction, or let consumers drop repeated records.' },
   },
   failureAfterKill: {
-    text: 'The application has lost or repeated work when it was killed, or a test does not allow for its restart.',
+    text: 'The application has lost or repeated work when it was killed or replaced, or a test does not allow for its restart.',
     fix: {
       other:
         'Commit an offset only after its result is stored, and store results so that a repetition changes nothing.',
@@ -154,7 +187,9 @@ export const STOPPING_BUGS = {
   ],
 } as const;
 
-export function explain({ text, fix, bugs = [] }: Cause, clients: readonly Client[]): string[] {
+export function explain(cause: Cause | 'unsure', clients: readonly Client[]): string[] {
+  if (cause === 'unsure') return ['The cause is unsure. The timeline has all that the brokers have seen of it.'];
+  const { text, fix, bugs = [] } = cause;
   const library = clients[0]?.library;
   const known = bugs.filter(([pattern]) => clients.some(({ id, software }) => pattern.test(`${software} ${id}`)));
   return [

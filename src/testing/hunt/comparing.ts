@@ -32,7 +32,8 @@ export interface Difference {
 /** Kafka Streams writes to these topics whenever it flushes a cache, and writes again after a failure. */
 const OF_STREAMS = /-(changelog|repartition)$/;
 
-const byTopic = ({ stored }: Ledger): Map<string, StoredRecord[]> => groupBy(stored, ({ topicName }) => topicName);
+const byTopic = ({ stored, lines }: Ledger): Map<string, StoredRecord[]> =>
+  groupBy([...stored, ...lines], ({ topicName }) => topicName);
 
 const IDENTITIES: Readonly<Record<Sameness, (record: StoredRecord) => string | null>> = {
   records: ({ content }) => content,
@@ -104,10 +105,12 @@ export interface Reordering {
 
 /**
  * A record whose first attempt failed, and which is stored behind one with the same key that its client offered later. If a copy of
- * that one follows, the application has repeated both, and their last order is right.
+ * that one follows, the application has repeated both, and their last order is right. Records without a key have no order, and neither
+ * have those of two processes, which may read the partitions of their input in any sequence.
  */
-export function reorderings({ stored, offers }: Ledger): Reordering[] {
-  const lanes = groupBy(stored, (record) => `${placeKey(record)} ${record.key}`);
+export function reorderings({ stored, offers, interruptions }: Ledger): Reordering[] {
+  const keyed = stored.filter(({ key }) => key !== null);
+  const lanes = groupBy(keyed, (record) => `${placeKey(record)} ${record.key}`);
   return [...lanes.values()].flatMap((lane) => {
     const counts = occurrences(lane.map(({ content }) => content));
     return lane.flatMap((late, at) => {
@@ -115,6 +118,8 @@ export function reorderings({ stored, offers }: Ledger): Reordering[] {
       if (overtaker === undefined || counts.get(late.content) !== 1 || counts.get(overtaker.content) !== 1) return [];
       const [first, later] = [late, overtaker].map((record) => offers.get(idOf(record))?.attempts[0]);
       if (first === undefined || later === undefined || first.isAcknowledged || first.acks === 0) return [];
+      const lastMs = offers.get(idOf(late))?.attempts.at(-1)?.request.arrivedMs ?? 0;
+      if (interruptions.some(({ atMs }) => first.request.arrivedMs <= atMs && atMs <= lastMs)) return [];
       const isProven = first.request.client === later.request.client && first.request.order < later.request.order;
       return isProven && !OF_STREAMS.test(late.topicName) ? { late, overtaker } : [];
     });

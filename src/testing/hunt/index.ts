@@ -1,25 +1,41 @@
 /** `ottla hunt`: learns what a command writes, searches for faults under which it loses a record, shrinks them, and explains. */
-import { counted, messageOf, milliseconds, printable, systemClock } from '../../base/index.ts';
+import { counted, messageOf, printable, systemClock } from '../../base/index.ts';
 import { readFaults } from '../faults/faults-file.ts';
-import { expectedOf, type ExpectedTopic } from './comparing.ts';
+import {
+  ADDRESS_ADVICE,
+  amountOf,
+  calmFailureOf,
+  calmOf,
+  comparedOf,
+  comparesResults,
+  OWN_BROKERS_ADVICE,
+  type Calm,
+} from './calm.ts';
+import { differences } from './comparing.ts';
+import { coverageOf, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
+import { RESULTS } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { plansFrom } from './plans.ts';
 import { EXIT_CODES, junitOf, textOf, writeFile, type Result } from './result.ts';
-import { checkHuntRule, type HuntRule } from './rules.ts';
+import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
 import { shrink } from './shrinking.ts';
-import { outputOf, tell } from './story.ts';
-import { Trial, type Calm, type Plan } from './trial.ts';
-import { comparesResults, findingIn, judge, type Problem, type Verdict } from './verdict.ts';
+import { named, outputOf, tell } from './story.ts';
+import { FIRST_START_MS, Trial, type Plan } from './trial.ts';
+import { findingIn, judge, type Problem, type Verdict } from './verdict.ts';
+import { recordsToWithhold } from './withholding.ts';
 
 export type { HuntFlags } from './options.ts';
 
-const SHARE_OF_SEARCH = 2 / 3;
 const RUNS_OF_FILE = 5;
+const GIVEN = 'the given faults';
+/** When the hunt says that no client has come. */
+const HINT_MS = 10_000;
+/** What an application without a fetch gets for its start, besides twice the time until its last output. */
+const START_MARGIN_MS = 3_000;
 const CALM: Plan = { name: 'calm', rules: [] };
 
 const now = (): number => systemClock.elapsed();
 const inconclusive = (headline: string, ...lines: string[]): Result => ({ outcome: 'inconclusive', headline, lines });
-const outageMs = ({ rules }: Plan): number => rules.reduce((sum, { outage }) => sum + milliseconds(outage ?? 0), 0);
 
 /** Resolves to the exit code. */
 export async function hunt(options: HuntOptions): Promise<number> {
@@ -50,7 +66,10 @@ class Hunt {
   readonly #startMs = now();
   readonly #endMs: number;
   /** Of the runs of the search. */
-  readonly #tally = { compared: 0, duplicates: 0, skippedOutages: 0, uncompared: [] as string[] };
+  readonly #tally = { runs: 0, runsMs: 0, compared: 0, duplicates: 0, uncompared: [] as string[] };
+  /** The number of compared runs of each kind. */
+  readonly #tried = new Map<string, number>();
+  #learningMs = 0;
   readonly #usedRules = new Set<HuntRule>();
 
   constructor(options: HuntOptions) {
@@ -61,12 +80,20 @@ class Hunt {
   async run(): Promise<Result> {
     const { faults, app } = this.#options;
     const given: readonly HuntRule[] | undefined = faults === undefined ? undefined : readFaults(faults, checkHuntRule);
-    if (app === undefined && given?.some(({ kill }) => kill !== undefined))
-      return inconclusive(`${faults} has a rule with kill, which needs --app.`);
+    if (app === undefined && given?.some(endsApplication))
+      return inconclusive(`${faults} has a rule with kill or deploy, which needs --app.`);
     const calm = await this.#learn();
     if ('outcome' in calm) return calm;
+    // The control only matters for a pass, so it comes last, unless it is likely to fail.
+    const isDoubtful = app !== undefined && !comparesResults(calm);
+    let control = isDoubtful ? await this.#control(calm) : undefined;
+    if (control !== undefined && 'outcome' in control) return control;
+    this.#learningMs = now() - this.#startMs;
     const found = await this.#search(calm, given);
-    if (found?.problem === undefined) return this.#summary(calm, given);
+    if (found?.problem === undefined) {
+      control ??= this.#tally.compared === 0 ? [] : await this.#control(calm);
+      return 'outcome' in control ? control : this.#summary(calm, given, control);
+    }
     if (given === undefined) return this.#explain(found, calm);
     return resultOf(found.problem, [
       ...tell(found.problem, found.trial, calm),
@@ -82,46 +109,88 @@ class Hunt {
   }
 
   async #learn(): Promise<Calm | Result> {
-    const trials: Trial[] = [];
-    for (const number of [1, 2]) {
-      this.#say(`calm run ${number} of 2`);
-      const trial = await new Trial(this.#options, CALM, undefined, this.#endMs).run();
-      const output = [...outputOf('The command', trial.commandLines), ...outputOf('The application', trial.appLines)];
-      const failure = calmFailureOf(trial);
-      if (failure !== undefined) return inconclusive(`Nothing was compared, because ${failure}.`, ...output);
-      const problem = findingIn(trial, undefined);
-      const alone = { trial, expected: expectedOf(trial.ledger, trial.ledger) };
-      if (problem !== undefined) return resultOf(problem, [...tell(problem, trial, alone), '', 'This needs no fault.']);
-      trials.push(trial);
+    const first = await this.#calmRun('calm run 1 of 2', CALM);
+    if ('outcome' in first) return first;
+    const { readyMs, printedMs } = first.application;
+    // Nothing shows when a service without a consumer is ready, so the second run tries a short wait.
+    const shortMs = Math.min(2 * printedMs + START_MARGIN_MS, FIRST_START_MS);
+    let startWaitMs = this.#options.app !== undefined && readyMs === undefined ? shortMs : FIRST_START_MS;
+    let second = await this.#calmRun('calm run 2 of 2', { ...CALM, first, startWaitMs });
+    if (
+      startWaitMs < FIRST_START_MS &&
+      ('outcome' in second || second.ledger.stored.length < first.ledger.stored.length)
+    ) {
+      startWaitMs = FIRST_START_MS;
+      second = await this.#calmRun('calm run 2 again, with more time for the start', { ...CALM, first });
     }
-    // The first run may have compiled the application, and so says less about its pace.
-    const [first, trial] = trials as [Trial, Trial];
-    const calm = { trial, expected: expectedOf(trial.ledger, first.ledger) };
-    if (calm.expected.topics.length === 0) return inconclusive('Nothing can be compared.', ...this.#limits(calm));
-    for (const topic of calm.expected.topics) this.#say(`comparing ${describeTopic(topic)}`);
-    for (const line of this.#limits(calm)) this.#say(line);
+    if ('outcome' in second) return second;
+    const calm = calmOf(first, second, startWaitMs);
+    if (calm.expected.varying.includes(RESULTS))
+      return inconclusive(
+        `Nothing was compared, because --results printed ${counted(first.ledger.lines.length, 'line')} after one calm run, and ${second.ledger.lines.length} after the other.`,
+        '--reset must empty the results before each run, and the same input must give the same number of lines.',
+      );
+    if (calm.expected.topics.length === 0) return inconclusive('Nothing can be compared.', ...limitsOf(calm));
+    const { reads, callers } = second.application;
+    if (this.#options.app !== undefined && reads.size + callers.length === 0)
+      return inconclusive(
+        'The application was not tested. It had no connection that reads or writes when a calm run ended.',
+        ADDRESS_ADVICE,
+      );
+    for (const text of comparedOf(calm)) this.#say(`comparing ${text}`);
+    for (const line of limitsOf(calm)) this.#say(line);
     return calm;
   }
 
-  /** What the hunt cannot see. */
-  #limits(calm: Calm): string[] {
-    const lines = calm.expected.varying.map(
-      (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
-    );
-    if (this.#missesApplication(calm))
-      lines.push(
-        'The application had no connection that reads or writes when a calm run ended. Use the address in KAFKA_BOOTSTRAP_SERVERS.',
-      );
-    else if (this.#options.app !== undefined && !comparesResults(calm))
-      lines.push(
-        'No results of the application are compared. For those outside Kafka, the command must check them and fail.',
-      );
-    return lines;
+  async #calmRun(label: string, plan: Plan): Promise<Trial | Result> {
+    this.#say(label);
+    const trial = new Trial(this.#options, plan, undefined, this.#endMs);
+    const hint = systemClock.after(HINT_MS, () => {
+      const { callers, stored } = trial.ledger;
+      const hasCommand = this.#options.words.length > 0 && trial.commandStartMs < now();
+      if (plan.first !== undefined || (hasCommand ? stored.length : callers.size) > 0) return;
+      this.#say(`no client has ${hasCommand ? 'written a record' : 'come'} yet. ${ADDRESS_ADVICE}`);
+      if (hasCommand) this.#say(OWN_BROKERS_ADVICE);
+    });
+    await trial.run().finally(() => hint.cancel());
+    const [failure, ...advice] = calmFailureOf(trial, this.#options) ?? [];
+    const output = [...outputOf('The command', trial.commandLines), ...outputOf('The application', trial.appLines)];
+    if (failure !== undefined) return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...output);
+    const problem = findingIn(trial, undefined);
+    if (problem === undefined) return trial;
+    return resultOf(problem, [...tell(problem, trial, calmOf(trial, trial, 0)), '', 'This needs no fault.']);
   }
 
-  #missesApplication({ trial }: Calm): boolean {
-    const { reads, writes, callers } = trial.application;
-    return this.#options.app !== undefined && reads.size + writes.size + callers.length === 0;
+  /** Resolves to a line for the report, or to the result if the loss of a record goes unnoticed. */
+  async #control(calm: Calm): Promise<readonly string[] | Result> {
+    const candidates = recordsToWithhold(calm);
+    const { app, results, words } = this.#options;
+    // Without a consumer, no record can be withheld, and the hunt sees all that the producers write.
+    if (candidates.length === 0 && (app === undefined || comparesResults(calm))) return [];
+    let reason = 'no results of the application are compared';
+    for (const withheld of candidates) {
+      const trial = await new Trial(this.#options, { ...CALM, withheld }, calm, this.#endMs).run();
+      const record = `the record of ${withheld.record.topicName} with ${named(withheld.record)}`;
+      if (trial.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
+      const lacking = differences(calm.expected, trial.ledger).find(({ lost }) => lost > 0);
+      const failure = trial.exitCode === undefined ? 'the command did not end' : 'the command failed';
+      const sign =
+        trial.exitCode !== 0 ? failure : lacking && `${lacking.lost} of ${amountOf(lacking.topic)} went missing`;
+      const isValid = trial.withholding?.hasWithheld === true && trial.resultsFailure === undefined;
+      this.#say(`control, without ${record}: ${isValid ? (sign ?? 'nothing noticed it') : 'not compared'}`);
+      if (isValid && sign !== undefined) return [`Control: when no consumer got ${record}, ${sign}.`];
+      reason = isValid
+        ? `nothing noticed that no consumer got ${record}`
+        : (trial.resultsFailure ?? `no consumer asked for ${record} in the control`);
+    }
+    return inconclusive(
+      `The hunt cannot judge, because ${reason}.`,
+      results === undefined
+        ? 'If the results are outside Kafka, name a command that prints them and one that empties them: --results \'psql -Atc "select id from orders"\' --reset \'psql -c "truncate orders"\''
+        : '--results must print a line for each record, not a count or a sum, and --reset must remove those lines.',
+      ...(words.length > 0 ? ['Or let the command check each result, and fail if one is missing.'] : []),
+      ...limitsOf(calm),
+    );
   }
 
   async #try(plan: Plan, calm: Calm, label: string): Promise<Verdict> {
@@ -137,22 +206,25 @@ class Hunt {
   async #search(calm: Calm, given: readonly HuntRule[] | undefined): Promise<Verdict | undefined> {
     const { seed, time, runs = given === undefined ? Infinity : RUNS_OF_FILE } = this.#options;
     const untilMs = given === undefined ? this.#startMs + time * SHARE_OF_SEARCH : this.#endMs;
-    const plans = plansFrom(seed, calm.trial);
+    const plans = plansFrom(seed, calm);
     const tally = this.#tally;
     let failure: Verdict | undefined;
     for (let run = 1; run <= runs && now() < untilMs;) {
-      const plan = given === undefined ? plans.next().value : { name: 'the given faults', rules: given };
-      if (given === undefined && outageMs(plan) > 0 && now() + outageMs(plan) > untilMs) {
-        tally.skippedOutages++;
-        continue;
-      }
+      const plan = given === undefined ? plans.next().value : { name: GIVEN, kind: GIVEN, rules: given };
+      if (given === undefined && outageMs(plan) > 0 && now() + outageMs(plan) > untilMs) continue;
+      const startMs = now();
       const verdict = await this.#try(plan, calm, `run ${run++}, ${plan.name}`);
+      tally.runs++;
+      tally.runsMs += Math.max(now() - startMs - outageMs(plan), calm.trial.durationMs);
       const { problem, uncompared, duplicates, trial } = verdict;
       if (problem !== undefined && (problem.kind !== 'failure' || given !== undefined)) return verdict;
       if (problem !== undefined) failure ??= verdict;
       for (const rule of trial.rules) if (given !== undefined) this.#usedRules.add(rule);
       if (uncompared !== undefined) tally.uncompared.push(`${plan.name}: ${uncompared}`);
-      else if (trial.rules.length > 0) tally.compared++;
+      else if (trial.rules.length > 0) {
+        tally.compared++;
+        this.#tried.set(plan.kind, (this.#tried.get(plan.kind) ?? 0) + 1);
+      }
       tally.duplicates += duplicates;
     }
     return failure;
@@ -161,12 +233,12 @@ class Hunt {
   async #explain(found: Verdict, calm: Calm): Promise<Result> {
     const { save, replay } = this.#options;
     const hasTimeFor = (runs: number, { trial }: Verdict): boolean => now() + runs * trial.durationMs < this.#endMs;
-    const control = await this.#try(CALM, calm, 'control run');
-    if (control.problem?.kind === found.problem?.kind || found.trial.rules.length === 0)
+    const again = await this.#try(CALM, calm, 'calm run for comparison');
+    if (again.problem?.kind === found.problem?.kind || found.trial.rules.length === 0)
       return inconclusive(
-        `The command varies without any fault: ${(control.problem ?? found.problem)?.headline}.`,
-        'A hunt needs a command that passes each time, and writes the same number of records.',
-        ...outputOf('The command', control.trial.commandLines),
+        `The results vary without any fault: ${(again.problem ?? found.problem)?.headline}.`,
+        'A hunt needs the same number of results in each calm run, and a command that passes each time.',
+        ...outputOf('The command', again.trial.commandLines),
       );
     const run = async (rules: readonly HuntRule[]): Promise<Verdict | undefined> => {
       const verdict = await this.#try({ name: 'replay', rules }, calm, `replay of ${counted(rules.length, 'rule')}`);
@@ -193,44 +265,38 @@ class Hunt {
     }
   }
 
-  #summary(calm: Calm, given: readonly HuntRule[] | undefined): Result {
-    const { compared, duplicates, skippedOutages, uncompared } = this.#tally;
+  #summary(calm: Calm, given: readonly HuntRule[] | undefined, control: readonly string[]): Result {
+    const { runs, runsMs, compared, duplicates, uncompared } = this.#tally;
     const unused = (given ?? []).filter((rule) => !this.#usedRules.has(rule));
+    const effort = { learningMs: this.#learningMs, runMs: runs === 0 ? calm.trial.durationMs : runsMs / runs };
     const lines = [
-      ...calm.expected.topics.map((topic) => `Compared: ${describeTopic(topic)}.`),
-      ...this.#limits(calm),
+      ...control,
+      ...limitsOf(calm),
+      ...(given === undefined
+        ? coverageOf(this.#tried, calm, this.#options, effort)
+        : [`Tried: only the faults of ${this.#options.faults}. Leave out --faults to search for others.`]),
       ...uncompared.map((text) => `Not compared: ${text}.`),
       ...unused.map((rule) => `This rule has changed no request: ${JSON.stringify(rule)}`),
     ];
     if (duplicates > 0)
       lines.push(`The runs had ${counted(duplicates, 'duplicate')}; --fail-on-duplicates explains one.`);
-    if (skippedOutages > 0)
-      lines.push(`The time was too short for ${counted(skippedOutages, 'outage')}; raise --time.`);
     if (compared === 0) return inconclusive('No run with a fault was compared.', ...lines);
-    if (this.#missesApplication(calm)) return inconclusive('The application was not tested.', ...lines);
-    return { outcome: 'clean', headline: `No record was lost in ${counted(compared, 'run')} with faults.`, lines };
+    const sent = calm.trial.input.reduce((sum, [, records]) => sum + records.length, 0);
+    const subjects = [...comparedOf(calm), ...(this.#options.words.length > 0 ? ['the exit code of the command'] : [])];
+    return {
+      outcome: 'clean',
+      headline: `Compared${sent > 0 ? `, for ${counted(sent, 'record')} of input` : ''}: ${subjects.join('; ')}.`,
+      lines: [`No record was lost in ${counted(compared, 'run')} with faults.`, ...lines],
+    };
   }
 }
 
+/** What the hunt cannot see. */
+const limitsOf = ({ expected }: Calm): string[] =>
+  expected.varying.map(
+    (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
+  );
+
 function resultOf({ headline }: Problem, lines: readonly string[]): Result {
   return { outcome: 'found', headline: `FOUND: ${headline}.`, lines };
-}
-
-function calmFailureOf({ ending, exitCode, ledger }: Trial): string | undefined {
-  if (ending === 'crashed') return 'the application failed on a calm cluster';
-  if (ending === 'late') return 'a calm run did not end within --time. A service that never ends belongs in --app';
-  if (ending === 'unreadable') return 'a partition could not be read';
-  if (exitCode !== 0) return `the command exited with ${exitCode} on a calm cluster`;
-  if (ledger.callers.size === 0)
-    return 'no client has read or written a record. Use the address in KAFKA_BOOTSTRAP_SERVERS';
-  return ledger.stored.length === 0 ? 'no record was written' : undefined;
-}
-
-function describeTopic({ name, sameness, records }: ExpectedTopic): string {
-  const how = {
-    records: '',
-    keys: ', by their numbers for each key, because the values vary',
-    number: ', by their number, because the keys vary',
-  };
-  return `${counted(records.length, 'record')} of ${name}${how[sameness]}`;
 }

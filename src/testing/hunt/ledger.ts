@@ -1,6 +1,12 @@
 /** What one run has offered, stored, fetched and committed. Times are real time, `systemClock.elapsed`. */
+import { groupBy } from '../../base/index.ts';
 import type { Link, SeenRequest } from '../findings/clients.ts';
-import type { Place } from '../findings/stored-records.ts';
+import { placeKey, type Place } from '../findings/stored-records.ts';
+
+/** Stands for the topic of the lines of `--results`. No topic has a space in its name. */
+export const RESULTS = 'the results';
+/** Of a value. */
+export const KEPT_BYTES = 400;
 
 export interface Written {
   /** Without the parts of the name that vary between runs. */
@@ -50,7 +56,8 @@ export interface Commit extends Place {
 export interface Caller {
   readonly api: string;
   readonly clientId: string;
-  calls: number;
+  /** When each has arrived. */
+  readonly times: number[];
   /** False for Produce with acks=0. */
   isAnswered: boolean;
   /** Its last connection. */
@@ -63,11 +70,17 @@ export class Ledger {
   /** What a consumer with `read_committed` gets, in the order of each partition. */
   readonly stored: StoredRecord[] = [];
   readonly aborted: StoredRecord[] = [];
+  /** What `--results` has printed last. */
+  lines: readonly StoredRecord[] = [];
+  /** What it had printed when an instance of the application had ended, and before the next one started. */
+  linesBeforeRestart: readonly StoredRecord[] = [];
   /** By `idOf`, in the order of arrival. */
   readonly offers = new Map<string, { readonly record: Written; readonly attempts: Offer[] }>();
   readonly deliveries: Move[] = [];
-  /** A consumer has asked for its group's offset, and has then begun at the end of the partition, behind that offset. */
-  readonly jumps: (Move & { readonly hadOffset: boolean })[] = [];
+  /** A consumer has begun at the end of a partition, behind the offset of its group or behind the first fetch of the run. */
+  readonly jumps: (Move & { readonly had: 'offset' | 'no offset' | 'no group' })[] = [];
+  /** When an instance of the application got a signal, or was found to have exited. */
+  readonly interruptions: { readonly how: 'kill' | 'deployment' | 'exit'; readonly atMs: number }[] = [];
   readonly commits: Commit[] = [];
   readonly callers = new Map<string, Caller>();
   /** The connections that have written to each topic, by its stable name. */
@@ -79,8 +92,24 @@ export class Ledger {
   readonly joining = new Set<SeenRequest>();
   /** The longest timeout of a Produce request or a session. */
   longestTimeoutMs = 0;
-  /** The last new record or new committed offset. */
+  /** The last new record or line, or the end of the command. */
+  workMs = -Infinity;
+  /** The last new record, line or committed offset. */
   progressMs = -Infinity;
   /** The last sign that a client still has something to do, such as a refused batch or a rebalance. */
   unrestMs = -Infinity;
+}
+
+/** The stored records that a consumer was sent. */
+export function readRecords({ stored, deliveries }: Ledger): StoredRecord[] {
+  const spans = new Map<string, { readonly from: number; readonly to: number }>();
+  for (const [key, moves] of groupBy(deliveries, placeKey))
+    spans.set(key, {
+      from: moves.reduce((least, { from }) => Math.min(least, from), Infinity),
+      to: moves.reduce((most, { to }) => Math.max(most, to), 0),
+    });
+  return stored.filter((record) => {
+    const span = spans.get(placeKey(record));
+    return span !== undefined && span.from <= record.offset && record.offset < span.to;
+  });
 }

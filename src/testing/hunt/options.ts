@@ -3,6 +3,10 @@ import type { startHunted } from '../control/controlled.ts';
 /** The flags of `ottla hunt`. */
 export interface HuntFlags {
   readonly app?: string;
+  readonly input?: readonly string[];
+  readonly results?: string;
+  readonly reset?: string;
+  readonly port?: number;
   /** In ms. */
   readonly time: number;
   readonly runs?: number;
@@ -17,6 +21,7 @@ export interface HuntFlags {
 }
 
 export interface HuntOptions extends HuntFlags {
+  /** The command; empty if `input` replaces it. */
   readonly words: readonly string[];
   /** The command line that tries the saved faults. */
   readonly replay: string;

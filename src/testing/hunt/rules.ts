@@ -1,4 +1,4 @@
-/** The rules of a hunt: fault rules, and two effects that only a hunt has. */
+/** The rules of a hunt: fault rules, and three effects that only a hunt has. */
 import { milliseconds } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
@@ -10,11 +10,15 @@ import { checkProperties, checkWholeNumber } from '../input/checks.ts';
 export interface HuntRule extends FaultRule {
   /** Kills the application when the request arrives, and starts it again. With `before`, the request is not handled. */
   readonly kill?: 'before' | 'after';
+  /** Replaces the application, which gets SIGTERM. With `rolling`, the new instance joins the group before that. */
+  readonly deploy?: 'restart' | 'rolling';
   /** From this request on, and for this time, its first partition has no leader. With `close`, all connections close instead. */
   readonly outage?: string;
 }
 
-export const isOwnRule = ({ kill, outage }: HuntRule): boolean => (kill ?? outage) !== undefined;
+export const endsApplication = ({ kill, deploy }: HuntRule): boolean => (kill ?? deploy) !== undefined;
+
+export const isOwnRule = (rule: HuntRule): boolean => endsApplication(rule) || rule.outage !== undefined;
 
 /** Whether a client must do something about the rule. */
 export const isFailure = (rule: HuntRule): boolean =>
@@ -23,19 +27,22 @@ export const isFailure = (rule: HuntRule): boolean =>
 export function checkHuntRule(rule: HuntRule): void {
   if (typeof rule !== 'object' || rule === null || !isOwnRule(rule)) return checkRule(rule);
   const text = ['string'] as const;
-  const effects = rule.kill === undefined ? { outage: text, close: text } : { kill: text };
-  checkProperties('a kill or an outage', rule, { api: text, clientId: text, call: ['number'], ...effects });
-  if (rule.api === undefined || !rule.call) throw new Error('a kill or an outage needs api, and a call from 1');
+  const ending = rule.kill === undefined ? { deploy: text } : { kill: text };
+  const effects = endsApplication(rule) ? ending : { outage: text, close: text };
+  const name = 'a kill, a deployment or an outage';
+  checkProperties(name, rule, { api: text, clientId: text, call: ['number'], ...effects });
+  if (rule.api === undefined || !rule.call) throw new Error(`${name} needs api, and a call from 1`);
   apiCalled(String(rule.api));
   checkWholeNumber('call', rule.call);
   if (rule.outage !== undefined) milliseconds(rule.outage);
   if (!['before', 'after'].includes(rule.kill ?? 'after')) throw new Error('kill must be before or after');
+  if (!['restart', 'rolling'].includes(rule.deploy ?? 'restart')) throw new Error('deploy must be restart or rolling');
   if ((rule.close ?? 'before') !== 'before') throw new Error('close must be before in an outage');
 }
 
 const OF_LEADERS = ['Produce', 'Fetch', 'ListOffsets'];
 
-/** Applies the rules with `kill` or `outage`. */
+/** Applies the rules with `kill`, `deploy` or `outage`. */
 export class OwnRules {
   /** Real time; in the past if there is no outage. */
   outageEndMs = -Infinity;
@@ -49,6 +56,11 @@ export class OwnRules {
     this.#counts = new Map(rules.filter(isOwnRule).map((rule) => [rule, 0]));
     this.#now = now;
     this.#onBegun = onBegun;
+  }
+
+  /** Whether a rule still waits for its request. */
+  get isPending(): boolean {
+    return [...this.#counts].some(([{ call = 0 }, count]) => count < call);
   }
 
   readonly decide: FaultDecision = (request) => {
@@ -88,6 +100,8 @@ const EVENTS = {
 export function describeEffect(rule: HuntRule, { api, clientId, partitions: [first] }: FaultRequest): string {
   const request = `${api}${rule.call === undefined ? '' : ` ${rule.call}`} of ${JSON.stringify(clientId ?? '')}`;
   if (rule.kill !== undefined) return `the application is killed just ${rule.kill} ${request}`;
+  if (rule.deploy === 'restart') return `the application gets SIGTERM at ${request}`;
+  if (rule.deploy === 'rolling') return `a second instance of the application starts at ${request}`;
   if (rule.outage !== undefined)
     return rule.close === undefined && first !== undefined
       ? `${first.topic}-${first.partition} has no leader for ${rule.outage}, from ${request} on`

@@ -3,10 +3,12 @@ import { counted } from '../../base/index.ts';
 import type { Client } from '../findings/clients.ts';
 import { describeFinding } from '../findings/describing.ts';
 import { placeKey, placeName, type Place } from '../findings/stored-records.ts';
+import type { Calm } from './calm.ts';
 import { CAUSES, explain, STOPPING_BUGS, type Cause } from './causes.ts';
-import { idOf, type Offer, type StoredRecord, type Written } from './ledger.ts';
-import { isFailure, isOwnRule } from './rules.ts';
-import type { Calm, Event, Trial } from './trial.ts';
+import { idOf, RESULTS, type Offer, type StoredRecord, type Written } from './ledger.ts';
+import { endsApplication, isFailure, isOwnRule } from './rules.ts';
+import { Sources } from './sources.ts';
+import type { Event, Trial } from './trial.ts';
 import type { Problem } from './verdict.ts';
 
 const SHOWN_FAULTS = 4;
@@ -18,7 +20,7 @@ interface Story {
   readonly opening: readonly string[];
   readonly events: readonly Event[];
   readonly closing?: readonly string[];
-  readonly cause?: Cause;
+  readonly cause?: Cause | 'unsure';
   /** The first one chooses the words of the fix. */
   readonly clients?: readonly (Client | undefined)[];
 }
@@ -29,7 +31,7 @@ export function tell(problem: Problem, trial: Trial, calm: Calm): string[] {
   const before = trial.events.filter(({ atMs }) => atMs <= lastMs);
   const ownAndRestarts = trial.events
     .filter(({ rule }) => rule === undefined || isOwnRule(rule))
-    .slice(0, SHOWN_FAULTS);
+    .slice(0, SHOWN_FAULTS + 1);
   const lastOfRules = new Map(before.map((event) => [event.rule, event]));
   const others = [...lastOfRules.values()].filter(({ rule }) => rule !== undefined && !isOwnRule(rule));
   const failures = others.filter(({ rule = {} }) => isFailure(rule));
@@ -65,8 +67,10 @@ function quoted(bytes: Buffer): string {
   return shown.length > SHOWN_CHARACTERS ? `${shown.slice(0, SHOWN_CHARACTERS)}...` : shown;
 }
 
-const named = ({ key, value }: Written): string =>
-  `${key === null ? '' : `key ${quoted(Buffer.from(key, 'latin1'))}, `}${value === null ? 'no value' : `value ${quoted(value)}`}`;
+export const named = ({ topicName, key, value }: Written): string =>
+  topicName === RESULTS && value !== null
+    ? `the text ${quoted(value)}`
+    : `${key === null ? '' : `key ${quoted(Buffer.from(key, 'latin1'))}, `}${value === null ? 'no value' : `value ${quoted(value)}`}`;
 
 const positionOf = (record: StoredRecord): string => `offset ${record.offset} of ${placeName(record)}`;
 const attemptsOf = (record: Written, { ledger }: Trial): readonly Offer[] =>
@@ -97,33 +101,53 @@ function lossOf(record: Written, isExact: boolean, trial: Trial, calm: Calm): St
   const input = inputOf(record, trial, calm);
   const events = attemptEvents(attempts, input.events.length > 0 ? 'the record' : 'it');
   const writer = (last ?? attemptsOf(record, calm.trial)[0])?.request.client;
-  const ofProducer = (cause: Cause, closing: string, more: readonly Event[] = []): Story => ({
+  const ofProducer = (cause: Cause | 'unsure', closing: string, more: readonly Event[] = []): Story => ({
     opening,
     events: [...events, ...more],
     closing: [closing],
     cause,
     clients: [writer],
   });
-  const aborted = trial.ledger.aborted.find((each) => idOf(each) === idOf(record));
-  if (aborted !== undefined)
-    return ofProducer(
-      CAUSES.aborted,
-      `It is at ${positionOf(aborted)}, in a transaction that was not committed.`,
-      input.events,
-    );
-  if (last?.isAcknowledged === true || last?.acks === 0)
-    return ofProducer(last.acks === -1 ? CAUSES.mistaken : CAUSES.unsafeAcks, 'No partition has the record.');
   const ending = last === undefined ? 'No client sends the record.' : 'No client sends the record again.';
-  const isInterrupted = trial.events.some(({ rule }) => rule === undefined || rule.event === 'memberExpires');
-  if (input.cause !== undefined && (input.cause !== CAUSES.earlyCommit || isInterrupted))
-    return { ...ofProducer(input.cause, ending, input.events), clients: [input.client] };
+  const ofConsumer = (cause: Cause | 'unsure'): Story => ({
+    ...ofProducer(
+      cause,
+      record.topicName === RESULTS ? '--results does not print it at the end.' : ending,
+      input.events,
+    ),
+    clients: [input.client],
+  });
+  const { lines, linesBeforeRestart, interruptions } = trial.ledger;
+  if (record.topicName === RESULTS) {
+    const isSame = ({ content, key }: Written): boolean =>
+      content === record.content || (key !== null && key === record.key);
+    const isRemoved = linesBeforeRestart.some(isSame) && !lines.some(isSame) && input.cause === CAUSES.earlyCommit;
+    return ofConsumer(isRemoved ? CAUSES.removedAtStart : (input.cause ?? 'unsure'));
+  }
+  if (last?.isAcknowledged === true || last?.acks === 0) {
+    const aborted = trial.ledger.aborted.find((each) => idOf(each) === idOf(record));
+    const closing = aborted && `It is at ${positionOf(aborted)}, in a transaction that was not committed.`;
+    if (closing !== undefined) return ofProducer(input.cause ?? CAUSES.aborted, closing, input.events);
+    const ofAll = last.producer === undefined ? 'unsure' : CAUSES.mistaken;
+    return ofProducer(last.acks === -1 ? ofAll : CAUSES.unsafeAcks, 'No partition has the record.');
+  }
+  if (input.cause !== undefined) return ofConsumer(input.cause);
+  const { reads, writes } = calm.trial.application;
+  // After a refusal, the producer may have given up long before its process ended.
+  const mayHaveDied = writes.has(record.topicName) && interruptions.length > 0;
+  const hasOtherFaults = trial.rules.some((rule) => isFailure(rule) && !endsApplication(rule));
+  const hasExited = interruptions.some(({ how }) => how === 'exit');
+  if (mayHaveDied && reads.size === 0 && (!hasOtherFaults || hasExited))
+    return ofProducer(CAUSES.diedWithRecord, ending);
+  if (mayHaveDied || !hasOtherFaults) return ofConsumer('unsure');
   const gap = [...trial.ledger.offers.values()]
     .flatMap((each) => each.attempts)
     .findLast(({ error, request }) => error === SEQUENCE_GAP && request.client.id === writer?.id);
   if (last?.error === SEQUENCE_GAP) return ofProducer(CAUSES.sequenceGap, ending);
   if (last === undefined && gap !== undefined)
     return ofProducer(CAUSES.sequenceGap, ending, attemptEvents([gap], 'another record'));
-  if (last === undefined) return ofProducer(CAUSES.neverSent, ending, input.events);
+  const hasFailedWrites = trial.rules.some((rule) => isFailure(rule) && (rule.api === 'Produce' || isOwnRule(rule)));
+  if (last === undefined) return ofProducer(hasFailedWrites ? CAUSES.neverSent : 'unsure', ending, input.events);
   const isLeftOut = writer?.library === 'kafkajs' && last.error === 'NOT_LEADER_OR_FOLLOWER' && hasSibling(last, trial);
   return ofProducer(isLeftOut ? CAUSES.leftOut : CAUSES.gaveUp, ending, input.events);
 }
@@ -136,7 +160,7 @@ function hasSibling(offer: Offer, { ledger, rules }: Trial): boolean {
   return hasMoved && [...ledger.offers.values()].some(({ attempts }) => attempts.some(isSibling));
 }
 
-/** The input that a result stems from: the only one with its value or key, or else the one with its rank in the calm run. */
+/** The input that a result stems from: the only one with its value, its key or one of its words, or else the one with its rank in the calm run. */
 function sourceOf(result: Written, { ledger }: Trial, calm: Calm): StoredRecord | undefined {
   const { reads, writes } = calm.trial.application;
   const fetched = new Set(ledger.deliveries.map(placeKey));
@@ -153,13 +177,18 @@ function sourceOf(result: Written, { ledger }: Trial, calm: Calm): StoredRecord 
   return (
     onlyOf(({ value }) => value !== null && result.value?.equals(value) === true) ??
     onlyOf(({ key }) => key !== null && key === result.key) ??
+    new Sources(inputs).of(result)?.input ??
+    new Sources(inputs, true).of(result)?.input ??
     (isOneToOne ? inputs[results.findIndex(({ content }) => content === result.content)] : undefined)
   );
 }
 
-/** What the consumer did with the input of a result. Without a known input, the last commit before a restart stands for it. */
+/**
+ * What the consumer did with the input of a result, and the cause if that explains the loss. Without a known input, the last commit
+ * before a restart stands for it.
+ */
 function inputOf(result: Written, trial: Trial, calm: Calm): { events: Event[]; cause?: Cause; client?: Client } {
-  const { deliveries, commits, jumps } = trial.ledger;
+  const { deliveries, commits, jumps, interruptions } = trial.ledger;
   const { writes } = calm.trial.application;
   if (writes.size > 0 && !writes.has(result.topicName)) return { events: [] };
   const source = sourceOf(result, trial, calm);
@@ -168,38 +197,48 @@ function inputOf(result: Written, trial: Trial, calm: Calm): { events: Event[]; 
     placeKey(each) === placeKey(source) &&
     each.from <= source.offset &&
     source.offset < each.to;
-  const events: Event[] = deliveries
-    .filter(covers)
-    .slice(-2)
-    .map(({ atMs, request }) => ({
-      atMs,
-      text: `${request.client.name} fetches its input, ${positionOf(source as StoredRecord)}`,
-    }));
+  const fetches = deliveries.filter(covers);
+  const events: Event[] = fetches.slice(-2).map(({ atMs, request }) => ({
+    atMs,
+    text: `${request.client.name} fetches its input, ${positionOf(source as StoredRecord)}`,
+  }));
   const jump = source === undefined ? jumps.at(-1) : jumps.find(covers);
   if (jump !== undefined) {
-    const { request, atMs, from, to, hadOffset } = jump;
-    const group = hadOffset ? `its group has committed offset ${from}` : 'its group has no offset';
-    const text = `${request.client.name} begins at the end of ${placeName(jump)}, and skips ${counted(to - from, 'record')} from offset ${from}; ${group}`;
-    return {
-      events: [...events, { atMs, text }],
-      cause: hadOffset ? CAUSES.ignoredOffset : CAUSES.noOffset,
-      client: request.client,
-    };
+    const { request, atMs, from, to, had } = jump;
+    const skips = `and skips ${counted(to - from, 'record')} from offset ${from}`;
+    const [what, cause] = (
+      {
+        offset: [`${skips}; its group has committed offset ${from}`, CAUSES.ignoredOffset],
+        'no offset': [`${skips}; its group has no offset`, CAUSES.noOffset],
+        'no group': [`at offset ${to}; it has no group`, CAUSES.noGroup],
+      } as const
+    )[had];
+    const text = `${request.client.name} begins at the end of ${placeName(jump)}, ${what}`;
+    return { events: [...events, { atMs, text }], cause, client: request.client };
   }
-  const restartMs = trial.events.find(({ rule }) => rule === undefined)?.atMs ?? -Infinity;
+  // After these events, a consumer goes on from the committed offsets.
+  const handovers = trial.events.filter(({ rule }) => rule === undefined || rule.event === 'memberExpires');
+  const handoverMs = handovers.at(-1)?.atMs ?? -Infinity;
   const commit =
     source === undefined
-      ? commits.findLast(({ request }) => request.arrivedMs < restartMs)
+      ? commits.findLast(({ request }) => request.arrivedMs < handoverMs)
       : commits.find((each) => placeKey(each) === placeKey(source) && each.offset > source.offset);
   if (commit === undefined) return { events };
   const { request, groupId, offset } = commit;
   const text = `the group ${JSON.stringify(groupId)} commits offset ${offset} of ${placeName(commit)}`;
-  return { events: [...events, { atMs: request.arrivedMs, text }], cause: CAUSES.earlyCommit, client: request.client };
+  events.push({ atMs: request.arrivedMs, text });
+  // An input that is committed only after the last handover has been processed without a result, for a reason that no broker sees.
+  if (request.arrivedMs > handoverMs) return { events };
+  const isAtStop = interruptions.some(({ how, atMs }) => how === 'deployment' && atMs < request.arrivedMs);
+  return { events, cause: isAtStop ? CAUSES.committedAtStop : CAUSES.earlyCommit, client: request.client };
 }
 
 function duplicateOf(record: Written | undefined, trial: Trial): Story {
-  if (record === undefined)
-    return { opening: ['The copies differ in their bytes.'], events: [], cause: CAUSES.repeatedWork };
+  const hasTransactions = [...trial.ledger.callers.values()].some(({ api }) => api === 'TxnOffsetCommit');
+  const repeatedWork = hasTransactions ? 'unsure' : CAUSES.repeatedWork;
+  if (record === undefined) return { opening: ['The copies differ in their bytes.'], events: [], cause: repeatedWork };
+  if (record.topicName === RESULTS)
+    return { opening: [`One has ${named(record)}.`], events: [], cause: CAUSES.storedTwice };
   const attempts = attemptsOf(record, trial);
   const [first, last] = [attempts[0], attempts.at(-1)];
   const copies = trial.ledger.stored.filter((each) => idOf(each) === idOf(record));
@@ -209,7 +248,7 @@ function duplicateOf(record: Written | undefined, trial: Trial): Story {
     opening: [`One record has ${named(record)}.`],
     events: attemptEvents(attempts),
     closing: [`It is at ${copies.slice(0, SHOWN_ATTEMPTS).map(positionOf).join(', and at ')}.`],
-    cause: !isRetry ? CAUSES.repeatedWork : first?.producer === undefined ? CAUSES.retried : CAUSES.newEpoch,
+    cause: !isRetry ? repeatedWork : first?.producer === undefined ? CAUSES.retried : CAUSES.newEpoch,
     clients: [last?.request.client],
   };
 }
@@ -220,8 +259,7 @@ function reorderingOf(late: StoredRecord, overtaker: StoredRecord, trial: Trial)
     opening: [`One record has ${named(late)}.`],
     events: [...attemptEvents(attempts), ...attemptEvents(attemptsOf(overtaker, trial).slice(-1), 'a later record')],
     closing: [`It is at ${positionOf(late)}, behind the later one with ${named(overtaker)}.`],
-    cause:
-      attempts[0]?.producer === undefined ? CAUSES.overtaken : { ...CAUSES.sequenceGap, text: CAUSES.overtaken.text },
+    cause: attempts[0]?.producer === undefined ? CAUSES.overtaken : CAUSES.resentLate,
     clients: [attempts[0]?.request.client],
   };
 }
@@ -242,7 +280,7 @@ function failureOf(trial: Trial): Story {
       cause: CAUSES.sequenceGap,
       clients: [last.request.client],
     };
-  if (ending === 'ended' && rules.some(({ kill }) => kill !== undefined))
+  if (ending === 'ended' && rules.some(endsApplication))
     return { opening: [], events: [], closing, cause: CAUSES.failureAfterKill };
   const closes = (api: string): boolean =>
     rules.some((rule) => rule.close !== undefined && (rule.api === api || isOwnRule(rule)));

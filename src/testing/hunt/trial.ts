@@ -6,21 +6,31 @@ import type { FaultRequest, Finding } from '../api/index.ts';
 import { stableName } from '../faults/varying-names.ts';
 import type { Archive } from '../findings/findings.ts';
 import { Report } from '../findings/report.ts';
+import type { StoredRecords } from '../findings/stored-records.ts';
 import type { Kit } from '../kit.ts';
 import { untilMarkersAreWritten } from '../waits/ending-transactions.ts';
 import { Bookkeeper } from './bookkeeper.ts';
-import { differences, type Expected } from './comparing.ts';
-import { Ledger, type Caller } from './ledger.ts';
+import type { Calm } from './calm.ts';
+import { differences } from './comparing.ts';
+import { prepareInput, sendInput, type Input } from './input.ts';
+import { Ledger, RESULTS, type Caller } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
+import { OutsideResults, runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
 import { describeEffect, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
+import { Service } from './service.ts';
+import { Withholding, type Withheld } from './withholding.ts';
 
 const TICK_MS = 100;
+/** The pause between two calls of `--results`. */
+const POLL_MS = 1_000;
 /** How long nothing must happen before a run counts as over, ms. */
 const QUIET = {
   /** With all records there, only a duplicate can follow. */
   complete: 700,
   calm: 3_000,
+  /** Most clients commit every 5 s, and many services write their results as often. */
+  timers: 6_000,
   /** The application has fetched and committed all its input. */
   committed: 5_000,
   /** A client may be in a backoff, or about to join its group again. */
@@ -29,7 +39,7 @@ const QUIET = {
   stuck: 70_000,
 } as const;
 /** The longest wait for the first fetch of an application that may never fetch, ms. */
-const FIRST_START_MS = 20_000;
+export const FIRST_START_MS = 20_000;
 const CLUSTER_CONFIG = {
   // On a busy machine, the short session of a test cluster would fence brokers.
   'broker.session.timeout.ms': 120_000,
@@ -41,11 +51,17 @@ export interface Plan {
   readonly name: string;
   readonly rules: readonly HuntRule[];
   readonly turbulenceSeed?: number;
+  /** For a control. */
+  readonly withheld?: Withheld;
+  /** For the second calm run, which can end when it has as many results as the first. */
+  readonly first?: Trial;
+  /** For a calm run, in place of `Calm.startWaitMs`. */
+  readonly startWaitMs?: number;
 }
 
 /** What the connections that outlive the command have done. They belong to `--app`. */
 export interface Application {
-  /** Stable names of topics. */
+  /** Stable names of topics. `writes` can have `RESULTS`. */
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
   readonly callers: readonly Caller[];
@@ -53,12 +69,9 @@ export interface Application {
   readonly hasCommitted: boolean;
   /** From its start to its first fetch; undefined if that did not come before the command. */
   readonly readyMs: number | undefined;
-}
-
-/** What the calm runs have shown. */
-export interface Calm {
-  readonly expected: Expected;
-  readonly trial: Trial;
+  /** From its start to its last output before the command. */
+  readonly printedMs: number;
+  readonly hasExited: boolean;
 }
 
 export interface Event {
@@ -73,36 +86,53 @@ export class Trial {
   readonly plan: Plan;
   readonly ledger = new Ledger();
   readonly events: Event[] = [];
-  /** `waiting`: the command still waited when the application had finished. `late`: the time of the hunt was over. */
-  ending: 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' = 'ended';
-  /** That of the command, unless the hunt has ended it. */
+  /**
+   * `waiting`: the command still waited when the application had finished. `late`: the time of the hunt was over. `deaf`: the
+   * application has not asked for the records of `--input`.
+   */
+  ending: 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf' = 'ended';
+  /** That of the command, unless the hunt has ended it. Without a command, 0 when the input is sent. */
   exitCode: number | undefined;
   commandLines: readonly string[] = [];
   appLines: readonly string[] = [];
   findings: readonly Finding[] = [];
+  /** Why `--results` has failed. */
+  resultsFailure: string | undefined;
   application: Application = {
     reads: new Set(),
     writes: new Set(),
     callers: [],
     hasCommitted: false,
     readyMs: undefined,
+    printedMs: 0,
+    hasExited: false,
   };
+  /** The records of `--input`. */
+  input: Input = [];
   startMs = now();
+  /** When the command and the input began, and when both had ended. */
+  commandStartMs = Infinity;
+  commandEndMs = Infinity;
   durationMs = 0;
+  readonly withholding: Withholding | undefined;
   readonly #options: HuntOptions;
   readonly #calm: Calm | undefined;
   readonly #untilMs: number;
   readonly #ownRules: OwnRules;
   readonly #ofTurbulence: HuntRule[] = [];
+  #stored: StoredRecords | undefined;
   #bookkeeper: Bookkeeper | undefined;
-  #app: Program | undefined;
-  #isKilled = false;
+  #app: Service | undefined;
+  #command: Program | undefined;
+  #results: OutsideResults | undefined;
+  #isClosing = false;
   /** The last start of a program. */
   #launchedMs = now();
 
   /** @param calm undefined for the calm runs themselves */
   constructor(options: HuntOptions, plan: Plan, calm: Calm | undefined, untilMs: number) {
     this.plan = plan;
+    this.withholding = plan.withheld && new Withholding(plan.withheld);
     this.#options = options;
     this.#calm = calm;
     this.#untilMs = untilMs;
@@ -117,128 +147,213 @@ export class Trial {
   }
 
   async run(): Promise<this> {
-    const { startCluster, config = [], contents: files = [], app, words } = this.#options;
+    const { app, input = [], results, reset } = this.#options;
+    const running = await this.#startCluster();
+    const { kit } = running;
+    const archive: Archive = { report: new Report(), sources: new Set(), hasSeenRequests: false };
+    kit.traffic.findings.keepIn(archive);
+    const at = running.brokers[0]?.addresses[0];
+    const variables = clientVariables(process.env, {
+      // Many programs put the variable into a list of one address.
+      bootstrapServers: `${at?.host}:${at?.port}`,
+      registryUrl: kit.nodes.schemaRegistryUrl,
+      controlUrl: `http://127.0.0.1:${running.controlPort}`,
+      controlToken: undefined,
+      secureFolder: undefined,
+    });
+    const stop = async (): Promise<void> => {
+      this.#isClosing = true;
+      await Promise.all([this.#command?.stop(), this.#app?.stop()]);
+    };
+    try {
+      // The first look at the logs creates the bookkeeper.
+      await kit.traffic.findings.observation.inspect();
+      this.input = await prepareInput(kit.nodes, input);
+      if (reset !== undefined) await runShell('--reset', reset, variables);
+      if (results !== undefined) this.#results = new OutsideResults(results, variables, this.ledger);
+      if (app !== undefined)
+        this.#app = new Service(app, variables, {
+          note: (text) => this.events.push({ atMs: now(), text }),
+          ended: (how) => this.#afterInstance(kit, how),
+        });
+      await this.#watch(kit, variables);
+      kit.traffic.faults.end();
+      await this.#results?.read();
+      await stop();
+      await untilMarkersAreWritten(kit.nodes, kit.activity).catch(() => (this.ending = 'unreadable'));
+      await kit.traffic.findings.end();
+      if (this.#bookkeeper?.read(true) !== true) this.ending = 'unreadable';
+      if (app !== undefined) await this.#results?.readAfterStop();
+      this.resultsFailure = this.#results?.failure?.message;
+      this.findings = archive.report.findings;
+      this.commandLines = Program.lastLinesOf(this.#command === undefined ? [] : [this.#command]);
+      this.appLines = this.#app?.lastLines ?? [];
+      return this;
+    } finally {
+      await stop();
+      await running.close();
+    }
+  }
+
+  #startCluster(): ReturnType<HuntOptions['startCluster']> {
+    const { startCluster, config = [], contents: files = [], port = 0 } = this.#options;
     const { rules, turbulenceSeed: seed } = this.plan;
-    const running = await startCluster(
+    const { withholding } = this;
+    return startCluster(
       {
         config: { ...CLUSTER_CONFIG, ...Object.fromEntries(config) },
         files,
+        port,
         schemaRegistry: true,
         logger: { ...silentLogger },
         ...(seed !== undefined && { turbulence: { seed } }),
       },
       rules.filter((rule) => !isOwnRule(rule)),
       {
-        decide: this.#ownRules.decide,
-        metadataOf: this.#ownRules.metadataOf,
+        // A consumer whose next record is withheld would fetch without a pause.
+        decide: (request) =>
+          withholding?.hasWithheld === true
+            ? request.api === 'Fetch' && { delay: TICK_MS }
+            : this.#ownRules.decide(request),
+        replyOf: (api, reply) => {
+          if (api === 'Metadata') return this.#ownRules.metadataOf(reply);
+          const stored = api === 'Fetch' || api === 'ShareFetch' ? this.#stored : undefined;
+          return (stored && withholding?.change(reply, stored)) ?? reply;
+        },
         onChange: (rule, request, isOfTurbulence) => {
           if (isOfTurbulence) this.#ofTurbulence.push(rule);
           if (isOfTurbulence || rules.includes(rule)) this.#note(rule, request);
         },
-        checkOf: ({ stored }) => (this.#bookkeeper = new Bookkeeper(this.ledger, stored)),
+        checkOf: ({ stored }) => (this.#bookkeeper = new Bookkeeper(this.ledger, (this.#stored = stored))),
       },
     );
-    const { kit } = running;
-    const archive: Archive = { report: new Report(), sources: new Set(), hasSeenRequests: false };
-    kit.traffic.findings.keepIn(archive);
-    // The first look at the logs creates the bookkeeper.
-    await kit.traffic.findings.observation.inspect();
-    const variables = clientVariables(process.env, {
-      bootstrapServers: running.brokers.map(({ addresses: [at] }) => `${at?.host}:${at?.port}`).join(),
-      registryUrl: kit.nodes.schemaRegistryUrl,
-      controlUrl: `http://127.0.0.1:${running.controlPort}`,
-      controlToken: undefined,
-      secureFolder: undefined,
-    });
-    const command = new Program(words, variables);
-    this.#app = app === undefined ? undefined : new Program(['/bin/sh', '-c', app], variables);
+  }
+
+  /** Starts the application, and then the command and the input. Resolves when the run is over. */
+  async #watch(kit: Kit, variables: NodeJS.ProcessEnv): Promise<void> {
+    const { words } = this.#options;
+    const app = this.#app;
     this.startMs = this.#launchedMs = now();
-    try {
-      const readyMs = await this.#startApplication(kit);
-      this.#launchedMs = now();
-      if (this.ending === 'ended') void command.run();
-      while (this.ending === 'ended' && !this.#isOver(kit, command)) await sleep(systemClock, TICK_MS);
-      this.exitCode = command.exitCode;
-      this.durationMs = now() - this.startMs;
-      this.application = { ...this.#observedApplication(), readyMs };
-      kit.traffic.faults.end();
-      await Promise.all([command.stop(), this.#app?.stop()]);
-      await untilMarkersAreWritten(kit.nodes, kit.activity).catch(() => (this.ending = 'unreadable'));
-      await kit.traffic.findings.end();
-      if (this.#bookkeeper?.read(true) !== true) this.ending = 'unreadable';
-      this.findings = archive.report.findings;
-      this.commandLines = command.lastLines;
-      this.appLines = this.#app?.lastLines ?? [];
-      return this;
-    } finally {
-      await Promise.all([command.stop(), this.#app?.stop()]);
-      await running.close();
+    const readyMs = app && (await this.#startApplication(kit, app));
+    const printedMs = (app?.latest.printedMs ?? now()) - this.startMs;
+    if (this.ending === 'ended' && this.input.length > 0 && readyMs === undefined) this.ending = 'deaf';
+    this.commandStartMs = this.#launchedMs = now();
+    let failure: Error | undefined;
+    if (this.ending === 'ended') {
+      if (words.length > 0) this.#command = new Program(words, variables);
+      // The input waits for a second instance, so that work remains when the first one leaves.
+      const pace = () => (this.#isClosing ? 'end' : app?.deployment === 'starting' ? 'wait' : 'send');
+      Promise.all([this.#command?.ended ?? 0, sendInput(kit.nodes, this.input, pace)]).then(
+        ([code]) => {
+          if (this.#isClosing) return;
+          this.exitCode = code;
+          this.commandEndMs = this.ledger.workMs = now();
+        },
+        (error: Error) => (failure = error),
+      );
     }
+    while (this.ending === 'ended' && !this.#isOver(kit)) {
+      await sleep(systemClock, TICK_MS);
+      if (failure !== undefined) throw failure;
+      // Not during the input, because a reader can lock a database such as SQLite for the service.
+      const sinceMs = Math.max(this.commandEndMs + QUIET.complete, (this.#results?.readMs ?? 0) + POLL_MS);
+      if (now() > sinceMs) await this.#results?.read();
+    }
+    this.#isClosing = true;
+    this.durationMs = now() - this.startMs;
+    this.application = { ...this.#observedApplication(), readyMs, printedMs, hasExited: app?.latest.exitCode === 0 };
   }
 
   #note(rule: HuntRule, request: FaultRequest): void {
+    const { ledger } = this;
     this.events.push({ atMs: now(), rule, text: describeEffect(rule, request) });
-    if (isFailure(rule)) this.ledger.unrestMs = now();
-    if (rule.kill === undefined) return;
-    this.#isKilled = true;
-    this.#app?.kill();
+    if (isFailure(rule)) ledger.unrestMs = now();
+    if (rule.kill !== undefined) {
+      ledger.interruptions.push({ how: 'kill', atMs: now() });
+      this.#app?.kill();
+    } else if (rule.deploy !== undefined) {
+      ledger.interruptions.push({ how: 'deployment', atMs: now() });
+      void this.#app?.deploy(rule.deploy === 'rolling' ? (next) => this.#hasJoined(next) : undefined);
+    }
+  }
+
+  /** Waits until a new member joins a group, and then for the rebalance. */
+  async #hasJoined(next: Program): Promise<boolean> {
+    const { members, joining } = this.ledger;
+    const known = members.size;
+    const untilMs = now() + 2 * (this.#calm?.trial.application.readyMs ?? 0) + QUIET.committed;
+    const isRunning = (): boolean => next.exitCode === undefined && !this.#isClosing;
+    const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
+    while (isRunning() && (isRebalancing() || (members.size === known && now() < untilMs)))
+      await sleep(systemClock, TICK_MS);
+    return isRunning() && members.size > known;
   }
 
   /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
-  async #startApplication(kit: Kit): Promise<number | undefined> {
-    const app = this.#app;
-    if (app === undefined) return undefined;
-    void app.supervise((code) => this.#beforeRestart(kit, code));
-    const known = this.#calm?.trial.application;
-    const limitMs = known?.readyMs === undefined ? FIRST_START_MS : QUIET.stuck;
+  async #startApplication(kit: Kit, app: Service): Promise<number | undefined> {
+    app.start();
+    const mustFetch = this.input.length > 0 || this.#calm?.trial.application.readyMs !== undefined;
+    const limitMs = mustFetch ? QUIET.stuck : (this.#calm?.startWaitMs ?? this.plan.startWaitMs ?? FIRST_START_MS);
     const { callers, joining } = this.ledger;
-    while (now() - this.startMs < limitMs && now() < this.#untilMs && this.ending === 'ended' && app.exitCode !== 0) {
+    const isOpen = (): boolean => this.ending === 'ended' && (app.latest.exitCode !== 0 || this.#replacesEachExit);
+    while (now() - this.startMs < limitMs && isOpen()) {
       await sleep(systemClock, TICK_MS);
-      if ([...callers.values()].some(({ api }) => api === 'Fetch')) {
+      if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
         // Its other partitions follow.
         await sleep(systemClock, 3 * TICK_MS);
         return now() - this.startMs;
       }
-      const mayFetch = known?.readyMs !== undefined || joining.size > 0 || !kit.traffic.recorder.hasRecorded;
-      if (mayFetch) this.#launchedMs = now();
+      if (now() >= this.#untilMs) this.ending = 'late';
+      if (mustFetch || joining.size > 0 || !kit.traffic.recorder.hasRecorded) this.#launchedMs = now();
       else if (now() - Math.max(this.#launchedMs, this.ledger.unrestMs) > QUIET.calm) break;
     }
     return undefined;
   }
 
+  /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
+  get #replacesEachExit(): boolean {
+    return this.#calm?.trial.application.hasExited === false;
+  }
+
   /** Removes the members of the dead process at once. Their session timeouts would do the same, but tests do not wait that long. */
-  async #beforeRestart({ nodes }: Kit, code: number): Promise<boolean> {
+  async #afterInstance({ nodes }: Kit, how: 'killed' | 'stopped' | number): Promise<boolean> {
+    const { ledger } = this;
+    if (how === 0 && !this.#replacesEachExit) return false;
     if (this.#calm === undefined) this.ending = 'crashed';
     if (this.#calm === undefined) return false;
-    for (const [key, { groupId, memberId, link }] of this.ledger.members) {
+    if (typeof how === 'number') ledger.interruptions.push({ how: 'exit', atMs: now() });
+    for (const [key, { groupId, memberId, link }] of ledger.members) {
       if (!link.context.isClosed) continue;
-      this.ledger.members.delete(key);
+      ledger.members.delete(key);
       // If this fails, the session of the member times out.
       await nodes.client
         .toCoordinator('group', groupId, LeaveGroup, { groupId, members: [{ memberId }] })
         .catch(() => {});
     }
-    const text = this.#isKilled ? 'starts again' : `has exited with ${code}, and starts again`;
-    this.events.push({ atMs: now(), text: `the application ${text}` });
+    if (ledger.linesBeforeRestart.length === 0) {
+      await this.#results?.read();
+      ledger.linesBeforeRestart = ledger.lines;
+    }
+    const text = typeof how === 'number' ? `has exited with ${how}, and starts again` : 'starts again';
+    if (this.#app?.latest.exitCode !== undefined) this.events.push({ atMs: now(), text: `the application ${text}` });
     // An application that fails at each start makes no progress.
-    if (this.#isKilled) this.#launchedMs = now();
-    this.#isKilled = false;
-    this.ledger.unrestMs = now();
+    if (typeof how !== 'number') this.#launchedMs = now();
+    ledger.unrestMs = now();
     return true;
   }
 
-  #isOver(kit: Kit, command: Program): boolean {
+  #isOver(kit: Kit): boolean {
     this.#bookkeeper?.read(false);
-    const hasEnded = command.exitCode !== undefined;
-    if (hasEnded && (this.#app === undefined || this.#hasFinished())) return true;
+    if (this.exitCode !== undefined && (this.#app === undefined || this.#hasFinished())) return true;
     if (now() >= this.#untilMs) this.ending = 'late';
-    else if (this.#calm !== undefined) {
+    else if (this.#calm !== undefined && this.#app?.deployment === undefined) {
       const { durationMs } = this.#calm.trial;
       const resumedMs = Math.max(this.#launchedMs, this.#ownRules.outageEndMs);
       const isOverdue = now() - resumedMs > 2 * durationMs + QUIET.committed;
       // The application gets a calm cluster to finish its work.
       if (isOverdue) kit.traffic.faults.turbulence?.stop();
-      if (isOverdue && now() - Math.max(resumedMs, this.ledger.progressMs) > QUIET.stuck) this.ending = 'stuck';
+      const stuckMs = this.withholding === undefined ? QUIET.stuck : QUIET.committed;
+      if (isOverdue && now() - Math.max(resumedMs, this.ledger.progressMs) > stuckMs) this.ending = 'stuck';
       else if (isOverdue && this.#waitsForLostResults()) this.ending = 'waiting';
     }
     return false;
@@ -248,45 +363,70 @@ export class Trial {
   #hasFinished(): boolean {
     const { ledger } = this;
     const bookkeeper = this.#bookkeeper as Bookkeeper;
-    const { outageEndMs } = this.#ownRules;
-    const quietMs = now() - Math.max(ledger.progressMs, ledger.unrestMs, this.#launchedMs, outageEndMs);
-    if (quietMs < QUIET.complete) return false;
+    const { outageEndMs, isPending } = this.#ownRules;
+    // The consumer of a control may ask for the withheld record again and again.
+    const unrestMs = this.withholding === undefined ? ledger.unrestMs : -Infinity;
+    const quietMs = now() - Math.max(ledger.progressMs, unrestMs, this.#launchedMs, outageEndMs);
+    const isUnread =
+      this.#results !== undefined && this.commandEndMs !== Infinity && this.#results.readMs < this.commandEndMs;
+    if (quietMs < QUIET.complete || this.#app?.deployment !== undefined || isUnread) return false;
     const isJoining = [...ledger.joining].some(({ link }) => !link.context.isClosed);
-    if (this.#calm === undefined) {
-      const { reads } = this.#observedApplication();
-      const isIdle = reads.size > 0 && bookkeeper.isFetched(reads) && !isJoining && !bookkeeper.hasOpenTransaction;
-      return quietMs > (isIdle || (reads.size === 0 && this.#app?.exitCode === 0) ? QUIET.calm : QUIET.unsure);
-    }
-    const { reads, hasCommitted } = this.#calm.trial.application;
-    const isFetched = this.#app?.exitCode === 0 || (this.#app?.exitCode === undefined && bookkeeper.isFetched(reads));
+    if (this.#calm === undefined) return quietMs > (isJoining ? QUIET.unsure : this.#calmQuietMs());
+    const { hasCommitted, pauseMs, trial } = this.#calm;
+    const { reads } = trial.application;
+    const sureMs = Math.max(QUIET.committed, pauseMs + 2 * POLL_MS);
+    if (this.withholding !== undefined) return quietMs > sureMs;
+    const { exitCode } = (this.#app as Service).latest;
+    const isFetched = exitCode === undefined ? bookkeeper.isFetched(reads) : exitCode === 0 && !this.#replacesEachExit;
     const isIdle = isFetched && !isJoining;
-    if (differences(this.#calm.expected, ledger).every(({ lost }) => lost === 0))
-      return isIdle || quietMs > QUIET.unsure;
-    if (!isIdle || bookkeeper.hasOpenTransaction) return false;
     const isCommitted = bookkeeper.isCommitted(reads);
+    // The commit that a rule waits for can come after the last result.
+    if (differences(this.#calm.expected, ledger).every(({ lost }) => lost === 0))
+      return quietMs > (!isIdle ? QUIET.unsure : isPending && hasCommitted && !isCommitted ? QUIET.timers : 0);
+    if (!isIdle || bookkeeper.hasOpenTransaction) return false;
     // Input that is fetched but not committed may wait behind a blocked call, and a restart would read it again.
     if (hasCommitted && !isCommitted && ledger.jumps.length === 0) return false;
     const isSure = isCommitted && outageEndMs === -Infinity && ledger.aborted.length === 0;
-    return quietMs > (isSure ? QUIET.committed : QUIET.unsure);
+    return quietMs > (isSure ? sureMs : Math.max(sureMs, QUIET.unsure));
+  }
+
+  /** How long nothing must happen before a calm run is over. */
+  #calmQuietMs(): number {
+    const { stored, lines } = this.ledger;
+    const bookkeeper = this.#bookkeeper as Bookkeeper;
+    const { reads, writes, hasCommitted } = this.#observedApplication();
+    const first = this.plan.first?.ledger;
+    if (bookkeeper.hasOpenTransaction || !bookkeeper.isFetched(reads)) return QUIET.unsure;
+    if (this.#results !== undefined && lines.length === 0) return QUIET.unsure;
+    const results = lines.length + stored.filter(({ topicName }) => writes.has(topicName)).length;
+    if (results > 0 && first?.stored.length === stored.length && first.lines.length === lines.length)
+      return QUIET.complete;
+    if (reads.size === 0) return this.#app?.latest.exitCode === 0 || stored.length === 0 ? QUIET.calm : QUIET.timers;
+    const inputs = stored.filter(({ topicName }) => reads.has(topicName)).length;
+    return inputs === 0 || (hasCommitted && (results >= inputs || writes.size === 0)) ? QUIET.calm : QUIET.timers;
   }
 
   #waitsForLostResults(): boolean {
     if (this.#calm === undefined || this.#app === undefined || !this.#hasFinished()) return false;
     const { writes } = this.#calm.trial.application;
     const lacking = differences(this.#calm.expected, this.ledger).filter(({ lost }) => lost > 0);
-    return lacking.length > 0 && lacking.every(({ topic }) => writes.has(topic.name));
+    // The lines of `--results` are read only after the command.
+    const ofKafka = lacking.filter(({ topic }) => topic.name !== RESULTS);
+    return ofKafka.length > 0 && ofKafka.every(({ topic }) => writes.has(topic.name));
   }
 
-  #observedApplication(): Omit<Application, 'readyMs'> {
+  #observedApplication(): Pick<Application, 'reads' | 'writes' | 'callers' | 'hasCommitted'> {
     const { positions, writers, callers } = this.ledger;
-    const isOpen = ({ context }: Caller['link']): boolean => this.#app !== undefined && !context.isClosed;
-    const read = [...positions.values()].filter(({ offsets }) => [...offsets.keys()].some(isOpen));
+    const isOwn = ({ context }: Caller['link']): boolean =>
+      this.#app !== undefined && (this.#command === undefined || !context.isClosed);
+    const read = [...positions.values()].filter(({ offsets }) => [...offsets.keys()].some(isOwn));
     const reads = new Set(read.map(({ topic }) => stableName(topic.name)));
+    const written = [...writers].filter(([, links]) => [...links].some(isOwn)).map(([name]) => name);
     return {
       reads,
       hasCommitted: this.#bookkeeper?.isCommitted(reads) === true,
-      writes: new Set([...writers].filter(([, links]) => [...links].some(isOpen)).map(([name]) => name)),
-      callers: [...callers.values()].filter(({ link }) => isOpen(link)),
+      writes: new Set(this.#app !== undefined && this.#results !== undefined ? [...written, RESULTS] : written),
+      callers: [...callers.values()].filter(({ link }) => isOwn(link)),
     };
   }
 }

@@ -1,11 +1,12 @@
 /** Decides what a run has shown. */
 import { counted } from '../../base/index.ts';
 import type { Finding } from '../api/index.ts';
+import { amountOf, comparesResults, type Calm } from './calm.ts';
 import { differences, reorderings, type Difference, type Reordering } from './comparing.ts';
-import { idOf, type Ledger, type Written } from './ledger.ts';
+import { idOf, RESULTS, type Ledger, type Written } from './ledger.ts';
 import type { HuntFlags } from './options.ts';
-import type { HuntRule } from './rules.ts';
-import type { Calm, Trial } from './trial.ts';
+import { endsApplication, type HuntRule } from './rules.ts';
+import type { Trial } from './trial.ts';
 
 export type Problem = { readonly headline: string } & (
   | { readonly kind: 'lost'; readonly record: Written; readonly isExact: boolean }
@@ -27,6 +28,8 @@ export function judge(trial: Trial, calm: Calm, flags: HuntFlags): Verdict {
   const { ending, exitCode, ledger } = trial;
   if (ending === 'late') return { trial, duplicates: 0, uncompared: 'the time is over' };
   if (ending === 'unreadable') return { trial, duplicates: 0, uncompared: 'a partition could not be read' };
+  if (ending === 'deaf') return { trial, duplicates: 0, uncompared: 'the application did not begin to fetch' };
+  if (trial.resultsFailure !== undefined) return { trial, duplicates: 0, uncompared: trial.resultsFailure };
   const all = differences(calm.expected, ledger);
   const duplicates = all.reduce((sum, { duplicated }) => sum + duplicated, 0);
   const problem =
@@ -34,25 +37,22 @@ export function judge(trial: Trial, calm: Calm, flags: HuntFlags): Verdict {
     findingIn(trial, calm) ??
     (flags.allowReordering ? undefined : reorderingIn(ledger)) ??
     (flags.failOnDuplicates ? duplicateIn(all) : undefined);
-  if (problem !== undefined || (ending === 'ended' && exitCode === 0)) return { trial, problem, duplicates };
   const lacking = all.find(({ lost }) => lost > 0);
-  const failure =
-    failureOf(trial) + (lacking ? `, and ${lacking.topic.name} lacks ${counted(lacking.lost, 'record')}` : '');
+  // An application that seemed stuck may have kept its last results until it was stopped.
+  const isComplete = ending === 'ended' || (lacking === undefined && comparesResults(calm));
+  if (problem !== undefined || (isComplete && exitCode === 0)) return { trial, problem, duplicates };
+  const failure = failureOf(trial) + (lacking ? `, with ${lacking.lost} of ${amountOf(lacking.topic)} missing` : '');
   // A command may give up in an outage or after a kill, if it says so. It must not hang, nor fail where the cluster is healthy.
   // If the results of the application are outside Kafka, a failure is the only sign of a loss, unless the command could not write its input.
   const showsLoss = comparesResults(calm);
   const mayGiveUp = showsLoss || flags.app === undefined || lacking !== undefined;
-  const excuses = ({ kill, outage }: HuntRule): boolean =>
-    (outage !== undefined && mayGiveUp) || (kill !== undefined && showsLoss);
+  const excuses = (rule: HuntRule): boolean =>
+    (rule.outage !== undefined && mayGiveUp) || (endsApplication(rule) && showsLoss);
   const mayFail = ending === 'ended' && trial.rules.some(excuses);
   return mayFail
     ? { trial, duplicates, uncompared: failure }
     : { trial, duplicates, problem: { kind: 'failure', headline: failure } };
 }
-
-/** Whether `--app` writes to a topic that is compared. */
-export const comparesResults = ({ expected, trial }: Calm): boolean =>
-  expected.topics.some(({ name }) => trial.application.writes.has(name));
 
 function failureOf({ ending, exitCode }: Trial): string {
   if (ending === 'ended') return `the command exited with ${exitCode}`;
@@ -76,7 +76,7 @@ function lossIn(all: readonly Difference[], trial: Trial, calm: Calm): Problem |
   const [first] = difference?.missing ?? [];
   if (difference === undefined || first === undefined || trial.ending === 'stuck') return undefined;
   const { topic, lost } = difference;
-  const headline = `${lost} of ${counted(topic.records.length, 'record')} of ${topic.name} ${lost === 1 ? 'is' : 'are'} lost`;
+  const headline = `${lost} of ${amountOf(topic)} ${lost === 1 ? 'is' : 'are'} lost`;
   const offered = topic.sameness === 'records' ? first : unstoredOffer(trial.ledger, difference);
   return { kind: 'lost', headline, record: offered ?? first, isExact: offered !== undefined };
 }
@@ -111,5 +111,9 @@ function duplicateIn(all: readonly Difference[]): Problem | undefined {
   const difference = all.find(({ duplicated }) => duplicated > 0);
   if (difference === undefined) return undefined;
   const { topic, duplicated, repeated } = difference;
-  return { kind: 'duplicated', headline: `${topic.name} has ${counted(duplicated, 'duplicate')}`, record: repeated[0] };
+  return {
+    kind: 'duplicated',
+    headline: `${topic.name} ${topic.name === RESULTS ? 'have' : 'has'} ${counted(duplicated, 'duplicate')}`,
+    record: repeated[0],
+  };
 }

@@ -6,8 +6,8 @@ import type { CheckFactory } from '../findings/check.ts';
 export interface Hunter {
   /** Comes before all other faults. */
   readonly decide: FaultDecision;
-  /** Changes a Metadata response. A fault cannot do that for one topic in a request for all. */
-  readonly metadataOf: (reply: unknown) => unknown;
+  /** Changes a response as no fault can: one topic in the metadata of all, or one record of a batch. */
+  readonly replyOf: (api: string, reply: unknown) => unknown;
   readonly onChange: FaultsOptions['onChange'];
   /** Called at the start, and again after each reset. */
   readonly checkOf: CheckFactory;

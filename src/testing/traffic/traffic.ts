@@ -126,7 +126,7 @@ export class Traffic implements BrokerHooks {
       const runObserved: RunRequest = (change, other) =>
         run((given) => {
           const changed = change === undefined ? given : change(given);
-          const reply = exchange.api.name === 'Metadata' ? (this.#hunter?.metadataOf(changed) ?? changed) : changed;
+          const reply = this.#hunter?.replyOf(exchange.api.name, changed) ?? changed;
           for (const observer of this.#observers) observer.answered?.(exchange, reply);
           return reply;
         }, other);

@@ -1,0 +1,85 @@
+/** What the two runs without faults have shown. */
+import { counted } from '../../base/index.ts';
+import { expectedOf, type Expected, type ExpectedTopic } from './comparing.ts';
+import { RESULTS } from './ledger.ts';
+import type { HuntOptions } from './options.ts';
+import type { Trial } from './trial.ts';
+
+export interface Calm {
+  readonly expected: Expected;
+  /** The second run. The first may have compiled the application, and so says less about its pace. */
+  readonly trial: Trial;
+  readonly first: Trial;
+  /** Whether the application commits all its input. */
+  readonly hasCommitted: boolean;
+  /** From the end of the command to the last result. */
+  readonly pauseMs: number;
+  /** The time that an application without a fetch gets for its start. */
+  readonly startWaitMs: number;
+}
+
+export const calmOf = (first: Trial, trial: Trial, startWaitMs: number): Calm => ({
+  expected: expectedOf(trial.ledger, first.ledger),
+  trial,
+  first,
+  hasCommitted: first.application.hasCommitted || trial.application.hasCommitted,
+  pauseMs: Math.max(...[first, trial].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
+  startWaitMs,
+});
+
+/** Whether `--app` has results that are compared. */
+export const comparesResults = ({ expected, trial }: Calm): boolean =>
+  expected.topics.some(({ name }) => trial.application.writes.has(name));
+
+export const ADDRESS_ADVICE =
+  'The address of the cluster is in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS. If a program has a fixed one, such as localhost:9092, add --port 9092.';
+
+export const OWN_BROKERS_ADVICE =
+  'The hunt cannot disturb brokers that a test starts itself, as with startBroker or Testcontainers. Let the test use that address ' +
+  'if the variable is set, or hunt the service without the test: ottla hunt --app COMMAND --input TOPIC=FILE';
+
+/** Why nothing can be learnt from a calm run, and what to do. */
+export function calmFailureOf(trial: Trial, { results, words }: HuntOptions): readonly string[] | undefined {
+  const { ending, exitCode, ledger, resultsFailure } = trial;
+  const ofAddress = ledger.callers.size === 0 ? [ADDRESS_ADVICE] : [];
+  if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
+  if (ending === 'deaf') return ['the application has not fetched from the cluster', ADDRESS_ADVICE];
+  if (ending === 'late')
+    return ['a calm run did not end within --time. A service that never ends belongs in --app', ...ofAddress];
+  if (ending === 'unreadable') return ['a partition could not be read'];
+  if (exitCode !== 0) return [`the command exited with ${exitCode} on a calm cluster`, ...ofAddress];
+  const advice = words.length > 0 ? [ADDRESS_ADVICE, OWN_BROKERS_ADVICE] : [];
+  if (ledger.callers.size === 0)
+    return ['no client has read or written a record in the cluster of the hunt', ...advice];
+  if (ledger.stored.length === 0) return ['no record was written to the cluster of the hunt', ...advice];
+  const read = new Set(ledger.deliveries.map(({ topic }) => topic.name));
+  if (trial.input.length > 0 && !trial.input.some(([topic]) => read.has(topic))) {
+    const reads = [...trial.application.reads].join(', ') || 'no topic that exists';
+    return [`the application has got no record of --input. It reads ${reads}`];
+  }
+  if (resultsFailure !== undefined) return [resultsFailure];
+  if (results !== undefined && ledger.lines.length === 0) return ['--results printed nothing after a calm run'];
+  return undefined;
+}
+
+/** Such as `20 records of orders`. */
+export const amountOf = ({ name, records }: ExpectedTopic): string =>
+  `${counted(records.length, name === RESULTS ? 'line' : 'record')} of ${name}`;
+
+/** What is compared. That leaves out the records of `--input`, which no fault affects. */
+export function comparedOf({ expected, trial }: Calm): string[] {
+  const isInput = (name: string): boolean =>
+    trial.input.some(([topic]) => topic === name) && !trial.application.writes.has(name);
+  return expected.topics.flatMap((topic) => {
+    const { name, sameness, records } = topic;
+    if (isInput(name)) return [];
+    if (sameness === 'records') return amountOf(topic);
+    if (name !== RESULTS)
+      return sameness === 'keys'
+        ? `${amountOf(topic)}, by their numbers for each key, because the values vary`
+        : `${amountOf(topic)}, by their number, because the keys vary`;
+    return sameness === 'keys' && records.some(({ key }) => key !== null)
+      ? `${amountOf(topic)}, by their numbers for each input record, because they vary`
+      : `${amountOf(topic)}, by their number, because they vary. A duplicate can then hide a loss, so print only columns that stay the same`;
+  });
+}

@@ -1,0 +1,92 @@
+/** The control: a run in which no consumer gets one record. If nothing notices that, no other loss would be noticed either. */
+import type { Input } from '../../wire/index.ts';
+import type { Fetch } from '../../wire/messages/index.ts';
+import { buildBatch, MAX_DECOMPRESSED_BYTES, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
+import { stableName } from '../faults/varying-names.ts';
+import { offsetsOf } from '../findings/reads.ts';
+import { contentOf, mapRecords } from '../findings/record-contents.ts';
+import { isAborted, placeKey, type Place, type StoredRecords } from '../findings/stored-records.ts';
+import type { Calm } from './calm.ts';
+import { readRecords, type StoredRecord } from './ledger.ts';
+import { Sources } from './sources.ts';
+
+/** A record of a calm run. */
+export interface Withheld {
+  readonly record: StoredRecord;
+  /** If the bytes vary between runs: its number among the fetched records of its topic, from 0. */
+  readonly rank: number | undefined;
+}
+
+/**
+ * The records to withhold, one in each run. A service may drop a record on purpose, so the first is one whose result the calm run
+ * shows. A later result can replace an earlier one, so the second is the last record.
+ */
+export function recordsToWithhold({ trial, expected }: Calm): Withheld[] {
+  const { reads, writes } = trial.application;
+  const read = readRecords(trial.ledger).filter(({ topicName }) => reads.size === 0 || reads.has(topicName));
+  const outer = read.filter(({ topicName }) => !writes.has(topicName));
+  const inputs = outer.length > 0 ? outer : read;
+  const topicNames = new Set(inputs.map(({ topicName }) => topicName));
+  const results = expected.topics.flatMap(({ name, records }) => (topicNames.has(name) ? [] : records));
+  const withResult = [false, true].map((trustsNumbers) => {
+    const sources = new Sources(inputs, trustsNumbers);
+    return results.flatMap((result) => sources.of(result)?.input ?? []);
+  });
+  const likely = withResult.find(({ length }) => length > 0) ?? inputs;
+  return [...new Set([likely[(likely.length - 1) >> 1], inputs.at(-1)])].flatMap((record) => {
+    if (record === undefined) return [];
+    const isSame = expected.topics.some(({ name, sameness }) => name === record.topicName && sameness === 'records');
+    const ofTopic = inputs.filter(({ topicName }) => topicName === record.topicName);
+    return { record, rank: isSame ? undefined : ofTopic.indexOf(record) };
+  });
+}
+
+/** Takes a record out of the responses to Fetch and ShareFetch. Its offset looks like one that compaction has removed. */
+export class Withholding {
+  hasWithheld = false;
+  readonly #withheld: Withheld;
+  /** By partition and offset. */
+  readonly #ranks = new Map<string, number>();
+
+  constructor(withheld: Withheld) {
+    this.#withheld = withheld;
+  }
+
+  change(reply: unknown, stored: StoredRecords): unknown {
+    const response = reply as Input<typeof Fetch.response>;
+    const responses = response.responses?.map((named) => {
+      const topic = stored.topicOf(named);
+      if (topic === undefined || stableName(topic.name) !== this.#withheld.record.topicName) return named;
+      const partitions = named.partitions?.map((entry) => {
+        const place = { topic, partition: entry.partitionIndex ?? 0 };
+        const range = entry.records && entry.records.length > 0 ? offsetsOf(entry.records) : undefined;
+        const log = stored.logOf(place);
+        if (range === undefined || log === undefined) return entry;
+        // A large response is not in memory, so the batches come from the log.
+        const kept: Buffer[] = [];
+        for (const batch of log.batches(range[0], log.logEndOffset)) {
+          if (batch.baseOffset >= range[1]) break;
+          kept.push(Buffer.from(batch.isControl || isAborted(log, batch) ? batch.bytes : this.#without(batch, place)));
+        }
+        return { ...entry, records: Buffer.concat(kept) };
+      });
+      return { ...named, partitions };
+    });
+    return { ...response, responses };
+  }
+
+  #without(batch: RecordBatch, place: Place): Buffer {
+    const { record, rank } = this.#withheld;
+    const isWithheld = mapRecords(batch, (each) => {
+      const key = `${placeKey(place)} ${each.offset}`;
+      if (!this.#ranks.has(key)) this.#ranks.set(key, this.#ranks.size);
+      return rank === undefined ? contentOf(each) === record.content : this.#ranks.get(key) === rank;
+    });
+    if (!isWithheld.includes(true)) return batch.bytes;
+    this.hasWithheld = true;
+    const records = recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' }).filter(
+      (_, at) => isWithheld[at] !== true,
+    );
+    return records[0] === undefined ? Buffer.alloc(0) : buildBatch({ baseOffset: records[0].offset, records });
+  }
+}
