@@ -21,18 +21,15 @@ const { values: options, positionals } = parseArgs({
 
 /** A hunt mostly waits. */
 const HUNTS_AT_ONCE = options.long ? 9 : 4;
+/** Up to the long outage. The second round ends with an outage of minutes. */
+const RUNS_OF_ROUND = { service: 12, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
 async function check({ name, explanation, words }: Subject): Promise<void> {
-  const limits = explanation === undefined ? ['--runs', options.long ? '100' : '11', '--time', '2h'] : [];
-  const args = [
-    join(repository, 'dist/cli/main.js'),
-    'hunt',
-    '--contents',
-    file('topics.json'),
-    ...limits,
-    ...(await words()),
-  ];
+  const given = await words();
+  const runs = options.long ? 100 : given.includes('--app') ? RUNS_OF_ROUND.service : RUNS_OF_ROUND.command;
+  const limits = explanation === undefined ? ['--runs', String(runs), '--time', '2h'] : [];
+  const args = [join(repository, 'dist/cli/main.js'), 'hunt', '--contents', file('topics.json'), ...limits, ...given];
   const report: string[] = [];
   const hunt = new Program(name, { command: process.execPath, args }, (line) => report.push(line));
   const startMs = Date.now();

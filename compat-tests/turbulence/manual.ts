@@ -1,4 +1,4 @@
-/** Runs the example of docs/testing/turbulence.md. */
+/** Runs the example with a command of docs/testing/hunt.md. */
 import { deepStrictEqual, ok } from 'node:assert';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { repository } from '../brokers.ts';
 import { Program } from '../program.ts';
 
-const page = readFileSync(join(repository, 'docs/testing/turbulence.md'), 'utf8');
+const page = readFileSync(join(repository, 'docs/testing/hunt.md'), 'utf8').split('## Hunt with a test')[1] ?? '';
 const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]?.split('```')[0] ?? '';
 
 export async function followManual(): Promise<void> {

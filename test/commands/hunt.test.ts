@@ -27,15 +27,18 @@ const program = saved(
   const retry = { retries: isService ? 20 : 0 };
   const kafka = new Kafka({ clientId: mode, brokers: process.env.KAFKA_BROKERS.split(','), logLevel: 0, connectionTimeout: 30000, retry });
   const producer = kafka.producer();
-  const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ key: 'shop', value }] }));
+  const send = (topic, value) => producer.connect().then(() => producer.send({ topic, messages: [{ key: mode === 'keyless' ? null : 'shop', value }] }));
   async function shop() {
+    const failed = [];
     for (let i = 0; i < 4; i++) {
       const value = 'order ' + i + (mode === 'stamping' ? ' at ' + Date.now() : '');
       await send('orders', value).catch((error) => {
         if (mode === 'loud') throw error;
         if (mode === 'careful') return send('orders', value);
+        if (mode === 'postponing' || mode === 'keyless') failed.push(value);
       });
     }
+    for (const value of failed) await send('orders', value);
     await producer.disconnect();
     if (mode !== 'checking') return;
     const rows = () => fs.readFileSync(file, { encoding: 'utf8', flag: 'a+' });
@@ -77,7 +80,7 @@ const LIMIT_MS = 300_000;
     'finds a dropped record, shrinks the faults to one, and saves it',
     async () => {
       const junit = join(folder, 'reports/hunt.xml');
-      const [code, output] = await hunt(['--seed', '5', '--junit', junit], ...shop('careless'));
+      const [code, output] = await hunt(['--seed', '7', '--junit', junit], ...shop('careless'));
       expect([code, output]).toEqual([
         3,
         expect.stringMatching(/FOUND: 1 of 4 records of orders is lost[^]*FAULT: [^]*Fix: /),
@@ -134,6 +137,8 @@ const LIMIT_MS = 300_000;
   test.each([
     ['does not pass if the application never connects', 'careful', ['--app', 'true'], REFUSAL, 1, /was not tested/],
     ['compares numbers by key if values vary', 'stamping', [], REFUSAL, 3, /numbers for each key[^]*"order 1 at /],
+    ['fails if a retry changes the order of a key', 'postponing', [], REFUSAL, 3, /orders are out of order/],
+    ['sees no order in records without a key', 'keyless', [], REFUSAL, 0, /No record was lost/],
     ['counts a duplicate', 'careful', [], { api: 'Produce', call: 2, close: 'after' }, 0, /had 1 duplicate/],
     [
       'fails for a duplicate on request',

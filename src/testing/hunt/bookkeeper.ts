@@ -218,7 +218,7 @@ export class Bookkeeper implements Check {
   }
 
   #delivers(request: SeenRequest): Outcome {
-    const { deliveries } = this.#ledger;
+    const { deliveries, positions } = this.#ledger;
     return {
       answered: (_, response) => {
         for (const named of (response as Input<typeof Fetch.response>).responses ?? [])
@@ -227,7 +227,16 @@ export class Bookkeeper implements Check {
             const topic = this.#stored.topicOf(named);
             if (from === undefined || to === undefined || topic === undefined) continue;
             this.#ledger.unrestMs = systemClock.elapsed();
-            deliveries.push({ topic, partition, request, from, to, atMs: systemClock.elapsed() });
+            // The first batch can begin before the fetch offset.
+            const asked = positions.get(placeKey({ topic, partition }))?.offsets.get(request.link) ?? from;
+            deliveries.push({
+              topic,
+              partition,
+              request,
+              from: Math.max(from, asked),
+              to,
+              atMs: systemClock.elapsed(),
+            });
           }
       },
     };

@@ -153,6 +153,13 @@ export const CAUSES = {
       ],
     ],
   },
+  newSequence: {
+    text: 'The record was sent again with a new sequence number, so the broker could not recognize the retry.',
+    fix: {
+      other: 'Leave retries to the producer instead of repeating a send, or let consumers drop repeated records.',
+    },
+    bugs: [SARAMA_SEQUENCES],
+  },
   repeatedWork: {
     text: 'The application wrote the record again, as it does if it repeats a send or processes its input again.',
     fix: { other: 'Write results and offsets in one transaction, or let consumers drop repeated records.' },

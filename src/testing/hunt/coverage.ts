@@ -20,9 +20,10 @@ export interface Effort {
   readonly runMs: number;
 }
 
-/** @param tried the number of compared runs of each kind */
+/** @param tried the number of compared runs of each kind that has had a run */
 export function coverageOf(tried: ReadonlyMap<string, number>, calm: Calm, flags: HuntFlags, effort: Effort): string[] {
-  const lines = [`Tried: ${[...tried].map(([kind, runs]) => (runs > 1 ? `${kind} (${runs})` : kind)).join(', ')}.`];
+  const compared = [...tried].filter(([, runs]) => runs > 0);
+  const lines = [`Tried: ${compared.map(([kind, runs]) => (runs > 1 ? `${kind} (${runs})` : kind)).join(', ')}.`];
   const minutes = (ms: number): string => `--time ${Math.ceil((effort.learningMs + ms) / SHARE_OF_SEARCH / 60_000)}m`;
   const msOf = (plan: SeededPlan): number => MARGIN * effort.runMs + outageMs(plan);
   const open = new Map([...KINDS].filter(([kind]) => !tried.has(kind)));
@@ -39,5 +40,5 @@ export function coverageOf(tried: ReadonlyMap<string, number>, calm: Calm, flags
   }
   for (const [needs, kinds] of groupBy(open, ([, needs]) => needs))
     lines.push(`Not tried, for lack of ${needs}: ${kinds.map(([kind]) => kind).join(', ')}.`);
-  return tried.size === 0 ? lines.slice(1) : lines;
+  return compared.length === 0 ? lines.slice(1) : lines;
 }

@@ -32,6 +32,7 @@ const GIVEN = 'the given faults';
 const HINT_MS = 10_000;
 /** What an application without a fetch gets for its start, besides twice the time until its last output. */
 const START_MARGIN_MS = 3_000;
+const CONTROL_MARGIN_MS = 30_000;
 const CALM: Plan = { name: 'calm', rules: [] };
 
 const now = (): number => systemClock.elapsed();
@@ -163,13 +164,15 @@ class Hunt {
 
   /** Resolves to a line for the report, or to the result if the loss of a record goes unnoticed. */
   async #control(calm: Calm): Promise<readonly string[] | Result> {
-    const candidates = recordsToWithhold(calm);
     const { app, results, words } = this.#options;
+    const candidates = words.length > 0 || comparesResults(calm) ? recordsToWithhold(calm) : [];
     // Without a consumer, no record can be withheld, and the hunt sees all that the producers write.
     if (candidates.length === 0 && (app === undefined || comparesResults(calm))) return [];
     let reason = 'no results of the application are compared';
     for (const withheld of candidates) {
-      const trial = await new Trial(this.#options, { ...CALM, withheld }, calm, this.#endMs).run();
+      // A slow last run of the search must not cost the whole result.
+      const untilMs = Math.max(this.#endMs, now() + 3 * calm.trial.durationMs + CONTROL_MARGIN_MS);
+      const trial = await new Trial(this.#options, { ...CALM, withheld }, calm, untilMs).run();
       const record = `the record of ${withheld.record.topicName} with ${named(withheld.record)}`;
       if (trial.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
       const lacking = differences(calm.expected, trial.ledger).find(({ lost }) => lost > 0);
@@ -198,7 +201,7 @@ class Hunt {
     const { problem, uncompared, duplicates, trial } = verdict;
     const clean = `nothing lost${duplicates > 0 ? `, ${counted(duplicates, 'duplicate')}` : ''}`;
     const outcome = problem?.headline ?? (uncompared === undefined ? clean : `not compared, because ${uncompared}`);
-    this.#say(`${label} (${counted(trial.rules.length, 'fault')}): ${outcome}`);
+    this.#say(`${label}${plan === CALM ? '' : ` (${counted(trial.rules.length, 'fault')})`}: ${outcome}`);
     return verdict;
   }
 
@@ -220,11 +223,13 @@ class Hunt {
       if (problem !== undefined && (problem.kind !== 'failure' || given !== undefined)) return verdict;
       if (problem !== undefined) failure ??= verdict;
       for (const rule of trial.rules) if (given !== undefined) this.#usedRules.add(rule);
-      if (uncompared !== undefined) tally.uncompared.push(`${plan.name}: ${uncompared}`);
-      else if (trial.rules.length > 0) {
-        tally.compared++;
-        this.#tried.set(plan.kind, (this.#tried.get(plan.kind) ?? 0) + 1);
-      }
+      const isEmpty = trial.rules.length === 0;
+      const reason =
+        uncompared ?? (isEmpty && given === undefined ? 'the requests that it aims at did not come' : undefined);
+      if (reason !== undefined) tally.uncompared.push(`${plan.name}: ${reason}`);
+      const counts = Number(reason === undefined && !isEmpty);
+      tally.compared += counts;
+      if (trial.ending !== 'late') this.#tried.set(plan.kind, (this.#tried.get(plan.kind) ?? 0) + counts);
       tally.duplicates += duplicates;
     }
     return failure;

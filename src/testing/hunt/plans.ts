@@ -145,8 +145,8 @@ const NEEDS = {
 /** The likeliest first. Turbulence has no rules. */
 const SCENARIOS: readonly (readonly [name: string, needs: string, scenario: Scenario | undefined])[] = [
   ['a kill after a commit', NEEDS.commit, killAtCommit('after')],
-  ['a restart with SIGTERM', NEEDS.app, (aim) => earlyRule(aim, atWork(aim), { deploy: 'restart' })],
   ['a kill before a commit', NEEDS.commit, killAtCommit('before')],
+  ['a restart with SIGTERM', NEEDS.app, (aim) => earlyRule(aim, atWork(aim), { deploy: 'restart' })],
   ['a kill during the work', NEEDS.app, killAtWork],
   ['a rolling deployment', NEEDS.group, rollingDeployment],
   ['a slow coordinator', NEEDS.anyCommit, slowReturn],

@@ -63,7 +63,8 @@ function storyOf(problem: Problem, trial: Trial, calm: Calm): Story {
 
 function quoted(bytes: Buffer): string {
   const text = bytes.toString();
-  const shown = /[\0-\b\ufffd]/.test(text.slice(0, -3)) ? `0x${bytes.toString('hex')}` : JSON.stringify(text);
+  const readable = /^\{"[^\n]*$/.test(text) ? text : JSON.stringify(text);
+  const shown = /[\0-\b\ufffd]/.test(text.slice(0, -3)) ? `0x${bytes.toString('hex')}` : readable;
   return shown.length > SHOWN_CHARACTERS ? `${shown.slice(0, SHOWN_CHARACTERS)}...` : shown;
 }
 
@@ -243,12 +244,19 @@ function duplicateOf(record: Written | undefined, trial: Trial): Story {
   const [first, last] = [attempts[0], attempts.at(-1)];
   const copies = trial.ledger.stored.filter((each) => idOf(each) === idOf(record));
   const isRestarted = trial.events.some(({ rule }) => rule === undefined);
+  const isSameSession = first?.producer?.id === last?.producer?.id && first?.producer?.epoch === last?.producer?.epoch;
   const isRetry = !isRestarted && attempts.slice(0, -1).every(({ isAcknowledged }) => !isAcknowledged);
   return {
     opening: [`One record has ${named(record)}.`],
     events: attemptEvents(attempts),
     closing: [`It is at ${copies.slice(0, SHOWN_ATTEMPTS).map(positionOf).join(', and at ')}.`],
-    cause: !isRetry ? repeatedWork : first?.producer === undefined ? CAUSES.retried : CAUSES.newEpoch,
+    cause: !isRetry
+      ? repeatedWork
+      : first?.producer === undefined
+        ? CAUSES.retried
+        : isSameSession
+          ? CAUSES.newSequence
+          : CAUSES.newEpoch,
     clients: [last?.request.client],
   };
 }

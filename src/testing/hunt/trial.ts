@@ -31,6 +31,10 @@ const QUIET = {
   calm: 3_000,
   /** Most clients commit every 5 s, and many services write their results as often. */
   timers: 6_000,
+  /** There are fewer results than inputs, so a batch may be waiting. */
+  partial: 12_000,
+  /** There is no result yet. Kafka Streams empties its caches every 30 s. */
+  empty: 35_000,
   /** The application has fetched and committed all its input. */
   committed: 5_000,
   /** A client may be in a backoff, or about to join its group again. */
@@ -271,10 +275,12 @@ export class Trial {
     if (rule.kill !== undefined) {
       ledger.interruptions.push({ how: 'kill', atMs: now() });
       this.#app?.kill();
-    } else if (rule.deploy !== undefined) {
-      ledger.interruptions.push({ how: 'deployment', atMs: now() });
-      void this.#app?.deploy(rule.deploy === 'rolling' ? (next) => this.#hasJoined(next) : undefined);
     }
+    const terminates = (): void => void ledger.interruptions.push({ how: 'deployment', atMs: now() });
+    if (rule.deploy === 'rolling') void this.#app?.deploy((next) => this.#hasJoined(next).finally(terminates));
+    if (rule.deploy !== 'restart') return;
+    terminates();
+    void this.#app?.deploy();
   }
 
   /** Waits until a new member joins a group, and then for the rebalance. */
@@ -386,7 +392,7 @@ export class Trial {
     if (!isIdle || bookkeeper.hasOpenTransaction) return false;
     // Input that is fetched but not committed may wait behind a blocked call, and a restart would read it again.
     if (hasCommitted && !isCommitted && ledger.jumps.length === 0) return false;
-    const isSure = isCommitted && outageEndMs === -Infinity && ledger.aborted.length === 0;
+    const isSure = (isCommitted || ledger.jumps.length > 0) && outageEndMs === -Infinity && ledger.aborted.length === 0;
     return quietMs > (isSure ? sureMs : Math.max(sureMs, QUIET.unsure));
   }
 
@@ -397,13 +403,16 @@ export class Trial {
     const { reads, writes, hasCommitted } = this.#observedApplication();
     const first = this.plan.first?.ledger;
     if (bookkeeper.hasOpenTransaction || !bookkeeper.isFetched(reads)) return QUIET.unsure;
-    if (this.#results !== undefined && lines.length === 0) return QUIET.unsure;
     const results = lines.length + stored.filter(({ topicName }) => writes.has(topicName)).length;
     if (results > 0 && first?.stored.length === stored.length && first.lines.length === lines.length)
       return QUIET.complete;
-    if (reads.size === 0) return this.#app?.latest.exitCode === 0 || stored.length === 0 ? QUIET.calm : QUIET.timers;
     const inputs = stored.filter(({ topicName }) => reads.has(topicName)).length;
-    return inputs === 0 || (hasCommitted && (results >= inputs || writes.size === 0)) ? QUIET.calm : QUIET.timers;
+    const needsResults =
+      this.#results === undefined ? this.#command === undefined : this.#results.failure === undefined;
+    if (results === 0 && needsResults && stored.length > 0) return hasCommitted ? QUIET.partial : QUIET.empty;
+    if (results > 0 && results < inputs) return QUIET.partial;
+    const isDone = inputs > 0 ? hasCommitted : stored.length === 0 || this.#app?.latest.exitCode === 0;
+    return isDone ? QUIET.calm : QUIET.timers;
   }
 
   #waitsForLostResults(): boolean {

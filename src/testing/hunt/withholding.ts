@@ -22,7 +22,8 @@ export interface Withheld {
  * shows. A later result can replace an earlier one, so the second is the last record.
  */
 export function recordsToWithhold({ trial, expected }: Calm): Withheld[] {
-  const { reads, writes } = trial.application;
+  const { reads, writes, callers } = trial.application;
+  if (callers.length > 0 && !callers.some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) return [];
   const read = readRecords(trial.ledger).filter(({ topicName }) => reads.size === 0 || reads.has(topicName));
   const outer = read.filter(({ topicName }) => !writes.has(topicName));
   const inputs = outer.length > 0 ? outer : read;

@@ -1,0 +1,273 @@
+/** `ottla hunt` with a service and no test. The service is a program of kafkajs, and its database a file. */
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { endAll, ottla } from '../kit/command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-services-'));
+afterAll(async () => {
+  await endAll();
+  rmSync(folder, { recursive: true });
+});
+
+let files = 0;
+function saved(name: string, content: string | Buffer): string {
+  const path = join(folder, `${++files}-${name}`);
+  writeFileSync(path, content);
+  return path;
+}
+
+const program = saved(
+  'billing.cjs',
+  `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+  const fs = require('node:fs');
+  const { setTimeout: sleep } = require('node:timers/promises');
+  const [mode, table, address = process.env.KAFKA_BROKERS] = process.argv.slice(2);
+  const kafka = new Kafka({ clientId: 'billing', brokers: [address], logLevel: 0, connectionTimeout: 30000, retry: { retries: 20 } });
+  const producer = kafka.producer({ idempotent: true });
+  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, heartbeatInterval: 200 });
+  const send = (value) => producer.connect().then(() => producer.send({ topic: 'bills', messages: [{ value }] }));
+  const store = ({ key, value }) => fs.appendFileSync(table, (mode === 'stamping' ? process.hrtime()[1] + '|' : '') + (key ?? '') + '|' + value + '\\n');
+  let isStopping = false;
+  process.on('SIGTERM', async () => {
+    isStopping = true;
+    await sleep(500);
+    await consumer.disconnect();
+    process.exit();
+  });
+  async function consume() {
+    if (mode === 'wiping') fs.writeFileSync(table, '');
+    if (mode === 'alone') await new Promise((done, fail) => require('node:net').createServer().on('error', fail).listen('\\0' + table, done));
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ eachBatch: async ({ batch, resolveOffset, commitOffsetsIfNecessary, uncommittedOffsets }) => {
+      for (const message of batch.messages) {
+        if (mode === 'leaving' && isStopping) return;
+        if (mode === 'early' || mode === 'stamping') {
+          resolveOffset(message.offset);
+          await commitOffsetsIfNecessary(uncommittedOffsets());
+        }
+        await sleep(100);
+        await (mode === 'forwarding' ? send(message.value) : store(message));
+      }
+    } });
+  }
+  // Reads from the end of the partition, as a consumer without a group does.
+  async function follow() {
+    const Cluster = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs/src/cluster'))});
+    const socketFactory = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs/src/network/socketFactory'))})();
+    const cluster = new Cluster({ logger: kafka.logger(), socketFactory, brokers: [address], clientId: 'billing', connectionTimeout: 30000, retry: { retries: 20 } });
+    await cluster.connect();
+    await cluster.addTargetTopic('orders');
+    const leader = await cluster.findBroker({ nodeId: cluster.findTopicPartitionMetadata('orders')[0].leader });
+    const listed = await leader.listOffsets({ topics: [{ topic: 'orders', partitions: [{ partition: 0, timestamp: -1 }] }] });
+    for (let fetchOffset = listed.responses[0].partitions[0].offset; ; ) {
+      const { responses } = await leader.fetch({ maxWaitTime: 5000, topics: [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset, maxBytes: 10000 }] }] });
+      for (const message of responses[0].partitions[0].messages) {
+        await send(message.value);
+        fetchOffset = String(+message.offset + 1);
+      }
+    }
+  }
+  // Takes its records from files, which it deletes before it sends them.
+  async function accept() {
+    fs.appendFileSync(table + '.times', Date.now() + ' ');
+    for (; ; await sleep(20))
+      for (const name of fs.readdirSync(table)) {
+        fs.rmSync(table + '/' + name);
+        await send(name);
+      }
+  }
+  ({ following: follow, accepting: accept }[mode] ?? consume)();`,
+);
+
+const ORDERS = Array.from({ length: 6 }, (_, at) => `order-${at}`);
+const input = ['--input', `orders=${saved('orders.txt', ORDERS.join('\n'))}`];
+
+const app = (mode: string, ...args: string[]): string[] => [
+  '--app',
+  [process.execPath, program, mode, ...args].join(' '),
+];
+
+function withTable(mode: string, ...args: string[]): string[] {
+  const table = saved('table', '');
+  return [...app(mode, table, ...args), '--results', `cat ${table}`, '--reset', `: > ${table}`];
+}
+
+const faults = (...rules: object[]): string[] => [
+  '--faults',
+  saved('faults.json', JSON.stringify(rules)),
+  '--runs',
+  '1',
+];
+
+async function hunt(...flags: string[]): Promise<[number | null, string]> {
+  const run = ottla(['hunt', '--save', saved('found.json', ''), ...flags]);
+  return [await run.ended, run.output()];
+}
+
+/** Three ports in a row that were free, below those that the system hands out. */
+async function freePorts(): Promise<number> {
+  for (let first = 23_500 + (process.pid % 100) * 3; ; first += 3) {
+    const servers = [0, 1, 2].map((at) => createServer().listen(first + at, '127.0.0.1'));
+    const results = await Promise.allSettled(servers.map((server) => once(server, 'listening')));
+    const port = (servers[0]?.address() as AddressInfo | null)?.port;
+    await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
+    if (port !== undefined && results.every(({ status }) => status === 'fulfilled')) return port;
+  }
+}
+
+const KILL = { api: 'OffsetCommit', call: 2, kill: 'after' };
+const LIMIT_MS = 300_000;
+
+(process.platform === 'linux' ? describe : describe.skip)('ottla hunt with a service', () => {
+  test.concurrent(
+    'finds a line that is lost after the first commit in its first run, and prints how to repeat that',
+    async () => {
+      const story =
+        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after OffsetCommit 1[^]*committed before its result[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --faults \S+\n$/;
+      expect(await hunt(...withTable('early'), ...input)).toEqual([3, expect.stringMatching(story)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'passes a correct service at a fixed address through a rolling deployment, and says what it has not tried',
+    async () => {
+      const port = await freePorts();
+      const flags = [
+        ...withTable('correct', `localhost:${port}`),
+        '--port',
+        String(port),
+        '--seed',
+        '5',
+        '--runs',
+        '1',
+      ];
+      const [code, output] = await hunt(...flags, ...input);
+      expect([code, output]).toEqual([
+        0,
+        expect.stringMatching(/\n\nCompared, for 6 records of input: 6 lines of the results\.\nNo record was lost/),
+      ]);
+      expect(output).toMatch(/Control: when no consumer got .*"order-2", 1 of 6 lines of the results went missing/);
+      expect(output).toContain('Tried: a rolling deployment.');
+      expect(output).toMatch(/Not tried: a long outage \(38 s\)\. It needs --time \d+m --runs \d+, or alone --seed 12/);
+      expect(output).toMatch(/Not tried, for lack of a producer .*: moving leaders/);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each([
+    [
+      'blames a commit after SIGTERM',
+      withTable('leaving'),
+      { api: 'Fetch', call: 2, deploy: 'restart' },
+      3,
+      /gets SIGTERM[^]*Cause: After SIGTERM, the application committed/,
+    ],
+    [
+      'replaces a service that cannot run twice',
+      withTable('alone'),
+      { api: 'OffsetCommit', call: 1, deploy: 'rolling' },
+      0,
+      /No record was lost/,
+    ],
+    ['tells lines with a time apart by their input', withTable('stamping'), KILL, 3, /each input record[^]*order-1"/],
+    ['blames a start that removes results', withTable('wiping'), KILL, 3, /Cause: The result was there before/],
+    [
+      'does not blame the producer of a consumer without a group',
+      app('following'),
+      { api: 'Produce', call: 1, kill: 'before' },
+      3,
+      /it has no group[^]*Cause: The consumer has no group/,
+    ],
+    [
+      'cannot judge results that it does not see',
+      app('correct', saved('table', '')),
+      KILL,
+      1,
+      /cannot judge, because nothing noticed[^]*--results/,
+    ],
+  ])(
+    '%s',
+    async (_, flags, rule, code, text) => {
+      expect(await hunt(...flags, ...input, ...faults(rule))).toEqual([code, expect.stringMatching(text)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'sends the records of a contents file, and compares the results in Kafka',
+    async () => {
+      const orders = ORDERS.map((value, at) => ({ value, partition: at % 3 }));
+      const contents = JSON.stringify({ topics: [{ name: 'orders', partitions: 3 }], records: { orders } });
+      const kill = faults({ api: 'Produce', call: 2, kill: 'before' });
+      expect(await hunt(...app('forwarding'), '--input', saved('orders.json', contents), ...kill)).toEqual([
+        0,
+        expect.stringContaining('Compared, for 6 records of input: 6 records of bills.'),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'waits less for a service that never fetches once it knows that, and says that it died with a record',
+    async () => {
+      const inbox = mkdtempSync(join(folder, 'inbox-'));
+      const command = ['--', 'sh', '-c', `date +%s%3N >> ${inbox}.times; cd ${inbox} && touch a b c`];
+      const kill = faults({ api: 'Produce', call: 2, kill: 'before' });
+      expect(await hunt(...app('accepting', inbox), ...kill, ...command)).toEqual([
+        3,
+        expect.stringContaining('Cause: The process ended with a record that it had accepted'),
+      ]);
+      const starts = readFileSync(`${inbox}.times`, 'utf8').matchAll(/(\d+) (\d+)\n/g);
+      const waits = [...starts].map(([, service, command]) => Number(command) - Number(service));
+      expect(waits.at(-1)).toBeLessThan((waits[0] ?? 0) / 2);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each([
+    [
+      'records.jsonl',
+      Buffer.from('\ufeff{"key":"a","value":"tea"}\r\n\r\n{"key":"b","value":{"n":1}}\r\n', 'utf16le'),
+      'a|tea\nb|{"n":1}\n',
+    ],
+    [
+      'values.json',
+      '[\n  { "timestamp": 1, "value": 7 },\n  { "value": 8 }\n]',
+      '|{"timestamp":1,"value":7}\n|{"value":8}\n',
+    ],
+  ])(
+    'sends %s, and reports a --results that fails',
+    async (name, content, rows) => {
+      const table = saved('table', '');
+      const flags = [...app('correct', table), '--input', `orders=${saved(name, content)}`];
+      expect(await hunt(...flags, '--results', 'echo no such table >&2; exit 4')).toEqual([
+        1,
+        expect.stringContaining('--results exited with 4: no such table'),
+      ]);
+      expect(readFileSync(table, 'utf8')).toBe(rows);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each([
+    [['--app', 'true'], 2, 'name a service and its input'],
+    [['--input', 'orders=x'], 2, '--input needs the service'],
+    [['--app', 'true', '--input', `orders=${saved('empty.txt', '\n')}`], 1, 'has no records'],
+    [['--app', 'true', '--input', saved('lines.txt', 'tea')], 1, 'name the topic: --input TOPIC='],
+    [['--app', 'true', '--input', `orders=${saved('bad.jsonl', '{"key":1,"value":2}\n{')}`], 1, 'line 2: invalid JSON'],
+    [['--app', 'true', ...input, '--reset', 'exit 5'], 1, '--reset exited with 5'],
+    [['--app', 'true', ...input], 1, 'has not fetched from the cluster'],
+    [['--', 'true'], 1, 'brokers that a test starts itself'],
+  ])(
+    'refuses the command line number %#',
+    async (flags, code, text) => {
+      expect(await hunt(...flags)).toEqual([code, expect.stringContaining(text)]);
+    },
+    LIMIT_MS,
+  );
+});
