@@ -33,6 +33,7 @@ import type { Exchange } from '../traffic/exchange.ts';
 import { idOf, KEPT_BYTES, type Ledger, type Offer, type Written } from './ledger.ts';
 
 const LATEST = -1;
+const EARLIEST = -2;
 
 const writtenOf = (topicName: string, record: RecordCursor): Written => ({
   topicName,
@@ -267,6 +268,9 @@ export class Bookkeeper implements Check {
 
   #lists(exchange: Exchange, response: unknown, { client }: SeenRequest): void {
     const asked = exchange.bodyOf(ListOffsets.request)?.topics ?? [];
+    for (const { timestamp } of asked.flatMap(({ partitions }) => partitions))
+      if (timestamp === LATEST || timestamp === EARLIEST)
+        this.#ledger.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
     for (const { name, partitions = [] } of (response as Input<typeof ListOffsets.response>).topics ?? []) {
       const topic = this.#stored.topicOf({ name });
       const ofTopic = asked.find((each) => each.name === name)?.partitions ?? [];

@@ -83,3 +83,20 @@ export function comparedOf({ expected, trial }: Calm): string[] {
       : `${amountOf(topic)}, by their number, because they vary. A duplicate can then hide a loss, so print only columns that stay the same`;
   });
 }
+
+/** What the hunt cannot see. */
+export function limitsOf({ expected, trial }: Calm): string[] {
+  const { reads, writes } = trial.application;
+  const countOf = (names: ReadonlySet<string>): number =>
+    expected.topics.reduce((sum, { name, records }) => sum + (names.has(name) ? records.length : 0), 0);
+  const lines = expected.varying.map(
+    (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
+  );
+  const inputs = countOf(reads);
+  const results = countOf(writes);
+  if (results > 0 && results < inputs)
+    lines.push(
+      `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
+    );
+  return lines;
+}

@@ -15,6 +15,13 @@ const SARAMA_SEQUENCES = [
     'Send one record at a time with SyncProducer.',
 ] as const;
 
+/** For a producer that has acks=all already. */
+export const IDEMPOTENCE_ALONE: Fix = {
+  ...FIXES.idempotence,
+  java: FIXES.idempotence.librdkafka,
+  sarama: 'Set Producer.Idempotent = true, which needs Net.MaxOpenRequests = 1.',
+};
+
 export const CAUSES = {
   mistaken: {
     text: 'The producer used a sequence number twice, so the broker took the record for a retry and stored nothing.',
@@ -117,6 +124,11 @@ export const CAUSES = {
     text: 'The record never reached a broker. The application or its producer dropped it after the fault.',
     fix: FIXES.sendAgain,
   },
+  droppedInSequence: {
+    text: 'The record never reached a broker. The application or its idempotent producer dropped it after the fault.',
+    fix: FIXES.sendAgain,
+    bugs: [SARAMA_SEQUENCES],
+  },
   overtaken: {
     text: 'The producer sent later records while the failed one waited for its retry.',
     fix: FIXES.idempotence,
@@ -169,6 +181,13 @@ export const CAUSES = {
     fix: {
       other:
         'Commit an offset only after its result is stored, and store results so that a repetition changes nothing.',
+    },
+  },
+  standstill: {
+    text: 'After the fault, the application made no more progress, although the cluster was healthy again.',
+    fix: {
+      other:
+        'Look for a call of the client that never returns, or a consumer that has ended. Exit after an error without a recovery, so that the service is restarted.',
     },
   },
   failure: {

@@ -3,7 +3,7 @@ import { counted, messageOf, printable, systemClock } from '../../base/index.ts'
 import { readFaults } from '../faults/faults-file.ts';
 import {
   ADDRESS_ADVICE,
-  amountOf,
+  limitsOf,
   calmFailureOf,
   calmOf,
   comparedOf,
@@ -11,18 +11,17 @@ import {
   OWN_BROKERS_ADVICE,
   type Calm,
 } from './calm.ts';
-import { differences } from './comparing.ts';
+import { control } from './control.ts';
 import { coverageOf, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
 import { RESULTS } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { plansFrom } from './plans.ts';
-import { EXIT_CODES, junitOf, textOf, writeFile, type Result } from './result.ts';
+import { EXIT_CODES, inconclusive, junitOf, textOf, writeFile, type Result } from './result.ts';
 import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
 import { shrink } from './shrinking.ts';
-import { named, outputOf, tell } from './story.ts';
+import { outputOf, tell } from './story.ts';
 import { FIRST_START_MS, Trial, type Plan } from './trial.ts';
 import { findingIn, judge, type Problem, type Verdict } from './verdict.ts';
-import { recordsToWithhold } from './withholding.ts';
 
 export type { HuntFlags } from './options.ts';
 
@@ -32,11 +31,9 @@ const GIVEN = 'the given faults';
 const HINT_MS = 10_000;
 /** What an application without a fetch gets for its start, besides twice the time until its last output. */
 const START_MARGIN_MS = 3_000;
-const CONTROL_MARGIN_MS = 30_000;
 const CALM: Plan = { name: 'calm', rules: [] };
 
 const now = (): number => systemClock.elapsed();
-const inconclusive = (headline: string, ...lines: string[]): Result => ({ outcome: 'inconclusive', headline, lines });
 
 /** Resolves to the exit code. */
 export async function hunt(options: HuntOptions): Promise<number> {
@@ -87,13 +84,13 @@ class Hunt {
     if ('outcome' in calm) return calm;
     // The control only matters for a pass, so it comes last, unless it is likely to fail.
     const isDoubtful = app !== undefined && !comparesResults(calm);
-    let control = isDoubtful ? await this.#control(calm) : undefined;
-    if (control !== undefined && 'outcome' in control) return control;
+    let checked = isDoubtful ? await this.#control(calm) : undefined;
+    if (checked !== undefined && 'outcome' in checked) return checked;
     this.#learningMs = now() - this.#startMs;
     const found = await this.#search(calm, given);
     if (found?.problem === undefined) {
-      control ??= this.#tally.compared === 0 ? [] : await this.#control(calm);
-      return 'outcome' in control ? control : this.#summary(calm, given, control);
+      checked ??= this.#tally.compared === 0 ? [] : await this.#control(calm);
+      return 'outcome' in checked ? checked : this.#summary(calm, given, checked);
     }
     if (given === undefined) return this.#explain(found, calm);
     return resultOf(found.problem, [
@@ -162,38 +159,8 @@ class Hunt {
     return resultOf(problem, [...tell(problem, trial, calmOf(trial, trial, 0)), '', 'This needs no fault.']);
   }
 
-  /** Resolves to a line for the report, or to the result if the loss of a record goes unnoticed. */
-  async #control(calm: Calm): Promise<readonly string[] | Result> {
-    const { app, results, words } = this.#options;
-    const candidates = words.length > 0 || comparesResults(calm) ? recordsToWithhold(calm) : [];
-    // Without a consumer, no record can be withheld, and the hunt sees all that the producers write.
-    if (candidates.length === 0 && (app === undefined || comparesResults(calm))) return [];
-    let reason = 'no results of the application are compared';
-    for (const withheld of candidates) {
-      // A slow last run of the search must not cost the whole result.
-      const untilMs = Math.max(this.#endMs, now() + 3 * calm.trial.durationMs + CONTROL_MARGIN_MS);
-      const trial = await new Trial(this.#options, { ...CALM, withheld }, calm, untilMs).run();
-      const record = `the record of ${withheld.record.topicName} with ${named(withheld.record)}`;
-      if (trial.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
-      const lacking = differences(calm.expected, trial.ledger).find(({ lost }) => lost > 0);
-      const failure = trial.exitCode === undefined ? 'the command did not end' : 'the command failed';
-      const sign =
-        trial.exitCode !== 0 ? failure : lacking && `${lacking.lost} of ${amountOf(lacking.topic)} went missing`;
-      const isValid = trial.withholding?.hasWithheld === true && trial.resultsFailure === undefined;
-      this.#say(`control, without ${record}: ${isValid ? (sign ?? 'nothing noticed it') : 'not compared'}`);
-      if (isValid && sign !== undefined) return [`Control: when no consumer got ${record}, ${sign}.`];
-      reason = isValid
-        ? `nothing noticed that no consumer got ${record}`
-        : (trial.resultsFailure ?? `no consumer asked for ${record} in the control`);
-    }
-    return inconclusive(
-      `The hunt cannot judge, because ${reason}.`,
-      results === undefined
-        ? 'If the results are outside Kafka, name a command that prints them and one that empties them: --results \'psql -Atc "select id from orders"\' --reset \'psql -c "truncate orders"\''
-        : '--results must print a line for each record, not a count or a sum, and --reset must remove those lines.',
-      ...(words.length > 0 ? ['Or let the command check each result, and fail if one is missing.'] : []),
-      ...limitsOf(calm),
-    );
+  #control(calm: Calm): ReturnType<typeof control> {
+    return control(this.#options, calm, this.#endMs, (text) => this.#say(text));
   }
 
   async #try(plan: Plan, calm: Calm, label: string): Promise<Verdict> {
@@ -270,12 +237,12 @@ class Hunt {
     }
   }
 
-  #summary(calm: Calm, given: readonly HuntRule[] | undefined, control: readonly string[]): Result {
+  #summary(calm: Calm, given: readonly HuntRule[] | undefined, controlLines: readonly string[]): Result {
     const { runs, runsMs, compared, duplicates, uncompared } = this.#tally;
     const unused = (given ?? []).filter((rule) => !this.#usedRules.has(rule));
     const effort = { learningMs: this.#learningMs, runMs: runs === 0 ? calm.trial.durationMs : runsMs / runs };
     const lines = [
-      ...control,
+      ...controlLines,
       ...limitsOf(calm),
       ...(given === undefined
         ? coverageOf(this.#tried, calm, this.#options, effort)
@@ -295,12 +262,6 @@ class Hunt {
     };
   }
 }
-
-/** What the hunt cannot see. */
-const limitsOf = ({ expected }: Calm): string[] =>
-  expected.varying.map(
-    (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
-  );
 
 function resultOf({ headline }: Problem, lines: readonly string[]): Result {
   return { outcome: 'found', headline: `FOUND: ${headline}.`, lines };

@@ -90,6 +90,8 @@ export class Ledger {
   /** The connection of each member's last join. */
   readonly members = new Map<string, { readonly groupId: string; readonly memberId: string; readonly link: Link }>();
   readonly joining = new Set<SeenRequest>();
+  /** The ends of partitions that clients have asked for with ListOffsets. */
+  readonly listedEnds = new Set<'earliest' | 'latest'>();
   /** The longest timeout of a Produce request or a session. */
   longestTimeoutMs = 0;
   /** The last new record or line, or the end of the command. */

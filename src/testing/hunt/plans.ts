@@ -182,9 +182,13 @@ export interface SeededPlan extends Plan {
 
 /** One plan for each seed from this one on, except those whose scenario does not fit. Every second round adds turbulence to all. */
 export function* plansFrom(firstSeed: number, calm: Calm): Generator<SeededPlan, never> {
+  const { listedEnds } = calm.trial.ledger;
+  // A consumer that begins at the end nearly always loses records in a kill before its first commit, so that comes first.
+  const beginsAtEnd = listedEnds.has('latest') && !listedEnds.has('earliest');
+  const scenarios = beginsAtEnd ? [...SCENARIOS.slice(0, 2).reverse(), ...SCENARIOS.slice(2)] : SCENARIOS;
   for (let seed = firstSeed; ; seed = (seed + 1) % (MAX_TURBULENCE_SEED + 1)) {
     const index = Math.max(seed - 1, 0);
-    const [kind = '', , scenario] = SCENARIOS[index % SCENARIOS.length] ?? [];
+    const [kind = '', , scenario] = scenarios[index % SCENARIOS.length] ?? [];
     const round = Math.floor(index / SCENARIOS.length);
     const rules = scenario?.({ calm, round, random: new SeededRandom(seed) });
     const plan = { kind, seed, name: `seed ${seed}, ${kind}`, rules: rules ?? [] };

@@ -12,6 +12,12 @@ export interface Result {
   readonly lines: readonly string[];
 }
 
+export const inconclusive = (headline: string, ...lines: string[]): Result => ({
+  outcome: 'inconclusive',
+  headline,
+  lines,
+});
+
 export function writeFile(path: string, text: string): void {
   diskFileSystem.makeDirectory(dirname(resolve(path)));
   diskFileSystem.replaceFile(resolve(path), text);

@@ -4,7 +4,7 @@ import type { Client } from '../findings/clients.ts';
 import { describeFinding } from '../findings/describing.ts';
 import { placeKey, placeName, type Place } from '../findings/stored-records.ts';
 import type { Calm } from './calm.ts';
-import { CAUSES, explain, STOPPING_BUGS, type Cause } from './causes.ts';
+import { CAUSES, explain, IDEMPOTENCE_ALONE, STOPPING_BUGS, type Cause } from './causes.ts';
 import { idOf, RESULTS, type Offer, type StoredRecord, type Written } from './ledger.ts';
 import { endsApplication, isFailure, isOwnRule } from './rules.ts';
 import { Sources } from './sources.ts';
@@ -147,8 +147,10 @@ function lossOf(record: Written, isExact: boolean, trial: Trial, calm: Calm): St
   if (last?.error === SEQUENCE_GAP) return ofProducer(CAUSES.sequenceGap, ending);
   if (last === undefined && gap !== undefined)
     return ofProducer(CAUSES.sequenceGap, ending, attemptEvents([gap], 'another record'));
+  const neverSent =
+    attemptsOf(record, calm.trial)[0]?.producer === undefined ? CAUSES.neverSent : CAUSES.droppedInSequence;
   const hasFailedWrites = trial.rules.some((rule) => isFailure(rule) && (rule.api === 'Produce' || isOwnRule(rule)));
-  if (last === undefined) return ofProducer(hasFailedWrites ? CAUSES.neverSent : 'unsure', ending, input.events);
+  if (last === undefined) return ofProducer(hasFailedWrites ? neverSent : 'unsure', ending, input.events);
   const isLeftOut = writer?.library === 'kafkajs' && last.error === 'NOT_LEADER_OR_FOLLOWER' && hasSibling(last, trial);
   return ofProducer(isLeftOut ? CAUSES.leftOut : CAUSES.gaveUp, ending, input.events);
 }
@@ -234,6 +236,9 @@ function inputOf(result: Written, trial: Trial, calm: Calm): { events: Event[]; 
   return { events, cause: isAtStop ? CAUSES.committedAtStop : CAUSES.earlyCommit, client: request.client };
 }
 
+const withoutIdempotence = (cause: Cause, offer: Offer | undefined): Cause =>
+  offer?.acks === -1 ? { ...cause, fix: IDEMPOTENCE_ALONE } : cause;
+
 function duplicateOf(record: Written | undefined, trial: Trial): Story {
   const hasTransactions = [...trial.ledger.callers.values()].some(({ api }) => api === 'TxnOffsetCommit');
   const repeatedWork = hasTransactions ? 'unsure' : CAUSES.repeatedWork;
@@ -253,7 +258,7 @@ function duplicateOf(record: Written | undefined, trial: Trial): Story {
     cause: !isRetry
       ? repeatedWork
       : first?.producer === undefined
-        ? CAUSES.retried
+        ? withoutIdempotence(CAUSES.retried, first)
         : isSameSession
           ? CAUSES.newSequence
           : CAUSES.newEpoch,
@@ -267,7 +272,7 @@ function reorderingOf(late: StoredRecord, overtaker: StoredRecord, trial: Trial)
     opening: [`One record has ${named(late)}.`],
     events: [...attemptEvents(attempts), ...attemptEvents(attemptsOf(overtaker, trial).slice(-1), 'a later record')],
     closing: [`It is at ${positionOf(late)}, behind the later one with ${named(overtaker)}.`],
-    cause: attempts[0]?.producer === undefined ? CAUSES.overtaken : CAUSES.resentLate,
+    cause: attempts[0]?.producer === undefined ? withoutIdempotence(CAUSES.overtaken, attempts[0]) : CAUSES.resentLate,
     clients: [attempts[0]?.request.client],
   };
 }
@@ -297,8 +302,9 @@ function failureOf(trial: Trial): Story {
     ...(ending === 'stuck' && closes('Fetch') ? [STOPPING_BUGS.closedFetch] : []),
     ...(closes('Produce') && ledger.aborted.length > 0 ? [STOPPING_BUGS.closedTransaction] : []),
   ];
+  const cause = ending === 'stuck' && trial.exitCode === 0 ? CAUSES.standstill : CAUSES.failure;
   const clients = [...ledger.callers.values()].map(({ link }) => link.client);
-  return { opening: [], events: [], closing, cause: { ...CAUSES.failure, bugs }, clients };
+  return { opening: [], events: [], closing, cause: { ...cause, bugs }, clients };
 }
 
 export const outputOf = (who: string, lines: readonly string[]): string[] =>

@@ -17,6 +17,7 @@ import { Ledger, RESULTS, type Caller } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { OutsideResults, runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
+import { calmQuietMs, faultQuietMs, QUIET, settledMs } from './quiet.ts';
 import { describeEffect, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
 import { Service } from './service.ts';
 import { Withholding, type Withheld } from './withholding.ts';
@@ -24,24 +25,6 @@ import { Withholding, type Withheld } from './withholding.ts';
 const TICK_MS = 100;
 /** The pause between two calls of `--results`. */
 const POLL_MS = 1_000;
-/** How long nothing must happen before a run counts as over, ms. */
-const QUIET = {
-  /** With all records there, only a duplicate can follow. */
-  complete: 700,
-  calm: 3_000,
-  /** Most clients commit every 5 s, and many services write their results as often. */
-  timers: 6_000,
-  /** There are fewer results than inputs, so a batch may be waiting. */
-  partial: 12_000,
-  /** There is no result yet. Kafka Streams empties its caches every 30 s. */
-  empty: 35_000,
-  /** The application has fetched and committed all its input. */
-  committed: 5_000,
-  /** A client may be in a backoff, or about to join its group again. */
-  unsure: 20_000,
-  /** Above the default timeouts of sessions and transactions. */
-  stuck: 70_000,
-} as const;
 /** The longest wait for the first fetch of an application that may never fetch, ms. */
 export const FIRST_START_MS = 20_000;
 const CLUSTER_CONFIG = {
@@ -350,7 +333,7 @@ export class Trial {
 
   #isOver(kit: Kit): boolean {
     this.#bookkeeper?.read(false);
-    if (this.exitCode !== undefined && (this.#app === undefined || this.#hasFinished())) return true;
+    if (this.exitCode !== undefined && (this.#app === undefined || this.#hasFinished(this.#app))) return true;
     if (now() >= this.#untilMs) this.ending = 'late';
     else if (this.#calm !== undefined && this.#app?.deployment === undefined) {
       const { durationMs } = this.#calm.trial;
@@ -366,57 +349,23 @@ export class Trial {
   }
 
   /** Whether the application has nothing left to do. */
-  #hasFinished(): boolean {
-    const { ledger } = this;
-    const bookkeeper = this.#bookkeeper as Bookkeeper;
-    const { outageEndMs, isPending } = this.#ownRules;
+  #hasFinished(app: Service): boolean {
+    const { ledger, withholding } = this;
+    const results = this.#results;
     // The consumer of a control may ask for the withheld record again and again.
-    const unrestMs = this.withholding === undefined ? ledger.unrestMs : -Infinity;
-    const quietMs = now() - Math.max(ledger.progressMs, unrestMs, this.#launchedMs, outageEndMs);
-    const isUnread =
-      this.#results !== undefined && this.commandEndMs !== Infinity && this.#results.readMs < this.commandEndMs;
-    if (quietMs < QUIET.complete || this.#app?.deployment !== undefined || isUnread) return false;
-    const isJoining = [...ledger.joining].some(({ link }) => !link.context.isClosed);
-    if (this.#calm === undefined) return quietMs > (isJoining ? QUIET.unsure : this.#calmQuietMs());
-    const { hasCommitted, pauseMs, trial } = this.#calm;
-    const { reads } = trial.application;
-    const sureMs = Math.max(QUIET.committed, pauseMs + 2 * POLL_MS);
-    if (this.withholding !== undefined) return quietMs > sureMs;
-    const { exitCode } = (this.#app as Service).latest;
-    const isFetched = exitCode === undefined ? bookkeeper.isFetched(reads) : exitCode === 0 && !this.#replacesEachExit;
-    const isIdle = isFetched && !isJoining;
-    const isCommitted = bookkeeper.isCommitted(reads);
-    // The commit that a rule waits for can come after the last result.
-    if (differences(this.#calm.expected, ledger).every(({ lost }) => lost === 0))
-      return quietMs > (!isIdle ? QUIET.unsure : isPending && hasCommitted && !isCommitted ? QUIET.timers : 0);
-    if (!isIdle || bookkeeper.hasOpenTransaction) return false;
-    // Input that is fetched but not committed may wait behind a blocked call, and a restart would read it again.
-    if (hasCommitted && !isCommitted && ledger.jumps.length === 0) return false;
-    const isSure = (isCommitted || ledger.jumps.length > 0) && outageEndMs === -Infinity && ledger.aborted.length === 0;
-    return quietMs > (isSure ? sureMs : Math.max(sureMs, QUIET.unsure));
-  }
-
-  /** How long nothing must happen before a calm run is over. */
-  #calmQuietMs(): number {
-    const { stored, lines } = this.ledger;
-    const bookkeeper = this.#bookkeeper as Bookkeeper;
-    const { reads, writes, hasCommitted } = this.#observedApplication();
-    const first = this.plan.first?.ledger;
-    if (bookkeeper.hasOpenTransaction || !bookkeeper.isFetched(reads)) return QUIET.unsure;
-    const results = lines.length + stored.filter(({ topicName }) => writes.has(topicName)).length;
-    if (results > 0 && first?.stored.length === stored.length && first.lines.length === lines.length)
-      return QUIET.complete;
-    const inputs = stored.filter(({ topicName }) => reads.has(topicName)).length;
-    const needsResults =
-      this.#results === undefined ? this.#command === undefined : this.#results.failure === undefined;
-    if (results === 0 && needsResults && stored.length > 0) return hasCommitted ? QUIET.partial : QUIET.empty;
-    if (results > 0 && results < inputs) return QUIET.partial;
-    const isDone = inputs > 0 ? hasCommitted : stored.length === 0 || this.#app?.latest.exitCode === 0;
-    return isDone ? QUIET.calm : QUIET.timers;
+    const unrestMs = withholding === undefined ? ledger.unrestMs : -Infinity;
+    const quietMs = now() - Math.max(ledger.progressMs, unrestMs, this.#launchedMs, this.#ownRules.outageEndMs);
+    const isUnread = results !== undefined && this.exitCode !== undefined && results.readMs < this.commandEndMs;
+    if (quietMs < QUIET.complete || app.deployment !== undefined || isUnread) return false;
+    const standing = { ledger, bookkeeper: this.#bookkeeper as Bookkeeper, exitCode: app.latest.exitCode };
+    if (this.#calm !== undefined)
+      return quietMs > (withholding ? settledMs(this.#calm) : faultQuietMs(standing, this.#calm, this.#ownRules));
+    const needsResults = results === undefined ? this.#command === undefined : results.failure === undefined;
+    return quietMs > calmQuietMs(standing, this.#observedApplication(), this.plan.first?.ledger, needsResults);
   }
 
   #waitsForLostResults(): boolean {
-    if (this.#calm === undefined || this.#app === undefined || !this.#hasFinished()) return false;
+    if (this.#calm === undefined || this.#app === undefined || !this.#hasFinished(this.#app)) return false;
     const { writes } = this.#calm.trial.application;
     const lacking = differences(this.#calm.expected, this.ledger).filter(({ lost }) => lost > 0);
     // The lines of `--results` are read only after the command.

@@ -1,4 +1,3 @@
-/** The control: a run in which no consumer gets one record. If nothing notices that, no other loss would be noticed either. */
 import type { Input } from '../../wire/index.ts';
 import type { Fetch } from '../../wire/messages/index.ts';
 import { buildBatch, MAX_DECOMPRESSED_BYTES, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
@@ -6,40 +5,13 @@ import { stableName } from '../faults/varying-names.ts';
 import { offsetsOf } from '../findings/reads.ts';
 import { contentOf, mapRecords } from '../findings/record-contents.ts';
 import { isAborted, placeKey, type Place, type StoredRecords } from '../findings/stored-records.ts';
-import type { Calm } from './calm.ts';
-import { readRecords, type StoredRecord } from './ledger.ts';
-import { Sources } from './sources.ts';
+import type { StoredRecord } from './ledger.ts';
 
 /** A record of a calm run. */
 export interface Withheld {
   readonly record: StoredRecord;
   /** If the bytes vary between runs: its number among the fetched records of its topic, from 0. */
   readonly rank: number | undefined;
-}
-
-/**
- * The records to withhold, one in each run. A service may drop a record on purpose, so the first is one whose result the calm run
- * shows. A later result can replace an earlier one, so the second is the last record.
- */
-export function recordsToWithhold({ trial, expected }: Calm): Withheld[] {
-  const { reads, writes, callers } = trial.application;
-  if (callers.length > 0 && !callers.some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) return [];
-  const read = readRecords(trial.ledger).filter(({ topicName }) => reads.size === 0 || reads.has(topicName));
-  const outer = read.filter(({ topicName }) => !writes.has(topicName));
-  const inputs = outer.length > 0 ? outer : read;
-  const topicNames = new Set(inputs.map(({ topicName }) => topicName));
-  const results = expected.topics.flatMap(({ name, records }) => (topicNames.has(name) ? [] : records));
-  const withResult = [false, true].map((trustsNumbers) => {
-    const sources = new Sources(inputs, trustsNumbers);
-    return results.flatMap((result) => sources.of(result)?.input ?? []);
-  });
-  const likely = withResult.find(({ length }) => length > 0) ?? inputs;
-  return [...new Set([likely[(likely.length - 1) >> 1], inputs.at(-1)])].flatMap((record) => {
-    if (record === undefined) return [];
-    const isSame = expected.topics.some(({ name, sameness }) => name === record.topicName && sameness === 'records');
-    const ofTopic = inputs.filter(({ topicName }) => topicName === record.topicName);
-    return { record, rank: isSame ? undefined : ofTopic.indexOf(record) };
-  });
 }
 
 /** Takes a record out of the responses to Fetch and ShareFetch. Its offset looks like one that compaction has removed. */
