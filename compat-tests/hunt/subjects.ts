@@ -22,8 +22,13 @@ const go = async (program: string, variant: string): Promise<string[]> => [
   variant,
 ];
 
+/** Two subjects that install the same release at once would use the same temporary folder. */
+const installs = new Map<string, Promise<string>>();
+
 async function python(library: string, version: string, script: string, ...args: string[]): Promise<string[]> {
-  return [await pythonWith(library, library, version), file(script), ...args];
+  const install = installs.get(`${library} ${version}`) ?? pythonWith(library, library, version);
+  installs.set(`${library} ${version}`, install);
+  return [await install, file(script), ...args];
 }
 
 async function java(main: string, libraries?: string): Promise<string[]> {

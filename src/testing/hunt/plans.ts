@@ -137,7 +137,7 @@ const NEEDS = {
   app: 'an --app that reads or writes',
   commit: 'an --app that commits before its work has ended',
   group: 'an --app in a consumer group',
-  anyCommit: 'a consumer that commits before its work has ended',
+  anyCommit: 'a consumer that commits outside transactions before its work has ended',
   producer: 'a producer that waits for responses',
   client: 'a client that reads or writes',
 } as const;

@@ -37,7 +37,8 @@ export class Service {
   }
 
   get lastLines(): string[] {
-    return Program.lastLinesOf(this.#instances);
+    // The shell prints this when SIGTERM has ended its command.
+    return Program.lastLinesOf(this.#instances).filter((line) => !/^Terminated(: 15)?$/.test(line));
   }
 
   start(): void {
