@@ -1,22 +1,9 @@
 /** What the two runs without faults have shown. */
 import { counted } from '../../base/index.ts';
-import { expectedOf, type Expected, type ExpectedTopic } from './comparing.ts';
+import { expectedOf, type ExpectedTopic } from './comparing.ts';
 import { RESULTS } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
-import type { Trial } from './trial.ts';
-
-export interface Calm {
-  readonly expected: Expected;
-  /** The second run. The first may have compiled the application, and so says less about its pace. */
-  readonly trial: Trial;
-  readonly first: Trial;
-  /** Whether the application commits all its input. */
-  readonly hasCommitted: boolean;
-  /** From the end of the command to the last result. */
-  readonly pauseMs: number;
-  /** The time that an application without a fetch gets for its start. */
-  readonly startWaitMs: number;
-}
+import type { Calm, Trial } from './trial.ts';
 
 export const calmOf = (first: Trial, trial: Trial, startWaitMs: number): Calm => ({
   expected: expectedOf(trial.ledger, first.ledger),

@@ -1,13 +1,13 @@
 /** The control: a run in which no consumer gets one record. If nothing notices that, no other loss would be noticed either. */
 import { systemClock } from '../../base/index.ts';
-import { amountOf, comparesResults, limitsOf, type Calm } from './calm.ts';
+import { amountOf, comparesResults, limitsOf } from './calm.ts';
 import { differences } from './comparing.ts';
 import { readRecords } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { inconclusive, type Result } from './result.ts';
 import { Sources } from './sources.ts';
 import { named } from './story.ts';
-import { Trial } from './trial.ts';
+import { Trial, type Calm } from './trial.ts';
 import type { Withheld } from './withholding.ts';
 
 const MARGIN_MS = 30_000;

@@ -1,9 +1,8 @@
 /** The kinds of fault that a search has tried, and what it would take to try the others. */
 import { groupBy, milliseconds } from '../../base/index.ts';
-import type { Calm } from './calm.ts';
 import type { HuntFlags } from './options.ts';
 import { KINDS, plansFrom, SEEDS_OF_ALL_KINDS, type SeededPlan } from './plans.ts';
-import type { Plan } from './trial.ts';
+import type { Calm, Plan } from './trial.ts';
 
 /** Of `--time`. The rest is for the replays or the control. */
 export const SHARE_OF_SEARCH = 2 / 3;

@@ -9,7 +9,6 @@ import {
   comparedOf,
   comparesResults,
   OWN_BROKERS_ADVICE,
-  type Calm,
 } from './calm.ts';
 import { control } from './control.ts';
 import { coverageOf, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
@@ -20,7 +19,7 @@ import { EXIT_CODES, inconclusive, junitOf, textOf, writeFile, type Result } fro
 import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
 import { shrink } from './shrinking.ts';
 import { outputOf, tell } from './story.ts';
-import { FIRST_START_MS, Trial, type Plan } from './trial.ts';
+import { FIRST_START_MS, Trial, type Plan, type Calm } from './trial.ts';
 import { findingIn, judge, type Problem, type Verdict } from './verdict.ts';
 
 export type { HuntFlags } from './options.ts';

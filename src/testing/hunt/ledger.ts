@@ -64,6 +64,21 @@ export interface Caller {
   link: Link;
 }
 
+/** What the connections that outlive the command have done. They belong to `--app`. */
+export interface Application {
+  /** Stable names of topics. `writes` can have `RESULTS`. */
+  readonly reads: ReadonlySet<string>;
+  readonly writes: ReadonlySet<string>;
+  readonly callers: readonly Caller[];
+  /** Whether all records of `reads` are committed. */
+  readonly hasCommitted: boolean;
+  /** From its start to its first fetch; undefined if that did not come before the command. */
+  readonly readyMs: number | undefined;
+  /** From its start to its last output before the command. */
+  readonly printedMs: number;
+  readonly hasExited: boolean;
+}
+
 export const idOf = ({ topicName, content }: Written): string => `${topicName} ${content}`;
 
 export class Ledger {

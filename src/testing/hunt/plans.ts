@@ -1,10 +1,9 @@
 /** The faults of each run of a search. They aim at the requests that the calm runs have shown. */
 import { SeededRandom } from '../../base/index.ts';
 import { MAX_TURBULENCE_SEED } from '../../launch/index.ts';
-import type { Calm } from './calm.ts';
 import type { Caller } from './ledger.ts';
 import type { HuntRule } from './rules.ts';
-import type { Plan, Trial } from './trial.ts';
+import type { Calm, Plan, Trial } from './trial.ts';
 
 /** Longer than the retries of Sarama and kafka-go. */
 const SHORT_OUTAGE_S = 8;

@@ -1,9 +1,7 @@
 /** Decides how long nothing must happen before the application counts as finished. */
 import type { Bookkeeper } from './bookkeeper.ts';
-import type { Calm } from './calm.ts';
-import { differences } from './comparing.ts';
-import type { Ledger } from './ledger.ts';
-import type { Application } from './trial.ts';
+import { differences, type Expected } from './comparing.ts';
+import type { Application, Ledger } from './ledger.ts';
 
 /** In ms. */
 export const QUIET = {
@@ -26,6 +24,16 @@ export const QUIET = {
 /** What a timer of the application can be later than in the calm runs. */
 const TIMER_MARGIN_MS = 2_000;
 
+/** How the application behaves in the calm runs. */
+export interface Habits {
+  readonly expected: Expected;
+  readonly trial: { readonly application: Application };
+  /** Whether it commits all its input. */
+  readonly hasCommitted: boolean;
+  /** From the end of the command to the last result. */
+  readonly pauseMs: number;
+}
+
 /** The state of a run whose command has ended. */
 export interface Standing {
   readonly ledger: Ledger;
@@ -37,7 +45,7 @@ export interface Standing {
 const isJoining = ({ joining }: Ledger): boolean => [...joining].some(({ link }) => !link.context.isClosed);
 
 /** After this time, an application that has committed its input writes no further result. */
-export const settledMs = ({ pauseMs }: Calm): number => Math.max(QUIET.committed, pauseMs + TIMER_MARGIN_MS);
+export const settledMs = ({ pauseMs }: Habits): number => Math.max(QUIET.committed, pauseMs + TIMER_MARGIN_MS);
 
 /**
  * @param first the first calm run, if this is the second
@@ -64,7 +72,7 @@ export function calmQuietMs(
 /** Infinity while the application still has work. */
 export function faultQuietMs(
   { ledger, bookkeeper, exitCode }: Standing,
-  calm: Calm,
+  calm: Habits,
   rules: { readonly isPending: boolean; readonly outageEndMs: number },
 ): number {
   const { reads, hasExited } = calm.trial.application;

@@ -3,12 +3,11 @@ import { counted } from '../../base/index.ts';
 import type { Client } from '../findings/clients.ts';
 import { describeFinding } from '../findings/describing.ts';
 import { placeKey, placeName, type Place } from '../findings/stored-records.ts';
-import type { Calm } from './calm.ts';
 import { CAUSES, explain, IDEMPOTENCE_ALONE, STOPPING_BUGS, type Cause } from './causes.ts';
 import { idOf, RESULTS, type Offer, type StoredRecord, type Written } from './ledger.ts';
 import { endsApplication, isFailure, isOwnRule } from './rules.ts';
 import { Sources } from './sources.ts';
-import type { Event, Trial } from './trial.ts';
+import type { Calm, Event, Trial } from './trial.ts';
 import type { Problem } from './verdict.ts';
 
 const SHOWN_FAULTS = 4;

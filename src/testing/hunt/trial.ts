@@ -10,14 +10,13 @@ import type { StoredRecords } from '../findings/stored-records.ts';
 import type { Kit } from '../kit.ts';
 import { untilMarkersAreWritten } from '../waits/ending-transactions.ts';
 import { Bookkeeper } from './bookkeeper.ts';
-import type { Calm } from './calm.ts';
 import { differences } from './comparing.ts';
 import { prepareInput, sendInput, type Input } from './input.ts';
-import { Ledger, RESULTS, type Caller } from './ledger.ts';
+import { Ledger, RESULTS, type Application, type Caller } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { OutsideResults, runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
-import { calmQuietMs, faultQuietMs, QUIET, settledMs } from './quiet.ts';
+import { calmQuietMs, faultQuietMs, QUIET, settledMs, type Habits } from './quiet.ts';
 import { describeEffect, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
 import { Service } from './service.ts';
 import { Withholding, type Withheld } from './withholding.ts';
@@ -46,19 +45,13 @@ export interface Plan {
   readonly startWaitMs?: number;
 }
 
-/** What the connections that outlive the command have done. They belong to `--app`. */
-export interface Application {
-  /** Stable names of topics. `writes` can have `RESULTS`. */
-  readonly reads: ReadonlySet<string>;
-  readonly writes: ReadonlySet<string>;
-  readonly callers: readonly Caller[];
-  /** Whether all records of `reads` are committed. */
-  readonly hasCommitted: boolean;
-  /** From its start to its first fetch; undefined if that did not come before the command. */
-  readonly readyMs: number | undefined;
-  /** From its start to its last output before the command. */
-  readonly printedMs: number;
-  readonly hasExited: boolean;
+/** What the calm runs have shown. */
+export interface Calm extends Habits {
+  /** The second run. The first may have compiled the application, and so says less about its pace. */
+  readonly trial: Trial;
+  readonly first: Trial;
+  /** The time that an application without a fetch gets for its start. */
+  readonly startWaitMs: number;
 }
 
 export interface Event {

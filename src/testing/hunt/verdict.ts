@@ -1,12 +1,12 @@
 /** Decides what a run has shown. */
 import { counted } from '../../base/index.ts';
 import type { Finding } from '../api/index.ts';
-import { amountOf, comparesResults, type Calm } from './calm.ts';
+import { amountOf, comparesResults } from './calm.ts';
 import { differences, reorderings, type Difference, type Reordering } from './comparing.ts';
 import { idOf, RESULTS, type Ledger, type Written } from './ledger.ts';
 import type { HuntFlags } from './options.ts';
 import { endsApplication, type HuntRule } from './rules.ts';
-import type { Trial } from './trial.ts';
+import type { Calm, Trial } from './trial.ts';
 
 export type Problem = { readonly headline: string } & (
   | { readonly kind: 'lost'; readonly record: Written; readonly isExact: boolean }
