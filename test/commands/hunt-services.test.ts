@@ -28,13 +28,14 @@ const program = saved(
   const [mode, table, address = process.env.KAFKA_BROKERS] = process.argv.slice(2);
   const kafka = new Kafka({ clientId: 'billing', brokers: [address], logLevel: 0, connectionTimeout: 30000, retry: { retries: 20 } });
   const producer = kafka.producer({ idempotent: true });
-  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, heartbeatInterval: 200 });
+  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, heartbeatInterval: 200, maxBytesPerPartition: 1 });
   const send = (value) => producer.connect().then(() => producer.send({ topic: 'bills', messages: [{ value }] }));
   const store = ({ key, value }) => fs.appendFileSync(table, (mode === 'stamping' ? process.hrtime()[1] + '|' : '') + (key ?? '') + '|' + value + '\\n');
   let isStopping = false;
+  let hasLeft = false;
   process.on('SIGTERM', async () => {
     isStopping = true;
-    await sleep(500);
+    while (mode === 'leaving' && !hasLeft && !fs.readFileSync(table, 'utf8').includes('order-5')) await sleep(20);
     await consumer.disconnect();
     process.exit();
   });
@@ -44,7 +45,7 @@ const program = saved(
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
     await consumer.run({ eachBatch: async ({ batch, resolveOffset, commitOffsetsIfNecessary, uncommittedOffsets }) => {
       for (const message of batch.messages) {
-        if (mode === 'leaving' && isStopping) return;
+        if (mode === 'leaving' && isStopping) return void (hasLeft = true);
         if (mode === 'early' || mode === 'stamping') {
           resolveOffset(message.offset);
           await commitOffsetsIfNecessary(uncommittedOffsets());
@@ -163,7 +164,7 @@ const LIMIT_MS = 300_000;
     [
       'blames a commit after SIGTERM',
       withTable('leaving'),
-      { api: 'Fetch', call: 2, deploy: 'restart' },
+      { api: 'OffsetCommit', call: 1, deploy: 'restart' },
       3,
       /gets SIGTERM[^]*Cause: After SIGTERM, the application committed/,
     ],
@@ -188,7 +189,14 @@ const LIMIT_MS = 300_000;
       app('correct', saved('table', '')),
       KILL,
       1,
-      /cannot judge, because nothing noticed[^]*--results/,
+      /cannot judge, because no results of the application are compared[^]*--results/,
+    ],
+    [
+      'cannot judge if the results stay the same without a record',
+      [...app('correct', saved('table', '')), '--results', 'seq 6'],
+      KILL,
+      1,
+      /cannot judge, because nothing noticed[^]*must print a line for each record/,
     ],
   ])(
     '%s',
