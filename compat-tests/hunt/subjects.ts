@@ -47,7 +47,17 @@ const aiokafka = async (variant: string): Promise<string[]> =>
 const librdkafka = async (inFlight: string): Promise<string[]> =>
   alone(await python('confluent-kafka', '2.8.0', 'shop_librdkafka.py', inFlight), EXACTLY_ONCE);
 
+/** The two longest hunts come first, so that the suite does not end with them alone. */
 export const SUBJECTS: readonly Subject[] = [
+  {
+    name: 'Spring Kafka 3.3.10 with transactions',
+    words: async () =>
+      service(
+        await java('SpringBilling', `${await mavenJars('org.springframework.kafka:spring-kafka:3.3.10')}/*`),
+        EXACTLY_ONCE,
+      ),
+  },
+  { name: 'Kafka Streams with exactly-once', words: async () => service(await java('StreamsBilling'), EXACTLY_ONCE) },
   {
     name: 'Sarama 1.42.1, one open request',
     explanation: /out of order[^]*sarama\/issues\/2619/,
@@ -91,13 +101,4 @@ export const SUBJECTS: readonly Subject[] = [
     words: async () => service(kafkajs('commit-early')),
   },
   { name: 'a commit after the worker has finished', words: async () => service(kafkajs('commit-late')) },
-  {
-    name: 'Spring Kafka 3.3.10 with transactions',
-    words: async () =>
-      service(
-        await java('SpringBilling', `${await mavenJars('org.springframework.kafka:spring-kafka:3.3.10')}/*`),
-        EXACTLY_ONCE,
-      ),
-  },
-  { name: 'Kafka Streams with exactly-once', words: async () => service(await java('StreamsBilling'), EXACTLY_ONCE) },
 ];
