@@ -27,7 +27,11 @@ export { FINDING_KINDS } from './findings/kinds.ts';
 export { readRecording, transcript } from './recording/recording-files.ts';
 export { matchers, type BrokerMatchers, type MatcherOptions } from './records/matchers.ts';
 
-/** Sends the requests of a file to another broker, `host:port`. Resolves to the differences between its answers and the recorded ones. */
+/**
+ * Sends the requests of a file to another broker, `host:port`. Resolves to the differences between its answers and the recorded ones.
+ * @example
+ * const differences = await replay('requests.jsonl', 'localhost:9092');
+ */
 export async function replay(path: string, bootstrapServers: string): Promise<readonly ReplayDifference[]> {
   const address = parseHttpAddress(bootstrapServers);
   if (address === undefined) throw new Error(`${bootstrapServers} is not host:port`);
@@ -37,6 +41,10 @@ export async function replay(path: string, bootstrapServers: string): Promise<re
 /**
  * Starts a broker in this process. Resolves when clients can connect. Rejects with an error for an invalid config, a
  * port in use or a locked data directory.
+ * @example
+ * const broker = await startBroker({ topics: ['orders'] });
+ * console.log(broker.bootstrapServers);
+ * await broker.stop();
  */
 export async function startBroker(options: TestBrokerOptions = {}): Promise<TestBroker> {
   const { settings, contents } = await brokerSettings(options);
@@ -47,6 +55,10 @@ export async function startBroker(options: TestBrokerOptions = {}): Promise<Test
 /**
  * Starts a cluster in this process: brokers in memory on free ports, and a controller that never fails. Resolves when clients can
  * connect. Rejects like `startBroker`.
+ * @example
+ * const cluster = await startCluster({ brokers: 3, topics: ['orders'] });
+ * await (await cluster.leader('orders')).kill();
+ * await cluster.stop();
  */
 export async function startCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const { settings, contents } = await clusterSettings(options);
@@ -57,6 +69,9 @@ export async function startCluster(options: TestClusterOptions = {}): Promise<Te
 /**
  * Attaches to a broker or cluster in another process: that of `ottla run`, `ottla hunt`, `ottla start --control`, or
  * `startBroker({ control: true })`. Rejects if its control API does not answer.
+ * @example
+ * const broker = await attachBroker();
+ * await broker.waitForRecords('orders', 'coffee');
  */
 export function attachBroker(options: AttachOptions = {}): Promise<AttachedBroker> {
   return attachedBroker(options);

@@ -15,8 +15,19 @@ export interface AttachOptions {
 
 /** An active fault rule of a broker in another process. */
 export interface AttachedFault {
-  /** Resolves when the rule has changed `count` requests, by default 1, and tells how many it has changed. */
+  /**
+   * Resolves when the rule has changed `count` requests, by default 1, and tells how many it has changed.
+   * @example
+   * const fault = await attached.addFault({ api: 'Produce', close: 'after', times: 1 });
+   * await fault.wait();
+   */
   wait(count?: number, options?: WaitOptions): Promise<number>;
+  /**
+   * Ends the fault.
+   * @example
+   * const fault = await attached.addFault({ api: 'Fetch', delay: '1 s' });
+   * await fault.remove();
+   */
   remove(): Promise<void>;
 }
 
@@ -39,30 +50,92 @@ export interface AttachedBroker
     WaitMethods,
     FindingMethods {
   readonly clock: {
-    /** Resolves to the broker's new time and to the sum of all advances, in milliseconds. */
+    /**
+     * Resolves to the broker's new time and to the sum of all advances, in milliseconds.
+     * @example
+     * await attached.clock.advance('8 days');
+     */
     advance(
       duration: string | number,
       options?: AdvanceOptions,
     ): Promise<{ readonly now: number; readonly ahead: number }>;
   };
-  /** A rule cannot have a function, because it is applied in the broker's process. */
+  /**
+   * A rule cannot have a function, because it is applied in the broker's process.
+   * @example
+   * await attached.addFault({ api: 'Produce', close: 'after', times: 1 });
+   */
   addFault(rule: Omit<FaultRule, 'when'>): Promise<AttachedFault>;
+  /**
+   * Removes all faults.
+   * @example
+   * await attached.clearFaults();
+   */
   clearFaults(): Promise<void>;
+  /**
+   * Begins turbulence, and resolves to its seed.
+   * @example
+   * await attached.startTurbulence({ seed: 7 });
+   */
   startTurbulence(options?: TurbulenceOptions): Promise<number>;
+  /**
+   * Ends the turbulence, and resolves to what it has done.
+   * @example
+   * const { faults } = await attached.stopTurbulence();
+   */
   stopTurbulence(): Promise<TurbulenceReport>;
 
+  /**
+   * Resolves to one line for each state change of a group.
+   * @example
+   * console.log(await attached.explain('kitchen'));
+   */
   explain(group: string): Promise<string>;
+  /**
+   * The last requests of clients with their responses, oldest first.
+   * @example
+   * const requests = await attached.requests(5);
+   */
   requests(last?: number): Promise<readonly RecordedRequest[]>;
+  /**
+   * The same as text.
+   * @example
+   * console.log(await attached.transcript());
+   */
   transcript(last?: number): Promise<string>;
+  /**
+   * Removes the recorded requests.
+   * @example
+   * await attached.clearRequests();
+   */
   clearRequests(): Promise<void>;
+  /**
+   * Rejects if a read has overlooked the records of a topic with a similar name.
+   * @example
+   * afterEach(() => attached.checkReads());
+   */
   checkReads(): Promise<void>;
 
   /** Empty unless the broker is a cluster, which the following methods need too. */
   readonly brokers: readonly AttachedClusterBroker[];
+  /**
+   * Waits until a partition has a leader that runs, and resolves to it.
+   * @example
+   * await (await attached.leader('orders')).kill();
+   */
   leader(topic: string, partition?: number, options?: WaitOptions): Promise<AttachedClusterBroker>;
+  /**
+   * Resolves when every replica of a topic is in sync; by default, of all topics.
+   * @example
+   * await attached.waitForReplicas();
+   */
   waitForReplicas(topic?: string, options?: WaitOptions): Promise<void>;
 
-  /** Ends the test with `checkReads`. The broker keeps running, with its records and faults. */
+  /**
+   * Ends the test with `checkReads`. The broker keeps running, with its records and faults.
+   * @example
+   * afterAll(() => attached.stop());
+   */
   stop(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -99,13 +99,20 @@ export interface AdvanceOptions {
  * offsets, retention, compaction and quotas. Long polls and connections follow real time.
  */
 export interface BrokerClock {
-  /** Milliseconds since 1970. */
+  /**
+   * Milliseconds since 1970.
+   * @example
+   * await broker.produce('orders', { value: 'coffee', timestamp: broker.clock.now() });
+   */
   now(): number;
   /** The sum of all advances, ms. */
   readonly ahead: number;
   /**
    * Moves the time forward by `'7 days'`, `'1h 30m'` or a number of milliseconds. Resolves when everything that is due has
    * happened: retention and compaction have run, timeouts have passed.
+   * @example
+   * await broker.clock.advance('8 days');
+   * await broker.clock.advance('1 minute', { expire: ['kitchen'] });
    */
   advance(duration: string | number, options?: AdvanceOptions): Promise<void>;
 }
@@ -136,41 +143,100 @@ export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, 
   /**
    * Prepares the next test for an application that stays connected. Records, faults and recorded requests go. Connections,
    * topics, groups, producers, schemas and the time stay, and offsets go on.
+   * @example
+   * beforeEach(() => broker.clear());
    */
   clear(): Promise<void>;
   /**
    * Closes the connections of clients and returns to the state in which `startBroker` resolved: topics, records, groups,
    * transactions, configs, quotas, users and time. Ports stay the same.
+   * @example
+   * beforeEach(() => broker.reset());
    */
   reset(): Promise<void>;
-  /** Keeps the current state for `restore` and `fork`. Clients notice nothing. */
+  /**
+   * Keeps the current state for `restore` and `fork`. Clients notice nothing.
+   * @example
+   * const prepared = await broker.snapshot();
+   */
   snapshot(): Promise<Snapshot>;
-  /** Closes the connections of clients and returns to the state of a snapshot, also one of another broker. */
+  /**
+   * Closes the connections of clients and returns to the state of a snapshot, also one of another broker.
+   * @example
+   * const prepared = await broker.snapshot();
+   * beforeEach(() => broker.restore(prepared));
+   */
   restore(snapshot: Snapshot): Promise<void>;
-  /** Starts another broker in memory, on free ports, with the state of this one or of a snapshot. */
+  /**
+   * Starts another broker in memory, on free ports, with the state of this one or of a snapshot.
+   * @example
+   * const copy = await broker.fork();
+   * await copy.stop();
+   */
   fork(snapshot?: Snapshot): Promise<TestBroker>;
 
-  /** Makes requests fail, until `remove`, `clearFaults`, `clear`, `reset` or `restore`. The first rule that matches applies. */
+  /**
+   * Makes requests fail, until `remove`, `clearFaults`, `clear`, `reset` or `restore`. The first rule that matches applies.
+   * @example
+   * broker.addFault({ api: 'Produce', topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER', times: 2 });
+   */
   addFault(rule: FaultRule | FaultDecision): Fault;
+  /**
+   * Removes all faults.
+   * @example
+   * broker.clearFaults();
+   */
   clearFaults(): void;
 
-  /** Returns one line for each state change of a group: its reason, its duration and the last member. */
+  /**
+   * Returns one line for each state change of a group: its reason, its duration and the last member.
+   * @example
+   * console.log(broker.explain('kitchen'));
+   */
   explain(group: string): string;
-  /** The last requests of clients with their answers, oldest first; a thousand at most. */
+  /**
+   * The last requests of clients with their answers, oldest first; a thousand at most.
+   * @example
+   * const commits = broker.requests().filter(({ api }) => api === 'OffsetCommit');
+   */
   requests(last?: number): readonly RecordedRequest[];
-  /** The same as text, for the output of a failed test. It ends with what turbulence has done. */
+  /**
+   * The same as text, for the output of a failed test. It ends with what turbulence has done.
+   * @example
+   * console.log(broker.transcript(20));
+   */
   transcript(last?: number): string;
-  /** Removes the recorded requests, which `reset` and `restore` keep. */
+  /**
+   * Removes the recorded requests, which `reset` and `restore` keep.
+   * @example
+   * broker.clearRequests();
+   */
   clearRequests(): void;
-  /** Writes the last requests to a file for `ottla trace` and `replay`. */
+  /**
+   * Writes the last requests to a file for `ottla trace` and `replay`.
+   * @example
+   * broker.saveRequests('requests.jsonl');
+   */
   saveRequests(path: string): void;
-  /** Serves the web console on localhost until the broker stops, by default on a free port. Resolves to its URL. */
+  /**
+   * Serves the web console on localhost until the broker stops, by default on a free port. Resolves to its URL.
+   * @example
+   * console.log(await broker.openConsole());
+   */
   openConsole(port?: number): Promise<string>;
 
-  /** Creates topics. They are ready for use when the promise resolves. */
+  /**
+   * Creates topics. They are ready for use when the promise resolves.
+   * @example
+   * await broker.createTopics('orders', { name: 'payments', partitions: 3 });
+   */
   createTopics(...topics: readonly TopicToCreate[]): Promise<void>;
 
-  /** Closes all connections and unlocks the data directory. Can be called repeatedly. Afterwards it rejects if `checkReads` would throw. */
+  /**
+   * Closes all connections and unlocks the data directory. Can be called repeatedly. Afterwards it rejects if `checkReads` would throw.
+   * @example
+   * afterAll(() => broker.stop());
+   */
   stop(): Promise<void>;
   /** For `await using broker = await startBroker()`. */
   [Symbol.asyncDispose](): Promise<void>;

@@ -79,7 +79,18 @@ export type FaultDecision = (
 export interface Fault {
   /** The number of requests that the rule has changed. */
   readonly count: number;
-  /** Resolves when the rule has changed `count` requests; the default is 1. */
+  /**
+   * Resolves when the rule has changed `count` requests; the default is 1.
+   * @example
+   * const fault = broker.addFault({ api: 'Produce', close: 'after', times: 2 });
+   * await fault.wait(2);
+   */
   wait(count?: number, options?: WaitOptions): Promise<void>;
+  /**
+   * Ends the fault.
+   * @example
+   * const outage = broker.addFault({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
+   * outage.remove();
+   */
   remove(): void;
 }

@@ -64,8 +64,16 @@ export interface FindingOptions {
 }
 
 export interface FindingMethods {
-  /** What clients have done since the start or the last `clear`, `reset` or `restore` that would hurt in production; errors first. */
+  /**
+   * What clients have done since the start or the last `clear`, `reset` or `restore` that would hurt in production; errors first.
+   * @example
+   * for (const { kind, fix } of await broker.findings()) console.log(kind, fix);
+   */
   findings(options?: FindingOptions): Promise<readonly Finding[]>;
-  /** Rejects with an error that describes the findings, if there are any. */
+  /**
+   * Rejects with an error that describes the findings, if there are any.
+   * @example
+   * afterEach(() => broker.assertNoFindings({ allow: ['unsafe-acks'] }));
+   */
   assertNoFindings(options?: FindingOptions): Promise<void>;
 }

@@ -127,7 +127,11 @@ export interface RecordWaitOptions extends WaitOptions {
 
 /** The methods of test brokers and clusters that write, read and wait for records. */
 export interface RecordMethods {
-  /** Appends records, or lists of them. A missing topic is created. Concurrent calls append in any order. */
+  /**
+   * Appends records, or lists of them. A missing topic is created. Concurrent calls append in any order.
+   * @example
+   * await broker.produce('orders', 'coffee', { key: '7', value: { drink: 'tea' } });
+   */
   produce(
     topic: string,
     ...records: readonly (RecordToProduce | readonly RecordToProduce[])[]
@@ -135,15 +139,22 @@ export interface RecordMethods {
   /**
    * The records of a topic by partition and offset, without those of open and aborted transactions. Empty if the topic does not
    * exist; rejects if its name is a typing error of another one.
+   * @example
+   * const values = (await broker.records('orders')).map((record) => record.value);
    */
   records(topic: string): Promise<readonly ReceivedRecord[]>;
   /**
    * For the end of a test: throws if a read has overlooked the records of a topic with a similar name, or its match has another encoding
    * than the records. `stop` checks that too.
+   * @example
+   * afterEach(() => broker.checkReads());
    */
   checkReads(): void;
   /**
    * Resolves to the matching records when there are `count` of them, or one for each match of a list. Earlier records count too.
+   * @example
+   * await broker.waitForRecords('orders', { value: { drink: 'tea' } });
+   * await broker.waitForRecords('orders', ['coffee', /tea/], { timeout: '10 s' });
    */
   waitForRecords(
     topic: string,

@@ -18,8 +18,14 @@ export interface TurbulenceMethods {
   /**
    * From now on, often does what a healthy cluster does rarely: loses responses, moves leaders and coordinators, rebalances
    * groups. Returns the seed. `clear`, `reset` and `restore` return to the option `turbulence`.
+   * @example
+   * broker.startTurbulence({ seed: 7 });
    */
   startTurbulence(options?: TurbulenceOptions): number;
-  /** Ends the turbulence, and returns what it has done. Can be called repeatedly. */
+  /**
+   * Ends the turbulence, and returns what it has done. Can be called repeatedly.
+   * @example
+   * const { seed, faults } = broker.stopTurbulence();
+   */
   stopTurbulence(): TurbulenceReport;
 }

@@ -26,14 +26,42 @@ type LagOptions = MatcherOptions & { readonly topics?: readonly string[] };
 
 /** Each matcher waits until its condition is true; after `.not`, it checks the condition once. Await the matchers. */
 export interface BrokerMatchers<R = Promise<void>> {
+  /**
+   * Passes if the topic exists.
+   * @example
+   * await expect(broker).toHaveTopic('orders');
+   */
   toHaveTopic(topic: string, options?: MatcherOptions): R;
+  /**
+   * Passes if the topic has a matching record.
+   * @example
+   * await expect(broker).toHaveRecord('orders', { value: { drink: 'tea' } });
+   * await expect(broker).not.toHaveRecord('orders.DLT');
+   */
   toHaveRecord(topic: string, match?: RecordMatch, options?: RecordOptions): R;
-  /** Passes if the topic has exactly one record for each match, in this order. */
+  /**
+   * Passes if the topic has exactly one record for each match, in this order.
+   * @example
+   * await expect(broker).toHaveRecords('orders', ['coffee', 'tea']);
+   */
   toHaveRecords(topic: string, matches: readonly RecordMatch[], options?: ListOptions): R;
-  /** Passes if the group is stable. */
+  /**
+   * Passes if the group is stable.
+   * @example
+   * await expect(broker).toHaveGroup('kitchen', { members: 2 });
+   */
   toHaveGroup(group: string, options?: GroupOptions): R;
+  /**
+   * Passes if the group has committed all records.
+   * @example
+   * await expect(broker).toHaveZeroLag('kitchen');
+   */
   toHaveZeroLag(group: string, options?: LagOptions): R;
-  /** Passes if clients have done nothing that would hurt in production, except for the allowed kinds. It does not wait. */
+  /**
+   * Passes if clients have done nothing that would hurt in production, except for the allowed kinds. It does not wait.
+   * @example
+   * await expect(broker).toHaveNoFindings({ allow: ['unsafe-acks'] });
+   */
   toHaveNoFindings(options?: FindingOptions): R;
 }
 
