@@ -17,6 +17,8 @@ export default tseslint.config(
   {
     ignores: [
       'dist/**',
+      'site/dist/**',
+      'site/.vitepress/cache/**',
       '**/node_modules/**',
       '**/.cache/**',
       'compat-tests/**/*.js',

@@ -1,0 +1,105 @@
+// The site shows the Markdown files of the repository under their own paths. They contain nothing that only VitePress understands.
+import { cpSync, readFileSync, statSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { dirname, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { defineConfig } from 'vitepress';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const read = (path) => readFileSync(root + path, 'utf8');
+const urlOf = (path) => `/${path.replace(/README\.md$/, '').replace(/\.md$/, '')}`;
+
+/** One group for each section of the manual's index, with the pages that it links to. */
+const sidebar = read('docs/README.md')
+  .split(/^## /m)
+  .slice(1)
+  .map((section) => ({
+    text: section.split('\n')[0],
+    collapsed: true,
+    items: [...section.matchAll(/\[([^\]]+)\]\(([^)#]+\.md)\)/g)].map(([, text, path]) => ({
+      text: text.replaceAll('`', '').replace(/^(?!ottla|etcd)./, (letter) => letter.toUpperCase()),
+      link: urlOf(posix.join('docs', path)),
+    })),
+  }));
+
+/** In the repository, a language's name in bold stands above its code. Two or more such blocks in a row become tabs. */
+const LABELLED = /\*\*(JavaScript|Python|Java|Go)\*\*\n\n```(\w+)(\n[^]*?\n```\n\n?)/g;
+const withTabs = (text) =>
+  text.replace(
+    new RegExp(`(?:${LABELLED.source}){2,}`, 'g'),
+    (blocks) => `::: code-group\n\n${blocks.replace(LABELLED, '```$2 [$1]$3')}\n:::\n\n`,
+  );
+
+/** Files that are not pages, such as the examples, are shown in the repository if its address is known. */
+function withSourceLinks(text, page) {
+  const { GITHUB_SERVER_URL: server, GITHUB_REPOSITORY: repository } = process.env;
+  if (server === undefined || repository === undefined) return text;
+  return text
+    .replaceAll('URL-OF-THIS-REPOSITORY', `${server}/${repository}`)
+    .replace(/\]\((?![a-z]+:|#)([^)#]+)\)/g, (link, path) =>
+      /\.(md|png|svg)$/.test(path)
+        ? link
+        : `](${server}/${repository}/blob/main/${posix.join(posix.dirname(page), path)})`,
+    );
+}
+
+export default defineConfig({
+  title: 'Ottla',
+  description: "Apache Kafka's little sister: a Kafka-wire-compatible broker in pure TypeScript",
+  base: `${process.env.SITE_BASE ?? ''}/`,
+  srcDir: '..',
+  srcExclude: ['README.md', '!(docs)/**', '.*/**'],
+  rewrites: (path) => (path === 'docs/why.md' ? 'index.md' : path.replace(/README\.md$/, 'index.md')),
+  outDir: 'dist',
+  // The tests of the project check every link.
+  ignoreDeadLinks: true,
+  markdown: {
+    // Angle brackets are text, as in `<topic>`.
+    html: false,
+    // So are braces, as in `{name}`.
+    attrs: { disable: true },
+    // The same anchors as on GitHub, because links and messages name them.
+    anchor: {
+      slugify: (text) =>
+        text
+          .toLowerCase()
+          .replace(/[^\p{L}\p{N} _-]/gu, '')
+          .replaceAll(' ', '-'),
+    },
+    config(markdown) {
+      markdown.core.ruler.before('normalize', 'repository', (state) => {
+        const page = state.env.realPath?.slice(root.length) ?? '';
+        // The first page is in docs/, but is served from the top.
+        const text = withSourceLinks(withTabs(state.src), page);
+        const placed =
+          page === 'docs/why.md' ? text.replace(/\]\((?![a-z]+:|#)(?![^)]*\.(?:png|svg)\))/g, '](docs/') : text;
+        state.src = placed.replace(/README\.md(?=[)#])/g, 'index.md');
+      });
+      // Vue would evaluate `{{ }}` in code.
+      const { code_inline: codeInline } = markdown.renderer.rules;
+      markdown.renderer.rules.code_inline = (...args) => codeInline(...args).replace('<code', '<code v-pre');
+    },
+  },
+  // The pages are outside of this folder, which has Vue.
+  vite: { resolve: { alias: { vue: dirname(createRequire(import.meta.url).resolve('vue/package.json')) } } },
+  transformPageData(page) {
+    if (page.relativePath !== 'index.md') return;
+    Object.assign(page.frontmatter, { sidebar: false, aside: false, prev: false, next: false });
+  },
+  buildEnd({ outDir }) {
+    const isServed = (path) => statSync(path).isDirectory() || !path.endsWith('.md');
+    cpSync(`${root}docs`, `${outDir}/docs`, { recursive: true, filter: isServed });
+  },
+  themeConfig: {
+    nav: [
+      { text: 'Tutorial', link: '/docs/starting/tutorial' },
+      { text: 'Testing', link: '/docs/testing/testing' },
+      { text: 'Recipes', link: '/docs/testing/recipes' },
+      { text: 'Operating', link: '/docs/operating/configuration' },
+      { text: 'All pages', link: '/docs/' },
+    ],
+    sidebar,
+    outline: [2, 3],
+    search: { provider: 'local' },
+  },
+});
