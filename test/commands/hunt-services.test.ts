@@ -33,11 +33,10 @@ const program = saved(
   const store = ({ key, value }) => fs.appendFileSync(table, (mode === 'stamping' ? process.hrtime()[1] + '|' : '') + (key ?? '') + '|' + value + '\\n');
   let isStopping = false;
   let hasLeft = false;
-  process.on('SIGTERM', async () => {
+  process.on('SIGTERM', function stop() {
     isStopping = true;
-    while (mode === 'leaving' && !hasLeft && !fs.readFileSync(table, 'utf8').includes('order-5')) await sleep(20);
-    await consumer.disconnect();
-    process.exit();
+    if (mode === 'leaving' && !hasLeft && !fs.readFileSync(table, 'utf8').includes('order-5')) setTimeout(stop, 20);
+    else consumer.disconnect().then(() => process.exit());
   });
   async function consume() {
     if (mode === 'wiping') fs.writeFileSync(table, '');
