@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { format } from 'prettier';
 import { Broker, FOLDER } from '../../compat-tests/brokers.ts';
-import { nodeBinary, releasedOttla } from '../../compat-tests/toolchain.ts';
+import { compiledGo, nodeBinary, releasedOttla } from '../../compat-tests/toolchain.ts';
 import { MeasuredBroker } from '../measured-broker.ts';
 import { worse, type Table } from './noise.ts';
 import { measureRounds, type System } from './rounds.ts';
@@ -22,6 +22,7 @@ const { values: options } = parseArgs({
   options: {
     system: { type: 'string', multiple: true, default: [] },
     commit: { type: 'string', multiple: true, default: [] },
+    kfake: { type: 'boolean', default: false },
     'loop-delay': { type: 'boolean', default: false },
     rounds: { type: 'string', default: '3' },
     only: { type: 'string', default: '' },
@@ -41,10 +42,9 @@ const ottla = (name: string, node: string, main = resolve('dist/cli/main.js')): 
   byCommand(name, node, main, 'start', '--host', 'localhost', ...WHERE);
 
 const compared: System[] = [ottla(OURS, process.execPath)];
-if (!options.smoke) {
-  compared.unshift({ name: REFERENCE, start: () => Broker.start('apache') });
-  compared.push(ottla('ottla-node-24', await nodeBinary('24')));
-}
+if (!options.smoke) compared.unshift({ name: REFERENCE, start: () => Broker.start('apache') });
+if (options.kfake) compared.push(byCommand('kfake', await compiledGo(resolve('bench/go'), 'kfake'), '{port}'));
+else if (!options.smoke) compared.push(ottla('ottla-node-24', await nodeBinary('24')));
 for (const commit of options.commit) compared.push(ottla(commit, process.execPath, await releasedOttla(commit)));
 for (const system of options.system) {
   const at = system.indexOf('=');
