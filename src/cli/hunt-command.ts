@@ -33,7 +33,10 @@ export function huntCommand(): Command {
     .option('--save <file>', 'where to write the faults that were found', 'ottla-hunt.json')
     .option('--faults <file>', 'try the faults of this file instead of searching, as a regression test')
     .option('--junit <file>', 'write the result as JUnit XML')
-    .option('--contents <file...>', 'JSON files with topics, schemas and records to create (docs/testing/contents.md)')
+    .option(
+      '--contents <file...>',
+      'YAML or JSON files with topics, schemas and records to create (docs/testing/contents.md)',
+    )
     .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs);
   return command.action(async (words: string[], flags: HuntFlags) => {
     if (words.length > 0 && process.argv.at(-words.length - 1) !== '--')

@@ -94,7 +94,7 @@ export function startCommand(): Command {
     .option('-c, --config <name=value...>', 'any broker config of Apache Kafka; may be repeated', parseConfigs)
     .option(
       '--contents <file...>',
-      'JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
+      'YAML or JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
     )
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
     .addOption(

@@ -74,7 +74,7 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly as?: string;
   readonly strict?: true;
   readonly stopWithStdin?: true;
-  /** JSON files with topics, records, users and groups. */
+  /** YAML or JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
   /** Address of the control API for tests. */
   readonly control?: ControlEndpoint;
