@@ -24,7 +24,7 @@ jobs:
       - uses: actions/setup-python@v6
         with:
           python-version: '3.13'
-      - run: pip install ./ottla-0.3.0-py3-none-any.whl -r requirements.txt
+      - run: pip install ./ottla-0.4.0-py3-none-any.whl -r requirements.txt
       - run: pytest
 
   # One broker on localhost:9092 for all steps.
@@ -35,7 +35,7 @@ jobs:
       - uses: actions/setup-node@v5
         with:
           node-version: 24
-      - run: npm install --global ./ottla-0.3.0.tgz
+      - run: npm install --global ./ottla-0.4.0.tgz
       - run: |
           ottla start --memory > ottla.log 2>&1 &
           timeout 30 sh -c 'until grep -q "Ottla is ready" ottla.log; do sleep 0.1; done'
