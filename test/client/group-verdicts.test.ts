@@ -22,6 +22,13 @@ import { callsTo } from '../kit/console.ts';
 import { PATIENT } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 
+/** The name of the assignor tells a watch how much a consumer takes at once. With this one, that is 500 records. */
+const asInJava: kafkajs.PartitionAssigner = (options) => {
+  const assigner = kafkajs.PartitionAssigners.roundRobin(options);
+  const name = 'roundrobin';
+  return { ...assigner, name, protocol: (subscription) => ({ ...assigner.protocol(subscription), name }) };
+};
+
 const endings: (() => unknown)[] = [];
 afterEach(() => Promise.all(endings.splice(0).map((end) => end())));
 
@@ -44,10 +51,11 @@ async function started(options: TestBrokerOptions) {
     return diagnosis;
   }
   /** Its test decides what it commits. It crashes on the value `crash`. */
-  async function consumer({ fromBeginning = true } = {}) {
+  async function consumer({ fromBeginning = true, assigner = asInJava } = {}) {
     const one = kafka.consumer({
       groupId: 'billing',
       maxWaitTimeInMs: 50,
+      partitionAssigners: [assigner],
       retry: { retries: 0, restartOnFailure: async () => false },
     });
     endings.push(() => one.disconnect());
@@ -113,9 +121,9 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
   expect(await after(10)).toMatchObject({
     verdict: 'behind',
     severity: 'doubt',
-    summary: expect.stringContaining('after 2 min'),
+    summary: expect.stringContaining('after 5 min'),
   });
-  expect(await after(110)).toMatchObject({
+  expect(await after(290)).toMatchObject({
     verdict: 'no commit',
     summary: expect.stringContaining('5,000 records are in orders-0, and none is committed'),
   });
@@ -205,6 +213,38 @@ test('a partition is not stuck while its member works off another one', async ()
   await commit(5_000, 0);
   await after(5);
   expect(await after(10)).toMatchObject({ verdict: 'stuck', causes: [{ record: { partition: 1, offset: 0 } }] });
+});
+
+test('a first poll may take max.poll.interval.ms, also for a partition with few records', async () => {
+  const { own, after, consumer } = await started({
+    topics: [{ name: 'orders', partitions: 2 }],
+    records: { orders: Array.from({ length: 1_001 }, (_, at) => ({ partition: at === 0 ? 1 : 0, value: 'a' })) },
+    groups: { billing: { orders: 0 } },
+  });
+  await consumer();
+  await own.waitForGroup('billing', PATIENT);
+  await after(0);
+  expect(await after(299)).toMatchObject({ verdict: 'behind', severity: 'doubt' });
+  expect(await after(1)).toMatchObject({ verdict: 'stuck' });
+});
+
+test('kafkajs gets the time for its whole backlog, because it commits only after that', async () => {
+  const { own, after, consumer } = await started({ records: { orders: Array(1_500).fill('a') } });
+  await consumer({ assigner: kafkajs.PartitionAssigners.roundRobin });
+  await own.waitForGroup('billing', PATIENT);
+  await after(0);
+  expect(await after(899)).toMatchObject({ verdict: 'behind', severity: 'doubt' });
+  expect(await after(1)).toMatchObject({ verdict: 'no commit' });
+});
+
+test('records that arrive after a consumer has hung do not delay the verdict', async () => {
+  const { own, after, consumer } = await started({ records: { orders: ['a'] }, groups: { billing: { orders: 0 } } });
+  await consumer();
+  await own.waitForGroup('billing', PATIENT);
+  await after(0);
+  await after(5);
+  await own.produce('orders', ...Array<string>(1_000).fill('b'));
+  expect(await after(5)).toMatchObject({ verdict: 'stuck' });
 });
 
 test('a consumer that began at the end is caught up, in the metrics too, until it hangs on a new record', async () => {

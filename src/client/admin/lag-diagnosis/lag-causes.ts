@@ -54,8 +54,8 @@ export const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
   groupId.startsWith('connect-') ? 120_000 : type === 'streams' || assignor === 'stream' ? 60_000 : MIN_WATCH_MS;
 
 /** The time without a commit after which a partition is stuck. */
-export const patienceMsOf = (group: GroupLag, { lag, uncommitted }: PartitionLag, { rhythm }: LagWatch): number =>
-  Math.max(stuckMsOf(group), rhythm.patienceMs(lag ?? uncommitted));
+export const patienceMsOf = (group: GroupLag, partition: PartitionLag, watch: LagWatch): number =>
+  Math.max(stuckMsOf(group), watch.rhythm.patienceMs(watch.workOf(partition), group.assignor));
 
 /** The first offset that the group has not committed. It can be below the log start offset. */
 export const positionOf = ({ committed, end = 0, uncommitted }: PartitionLag): number =>

@@ -27,10 +27,13 @@ interface Reading {
 interface PartitionState {
   readonly offset: number | undefined;
   readonly end: number | undefined;
+  readonly memberId: string | undefined;
   /** Since then the partition has had members, lag and this offset. */
   readonly standsSinceMs: number | undefined;
   /** Whether the watch has seen the moment at which that began. */
   readonly isSinceSeen: boolean;
+  /** The records that its member can be working on: those of all its partitions, without later arrivals. */
+  readonly work: number;
   /** When it last had no lag. */
   readonly clearMs: number;
   readonly commits: readonly Commit[];
@@ -74,6 +77,7 @@ export class LagWatch {
     const hadMembers = (this.#last?.members ?? '') !== '';
     if (hasMembers) this.#outsideCommitMs = -Infinity;
     const states = new Map<string, PartitionState>();
+    const backlogs = backlogsOf(group);
     for (const each of group.partitions) {
       const old = this.#partitions.get(partitionName(each));
       const { end, committed: { offset, leaderEpoch = -1 } = {} } = each;
@@ -101,8 +105,14 @@ export class LagWatch {
       const hadOnlyMarkers = same?.reading?.next === null;
       const reading = hadOnlyMarkers && same.reading?.end !== end ? undefined : same?.reading;
       const waiting = hadOnlyMarkers ? 0 : (each.lag ?? each.uncommitted);
+      const backlog = backlogs.get(each.member?.memberId) ?? 0;
+      // A poll can begin one interval of automatic commits after the last commit.
+      const isPolled = same?.standsSinceMs !== undefined && lastMs - same.standsSinceMs >= MIN_WATCH_MS / 2;
+      const work = isPolled && same.memberId === each.member?.memberId ? Math.min(same.work, backlog) : backlog;
       states.set(partitionName(each), {
         ...{ offset, end, commits, reading, blockedMs: same?.blockedMs },
+        memberId: each.member?.memberId,
+        work,
         standsSinceMs: waiting > 0 && hasMembers ? (same?.standsSinceMs ?? atMs) : undefined,
         isSinceSeen: same?.standsSinceMs === undefined ? isTimed : same.isSinceSeen,
         clearMs: waiting === 0 && end !== undefined ? atMs : isNew ? -Infinity : (old?.clearMs ?? -Infinity),
@@ -177,6 +187,11 @@ export class LagWatch {
     return this.#nowMs - (this.#busyAt.get(member?.memberId ?? '') ?? -Infinity);
   }
 
+  /** The number of records that the member of the partition can be working on. */
+  workOf(partition: TopicPartition): number {
+    return this.#partitions.get(partitionName(partition))?.work ?? 0;
+  }
+
   /** The offsets that the partition has gained while it was watched. */
   producedTo(partition: TopicPartition): number {
     return this.#partitions.get(partitionName(partition))?.produced ?? 0;
@@ -198,6 +213,14 @@ export class LagWatch {
     if (last === undefined || isRebalancing(last.state)) return false;
     return isRebalancing(state) || members !== last.members || epoch !== last.epoch;
   }
+}
+
+/** The waiting records by member id. */
+function backlogsOf({ partitions }: GroupLag): Map<string | undefined, number> {
+  const backlogs = new Map<string | undefined, number>();
+  for (const { member, lag, uncommitted } of partitions)
+    backlogs.set(member?.memberId, (backlogs.get(member?.memberId) ?? 0) + (lag ?? uncommitted));
+  return backlogs;
 }
 
 const difference = (before: number | undefined, now: number | undefined): number =>
