@@ -1,10 +1,12 @@
 import { deepStrictEqual, ok } from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { eventually } from '../../test/kit/until.ts';
 import { repository } from '../brokers.ts';
 import { Tally } from '../tally.ts';
+import { prometheusPrograms } from '../toolchain.ts';
 import { runIncidents } from './alerts.ts';
 import { startCluster } from './cluster.ts';
 import { RULES, startPrometheus } from './prometheus.ts';
@@ -40,6 +42,11 @@ await tally.check('each alert has an incident', () => {
       .match(/(?<=- alert: )\w+/g)
       ?.sort(),
   );
+});
+
+await tally.check('a group that works off one partition after the other causes no alert', async () => {
+  const tests = join(repository, 'compat-tests/monitoring/backlog.yml');
+  execFileSync(join(await prometheusPrograms(), 'promtool'), ['test', 'rules', tests]);
 });
 
 await Promise.all(jobs.map(([job, { incidents }]) => runIncidents(tally, prometheus, job, incidents)));

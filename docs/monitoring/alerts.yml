@@ -132,7 +132,11 @@ groups:
           summary: Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}
           description: Its consumers have stopped or are too slow. Delete the group if it is no longer used.
       - alert: OttlaGroupWithoutCommit
-        expr: sum by (job, namespace, group, topic) (ottla_group_uncommitted_records) > 0
+        # Clients work off one partition after the other, so a commit of the last minute in any partition shows progress.
+        expr: |
+          sum by (job, namespace, group, topic) (ottla_group_uncommitted_records) > 0
+          unless on (job, namespace, group)
+          (ottla_group_committed_offset unless ottla_group_committed_offset == ottla_group_committed_offset offset 1m)
         # By default, a consumer that hangs leaves its group after 5 minutes (max.poll.interval.ms).
         for: 3m
         labels: { severity: warning }
