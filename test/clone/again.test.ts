@@ -50,6 +50,12 @@ test('a folder with only a .gitignore counts as empty, and each run keeps that f
   await expectEqual(clone, source);
 });
 
+test('a folder that a clone creates keeps itself out of git', async () => {
+  const folder = newFolder();
+  await cloneOf(await broker({ topics: ['orders'] }), folder).execute();
+  expect(readFileSync(join(folder, '.gitignore'), 'utf8')).toMatch(/^\*$/m);
+});
+
 test('a second run copies only what is new', async () => {
   const source = await largeSource();
   const clone = cloneOf(source);

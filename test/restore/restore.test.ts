@@ -455,6 +455,12 @@ describe('two clusters and one storage', () => {
     expect(readFileSync(join(dataDir, '.gitignore'), 'utf8')).toBe('*\n');
   });
 
+  test('a data folder that a restore creates keeps itself out of git', async () => {
+    const dataDir = join(newFolder(), 'data');
+    expect(await restore(lostStore(), dataDir, '--execute')).toMatchObject({ code: 0 });
+    expect(readFileSync(join(dataDir, '.gitignore'), 'utf8')).toMatch(/^\*$/m);
+  });
+
   test('a data folder with files is refused before the storage changes', async () => {
     const [store, dataDir] = [lostStore(), lostStore()];
     const refused = await restore(store, dataDir, '--execute');

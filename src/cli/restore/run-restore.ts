@@ -29,7 +29,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
-import { diskNameProblem, EMPTY_FOLDER_NAMES, UNFINISHED_RESTORE } from '../../storage/index.ts';
+import { diskNameProblem, EMPTY_FOLDER_NAMES, keepOutOfGit, UNFINISHED_RESTORE } from '../../storage/index.ts';
 import { shellWord } from '../shell-word.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
@@ -118,6 +118,7 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
 async function fillFolder(folder: string, write: () => Promise<string>): Promise<string> {
   const marker = `${folder}/${UNFINISHED_RESTORE}`;
   let clusterId: string;
+  const isNew = fs.info(folder) === undefined;
   makeDurableDirectory(fs, folder);
   try {
     fs.open(marker, { create: true }).close();
@@ -128,6 +129,7 @@ async function fillFolder(folder: string, write: () => Promise<string>): Promise
     fs.remove(marker);
     throw error;
   }
+  if (isNew) keepOutOfGit(fs, folder);
   fs.remove(marker);
   fs.syncDirectory(folder);
   return clusterId;

@@ -228,12 +228,3 @@ function lockFolder(fs: FileSystem, folder: string): ReturnType<FileSystem['lock
     );
   }
 }
-
-/** Makes git ignore a new data folder. A start or a copy does not fail for that. */
-export function keepOutOfGit(fs: FileSystem, folder: string): void {
-  try {
-    fs.replaceFile(join(folder, '.gitignore'), '# The data of Ottla.\n*\n');
-  } catch (error) {
-    if (!isFileError(error)) throw error;
-  }
-}
