@@ -181,7 +181,8 @@ export function launchOptions(command: Command): LaunchOptions {
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
 function refusalOf(argument: string): string {
-  const option = `${/^\d+$/.test(argument) ? '--port' : '--properties'} ${argument}`;
+  const fileFlag = /\.(ya?ml|json)$/i.test(argument) ? '--contents' : '--properties';
+  const option = `${/^\d+$/.test(argument) ? '--port' : fileFlag} ${argument}`;
   return `error: '${argument}' needs an option before it, such as ${option}; with npm: npm start -- ${option}`;
 }
 

@@ -30,7 +30,6 @@ const HINTS: readonly Hint[] = [
   [/^groups/, /^--to-offset$/, 'Use --to OFFSET.'],
   [/^groups/, /^--to-datetime$/, 'Use --to-time TIME.'],
   [/^groups/, /^--(all-topics|all-groups|members|offsets|state)$/, 'Leave it out; that is the default.'],
-  [/^consume$/, /^--from-beginning$/, 'Leave it out: consume begins with the first record. --follow keeps reading.'],
   [/^consume$/, /^--(max-messages|num|count)$/, 'Use --max COUNT.'],
   [/^consume$/, /^--timeout-ms$/, 'Use --idle DURATION.'],
   [/^consume$/, /^--consumer(\.config|-property)$/, 'Use --command-config FILE or --property NAME=VALUE.'],
@@ -46,6 +45,9 @@ const HINTS: readonly Hint[] = [
   [/^acls/, /^--(add|remove)$/, 'Use `ottla acls create` or `ottla acls delete`.'],
   [/^users/, /^(create|add)$/, 'Use: ottla users set NAME'],
   [/^schemas/, /^(create|add)$/, 'Use: ottla schemas register SUBJECT FILE'],
+  [/^apply$/, /^(-f|--file|--filename|--contents)$/, 'Write the file without a flag: ottla apply kafka.yaml'],
+  [/^apply$/, /^(-y|--yes|--force)$/, 'Use --execute.'],
+  [/^$/, /^consumer-groups?$/, 'Use: ottla groups'],
   [/^$/, /^(status|health|info)$/, 'Use: ottla cluster health'],
   [/^$/, /^(stop|down)$/, 'Ottla runs in the foreground; stop it with Ctrl-C or SIGTERM.'],
   [/^$/, /^(up|serve|server)$/, 'Use: ottla start'],
@@ -67,20 +69,28 @@ function pathOf(command: Command): string[] {
   return command.parent === null ? [] : [...pathOf(command.parent), command.name()];
 }
 
-export function withHint(command: Command, text: string): string {
-  if (!ABOUT_USAGE.test(text)) return text;
-  const path = pathOf(command);
+function adviceOn(path: readonly string[], word: string): string | undefined {
   const name = path.join(' ');
-  const word = /^error: unknown \w+ '([^'=]+)/.exec(text)?.[1] ?? '';
-  const advice = HINTS.find(([ofCommand, ofWord]) => ofCommand.test(name) && ofWord.test(word))?.[2]
+  return HINTS.find(([ofCommand, ofWord]) => ofCommand.test(name) && ofWord.test(word))?.[2]
     .replace('$command', name)
     .replace('$group', path[0] ?? '')
     .replace('$name', word.slice(2))
     .replace('$word', word);
-  const program = ['ottla', ...path].join(' ');
+}
+
+export function withHint(command: Command, text: string): string {
+  if (!ABOUT_USAGE.test(text)) return text;
+  const path = pathOf(command);
+  const word = /^error: unknown \w+ '([^'=]+)/.exec(text)?.[1] ?? '';
+  // An unknown subcommand becomes an argument of `list`, and commander reports only the flags that follow it.
+  const subcommand = path.at(-1) === 'list' ? command.args[0] : undefined;
+  const advice = (/^\w/.test(subcommand ?? '') ? adviceOn(path, subcommand ?? '') : undefined) ?? adviceOn(path, word);
   const [error = '', guess] = text.trimEnd().split('\n(Did you mean');
+  const hasOwnAdvice = guess !== undefined || /^error: unknown \w+ '[^']*'[:;] /.test(error);
+  if (advice === undefined)
+    return hasOwnAdvice
+      ? text
+      : `${error}\nUsage: ${['ottla', ...path, command.usage()].join(' ')}   (--help shows more)\n`;
   // After `run`, the flag can be a misspelt one of ours, or one of the user's command.
-  const isGuessBetter = guess !== undefined && (advice === undefined || advice.startsWith('If'));
-  if (isGuessBetter) return text;
-  return `${error}\n${advice ?? `Usage: ${program} ${command.usage()}   (--help shows more)`}\n`;
+  return `${advice.startsWith('If') ? text.trimEnd() : error}\n${advice}\n`;
 }
