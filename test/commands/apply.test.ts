@@ -249,3 +249,9 @@ describe.each([[[]], [['--brokers', '2']]])('a start with %j', (flags: string[])
     expect([await ottla(words).ended, await ottla(words.slice(0, -1)).ended]).toEqual([0, 0]);
   });
 });
+
+test('a start without an authorizer says what the ACLs of its file need', async () => {
+  const file = saved('kafka.yaml', 'acls: [{ principal: alice, operations: [Read], topic: orders }]');
+  const run = ottla(['run', '--contents', file, '--', 'true']);
+  expect([await run.ended, run.output()]).toEqual([1, expect.stringContaining('with `--secure --acls`')]);
+});

@@ -6,12 +6,15 @@ import {
   deleteAcls,
   deleteGroups,
   deleteTopics,
+  HOW_TO_ENABLE_ACLS,
+  isKafkaError,
   setPasswords,
   type PartitionOffset,
 } from '../../client/index.ts';
 import type { ContentsTarget } from '../../launch/index.ts';
 import type { Acl } from '../../metadata/index.ts';
 import { hasSchemaId, schemaHeaderOf, type Part } from '../../services/serde/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
 import { withTargetOf, type TestTarget } from '../access/target.ts';
@@ -129,7 +132,10 @@ async function addGroup(target: TestTarget, groupId: string, given: OffsetsToCom
 async function addAcls(target: TestTarget, acls: readonly Acl[], undo: Undo): Promise<void> {
   const missing = acls.filter((acl) => !target.image().acls.has(acl));
   if (missing.length === 0) return;
-  const results = await createAcls(target.client, missing);
+  const results = await createAcls(target.client, missing).catch((cause: unknown) => {
+    if (!isKafkaError(cause) || cause.code !== ErrorCode.SECURITY_DISABLED) throw cause;
+    throw new Error(`the ACLs of the contents need an authorizer: ${HOW_TO_ENABLE_ACLS}`, { cause });
+  });
   const created = results.filter(({ error }) => error === undefined);
   if (created.length > 0) undo.push(async () => allSucceeded(await deleteAcls(target.client, created)));
   for (const { principal, error } of results)
