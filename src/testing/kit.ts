@@ -16,7 +16,7 @@ import { clearCommitted, isApplicationTopic, type LogEnd } from './nodes/logs.ts
 import { Nodes, type SavedNodes } from './nodes/nodes.ts';
 import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from './nodes/replication.ts';
 import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from './nodes/settings.ts';
-import type { Hunter } from './traffic/hunter.ts';
+import { tellHunt, type Hunter } from './traffic/hunter.ts';
 import { Traffic } from './traffic/traffic.ts';
 import { EarlierTurbulence } from './turbulence/earlier-turbulence.ts';
 import { Turbulence } from './turbulence/turbulence.ts';
@@ -72,6 +72,7 @@ export class Kit {
   }
 
   static start(settings: KitSettings, contents: readonly Contents[], hunter?: Hunter): Promise<Kit> {
+    if (hunter === undefined) tellHunt();
     return new Kit(settings, new Set(), hunter).#start(contents);
   }
 
@@ -215,6 +216,8 @@ export class Kit {
     } catch (cause) {
       throw new ContentsError(`--faults: ${messageOf(cause)}`, { cause });
     }
+    // A test that calls `clearFaults` means its own faults.
+    if (this.#hunter !== undefined) faults.makeLasting();
     this.earlierTurbulence.keep(faults.turbulence);
     faults.turbulence =
       turbulenceSeed === undefined

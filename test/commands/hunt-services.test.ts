@@ -4,8 +4,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { endAll, ottla } from '../kit/command.ts';
+import { COMMAND, endAll, ottla, printed } from '../kit/command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-services-'));
 afterAll(async () => {
@@ -71,6 +72,7 @@ const program = saved(
       }
     }
   }
+  const visit = () => producer.connect().then(() => process.exit());
   // Takes its records from files, which it deletes before it sends them.
   async function accept() {
     fs.appendFileSync(table + '.times', Date.now() + ' ');
@@ -80,7 +82,7 @@ const program = saved(
         await send(name);
       }
   }
-  ({ following: follow, accepting: accept }[mode] ?? consume)();`,
+  ({ following: follow, accepting: accept, visiting: visit }[mode] ?? consume)();`,
 );
 
 const ORDERS = Array.from({ length: 6 }, (_, at) => `order-${at}`);
@@ -101,6 +103,19 @@ const faults = (...rules: object[]): string[] => [
   saved('faults.json', JSON.stringify(rules)),
   '--runs',
   '1',
+];
+
+/** A command that uses the test kit. */
+const withKit = (code: string): string[] => [
+  '--',
+  process.execPath,
+  saved(
+    'test.mjs',
+    `import fs from 'node:fs';
+    import { setTimeout as sleep } from 'node:timers/promises';
+    import * as kit from '${pathToFileURL(join(COMMAND, '../../testing/index.js')).href}';
+    ${code}`,
+  ),
 ];
 
 async function hunt(...flags: string[]): Promise<[number | null, string]> {
@@ -236,6 +251,80 @@ const LIMIT_MS = 300_000;
     LIMIT_MS,
   );
 
+  test.concurrent(
+    'does not blame the address if the service has connected',
+    async () => {
+      const [code, output] = await hunt(...app('visiting'), ...input);
+      expect([code, output]).toEqual([
+        1,
+        expect.stringMatching(/before its first fetch\.\n--app must keep running.*\n$/),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each([
+    ['a count', 'wc -l <', true],
+    ['rows that nothing removes', 'sort -u', false],
+  ])(
+    'says before any search that it cannot judge %s',
+    async (_, query, resets) => {
+      const table = saved('table', '');
+      const flags = [
+        ...app('correct', table),
+        '--results',
+        `${query} ${table}`,
+        ...(resets ? ['--reset', `: > ${table}`] : []),
+      ];
+      const [code, output] = await hunt(...flags, ...input);
+      expect([code, output]).toEqual([1, expect.stringContaining('cannot judge, because nothing noticed')]);
+      expect(output).not.toContain('seed 1');
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'says that the command starts brokers of its own while that command runs',
+    async () => {
+      const gate = join(folder, 'gate');
+      const command = withKit(`const broker = await kit.startBroker();
+        while (!fs.existsSync(${JSON.stringify(gate)})) await sleep(20);
+        await broker.stop();`);
+      const run = ottla(['hunt', ...command]);
+      await printed(run, /s {2}the command starts brokers of its own\. The hunt cannot disturb/);
+      writeFileSync(gate, '');
+      expect([await run.ended, run.output()]).toEqual([
+        1,
+        expect.stringContaining('Nothing was compared, because the command starts brokers of its own.'),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each(['clear', 'clearFaults'])(
+    'keeps its faults when an attached test calls %s',
+    async (method) => {
+      const command = withKit(`const broker = await kit.attachBroker();
+        await broker.addFault({ api: 'Produce', error: 'POLICY_VIOLATION' });
+        await broker.${method}();
+        for (const value of ${JSON.stringify(ORDERS)}) await broker.produce('orders', { value });
+        await broker.stop();`);
+      const rules = faults(
+        { api: 'Produce', clientId: 'billing', call: 2, kill: 'before' },
+        { api: 'Produce', clientId: 'billing', delay: '1 ms' },
+      );
+      const [code, output] = await hunt(
+        ...app('forwarding'),
+        '--contents',
+        saved('topics.yaml', 'topics: [orders]'),
+        ...rules,
+        ...command,
+      );
+      expect([code, output]).toEqual([0, expect.stringContaining('the given faults (2 faults): nothing lost')]);
+    },
+    LIMIT_MS,
+  );
+
   test.concurrent.each([
     [
       'records.jsonl',
@@ -268,7 +357,7 @@ const LIMIT_MS = 300_000;
     [['--app', 'true', '--input', saved('lines.txt', 'tea')], 1, 'name the topic: --input TOPIC='],
     [['--app', 'true', '--input', `orders=${saved('bad.jsonl', '{"key":1,"value":2}\n{')}`], 1, 'line 2: invalid JSON'],
     [['--app', 'true', ...input, '--reset', 'exit 5'], 1, '--reset exited with 5'],
-    [['--app', 'true', ...input], 1, 'has not fetched from the cluster'],
+    [['--app', 'true', ...input], 1, 'wait for records.\nThe address of the cluster is in'],
     [['--', 'true'], 1, 'brokers that a test starts itself'],
   ])(
     'refuses the command line number %#',

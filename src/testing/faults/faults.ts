@@ -47,6 +47,8 @@ export class Faults {
   turbulence: Turbulence | undefined;
   readonly #options: FaultsOptions;
   readonly #active = new Set<ActiveFault>();
+  /** The faults that only `end` removes. */
+  #lasting: ReadonlySet<ActiveFault> = new Set();
   readonly #fetched: FetchedPartitions;
   readonly #shareFetches: ShareFetches;
   readonly #longPolls = new LongPolls();
@@ -104,13 +106,18 @@ export class Faults {
     return this.#active;
   }
 
+  /** Lets the active faults outlast `clear`. */
+  makeLasting(): void {
+    this.#lasting = new Set(this.#active);
+  }
+
   clear(): void {
-    this.#active.clear();
+    for (const fault of this.#active) if (!this.#lasting.has(fault)) this.#active.delete(fault);
   }
 
   /** Removes all faults at the end of a test, and releases the requests that they hold. */
   end(): void {
-    this.clear();
+    this.#active.clear();
     this.turbulence?.stop();
     this.#ends++;
     for (const release of this.#held) release();

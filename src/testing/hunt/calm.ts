@@ -21,20 +21,39 @@ export const comparesResults = ({ expected, trial }: Calm): boolean =>
 export const ADDRESS_ADVICE =
   'The address of the cluster is in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS. If a program has a fixed one, such as localhost:9092, add --port 9092.';
 
+export const OWN_BROKERS = 'the command starts brokers of its own';
+
 export const OWN_BROKERS_ADVICE =
-  'The hunt cannot disturb brokers that a test starts itself, as with startBroker or Testcontainers. Let the test use that address ' +
-  'if the variable is set, or hunt the service without the test: ottla hunt --app COMMAND --input TOPIC=FILE';
+  'The hunt cannot disturb brokers that a test starts itself, as with startBroker or Testcontainers. Let the test use ' +
+  'the address in KAFKA_BOOTSTRAP_SERVERS if that is set, or hunt the service without the test: ottla hunt --app COMMAND --input TOPIC=FILE';
 
 /** Why nothing can be learnt from a calm run, and what to do. */
-export function calmFailureOf(trial: Trial, { results, words }: HuntOptions): readonly string[] | undefined {
+export function calmFailureOf(
+  trial: Trial,
+  { results, words }: HuntOptions,
+  hasOwnBrokers: boolean,
+): readonly string[] | undefined {
   const { ending, exitCode, ledger, resultsFailure } = trial;
-  const ofAddress = ledger.callers.size === 0 ? [ADDRESS_ADVICE] : [];
+  const ofAddress = trial.hasClient ? [] : [ADDRESS_ADVICE];
   if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
-  if (ending === 'deaf') return ['the application has not fetched from the cluster', ADDRESS_ADVICE];
+  if (ending === 'deaf' && trial.application.hasExited)
+    return [
+      'the application exited with 0 before its first fetch',
+      '--app must keep running, and wait for records.',
+      ...ofAddress,
+    ];
+  if (ending === 'deaf') {
+    const topics = trial.input.map(([topic]) => topic).join(', ');
+    const advice = trial.hasClient
+      ? `It has connected. Check that it reads a topic of --input: ${topics}.`
+      : ADDRESS_ADVICE;
+    return ['the application has not fetched from the cluster', advice];
+  }
   if (ending === 'late')
     return ['a calm run did not end within --time. A service that never ends belongs in --app', ...ofAddress];
   if (ending === 'unreadable') return ['a partition could not be read'];
   if (exitCode !== 0) return [`the command exited with ${exitCode} on a calm cluster`, ...ofAddress];
+  if (hasOwnBrokers && ledger.stored.length === 0) return [OWN_BROKERS, OWN_BROKERS_ADVICE];
   const advice = words.length > 0 ? [ADDRESS_ADVICE, OWN_BROKERS_ADVICE] : [];
   if (ledger.callers.size === 0)
     return ['no client has read or written a record in the cluster of the hunt', ...advice];
@@ -45,7 +64,11 @@ export function calmFailureOf(trial: Trial, { results, words }: HuntOptions): re
     return [`the application has got no record of --input. It reads ${reads}`];
   }
   if (resultsFailure !== undefined) return [resultsFailure];
-  if (results !== undefined && ledger.lines.length === 0) return ['--results printed nothing after a calm run'];
+  if (results !== undefined && ledger.lines.length === 0)
+    return [
+      '--results printed nothing after a calm run',
+      'Check that it asks the database that the service uses, and that the service accepts the records.',
+    ];
   return undefined;
 }
 

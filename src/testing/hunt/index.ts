@@ -8,12 +8,14 @@ import {
   calmOf,
   comparedOf,
   comparesResults,
+  OWN_BROKERS,
   OWN_BROKERS_ADVICE,
 } from './calm.ts';
 import { control } from './control.ts';
 import { coverageOf, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
 import { RESULTS } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
+import { watchOwnBrokers } from './own-brokers.ts';
 import { plansFrom } from './plans.ts';
 import { EXIT_CODES, inconclusive, junitOf, textOf, writeFile, type Result } from './result.ts';
 import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
@@ -75,14 +77,15 @@ class Hunt {
   }
 
   async run(): Promise<Result> {
-    const { faults, app } = this.#options;
+    const { faults, app, results, reset } = this.#options;
     const given: readonly HuntRule[] | undefined = faults === undefined ? undefined : readFaults(faults, checkHuntRule);
     if (app === undefined && given?.some(endsApplication))
       return inconclusive(`${faults} has a rule with kill or deploy, which needs --app.`);
     const calm = await this.#learn();
     if ('outcome' in calm) return calm;
     // The control only matters for a pass, so it comes last, unless it is likely to fail.
-    const isDoubtful = app !== undefined && !comparesResults(calm);
+    const mayBeCountOrStale = results !== undefined && (reset === undefined || calm.trial.ledger.lines.length === 1);
+    const isDoubtful = app !== undefined && (!comparesResults(calm) || mayBeCountOrStale);
     let checked = isDoubtful ? await this.#control(calm) : undefined;
     if (checked !== undefined && 'outcome' in checked) return checked;
     this.#learningMs = now() - this.#startMs;
@@ -146,11 +149,17 @@ class Hunt {
       const { callers, stored } = trial.ledger;
       const hasCommand = this.#options.words.length > 0 && trial.commandStartMs < now();
       if (plan.first !== undefined || (hasCommand ? stored.length : callers.size) > 0) return;
-      this.#say(`no client has ${hasCommand ? 'written a record' : 'come'} yet. ${ADDRESS_ADVICE}`);
+      this.#say(`no client has ${hasCommand ? 'written a record' : 'asked for records'} yet. ${ADDRESS_ADVICE}`);
       if (hasCommand) this.#say(OWN_BROKERS_ADVICE);
     });
-    await trial.run().finally(() => hint.cancel());
-    const [failure, ...advice] = calmFailureOf(trial, this.#options) ?? [];
+    let hasOwnBrokers = false;
+    const onOwnBrokers = (): void => {
+      hasOwnBrokers = true;
+      hint.cancel();
+      if (plan.first === undefined) this.#say(`${OWN_BROKERS}. ${OWN_BROKERS_ADVICE}`);
+    };
+    await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
+    const [failure, ...advice] = calmFailureOf(trial, this.#options, hasOwnBrokers) ?? [];
     const output = [...outputOf('The command', trial.commandLines), ...outputOf('The application', trial.appLines)];
     if (failure !== undefined) return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...output);
     const problem = findingIn(trial, undefined);

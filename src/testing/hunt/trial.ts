@@ -76,6 +76,8 @@ export class Trial {
   commandLines: readonly string[] = [];
   appLines: readonly string[] = [];
   findings: readonly Finding[] = [];
+  /** Whether a client has sent any request. */
+  hasClient = false;
   /** Why `--results` has failed. */
   resultsFailure: string | undefined;
   application: Application = {
@@ -126,21 +128,25 @@ export class Trial {
     return [...new Map(all.map((rule) => [JSON.stringify(rule), rule])).values()];
   }
 
-  async run(): Promise<this> {
+  /** @param extraVariables for the programs of the user */
+  async run(extraVariables?: NodeJS.ProcessEnv): Promise<this> {
     const { app, input = [], results, reset } = this.#options;
     const running = await this.#startCluster();
     const { kit } = running;
     const archive: Archive = { report: new Report(), sources: new Set(), hasSeenRequests: false };
     kit.traffic.findings.keepIn(archive);
     const at = running.brokers[0]?.addresses[0];
-    const variables = clientVariables(process.env, {
-      // Many programs put the variable into a list of one address.
-      bootstrapServers: `${at?.host}:${at?.port}`,
-      registryUrl: kit.nodes.schemaRegistryUrl,
-      controlUrl: `http://127.0.0.1:${running.controlPort}`,
-      controlToken: undefined,
-      secureFolder: undefined,
-    });
+    const variables = clientVariables(
+      { ...process.env, ...extraVariables },
+      {
+        // Many programs put the variable into a list of one address.
+        bootstrapServers: `${at?.host}:${at?.port}`,
+        registryUrl: kit.nodes.schemaRegistryUrl,
+        controlUrl: `http://127.0.0.1:${running.controlPort}`,
+        controlToken: undefined,
+        secureFolder: undefined,
+      },
+    );
     const stop = async (): Promise<void> => {
       this.#isClosing = true;
       await Promise.all([this.#command?.stop(), this.#app?.stop()]);
@@ -241,6 +247,7 @@ export class Trial {
     }
     this.#isClosing = true;
     this.durationMs = now() - this.startMs;
+    this.hasClient = kit.traffic.recorder.hasRecorded;
     this.application = { ...this.#observedApplication(), readyMs, printedMs, hasExited: app?.latest.exitCode === 0 };
   }
 

@@ -1,8 +1,9 @@
+import { diskFileSystem } from '../../base/index.ts';
 import type { FaultDecision } from '../api/index.ts';
 import type { FaultsOptions } from '../faults/faults.ts';
 import type { CheckFactory } from '../findings/check.ts';
 
-/** How `ottla hunt` takes part in the traffic of a cluster. It outlasts `clear` and `reset`. */
+/** How `ottla hunt` takes part in the traffic of a cluster. It outlasts `clear`, `clearFaults` and `reset`. */
 export interface Hunter {
   /** Comes before all other faults. */
   readonly decide: FaultDecision;
@@ -11,4 +12,17 @@ export interface Hunter {
   readonly onChange: FaultsOptions['onChange'];
   /** Called at the start, and again after each reset. */
   readonly checkOf: CheckFactory;
+}
+
+/** Has the path of a folder that does not exist yet. A printed line would not do, because most test kits keep the broker's output. */
+export const OWN_BROKERS_VARIABLE = 'OTTLA_HUNT_OWN_BROKERS';
+
+/** If this process belongs to the command of a hunt, tells the hunt that the command starts brokers of its own. */
+export function tellHunt(): void {
+  const path = process.env[OWN_BROKERS_VARIABLE];
+  try {
+    if (path) diskFileSystem.makeDirectory(path);
+  } catch {
+    // The hunt still notices that its own brokers get no record.
+  }
 }
