@@ -100,7 +100,7 @@ export const CAUSES = {
     fix: FIXES.earliest,
     bugs: [
       [
-        /kafka-go/,
+        /(?<!confluent-)kafka-go/,
         'kafka-go with StartOffset: LastOffset loses all records before its first commit ' +
           '(https://github.com/segmentio/kafka-go/issues/1319). Set StartOffset: kafka.FirstOffset.',
       ],
@@ -114,7 +114,7 @@ export const CAUSES = {
     },
     bugs: [
       [
-        /kafka-python/,
+        /(?<!confluent-)kafka-python/,
         'kafka-python 2.2.8 resets its position if poll() times out before the committed offsets arrive ' +
           '(https://github.com/dpkp/kafka-python/pull/2629). Upgrade to 2.2.10 or newer.',
       ],
