@@ -33,11 +33,13 @@ const program = saved(
   const send = (value) => producer.connect().then(() => producer.send({ topic: 'bills', messages: [{ value }] }));
   const store = ({ key, value }) => fs.appendFileSync(table, (mode === 'stamping' ? process.hrtime()[1] + '|' : '') + (key ?? '') + '|' + value + '\\n');
   let isStopping = false;
-  let hasLeft = false;
-  process.on('SIGTERM', function stop() {
+  let finish;
+  const finished = new Promise((done) => (finish = done));
+  process.on('SIGTERM', async () => {
     isStopping = true;
-    if (mode === 'leaving' && !hasLeft && !fs.readFileSync(table, 'utf8').includes('order-5')) setTimeout(stop, 20);
-    else consumer.disconnect().then(() => process.exit());
+    if (mode === 'leaving' && !fs.readFileSync(table, 'utf8').includes('order-5')) await finished;
+    await consumer.disconnect();
+    process.exit();
   });
   async function consume() {
     if (mode === 'wiping') fs.writeFileSync(table, '');
@@ -45,13 +47,14 @@ const program = saved(
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
     await consumer.run({ eachBatch: async ({ batch, resolveOffset, commitOffsetsIfNecessary, uncommittedOffsets }) => {
       for (const message of batch.messages) {
-        if (mode === 'leaving' && isStopping) return void (hasLeft = true);
+        if (mode === 'leaving' && isStopping) return finish();
         if (mode === 'early' || mode === 'stamping') {
           resolveOffset(message.offset);
           await commitOffsetsIfNecessary(uncommittedOffsets());
         }
         await sleep(100);
         await (mode === 'forwarding' ? send(message.value) : store(message));
+        if (String(message.value) === 'order-5') finish();
       }
     } });
   }
@@ -112,7 +115,6 @@ const withKit = (code: string): string[] => [
   saved(
     'test.mjs',
     `import fs from 'node:fs';
-    import { setTimeout as sleep } from 'node:timers/promises';
     import * as kit from '${pathToFileURL(join(COMMAND, '../../testing/index.js')).href}';
     ${code}`,
   ),
@@ -286,13 +288,12 @@ const LIMIT_MS = 300_000;
   test.concurrent(
     'says that the command starts brokers of its own while that command runs',
     async () => {
-      const gate = join(folder, 'gate');
-      const command = withKit(`const broker = await kit.startBroker();
-        while (!fs.existsSync(${JSON.stringify(gate)})) await sleep(20);
-        await broker.stop();`);
+      const gate = saved('gate', '');
+      const command = withKit(`fs.watch(${JSON.stringify(gate)}, () => process.exit());
+        await kit.startBroker();`);
       const run = ottla(['hunt', ...command]);
       await printed(run, /s {2}the command starts brokers of its own\. The hunt cannot disturb/);
-      writeFileSync(gate, '');
+      writeFileSync(gate, 'open');
       expect([await run.ended, run.output()]).toEqual([
         1,
         expect.stringContaining('Nothing was compared, because the command starts brokers of its own.'),

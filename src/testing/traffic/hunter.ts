@@ -14,8 +14,11 @@ export interface Hunter {
   readonly checkOf: CheckFactory;
 }
 
-/** Has the path of a folder that does not exist yet. A printed line would not do, because most test kits keep the broker's output. */
-export const OWN_BROKERS_VARIABLE = 'OTTLA_HUNT_OWN_BROKERS';
+/**
+ * Has the path of a folder that does not exist yet. The test kits of other languages keep the output of their broker to themselves,
+ * and do not pass it variables that begin with `OTTLA_`.
+ */
+export const OWN_BROKERS_VARIABLE = 'HUNTED_BY_OTTLA';
 
 /** If this process belongs to the command of a hunt, tells the hunt that the command starts brokers of its own. */
 export function tellHunt(): void {
