@@ -30,6 +30,10 @@ export class DeferredLeaders {
     this.#starts.set(`${topic}-${partition}`, start);
   }
 
+  has(topic: string, partition: number): boolean {
+    return this.#starts.has(`${topic}-${partition}`);
+  }
+
   /** Returns whether the partition was deferred. */
   start(topic: string, partition: number): boolean {
     return !this.isEmpty && this.#start(`${topic}-${partition}`);

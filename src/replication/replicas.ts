@@ -109,6 +109,11 @@ export class Replicas {
     return isElsewhere ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   }
 
+  /** Whether this broker has a replica of the partition. Unlike `replica`, it opens no deferred log. */
+  hosts(topic: string, partition: number): boolean {
+    return this.#hosted.get(topic, partition) !== undefined || this.#deferred.has(topic, partition);
+  }
+
   /** The end of a log that waits for a repair or a leader; undefined for other logs. */
   damagedEndOf(topic: string, partition: number): WithheldReplica['damagedEnd'] {
     return this.#logs.withheld.damagedEndOf({ topicId: this.#image?.topics.byName(topic)?.id ?? '', partition });

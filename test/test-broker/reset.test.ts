@@ -174,7 +174,7 @@ describe('contents at the start', () => {
     await expect(given({ records: { orders: [{ drink: 'tea' }] } })).rejects.toThrow('a record has no value');
     for (const [wrong, message] of [
       [{ topics: [null] }, 'topics.0 must be of type string or object, not null'],
-      [{ records: { orders: 'tea' } }, 'records.orders must be of type array, not string'],
+      [{ records: { orders: 'tea' } }, 'records.orders must be of type array or object, not string'],
       [{ users: { alice: 5 } }, 'users.alice must be of type string, not number'],
       [{ groups: { kitchen: 5 } }, 'groups.kitchen must be of type object, not number'],
       [

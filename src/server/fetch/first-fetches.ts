@@ -13,10 +13,10 @@ interface FirstFetch {
  * that hangs. Later fetches do not, because clients fetch ahead of the application.
  */
 export class FirstFetches {
-  readonly #replicas: Pick<Replicas, 'replica'>;
+  readonly #replicas: Pick<Replicas, 'hosts'>;
   readonly #byTopic = new Map<string, Map<number, Map<ConnectionContext, FirstFetch>>>();
 
-  constructor(replicas: Pick<Replicas, 'replica'>) {
+  constructor(replicas: Pick<Replicas, 'hosts'>) {
     this.#replicas = replicas;
   }
 
@@ -32,7 +32,7 @@ export class FirstFetches {
   }
 
   #add(connection: ConnectionContext, clientId: string | null, { topic, partition, fetchOffset }: FetchTarget): void {
-    if (connection.isClosed || typeof this.#replicas.replica(topic, partition) === 'number') return;
+    if (connection.isClosed || !this.#replicas.hosts(topic, partition)) return;
     const partitions = this.#byTopic.get(topic) ?? new Map<number, Map<ConnectionContext, FirstFetch>>();
     const readers = partitions.get(partition) ?? new Map<ConnectionContext, FirstFetch>();
     readers.set(connection, { reader: readerHash(clientId ?? '', `/${connection.clientAddress}`), fetchOffset });
