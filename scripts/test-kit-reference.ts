@@ -108,7 +108,8 @@ const interfaceNamed = (name: string): ts.InterfaceDeclaration =>
   declarations.find((each) => nameOf(each) === name) as ts.InterfaceDeclaration;
 
 const functions = declarations
-  .filter(ts.isFunctionDeclaration).sort((one, other) => Number(!nameOf(one).startsWith('start')) - Number(!nameOf(other).startsWith('start')));
+  .filter(ts.isFunctionDeclaration)
+  .sort((one, other) => Number(!nameOf(one).startsWith('start')) - Number(!nameOf(other).startsWith('start')));
 const withMethods = Object.values(SECTIONS).flat();
 
 /** Each function, method and matcher with its example, which is undefined if its comment has none. */
