@@ -16,10 +16,11 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--console-port': 'port for the web console (default none)',
   '--secure':
     'require TLS and a password; write the keys and settings for clients to this folder (default a temporary one)',
-  '--no-audit-log': 'leave changes and failed sign-ins out of the log, which has them at the levels info and debug',
+  '--no-audit-log': 'do not log changes and failed sign-ins; by default, the levels info and debug log them',
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
-  '--turbulence': 'often do what a healthy cluster does rarely; a number or random (docs/testing/turbulence.md)',
+  '--turbulence':
+    'lose responses, move leaders and rebalance groups; the seed is a number or random (docs/testing/turbulence.md)',
   '--faults': 'a JSON list of fault rules, such as turbulence prints',
 };
 

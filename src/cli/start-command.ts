@@ -107,7 +107,7 @@ export function startCommand(): Command {
     .option('--as <release>', 'offer clients the APIs and versions of an older Apache Kafka, such as 2.8')
     .option(
       '--strict',
-      'behave like Apache Kafka even where Ottla is kinder to clients by default (docs/reference/differences.md)',
+      'also copy the delays and errors of Apache Kafka that Ottla avoids by default (docs/reference/differences.md)',
     )
     .option(
       '--control <address>',
@@ -133,7 +133,7 @@ export function startCommand(): Command {
         'format of log messages (default text in a terminal, json elsewhere)',
       ).choices(LOG_FORMATS),
     )
-    .option('--no-audit-log', 'leave changes and failed sign-ins out of the log, which has them at every level')
+    .option('--no-audit-log', 'do not log changes and failed sign-ins; by default, every log level logs them')
     .allowExcessArguments()
     .action((_: unknown, command: Command) => {
       const [argument] = command.args;

@@ -5,7 +5,7 @@ import { MAX_TURBULENCE_SEED } from '../launch/index.ts';
 export const turbulenceOption = (): Option =>
   new Option(
     '--turbulence <seed>',
-    'with --control: often do what a healthy cluster does rarely; a number or random (docs/testing/turbulence.md)',
+    'with --control: lose responses, move leaders and rebalance groups; the seed is a number or random (docs/testing/turbulence.md)',
   ).argParser(parseSeed);
 
 export const faultsOption = (): Option =>

@@ -12,7 +12,7 @@ export function restoreCommand(): Command {
     .option('--brokers <count>', 'make the folder for `ottla start --brokers`', parseBrokerCount)
     .option('--properties <file>', 'a server.properties file with the configs of the remote storage')
     .option('-c, --config <name=value...>', 'a config of the remote storage; may be repeated', parseConfigs)
-    .option('--read-only', 'leave the storage to its cluster: the new one reads it, and never changes it')
+    .option('--read-only', 'only read the remote storage; the original cluster remains its owner')
     .option('--keep-records', 'give tiered topics no limit of retention, so that no restored record expires')
     .option('--snapshot <name>', 'restore an earlier snapshot, without later uploads; the preview lists the names')
     .option('--execute', 'write the folder; otherwise only show what it would contain')

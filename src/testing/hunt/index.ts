@@ -231,10 +231,12 @@ class Hunt {
       runs === 0
         ? 'No time was left to replay them.'
         : `They reproduce it in ${failures} of ${counted(runs, 'replay')}.`;
+    const all = found.trial.rules.length;
+    const needed = rules.length === all ? `${all}` : `${rules.length} of the ${all}`;
     const lines = [
       ...tell(problem, verdict.trial, calm),
       '',
-      `Faults: ${rules.length} of the ${found.trial.rules.length} in the run with ${found.trial.plan.name}. ${replays}`,
+      `Faults: ${needed} in the run with ${found.trial.plan.name}. ${replays}`,
       ...(isSmallest ? [] : ['Fewer may be enough; a longer --time would tell.']),
     ];
     try {

@@ -32,7 +32,11 @@ export function groupsCommand(define: Define): Command {
   const groups = new Command('groups').description('show groups of all kinds and their lag, reset their offsets');
   define(defaultCommand(groups, 'list'), list)
     .description('list the groups with their lag and verdict, the worst first')
-    .option('--watch <duration>', 'time for the trends and for stuck members, such as 10s (default: 0s)', duration);
+    .option(
+      '--watch <duration>',
+      'how long to watch for trends of the lag and for stuck members, such as 10s (default: 0s)',
+      duration,
+    );
   define(groups.command('describe <group>'), describe)
     .description('show the members, the lag of each partition, and why the group lags')
     .option(

@@ -42,10 +42,12 @@ export function clusterCommand(define: Define): Command {
   ])
     moveFlags(command);
   define(cluster.command('recover'), recover)
-    .description('preview or elect the longest running logs of partitions that wait for a broker which is down')
+    .description(
+      'for partitions that wait for a stopped broker, elect the running replica with the longest log, after a preview',
+    )
     .option('--execute', 'elect them, and give up the records that only that broker has');
   define(cluster.command('resend'), resend)
-    .description('preview or send the saved records of a stray folder that their partition lacks')
+    .description('produce the records that a stray folder has and its partition lacks, after a preview')
     .argument('<folder>', "a stray folder, or a copy of a replica's folder with its name")
     .option('--uncertain', 'also send records of unfinished transactions, and those before the start of the log')
     .option('--execute', 'send them, with new offsets');

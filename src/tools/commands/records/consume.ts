@@ -25,13 +25,10 @@ export function consumeCommand(define: Define): Command {
     )
     .addOption(new Option('--until <time>', 'end before this time').conflicts(['follow', 'idle']))
     .addOption(
-      new Option('--catch-up', 'in a compacted topic, read new records until no key can be missing').conflicts([
-        'follow',
-        'idle',
-        'until',
-        'last',
-        'group',
-      ]),
+      new Option(
+        '--catch-up',
+        'also read records that arrive meanwhile, so that compaction cannot hide a key',
+      ).conflicts(['follow', 'idle', 'until', 'last', 'group']),
     )
     .option('--max <count>', 'end after this number of records', anyNumber)
     .option('--idle <duration>', 'follow, and end when no record arrives for this time', duration)
