@@ -92,7 +92,10 @@ test('--timeout applies to a schema registry that does not answer', async () => 
 
 test('a wrong command line gives the exit code 2', async () => {
   const run = ottla(['topics', 'describe']);
-  expect([await run.ended, run.output()]).toEqual([2, "ottla: missing required argument 'topic'\n"]);
+  expect([await run.ended, run.output()]).toEqual([
+    2,
+    "ottla: missing required argument 'topic'\nUsage: ottla topics describe [options] <topic>   (--help shows more)\n",
+  ]);
 });
 
 test('a command ends quietly on a closed pipe', async () => {
