@@ -13,7 +13,12 @@ const page = readFileSync('docs/reference/benchmarks.md', 'utf8');
 const [[, ...brokers] = [], , ...rows] = (/(?:^\|.*\n)+/m.exec(page)?.[0] ?? '')
   .trim()
   .split('\n')
-  .map((line) => line.slice(2, -2).split(' | '));
+  .map((line) =>
+    line
+      .slice(1, -1)
+      .split('|')
+      .map((cell) => cell.trim()),
+  );
 
 const height = Math.ceil(rows.length / PANELS_PER_ROW) * PANEL.height + 10;
 writeFileSync(
