@@ -41,7 +41,7 @@ if (!import.meta.url?.includes('/testing/index.js')) throw new Error(${MARK_EXTE
 export const { ${exported.join(', ')} } = createRequire(import.meta.url)('./index.cjs');
 `,
 );
-writeDeclarations(`${root}src/testing`, `${fresh}/testing`);
+writeDeclarations(`${root}src`, `${fresh}/testing`);
 
 const old = `${fresh}-old`;
 if (existsSync(`${root}dist`)) renameSync(`${root}dist`, old);

@@ -64,7 +64,7 @@ const apart = {
   s3: { entry: 'src/adapters/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
   'etcd-store': { entry: 'src/adapters/quorum-store/etcd-store.ts', imported: /\/etcd-store\.ts$/ },
   'managed-etcd': { entry: 'src/adapters/managed-etcd/index.ts', imported: /\/managed-etcd\/index\.ts$/ },
-  yaml: { entry: 'src/testing/contents/yaml-text.ts', imported: /\/yaml-text\.ts$/ },
+  yaml: { entry: 'src/tools/contents/files/yaml-text.ts', imported: /\/yaml-text\.ts$/ },
   codecs: { entry: 'src/services/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
   proxy: { entry: 'src/tools/proxy/server/proxy-app.ts', imported: /\/proxy-app\.ts$/ },
   console: { entry: 'src/tools/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
@@ -76,11 +76,11 @@ const apartForCommand = {
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
   clone: { entry: 'src/cli/clone/run-clone.ts', imported: /\/run-clone\.ts$/ },
-  fill: { entry: 'src/testing/contents/fill.ts', imported: /\/fill\.ts$/ },
-  contents: { entry: 'src/testing/contents/index.ts', imported: /\/contents\/index\.ts$/ },
-  apply: { entry: 'src/testing/apply/index.ts', imported: /\/apply\/index\.ts$/ },
+  fill: { entry: 'src/tools/contents/loading/fill.ts', imported: /\/fill\.ts$/ },
+  contents: { entry: 'src/tools/contents/loading/initial-contents.ts', imported: /\/initial-contents\.ts$/ },
+  apply: { entry: 'src/tools/contents/apply/apply-files.ts', imported: /\/apply-files\.ts$/ },
   'usage-hints': { entry: 'src/cli/usage-hints.ts', imported: /\/usage-hints\.ts$/ },
-  hunt: { entry: 'src/testing/hunt/index.ts', imported: /\/hunt\/index\.ts$/ },
+  hunt: { entry: 'src/hunt/index.ts', imported: /\/hunt\/index\.ts$/ },
   commands: { entry: 'src/tools/commands/index.ts', imported: /\/commands\/index\.ts$/ },
   'windows-spawn': { entry: 'src/launch/process/windows-spawn.ts', imported: /\/windows-spawn\.ts$/ },
   'kafka-scripts': { entry: 'src/tools/kafka-scripts/index.ts', imported: /\/kafka-scripts\/index\.ts$/ },
@@ -96,7 +96,7 @@ const loadedApart = {
   },
 };
 
-/** The command imports the test broker from the bundle that tests use. */
+/** The command and the hunt import the test broker from the bundle that tests use. */
 const testingApart = {
   name: 'testing-apart',
   setup: ({ onResolve }) =>

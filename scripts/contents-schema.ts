@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { topicConfigs } from '../src/config/index.ts';
 import { AclOperation } from '../src/metadata/index.ts';
-import { TOPIC_PROPERTIES } from '../src/testing/access/topics.ts';
-import { ACL_PROPERTIES } from '../src/testing/contents/acls.ts';
-import { FILE_PROPERTIES, RECORD_FILE_PROPERTIES } from '../src/testing/contents/contents-input.ts';
-import { REFERENCE_PROPERTIES, SCHEMA_PROPERTIES } from '../src/testing/contents/schemas.ts';
-import { ANY, type PropertyTypes } from '../src/testing/input/checks.ts';
-import { RECORD_PROPERTIES } from '../src/testing/records/record-input.ts';
+import { TOPIC_PROPERTIES } from '../src/tools/contents/access/topics.ts';
+import { ACL_PROPERTIES } from '../src/tools/contents/files/acls.ts';
+import { FILE_PROPERTIES, RECORD_FILE_PROPERTIES } from '../src/tools/contents/files/contents-input.ts';
+import { REFERENCE_PROPERTIES, SCHEMA_PROPERTIES } from '../src/tools/contents/files/schemas.ts';
+import { ANY, type PropertyTypes } from '../src/tools/contents/input/checks.ts';
+import { RECORD_PROPERTIES } from '../src/tools/contents/records/record-input.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 

@@ -1,5 +1,5 @@
 // Writes the type declarations of the test kit. Each file is translated alone, which takes no check of the whole source.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { posix } from 'node:path';
 
@@ -16,22 +16,28 @@ function declarationsOf(fileName) {
   return outputText;
 }
 
-/** Declares `index.ts` and what its declarations import, which must be in `source` or below, for both kinds of modules. */
+/** The place of a source below the package's folder `testing`. Of other modules, only the folder `api` is published. */
+const publishedName = (name) => /^testing\/(.*)/.exec(name)?.[1] ?? /([\w-]+)\/api(\/.*)/.exec(name)?.slice(1).join('');
+
+/** Declares the kit's `index.ts` and what its declarations import, for both kinds of modules. */
 export function writeDeclarations(source, target) {
-  const names = new Set(['index']);
+  const names = new Set(['testing/index']);
   for (const name of names) {
-    const text = declarationsOf(`${source}/${name}.ts`);
-    for (const [, path] of text.matchAll(/(?:from|import\()\s*["']([^"']+)["']/g)) {
-      const next = posix.join(posix.dirname(name), path.replace(/\.ts$/, ''));
-      if (!path.startsWith('.') || next.startsWith('..'))
-        throw new Error(`testing/${name}.d.ts refers to ${path}, which is not published`);
+    const folder = posix.dirname(publishedName(name));
+    const declarations = declarationsOf(`${source}/${name}.ts`);
+    const publishedPath = (path) => {
+      const imported = posix.join(posix.dirname(name), path.replace(/\.ts$/, ''));
+      const next = publishedName(imported) === undefined ? imported.replace(/index$/, 'api/index') : imported;
+      if (!path.startsWith('.') || !existsSync(`${source}/${next}.ts`) || publishedName(next) === undefined)
+        throw new Error(`${name}.d.ts refers to ${path}, which is not published`);
       names.add(next);
-    }
-    mkdirSync(`${target}/${posix.dirname(name)}`, { recursive: true });
+      return posix.relative(folder, publishedName(next)).replace(/^(?!\.)/, './');
+    };
+    mkdirSync(`${target}/${folder}`, { recursive: true });
     for (const extension of ['js', 'cjs'])
       writeFileSync(
-        `${target}/${name}.d.${extension.replace('js', 'ts')}`,
-        text.replaceAll(/(?<=(?:from |import\()["']\.[\w./-]+\.)ts(?=["'])/g, extension),
+        `${target}/${publishedName(name)}.d.${extension.replace('js', 'ts')}`,
+        declarations.replaceAll(/(?<=(?:from |import\()["'])[^"']+/g, (path) => `${publishedPath(path)}.${extension}`),
       );
   }
 }

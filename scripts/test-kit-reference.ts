@@ -44,9 +44,11 @@ const isPublic = (node: ts.Node): node is Declaration =>
 const declarations = [
   'index.ts',
   'records/matchers.ts',
-  ...readdirSync(`${kit}api`)
-    .sort()
-    .map((name) => `api/${name}`),
+  ...['api', '../tools/contents/api', '../observing/api'].flatMap((folder) =>
+    readdirSync(kit + folder)
+      .sort()
+      .map((name) => `${folder}/${name}`),
+  ),
 ]
   .map((path) => ts.createSourceFile(path, readFileSync(kit + path, 'utf8'), ts.ScriptTarget.Latest, true))
   .flatMap(({ statements }) => statements.filter(isPublic));

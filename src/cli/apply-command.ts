@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import type * as Commands from '../tools/commands/index.ts';
+import { applyFiles } from '../tools/contents/index.ts';
 
 /** @param commands loaded by the caller, because a broker does not need them */
 export function applyCommand({ defineOn }: typeof Commands, terminal: Commands.Terminal): Command {
@@ -8,7 +9,6 @@ export function applyCommand({ defineOn }: typeof Commands, terminal: Commands.T
     .argument('<file...>', 'contents in JSON or YAML (docs/testing/contents.md)')
     .option('--execute', 'make the changes; otherwise only show them, and exit with 3 if there are any');
   return defineOn(terminal)(command, async (session, files: string[], { execute }: { readonly execute?: boolean }) => {
-    const { applyFiles } = await import('../testing/apply/index.ts');
     await applyFiles(session, files, execute === true);
   });
 }

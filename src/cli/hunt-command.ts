@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { holdProcess, messageOf, milliseconds } from '../base/index.ts';
-import type { HuntFlags } from '../testing/hunt/index.ts';
+import type { HuntFlags } from '../hunt/index.ts';
 import { parsePort } from './console-options.ts';
 import { shellWord } from './shell-word.ts';
 import { parseConfigs } from './start-command.ts';
@@ -53,7 +53,7 @@ export function huntCommand(): Command {
         command.error(`error: --${name} needs the shell and the process groups of Linux or macOS; on Windows, use WSL`);
     }
     const { startHunted } = await import('../testing/index.ts');
-    const { hunt } = await import('../testing/hunt/index.ts');
+    const { hunt } = await import('../hunt/index.ts');
     const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
       .map(shellWord)
       .join(' ');

@@ -13,6 +13,7 @@ import {
   type LaunchOptions,
   type TestKit,
 } from '../launch/index.ts';
+import { loadContents, warnOfDifferences } from '../tools/contents/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { proxyOptions } from './proxy-options.ts';
@@ -20,13 +21,13 @@ import { shellWord } from './shell-word.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
-/** Imported on first use, because most starts need neither. */
+/** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../testing/index.ts')).startControlled(...args),
-  loadContents: async (...args) => (await import('../testing/contents/index.ts')).loadContents(...args),
+  loadContents,
   async warnOfDifferences(target, files, flags, logger) {
     const command = ['ottla', 'apply', ...files, ...flags, '--execute'].map(shellWord).join(' ');
-    await (await import('../testing/apply/index.ts')).warnOfDifferences(target, files, command, logger);
+    await warnOfDifferences(target, files, command, logger);
   },
 };
 

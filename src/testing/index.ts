@@ -11,20 +11,34 @@ import type {
 } from './api/index.ts';
 import { attachedBroker } from './attach/attached-broker.ts';
 import { withControlUrl } from './control/controlled.ts';
-import { brokerSettings, clusterSettings } from './input/options.ts';
-import { Kit } from './kit.ts';
+import { brokerSettings, clusterSettings } from './brokers/options.ts';
+import { Kit } from './kit/kit.ts';
 import { readRecording } from './recording/recording-files.ts';
 import { replay as replayRecording } from './recording/replay.ts';
-import { testBroker } from './test-broker.ts';
-import { testCluster } from './test-cluster.ts';
+import { testBroker } from './brokers/test-broker.ts';
+import { testCluster } from './brokers/test-cluster.ts';
 
 export * from './api/index.ts';
 /** @internal For the command. */
 export { startControlled, startHunted } from './control/controlled.ts';
 /** @internal For the command. */
-export { FINDING_KINDS } from './findings/kinds.ts';
+export { FINDING_KINDS } from '../observing/index.ts';
 /** @internal For the command. */
 export { readRecording, transcript } from './recording/recording-files.ts';
+/** @internal For the hunt. */
+export { untilMarkersAreWritten } from './access/ending-transactions.ts';
+/** @internal For the hunt. */
+export { apiCalled, checkRule } from './faults/fault-checks.ts';
+/** @internal For the hunt. */
+export { readFaults } from './faults/faults-file.ts';
+/** @internal For the hunt. */
+export { withErrors } from './faults/partitions.ts';
+/** @internal For the hunt. */
+export { fitsName, resembles, stableName } from './faults/varying-names.ts';
+/** @internal For the hunt. */
+export type { Kit } from './kit/kit.ts';
+/** @internal For the hunt. */
+export { OWN_BROKERS_VARIABLE } from './traffic/hunter.ts';
 export { matchers, type BrokerMatchers, type MatcherOptions } from './records/matchers.ts';
 
 /**

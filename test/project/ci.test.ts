@@ -84,7 +84,7 @@ describe('npm run check selects', () => {
   test.each([
     ['the tests of a module', 'src/tools/a/index.ts', 'beside whole configs-page house-rules'],
     ['tests by import and by name', 'src/tools/a/log.ts', 'beside importing whole log configs-page house-rules'],
-    ['no slow test of a module', 'src/testing/kit.ts', 'clock configs-page house-rules'],
+    ['no slow test of a module', 'src/testing/kit/kit.ts', 'clock configs-page house-rules'],
     ['a changed test, also a slow one', 'test/test-broker/controllers.test.ts', 'controllers'],
     ['the checks of a changed page', 'README.md', 'configs-page links'],
   ])('%s', (_, changed, names) => {

@@ -1,6 +1,6 @@
 /** Structure rules (docs/design/architecture.md). Each rule is checked on src, and on violations that it must find. */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import ts from 'typescript';
@@ -49,10 +49,13 @@ const LAYERS: Readonly<Record<string, number>> = {
   console: 9,
   proxy: 9,
   launch: 10,
-  testing: 11,
+  contents: 11,
+  observing: 12,
+  testing: 13,
+  hunt: 14,
   commands: 9,
   'kafka-scripts': 10,
-  cli: 12,
+  cli: 15,
 };
 
 /** Globals that only these modules may use. */
@@ -88,8 +91,16 @@ const noImport =
 const noImportOfOtherModule = (isWrong: (target: string, module: string) => boolean): Check =>
   noImport(({ isOwn, target }, module) => isOwn && moduleOf(target) !== module && isWrong(target, module));
 
-function importCircles(sources: readonly Source[]): string[] {
-  let edges = sources.flatMap(({ path, imports }) => imports.map(({ target }) => ({ from: path, to: target })));
+interface Edge {
+  readonly from: string;
+  readonly to: string;
+}
+
+const importsOf = (sources: readonly Source[]): Edge[] =>
+  sources.flatMap(({ path, imports }) => imports.map(({ target }) => ({ from: path, to: target })));
+
+function circlesIn(all: readonly Edge[]): string[] {
+  let edges = all;
   for (let before = Infinity; edges.length < before;) {
     before = edges.length;
     const [importers, imported] = [new Set(edges.map(({ from }) => from)), new Set(edges.map(({ to }) => to))];
@@ -97,6 +108,17 @@ function importCircles(sources: readonly Source[]): string[] {
   }
   return edges.map(({ from, to }) => `${from} imports ${to}`);
 }
+
+/** The modules whose folders must not import each other. */
+const LAYERED_INSIDE = ['contents', 'observing', 'testing', 'hunt'];
+
+/** The files beside a module's entry file count as one folder. */
+const folderCircles = (sources: readonly Source[]): string[] =>
+  circlesIn(
+    importsOf(sources.filter(({ module }) => LAYERED_INSIDE.includes(module)))
+      .map(({ from, to }) => ({ from: posix.dirname(from), to: posix.dirname(to) }))
+      .filter(({ from, to }) => from !== to),
+  );
 
 function handlersWithoutRoute(sources: readonly Source[]): string[] {
   const routed = sources
@@ -119,8 +141,16 @@ const RULES: readonly Rule[] = [
   },
   {
     name: 'no file imports itself through others',
-    check: importCircles,
+    check: (sources) => circlesIn(importsOf(sources)),
     violations: [{ 'groups/a.ts': "import './b.ts'", 'groups/b.ts': "import './a.ts'" }],
+  },
+  {
+    name: `no two folders import each other in ${LAYERED_INSIDE.join(', ')}`,
+    check: folderCircles,
+    violations: [
+      { 'testing/a/one.ts': "import '../b/one.ts'", 'testing/b/two.ts': "import '../a/two.ts'" },
+      { 'hunt/one.ts': "import './a/one.ts'", 'hunt/a/two.ts': "import '../two.ts'" },
+    ],
   },
   {
     name: 'another module is imported only through its index.ts',

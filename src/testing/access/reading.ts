@@ -9,9 +9,7 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../../client/index.ts';
-import { checkType } from '../input/checks.ts';
-import { spreadMetadata } from './settling.ts';
-import type { TestTarget } from './target.ts';
+import { checkType, spreadMetadata, type Target } from '../../tools/contents/index.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
 
@@ -21,7 +19,7 @@ export type StoredRecord = Pick<
 >;
 
 /** Empty if the topic does not exist. */
-export const partitionsOfTopic = (target: TestTarget, topic: string): TopicPartition[] =>
+export const partitionsOfTopic = (target: Target, topic: string): TopicPartition[] =>
   (target.image().topics.byName(topic)?.partitions ?? []).map(({ index }) => ({ topic, partition: index }));
 
 /** Reads the records of a topic like a consumer with `read_committed`. Each call returns the records after the previous call. */
@@ -39,12 +37,12 @@ export class TopicReader {
   }
 
   /** Sorted by partition and offset. Empty if the topic does not exist yet. */
-  async next(target: TestTarget): Promise<StoredRecord[]> {
+  async next(target: Target & { readonly readTopicIds: Set<string> }): Promise<StoredRecord[]> {
     await target.ready();
     await this.#beforeFirstRead?.();
     this.#beforeFirstRead = undefined;
     const topicId = target.image().topics.byName(this.#topic)?.id;
-    if (topicId !== undefined) target.readTopicIds?.add(topicId);
+    if (topicId !== undefined) target.readTopicIds.add(topicId);
     if (topicId !== this.#topicId) [this.#topicId, this.#positions] = [topicId, []];
     const positions = partitionsOfTopic(target, this.#topic).map((each) => ({
       ...each,
@@ -73,7 +71,7 @@ export interface Unread extends TopicPartition {
 
 /** Yields the records from these offsets on in runs, without markers and aborted records. Reads only as far as the caller asks. */
 export async function* unreadRecords(
-  target: TestTarget,
+  target: Target,
   positions: readonly PartitionOffset[],
 ): AsyncGenerator<Unread, void> {
   const ranges = await stableRanges(target, positions);
@@ -90,7 +88,7 @@ export async function* unreadRecords(
 }
 
 /** From each position, or the log start offset if that is higher, to the last stable offset. */
-export async function stableRanges(target: TestTarget, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> {
+export async function stableRanges(target: Target, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> {
   await spreadMetadata(target);
   const starts = allSucceeded(await listOffsets(target.client, positions, 'earliest'));
   const ends = allSucceeded(await listOffsets(target.client, positions, 'latest', COMMITTED));

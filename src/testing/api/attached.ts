@@ -1,6 +1,6 @@
 import type { AdvanceOptions, TestBroker } from './broker.ts';
 import type { FaultRule } from './faults.ts';
-import type { FindingMethods } from './findings.ts';
+import type { FindingMethods } from '../../observing/index.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { RecordMethods } from './records.ts';
 import type { TurbulenceOptions, TurbulenceReport } from './turbulence.ts';

@@ -1,9 +1,8 @@
-import type { Contents } from './contents.ts';
+import type { Configs, Contents, TopicToCreate } from '../../tools/contents/index.ts';
 import type { Fault, FaultDecision, FaultRule } from './faults.ts';
-import type { FindingMethods } from './findings.ts';
+import type { FindingMethods } from '../../observing/index.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { RecordMethods } from './records.ts';
-import type { Configs, TopicToCreate } from './topics.ts';
 import type { TurbulenceMethods, TurbulenceOptions } from './turbulence.ts';
 import type { WaitMethods } from './waits.ts';
 

@@ -8,7 +8,7 @@ import type {
   RecordMatch,
   RecordWaitOptions,
 } from '../api/index.ts';
-import { FindingsError } from '../findings/findings.ts';
+import { FindingsError } from '../../observing/index.ts';
 import { ControlClient } from './control-client.ts';
 import { Predicates, recordInJson, recordOfJson, type Question } from './remote-records.ts';
 

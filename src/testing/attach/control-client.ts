@@ -3,8 +3,7 @@ import { messageOf, milliseconds, silentLogger } from '../../base/index.ts';
 import { exactJson, isPlainObject, parseExactJson } from '../../services/serde/index.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
-import { checkProperties } from '../input/checks.ts';
-import { warn } from '../input/warnings.ts';
+import { checkProperties, warn } from '../../tools/contents/index.ts';
 
 /** How long the other process may take for a response, in addition to the time of a wait, ms. */
 const RESPONSE_MS = 120_000;

@@ -6,9 +6,8 @@ import type { ReceivedRecord, RecordMatch, RecordProperties, RecordToProduce } f
 import { bytesComparison, passes, valueComparison } from '../records/comparing.ts';
 import { show } from '../records/describing.ts';
 import { matcher } from '../records/matching.ts';
-import { checkData } from '../records/producing.ts';
+import { bytesOrNull, checkData, headerEntries, isAsymmetric, timestampOf } from '../../tools/contents/index.ts';
 import { isReceived, received } from '../records/received.ts';
-import { bytesOrNull, headerEntries, isAsymmetric, timestampOf } from '../records/record-input.ts';
 
 type Json = Readonly<Record<string, unknown>>;
 /** Converts a key, a value or the value of a header. */

@@ -3,7 +3,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import { Hono } from 'hono';
 import { silentLogger, systemClock, type Logger } from '../../base/index.ts';
 import { readBody } from '../../adapters/http/index.ts';
-import { MAX_JSON_BYTES, readJson } from '../input/saved-json.ts';
+import { MAX_JSON_BYTES, readJson } from '../../tools/contents/index.ts';
 import { operations, overviewOf } from './control-operations.ts';
 import { failure, failureOf } from './failures.ts';
 import { openApi } from './open-api.ts';

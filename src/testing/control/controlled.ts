@@ -4,15 +4,14 @@ import { HttpListener } from '../../adapters/http/index.ts';
 import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { ListenError } from '../../server/index.ts';
 import type { FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
-import { consoleTarget } from '../console.ts';
-import { readAllContents } from '../contents/contents-input.ts';
+import { consoleTarget } from '../brokers/console.ts';
+import { keepWarnings, readAllContents } from '../../tools/contents/index.ts';
 import { readFaults } from '../faults/faults-file.ts';
-import { watchFindings } from '../findings/run-report.ts';
-import { clusterSettings } from '../input/options.ts';
-import { keepWarnings } from '../input/warnings.ts';
-import { Kit } from '../kit.ts';
-import { testBroker } from '../test-broker.ts';
-import { testCluster } from '../test-cluster.ts';
+import { watchFindings } from '../../observing/index.ts';
+import { clusterSettings } from '../brokers/options.ts';
+import { Kit } from '../kit/kit.ts';
+import { testBroker } from '../brokers/test-broker.ts';
+import { testCluster } from '../brokers/test-cluster.ts';
 import type { Hunter } from '../traffic/hunter.ts';
 import { Brokers } from './ids.ts';
 
@@ -90,7 +89,7 @@ async function withControl(
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,
       watchFindings: (flags) => watchFindings(kit.traffic.findings, flags),
-      describeTurbulence: () => kit.earlierTurbulence.describeWith(kit.traffic.faults.turbulence),
+      describeTurbulence: () => kit.earlierTurbulence.describeWith(kit.traffic.turbulence),
       unusedFaults: () => kit.unusedRules.map((rule) => JSON.stringify(rule)),
       hasHadClients: () => kit.traffic.recorder.hasRecorded,
       async close() {

@@ -1,5 +1,4 @@
-import { describeFindings } from '../findings/describing.ts';
-import { FINDING_KINDS } from '../findings/kinds.ts';
+import { describeFindings, FINDING_KINDS } from '../../observing/index.ts';
 import { operation, type Operations } from './operation.ts';
 import { about, integer, listOf, named, object, oneOf, orNull, text, whole } from './schema.ts';
 

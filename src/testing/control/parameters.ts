@@ -3,8 +3,7 @@
  * the target is refused, and any other gets a warning.
  */
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
-import { checkType, isSimilar } from '../input/checks.ts';
-import { check } from '../input/json-types.ts';
+import { check, checkType, isSimilar } from '../../tools/contents/index.ts';
 import { operations } from './control-operations.ts';
 import type { Operation, Parameters } from './operation.ts';
 import { formsOf, type Properties, type Schema } from './schema.ts';

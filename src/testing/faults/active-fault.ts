@@ -1,6 +1,6 @@
 import { SeededRandom } from '../../base/index.ts';
 import type { FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange } from '../../observing/index.ts';
 import { checkDecided, checkRule } from './fault-checks.ts';
 import type { TopicPartition } from './partitions.ts';
 import { matches, selectsAny } from './selecting.ts';

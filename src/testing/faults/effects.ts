@@ -18,18 +18,10 @@ import {
 import { Fetch, Metadata, Produce, ShareAcknowledge, ShareFetch } from '../../wire/messages/index.ts';
 import { batchesOf } from '../../wire/records/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange, TopicNames } from '../../observing/index.ts';
 import { errorScope } from './error-scope.ts';
 import { errorCodeOf } from './fault-checks.ts';
-import {
-  isAt,
-  withTopicsOf,
-  partitionsIn,
-  withErrors,
-  withPartitions,
-  type TopicNames,
-  type TopicPartition,
-} from './partitions.ts';
+import { isAt, withTopicsOf, partitionsIn, withErrors, withPartitions, type TopicPartition } from './partitions.ts';
 import { failShareFetch } from './share-fetches.ts';
 
 type Struct = Readonly<Record<string, unknown>>;

@@ -4,11 +4,11 @@ import { electLeaders, reassign } from '../../client/index.ts';
 import { partitionFor } from '../../coordinator/index.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../server/index.ts';
 import { LeaveGroup } from '../../wire/messages/index.ts';
-import { spreadMetadata } from '../access/settling.ts';
+import { spreadMetadata } from '../../tools/contents/index.ts';
 import type { FaultEffect } from '../api/index.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { missingReplicas } from '../nodes/replication.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange } from '../../observing/index.ts';
 import type { TopicPartition } from './partitions.ts';
 
 type FaultEvent = NonNullable<FaultEffect['event']>;

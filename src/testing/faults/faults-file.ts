@@ -1,8 +1,6 @@
 import { messageOf } from '../../base/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import { ContentsError, readFile } from '../contents/contents-input.ts';
-import { checkType } from '../input/checks.ts';
-import { readJson } from '../input/saved-json.ts';
+import { checkType, ContentsError, readFile, readJson } from '../../tools/contents/index.ts';
 import { checkRule } from './fault-checks.ts';
 
 /** Reads the JSON list of `--faults`. Throws ContentsError with the path and the reason. */

@@ -3,21 +3,25 @@ import type { StoreFault, StoreOperation } from '../../adapters/object-store/ind
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import type { Fault, FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
-import { checkWholeNumber } from '../input/checks.ts';
-import { warn } from '../input/warnings.ts';
-import { Exchange } from '../traffic/exchange.ts';
-import { postponed } from '../traffic/postponing.ts';
-import type { Turbulence } from '../turbulence/turbulence.ts';
-import { checkWaitOptions, type Activity } from '../waits/waiting.ts';
+import { checkWholeNumber, warn } from '../../tools/contents/index.ts';
+import { Exchange, type TopicNames } from '../../observing/index.ts';
+import { postponed } from '../nodes/postponing.ts';
+import { checkWaitOptions, type Activity } from '../access/waiting.ts';
 import { ActiveFault } from './active-fault.ts';
 import { applyEffect, CLOSED, unlessBehindDropped } from './effects.ts';
 import type { Events } from './events.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { LongPolls } from './long-polls.ts';
-import { groupsIn, isAt, partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
+import { groupsIn, isAt, partitionsIn, type TopicPartition } from './partitions.ts';
 import { futileFilters, isIn } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
 import { selectsOperation, storeFaultOf } from './store-faults.ts';
+
+interface RuleSource {
+  readonly isOn: boolean;
+  ruleFor(exchange: Exchange, partitions: readonly TopicPartition[]): FaultRule | undefined;
+  stop(): void;
+}
 
 export interface FaultsOptions {
   readonly activity: Activity;
@@ -29,6 +33,8 @@ export interface FaultsOptions {
   readonly logger: Logger;
   /** Throws if the topic or group of a rule is misspelt. */
   readonly checkNames: (rule: FaultRule) => void;
+  /** Decides about the requests that no fault changes. */
+  readonly turbulence: () => RuleSource | undefined;
   readonly showsGaps: boolean;
   readonly onChange: ((rule: FaultRule, request: FaultRequest, isOfTurbulence: boolean) => void) | undefined;
 }
@@ -43,8 +49,6 @@ const FETCHES: ReadonlySet<string> = new Set(['Fetch', 'ShareFetch']);
 
 /** Applies the faults of a test to the requests of clients and to the files of brokers. */
 export class Faults {
-  /** Decides about the requests that no fault changes. It stays after its stop, for its report. */
-  turbulence: Turbulence | undefined;
   readonly #options: FaultsOptions;
   readonly #active = new Set<ActiveFault>();
   /** The faults that only `end` removes. */
@@ -118,7 +122,7 @@ export class Faults {
   /** Removes all faults at the end of a test, and releases the requests that they hold. */
   end(): void {
     this.#active.clear();
-    this.turbulence?.stop();
+    this.#options.turbulence()?.stop();
     this.#ends++;
     for (const release of this.#held) release();
   }
@@ -155,7 +159,8 @@ export class Faults {
     const fetch = exchange.bodyOf(Fetch.request);
     const fetched = fetch ? this.#fetched.of(exchange.connection, fetch) : shareFetch?.partitions;
     if (fetched !== undefined) this.#longPolls.note(nodeId, exchange, fetched);
-    const turbulence = this.turbulence?.isOn === true ? this.turbulence : undefined;
+    const source = this.#options.turbulence();
+    const turbulence = source?.isOn === true ? source : undefined;
     if (this.#active.size === 0 && turbulence === undefined) return run();
     const partitions = fetched ?? partitionsIn(exchange.body, this.#options.names);
     const begun = this.#applyFirst(this.#active, { nodeId, exchange, partitions }, run);

@@ -1,4 +1,5 @@
-import { partitionsIn, type TopicNames, type TopicPartition } from './partitions.ts';
+import type { TopicNames } from '../../observing/index.ts';
+import { partitionsIn, type TopicPartition } from './partitions.ts';
 
 /** The fields of Fetch and ShareFetch that change a session. */
 interface SessionRequest {

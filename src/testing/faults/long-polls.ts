@@ -1,5 +1,5 @@
 import type { ConnectionContext } from '../../server/index.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange } from '../../observing/index.ts';
 import type { ActiveFault } from './active-fault.ts';
 import type { TopicPartition } from './partitions.ts';
 

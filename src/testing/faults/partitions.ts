@@ -1,4 +1,5 @@
 /** Finds and changes topics and partitions in requests and responses, whose field names differ between Kafka's messages. */
+import type { TopicNames } from '../../observing/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { FaultRule } from '../api/index.ts';
 
@@ -24,9 +25,6 @@ export interface TopicPartition {
   /** Undefined if the message contains only the topic. */
   readonly partition: number | undefined;
 }
-
-/** Returns the name of a topic id. */
-export type TopicNames = (topicId: string) => string | undefined;
 
 export const isAt = ({ topic, partition }: FaultRule, at: TopicPartition): boolean =>
   (topic === undefined || topic === at.topic) &&

@@ -1,6 +1,6 @@
 /** Decides whether the filter of a rule selects a request or a file. */
 import type { FaultRule } from '../api/index.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange } from '../../observing/index.ts';
 import { apiCalled } from './fault-checks.ts';
 import { isAt, TOPIC_LISTS, type TopicPartition } from './partitions.ts';
 import { fitsName } from './varying-names.ts';

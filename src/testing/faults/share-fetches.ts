@@ -3,10 +3,10 @@ import type { RunRequest } from '../../server/index.ts';
 import { encodeRequestFrame, ErrorCode } from '../../wire/index.ts';
 import { ShareFetch, type ShareFetchRequest } from '../../wire/messages/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import { Exchange } from '../traffic/exchange.ts';
+import { Exchange, type TopicNames } from '../../observing/index.ts';
 import { errorScope } from './error-scope.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
-import { withPartitions, withTopicsOf, type TopicNames, type TopicPartition } from './partitions.ts';
+import { withPartitions, withTopicsOf, type TopicPartition } from './partitions.ts';
 
 export interface ShareFetchExchange {
   readonly exchange: Exchange;

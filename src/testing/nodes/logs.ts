@@ -2,9 +2,7 @@
 import type { Broker } from '../../broker/index.ts';
 import type { TopicPartition } from '../../client/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import { REMOTE_METADATA_TOPIC } from '../../replication/index.ts';
-import { isInternalTopic } from '../../server/index.ts';
+import { isApplicationTopic } from '../../observing/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 
 /** A cleared log above this size gives up its segments. For a smaller one, new files would cost more than they free. */
@@ -14,10 +12,6 @@ export interface LogEnd extends TopicPartition {
   readonly topicId: string;
   readonly offset: number;
 }
-
-/** Whether a topic has the records of applications, instead of groups, transactions or schemas. */
-export const isApplicationTopic = ({ topic }: Pick<TopicPartition, 'topic'>): boolean =>
-  !isInternalTopic(topic) && topic !== SCHEMAS_TOPIC && topic !== REMOTE_METADATA_TOPIC;
 
 export const allPartitions = ({ topics }: MetadataImage) =>
   [...topics].flatMap(({ name, partitions }) =>

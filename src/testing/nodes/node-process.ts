@@ -2,7 +2,7 @@ import { AdvancingClock, nextTurn, PausableClock } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
-import { postponed, unanswered } from '../traffic/postponing.ts';
+import { postponed, unanswered } from './postponing.ts';
 
 /** Each round of `appended` waits for one request per connection. The limit keeps a busy producer from delaying a test forever. */
 const APPEND_ROUNDS = 16;

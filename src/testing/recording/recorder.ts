@@ -3,7 +3,7 @@ import type { Interceptor } from '../../server/index.ts';
 import { decodeMessage, isInMemory, readResponseHeader, type Chunk } from '../../wire/index.ts';
 import { apis } from '../../wire/messages/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
-import { Exchange } from '../traffic/exchange.ts';
+import { Exchange } from '../../observing/index.ts';
 import { hiddenAnswer, hiddenRequest, mayHaveSecrets } from './secrets.ts';
 
 const MAX_REQUESTS = 1_000;

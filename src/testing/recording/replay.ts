@@ -3,7 +3,7 @@ import { systemClock } from '../../base/index.ts';
 import { connectTcp, type Address, type Link } from '../../adapters/network/index.ts';
 import { encodeRequestFrame } from '../../wire/index.ts';
 import { batchesOf, scanBatches } from '../../wire/records/index.ts';
-import { Exchange } from '../traffic/exchange.ts';
+import { Exchange } from '../../observing/index.ts';
 import { answerBody, plain, type RecordedFrames } from './recorder.ts';
 import type { ReplayDifference } from '../api/index.ts';
 

@@ -2,7 +2,7 @@
 import { HIDDEN, isSecretConfig } from '../../config/index.ts';
 import { ConfigResourceType } from '../../metadata/index.ts';
 import { encodeRequestFrame, encodeResponseFrame } from '../../wire/index.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange } from '../../observing/index.ts';
 
 type Struct = Readonly<Record<string, unknown>>;
 

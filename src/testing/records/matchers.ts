@@ -8,11 +8,9 @@ import type {
   TestBroker,
   WaitOptions,
 } from '../api/index.ts';
-import { describeFindings } from '../findings/describing.ts';
-import { checkType } from '../input/checks.ts';
-import { warn } from '../input/warnings.ts';
+import { describeFindings } from '../../observing/index.ts';
+import { checkType, kindOf, warn } from '../../tools/contents/index.ts';
 import { describeRecords } from './describing.ts';
-import { kindOf } from './record-input.ts';
 
 export interface MatcherOptions extends WaitOptions {
   /** After `.not`: the real time for which the condition must stay false. By default, it is checked once. */

@@ -2,20 +2,11 @@ import { types } from 'node:util';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
-import { ANY, checkProperties, checkWholeNumber } from '../input/checks.ts';
 import {
-  allOf,
-  bytesComparison,
-  contentComparison,
-  passes,
-  SAME,
-  valueComparison,
-  type Comparison,
-  type Difference,
-} from './comparing.ts';
-import { isReceived, received, type ReadRecord } from './received.ts';
-import {
+  ANY,
   bytesOrNull,
+  checkProperties,
+  checkWholeNumber,
   contentOf,
   headerEntries,
   isAsymmetric,
@@ -27,7 +18,18 @@ import {
   timestampOf,
   type HeaderEntry,
   type Side,
-} from './record-input.ts';
+} from '../../tools/contents/index.ts';
+import {
+  allOf,
+  bytesComparison,
+  contentComparison,
+  passes,
+  SAME,
+  valueComparison,
+  type Comparison,
+  type Difference,
+} from './comparing.ts';
+import { isReceived, received, type ReadRecord } from './received.ts';
 
 /** Returns how a record differs from a match; nothing if it matches. */
 export type Matcher = (record: ReadRecord) => readonly Difference[] | Promise<readonly Difference[]>;

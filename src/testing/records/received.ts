@@ -4,9 +4,8 @@ import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
-import type { TestTarget } from '../access/target.ts';
+import { hasRegistry, registryOf, type Target } from '../../tools/contents/index.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
-import { hasRegistry, registryOf } from './registry-access.ts';
 
 /** A decoded key or value, with the subjects that have its schema. */
 export interface DecodedContent extends Decoded {
@@ -24,10 +23,7 @@ const mayHaveSchema = (record: StoredRecord, side: 'key' | 'value'): boolean =>
   record[side] !== null && hasSchemaId(record[side], schemaHeaderOf(record.headers, side));
 
 /** Schemas are not remembered between calls, because an id can mean another schema after a reset. */
-export async function decodeRecords(
-  target: TestTarget,
-  records: readonly StoredRecord[],
-): Promise<readonly ReadRecord[]> {
+export async function decodeRecords(target: Target, records: readonly StoredRecord[]): Promise<readonly ReadRecord[]> {
   const isEncoded = (record: StoredRecord): boolean => mayHaveSchema(record, 'key') || mayHaveSchema(record, 'value');
   if (!records.some(isEncoded) || !hasRegistry(target)) return records;
   if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return records;
@@ -39,7 +35,7 @@ export async function decodeRecords(
   return read;
 }
 
-function decoder(target: TestTarget): (record: StoredRecord) => Promise<ReadRecord> {
+function decoder(target: Target): (record: StoredRecord) => Promise<ReadRecord> {
   const registry = registryOf(target);
   const serde = new Serde(registry);
   const versionsById = new Map<number, DecodedContent['versions']>();

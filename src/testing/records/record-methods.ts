@@ -1,20 +1,26 @@
 import { isError, mapInSlices, milliseconds, systemClock } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../services/serde/index.ts';
-import { appendRecords } from '../access/appending.ts';
+import {
+  appendRecords,
+  checkType,
+  encodeRecords,
+  hasRegistry,
+  NO_REGISTRY,
+  RECORD_PROPERTIES,
+  schemaWarnings,
+  unencodedParts,
+  warn,
+  warnOfUnknown,
+  type PropertyTypes,
+} from '../../tools/contents/index.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
-import { checkType, type PropertyTypes } from '../input/checks.ts';
-import { warn, warnOfUnknown } from '../input/warnings.ts';
-import type { Kit } from '../kit.ts';
-import { untilMarkersAreWritten } from '../waits/ending-transactions.ts';
-import { checkWaitOptions } from '../waits/waiting.ts';
+import type { Kit } from '../kit/kit.ts';
+import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
 import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
-import { encodeRecords } from './producing.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
-import { RECORD_PROPERTIES } from './record-input.ts';
-import { hasRegistry, NO_REGISTRY } from './registry-access.ts';
-import { schemaWarnings, unencodedParts } from './unencoded.ts';
 
 const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
   count: ['number'],

@@ -1,7 +1,7 @@
 import { diskFileSystem } from '../../base/index.ts';
 import type { FaultDecision } from '../api/index.ts';
 import type { FaultsOptions } from '../faults/faults.ts';
-import type { CheckFactory } from '../findings/check.ts';
+import type { CheckFactory } from '../../observing/index.ts';
 
 /** How `ottla hunt` takes part in the traffic of a cluster. It outlasts `clear`, `clearFaults` and `reset`. */
 export interface Hunter {

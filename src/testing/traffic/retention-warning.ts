@@ -3,8 +3,8 @@ import { topicConfig, type BrokerConfig } from '../../config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
 import { batchesOf } from '../../wire/records/index.ts';
-import type { Exchange } from './exchange.ts';
-import { warn } from '../input/warnings.ts';
+import type { Exchange } from '../../observing/index.ts';
+import { warn } from '../../tools/contents/index.ts';
 
 /** Warns once for each topic about records that retention will delete soon, such as test data with timestamps of 1970. */
 export class RetentionWarning {

@@ -6,22 +6,26 @@ import type { StoreFault, StoreOperation } from '../../adapters/object-store/ind
 import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults } from '../faults/faults.ts';
-import { Findings } from '../findings/findings.ts';
-import { warn } from '../input/warnings.ts';
+import {
+  ConnectedMembers,
+  Consumers,
+  Exchange,
+  Findings,
+  GroupHistory,
+  StartPositions,
+} from '../../observing/index.ts';
+import { warn } from '../../tools/contents/index.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
 import { Recorder } from '../recording/recorder.ts';
-import type { Activity } from '../waits/waiting.ts';
-import { ConnectedMembers } from './connected-members.ts';
-import { Consumers } from './consumers.ts';
+import type { Activity } from '../access/waiting.ts';
+import type { Turbulence } from '../turbulence/turbulence.ts';
 import { EmptyReads } from './empty-reads.ts';
-import { Exchange } from './exchange.ts';
-import { GroupHistory } from './group-history.ts';
 import type { Hunter } from './hunter.ts';
+import { observedNodes } from './observed-nodes.ts';
 import { RetentionWarning } from './retention-warning.ts';
 import { ReturningClients } from './returning-clients.ts';
-import { StartPositions } from './start-positions.ts';
 
 /** Observes the requests of clients and their responses without changing them. */
 interface Observer {
@@ -52,6 +56,8 @@ export class Traffic implements BrokerHooks {
   readonly returning: ReturningClients;
   readonly emptyReads: EmptyReads;
   readonly faults: Faults;
+  /** It stays after its stop, for its report. */
+  turbulence: Turbulence | undefined;
   readonly findings: Findings;
   readonly usedProducerIds: Set<number>;
   readonly #activity: Activity;
@@ -78,6 +84,7 @@ export class Traffic implements BrokerHooks {
       isInMemory,
       hasMemoryStore: hasMemoryStore(settings),
       logger,
+      turbulence: () => this.turbulence,
       showsGaps: hunter !== undefined,
       onChange: hunter?.onChange,
       checkNames: ({ topic, group }) => {
@@ -87,7 +94,7 @@ export class Traffic implements BrokerHooks {
         if (doubt !== undefined) warn(logger, doubt.text);
       },
     });
-    this.findings = new Findings(nodes, this.faults, hunter?.checkOf);
+    this.findings = new Findings(observedNodes(nodes, this.faults), hunter?.checkOf);
     this.usedProducerIds = usedProducerIds;
     this.#activity = activity;
     this.#hunter = hunter;

@@ -1,7 +1,6 @@
 import type { FaultEffect } from '../api/index.ts';
 import { groupOf } from '../faults/events.ts';
-import { libraryOf } from '../findings/clients.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import { libraryOf, type Exchange } from '../../observing/index.ts';
 
 /** Avoids the bugs of client libraries that would stop a correct application (docs/reference/clients.md). */
 export class ClientBugs {

@@ -7,7 +7,7 @@
 import { Produce } from '../../wire/messages/index.ts';
 import type { FaultEffect } from '../api/index.ts';
 import { hasFirstBatch } from '../faults/effects.ts';
-import type { Exchange } from '../traffic/exchange.ts';
+import type { Exchange } from '../../observing/index.ts';
 
 export interface Disturbance {
   /** The chance for each of a client's first requests of the API. */

@@ -1,8 +1,7 @@
 /** A test can take a timeout for the absence of a topic, a group or lag, as `.not` does. A misspelt name must not give that verdict. */
 import { isError, messageOf } from '../../base/index.ts';
-import { groupIdsOf } from '../access/groups.ts';
-import { warn } from '../input/warnings.ts';
-import type { Kit } from '../kit.ts';
+import { groupIdsOf, warn } from '../../tools/contents/index.ts';
+import type { Kit } from '../kit/kit.ts';
 
 interface Names {
   readonly group?: string;

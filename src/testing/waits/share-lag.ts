@@ -1,6 +1,6 @@
 import { byPartition, partitionName, shareOffsets, type GroupDescription } from '../../client/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
-import type { Kit } from '../kit.ts';
+import type { Kit } from '../kit/kit.ts';
 
 /** Describes what a share group has not yet accepted or given up; undefined if there is nothing. */
 export async function shareLag(

@@ -1,7 +1,7 @@
 import { isError } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
-import { describeGroup, offsetsOfGroup } from '../access/groups.ts';
-import type { Kit } from '../kit.ts';
+import { describeGroup, offsetsOfGroup } from '../../tools/contents/index.ts';
+import type { Kit } from '../kit/kit.ts';
 
 /** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
 const IDLE_MS = 2_000;

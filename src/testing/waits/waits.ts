@@ -1,14 +1,12 @@
 /** The waits for topics, groups and transactions. */
 import { milliseconds } from '../../base/index.ts';
-import { describeGroup } from '../access/groups.ts';
-import { spreadMetadata } from '../access/settling.ts';
+import { checkType, checkWholeNumber, describeGroup, spreadMetadata } from '../../tools/contents/index.ts';
 import { lastTransaction } from '../access/transactions.ts';
 import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
-import { checkType, checkWholeNumber } from '../input/checks.ts';
-import type { Kit } from '../kit.ts';
+import type { Kit } from '../kit/kit.ts';
 import { withCheckedNames } from './misspelt-names.ts';
 import { untilMembersHaveStarted } from './starting-members.ts';
-import { checkWaitOptions } from './waiting.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
 import { waitForZeroLag } from './zero-lag.ts';
 
 export const waitMethods = (kit: Kit): WaitMethods => ({

@@ -1,13 +1,12 @@
 import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
-import { describeGroup, offsetsOfGroup } from '../access/groups.ts';
+import { checkType, checkValues, describeGroup, offsetsOfGroup } from '../../tools/contents/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { WaitOptions } from '../api/index.ts';
-import { checkType, checkValues } from '../input/checks.ts';
-import type { Kit } from '../kit.ts';
-import { untilMarkersAreWritten } from './ending-transactions.ts';
+import type { Kit } from '../kit/kit.ts';
+import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
 import { withCheckedNames } from './misspelt-names.ts';
 import { shareLag } from './share-lag.ts';
-import { checkWaitOptions } from './waiting.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
 
 /** The default of `auto.commit.interval.ms` in the Java client and in librdkafka. */
 const AUTO_COMMIT_MS = 5_000;

@@ -1,0 +1,112 @@
+/** What the two runs without faults have shown. */
+import { counted } from '../base/index.ts';
+import { expectedOf, type ExpectedTopic } from './comparing.ts';
+import { RESULTS } from './ledger.ts';
+import type { HuntOptions } from './options.ts';
+import type { Calm, Trial } from './trial.ts';
+
+export const calmOf = (first: Trial, trial: Trial, startWaitMs: number): Calm => ({
+  expected: expectedOf(trial.ledger, first.ledger),
+  trial,
+  first,
+  hasCommitted: first.application.hasCommitted || trial.application.hasCommitted,
+  pauseMs: Math.max(...[first, trial].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
+  startWaitMs,
+});
+
+/** Whether `--app` has results that are compared. */
+export const comparesResults = ({ expected, trial }: Calm): boolean =>
+  expected.topics.some(({ name }) => trial.application.writes.has(name));
+
+export const ADDRESS_ADVICE =
+  'The address of the cluster is in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS. If a program has a fixed one, such as localhost:9092, add --port 9092.';
+
+export const OWN_BROKERS = 'the command starts brokers of its own';
+
+export const OWN_BROKERS_ADVICE =
+  'The hunt cannot disturb brokers that a test starts itself, as with startBroker or Testcontainers. Let the test use ' +
+  'the address in KAFKA_BOOTSTRAP_SERVERS if that is set, or hunt the service without the test: ottla hunt --app COMMAND --input TOPIC=FILE';
+
+/** Why nothing can be learnt from a calm run, and what to do. */
+export function calmFailureOf(
+  trial: Trial,
+  { results, words }: HuntOptions,
+  hasOwnBrokers: boolean,
+): readonly string[] | undefined {
+  const { ending, exitCode, ledger, resultsFailure } = trial;
+  const ofAddress = trial.hasClient ? [] : [ADDRESS_ADVICE];
+  if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
+  if (ending === 'deaf' && trial.application.hasExited)
+    return [
+      'the application exited with 0 before its first fetch',
+      '--app must keep running, and wait for records.',
+      ...ofAddress,
+    ];
+  if (ending === 'deaf') {
+    const topics = trial.input.map(([topic]) => topic).join(', ');
+    const advice = trial.hasClient
+      ? `It has connected. Check that it reads a topic of --input: ${topics}.`
+      : ADDRESS_ADVICE;
+    return ['the application has not fetched from the cluster', advice];
+  }
+  if (ending === 'late')
+    return ['a calm run did not end within --time. A service that never ends belongs in --app', ...ofAddress];
+  if (ending === 'unreadable') return ['a partition could not be read'];
+  if (exitCode !== 0) return [`the command exited with ${exitCode} on a calm cluster`, ...ofAddress];
+  if (hasOwnBrokers && ledger.stored.length === 0) return [OWN_BROKERS, OWN_BROKERS_ADVICE];
+  const advice = words.length > 0 ? [ADDRESS_ADVICE, OWN_BROKERS_ADVICE] : [];
+  if (ledger.callers.size === 0)
+    return ['no client has read or written a record in the cluster of the hunt', ...advice];
+  if (ledger.stored.length === 0) return ['no record was written to the cluster of the hunt', ...advice];
+  const read = new Set(ledger.deliveries.map(({ topic }) => topic.name));
+  if (trial.input.length > 0 && !trial.input.some(([topic]) => read.has(topic))) {
+    const reads = [...trial.application.reads].join(', ') || 'no topic that exists';
+    return [`the application has got no record of --input. It reads ${reads}`];
+  }
+  if (resultsFailure !== undefined) return [resultsFailure];
+  if (results !== undefined && ledger.lines.length === 0)
+    return [
+      '--results printed nothing after a calm run',
+      'Check that it asks the database that the service uses, and that the service accepts the records.',
+    ];
+  return undefined;
+}
+
+/** Such as `20 records of orders`. */
+export const amountOf = ({ name, records }: ExpectedTopic): string =>
+  `${counted(records.length, name === RESULTS ? 'line' : 'record')} of ${name}`;
+
+/** What is compared. That leaves out the records of `--input`, which no fault affects. */
+export function comparedOf({ expected, trial }: Calm): string[] {
+  const isInput = (name: string): boolean =>
+    trial.input.some(([topic]) => topic === name) && !trial.application.writes.has(name);
+  return expected.topics.flatMap((topic) => {
+    const { name, sameness, records } = topic;
+    if (isInput(name)) return [];
+    if (sameness === 'records') return amountOf(topic);
+    if (name !== RESULTS)
+      return sameness === 'keys'
+        ? `${amountOf(topic)}, by their numbers for each key, because the values vary`
+        : `${amountOf(topic)}, by their number, because the keys vary`;
+    return sameness === 'keys' && records.some(({ key }) => key !== null)
+      ? `${amountOf(topic)}, by their numbers for each input record, because they vary`
+      : `${amountOf(topic)}, by their number, because they vary. A duplicate can then hide a loss, so print only columns that stay the same`;
+  });
+}
+
+/** What the hunt cannot see. */
+export function limitsOf({ expected, trial }: Calm): string[] {
+  const { reads, writes } = trial.application;
+  const countOf = (names: ReadonlySet<string>): number =>
+    expected.topics.reduce((sum, { name, records }) => sum + (names.has(name) ? records.length : 0), 0);
+  const lines = expected.varying.map(
+    (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
+  );
+  const inputs = countOf(reads);
+  const results = countOf(writes);
+  if (results > 0 && results < inputs)
+    lines.push(
+      `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
+    );
+  return lines;
+}

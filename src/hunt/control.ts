@@ -1,0 +1,77 @@
+/** The control: a run in which no consumer gets one record. If nothing notices that, no other loss would be noticed either. */
+import { systemClock } from '../base/index.ts';
+import { amountOf, comparesResults, limitsOf } from './calm.ts';
+import { differences } from './comparing.ts';
+import { readRecords } from './ledger.ts';
+import type { HuntOptions } from './options.ts';
+import { inconclusive, type Result } from './result.ts';
+import { Sources } from './sources.ts';
+import { named } from './story.ts';
+import { Trial, type Calm } from './trial.ts';
+import type { Withheld } from './withholding.ts';
+
+const MARGIN_MS = 30_000;
+
+/** Resolves to a line for the report, or to the result of the hunt if the loss of a record goes unnoticed. */
+export async function control(
+  options: HuntOptions,
+  calm: Calm,
+  endMs: number,
+  say: (text: string) => void,
+): Promise<readonly string[] | Result> {
+  const { app, results, words } = options;
+  const candidates = words.length > 0 || comparesResults(calm) ? recordsToWithhold(calm) : [];
+  // Without a consumer, no record can be withheld, and the hunt sees all that the producers write.
+  if (candidates.length === 0 && (app === undefined || comparesResults(calm))) return [];
+  let reason = 'no results of the application are compared';
+  for (const withheld of candidates) {
+    // A slow last run of the search must not cost the whole result.
+    const untilMs = Math.max(endMs, systemClock.elapsed() + 3 * calm.trial.durationMs + MARGIN_MS);
+    const trial = await new Trial(options, { name: 'control', rules: [], withheld }, calm, untilMs).run();
+    const record = `the record of ${withheld.record.topicName} with ${named(withheld.record)}`;
+    if (trial.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
+    const lacking = differences(calm.expected, trial.ledger).find(({ lost }) => lost > 0);
+    const failure = trial.exitCode === undefined ? 'the command did not end' : 'the command failed';
+    const sign =
+      trial.exitCode !== 0 ? failure : lacking && `${lacking.lost} of ${amountOf(lacking.topic)} went missing`;
+    const isValid = trial.withholding?.hasWithheld === true && trial.resultsFailure === undefined;
+    say(`control, without ${record}: ${isValid ? (sign ?? 'nothing noticed it') : 'not compared'}`);
+    if (isValid && sign !== undefined) return [`Control: when no consumer got ${record}, ${sign}.`];
+    reason = isValid
+      ? `nothing noticed that no consumer got ${record}`
+      : (trial.resultsFailure ?? `no consumer asked for ${record} in the control`);
+  }
+  return inconclusive(
+    `The hunt cannot judge, because ${reason}.`,
+    results === undefined
+      ? 'If the results are outside Kafka, name a command that prints them and one that empties them: --results \'psql -Atc "select id from orders"\' --reset \'psql -c "truncate orders"\''
+      : '--results must print a line for each record, not a count or a sum, and --reset must remove those lines.',
+    ...(words.length > 0 ? ['Or let the command check each result, and fail if one is missing.'] : []),
+    ...limitsOf(calm),
+  );
+}
+
+/**
+ * The records to withhold, one in each run. A service may drop a record on purpose, so the first is one whose result the calm run
+ * shows. A later result can replace an earlier one, so the second is the last record.
+ */
+function recordsToWithhold({ trial, expected }: Calm): Withheld[] {
+  const { reads, writes, callers } = trial.application;
+  if (callers.length > 0 && !callers.some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) return [];
+  const read = readRecords(trial.ledger).filter(({ topicName }) => reads.size === 0 || reads.has(topicName));
+  const outer = read.filter(({ topicName }) => !writes.has(topicName));
+  const inputs = outer.length > 0 ? outer : read;
+  const topicNames = new Set(inputs.map(({ topicName }) => topicName));
+  const results = expected.topics.flatMap(({ name, records }) => (topicNames.has(name) ? [] : records));
+  const withResult = [false, true].map((trustsNumbers) => {
+    const sources = new Sources(inputs, trustsNumbers);
+    return results.flatMap((result) => sources.of(result)?.input ?? []);
+  });
+  const likely = withResult.find(({ length }) => length > 0) ?? inputs;
+  return [...new Set([likely[(likely.length - 1) >> 1], inputs.at(-1)])].flatMap((record) => {
+    if (record === undefined) return [];
+    const isSame = expected.topics.some(({ name, sameness }) => name === record.topicName && sameness === 'records');
+    const ofTopic = inputs.filter(({ topicName }) => topicName === record.topicName);
+    return { record, rank: isSame ? undefined : ofTopic.indexOf(record) };
+  });
+}

@@ -1,0 +1,43 @@
+/** The kinds of fault that a search has tried, and what it would take to try the others. */
+import { groupBy, milliseconds } from '../base/index.ts';
+import type { HuntFlags } from './options.ts';
+import { KINDS, plansFrom, SEEDS_OF_ALL_KINDS, type SeededPlan } from './plans.ts';
+import type { Calm, Plan } from './trial.ts';
+
+/** Of `--time`. The rest is for the replays or the control. */
+export const SHARE_OF_SEARCH = 2 / 3;
+/** Runs with turbulence take longer than the others. */
+const MARGIN = 1.5;
+
+export const outageMs = ({ rules }: Plan): number =>
+  rules.reduce((sum, { outage }) => sum + milliseconds(outage ?? 0), 0);
+
+export interface Effort {
+  /** The time before the search. */
+  readonly learningMs: number;
+  /** The average time of a run, without its outage. */
+  readonly runMs: number;
+}
+
+/** @param tried the number of compared runs of each kind that has had a run */
+export function coverageOf(tried: ReadonlyMap<string, number>, calm: Calm, flags: HuntFlags, effort: Effort): string[] {
+  const compared = [...tried].filter(([, runs]) => runs > 0);
+  const lines = [`Tried: ${compared.map(([kind, runs]) => (runs > 1 ? `${kind} (${runs})` : kind)).join(', ')}.`];
+  const minutes = (ms: number): string => `--time ${Math.ceil((effort.learningMs + ms) / SHARE_OF_SEARCH / 60_000)}m`;
+  const msOf = (plan: SeededPlan): number => MARGIN * effort.runMs + outageMs(plan);
+  const open = new Map([...KINDS].filter(([kind]) => !tried.has(kind)));
+  const plans = plansFrom(flags.seed, calm);
+  let sumMs = 0;
+  for (let run = 1; run <= SEEDS_OF_ALL_KINDS; run++) {
+    const plan = plans.next().value;
+    sumMs += msOf(plan);
+    if (!open.delete(plan.kind)) continue;
+    const length = outageMs(plan) > 0 ? ` (${outageMs(plan) / 1_000} s)` : '';
+    const runs = run > (flags.runs ?? Infinity) ? ` --runs ${run}` : '';
+    const alone = `--seed ${plan.seed} --runs 1 ${minutes(msOf(plan))}`;
+    lines.push(`Not tried: ${plan.kind}${length}. It needs ${minutes(sumMs)}${runs}, or alone ${alone}.`);
+  }
+  for (const [needs, kinds] of groupBy(open, ([, needs]) => needs))
+    lines.push(`Not tried, for lack of ${needs}: ${kinds.map(([kind]) => kind).join(', ')}.`);
+  return compared.length === 0 ? lines.slice(1) : lines;
+}

@@ -1,0 +1,385 @@
+/** One run of the command, on a new cluster. */
+import { silentLogger, sleep, systemClock } from '../base/index.ts';
+import { clientVariables } from '../launch/index.ts';
+import { LeaveGroup } from '../wire/messages/index.ts';
+import { stableName, untilMarkersAreWritten, type FaultRequest, type Finding, type Kit } from '../testing/index.ts';
+import { Report, type Archive, type StoredRecords } from '../observing/index.ts';
+import { Bookkeeper } from './bookkeeper.ts';
+import { differences } from './comparing.ts';
+import { prepareInput, sendInput, type Input } from './input.ts';
+import { Ledger, RESULTS, type Application, type Caller } from './ledger.ts';
+import type { HuntOptions } from './options.ts';
+import { OutsideResults, runShell } from './outside-results.ts';
+import { Program } from './programs.ts';
+import { calmQuietMs, faultQuietMs, QUIET, settledMs, type Habits } from './quiet.ts';
+import { describeEffect, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
+import { Service } from './service.ts';
+import { Withholding, type Withheld } from './withholding.ts';
+
+const TICK_MS = 100;
+/** The pause between two calls of `--results`. */
+const POLL_MS = 1_000;
+/** The longest wait for the first fetch of an application that may never fetch, ms. */
+export const FIRST_START_MS = 20_000;
+const CLUSTER_CONFIG = {
+  // On a busy machine, the short session of a test cluster would fence brokers.
+  'broker.session.timeout.ms': 120_000,
+  // With the default of 10 s, the transaction of a killed application could stay open for all of `QUIET.stuck`.
+  'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
+} as const;
+
+export interface Plan {
+  readonly name: string;
+  readonly rules: readonly HuntRule[];
+  readonly turbulenceSeed?: number;
+  /** For a control. */
+  readonly withheld?: Withheld;
+  /** For the second calm run, which can end when it has as many results as the first. */
+  readonly first?: Trial;
+  /** For a calm run, in place of `Calm.startWaitMs`. */
+  readonly startWaitMs?: number;
+}
+
+/** What the calm runs have shown. */
+export interface Calm extends Habits {
+  /** The second run. The first may have compiled the application, and so says less about its pace. */
+  readonly trial: Trial;
+  readonly first: Trial;
+  /** The time that an application without a fetch gets for its start. */
+  readonly startWaitMs: number;
+}
+
+export interface Event {
+  readonly atMs: number;
+  readonly text: string;
+  readonly rule?: HuntRule;
+}
+
+const now = (): number => systemClock.elapsed();
+
+export class Trial {
+  readonly plan: Plan;
+  readonly ledger = new Ledger();
+  readonly events: Event[] = [];
+  /**
+   * `waiting`: the command still waited when the application had finished. `late`: the time of the hunt was over. `deaf`: the
+   * application has not asked for the records of `--input`.
+   */
+  ending: 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf' = 'ended';
+  /** That of the command, unless the hunt has ended it. Without a command, 0 when the input is sent. */
+  exitCode: number | undefined;
+  commandLines: readonly string[] = [];
+  appLines: readonly string[] = [];
+  findings: readonly Finding[] = [];
+  /** Whether a client has sent any request. */
+  hasClient = false;
+  /** Why `--results` has failed. */
+  resultsFailure: string | undefined;
+  application: Application = {
+    reads: new Set(),
+    writes: new Set(),
+    callers: [],
+    hasCommitted: false,
+    readyMs: undefined,
+    printedMs: 0,
+    hasExited: false,
+  };
+  /** The records of `--input`. */
+  input: Input = [];
+  startMs = now();
+  /** When the command and the input began, and when both had ended. */
+  commandStartMs = Infinity;
+  commandEndMs = Infinity;
+  durationMs = 0;
+  readonly withholding: Withholding | undefined;
+  readonly #options: HuntOptions;
+  readonly #calm: Calm | undefined;
+  readonly #untilMs: number;
+  readonly #ownRules: OwnRules;
+  readonly #ofTurbulence: HuntRule[] = [];
+  #stored: StoredRecords | undefined;
+  #bookkeeper: Bookkeeper | undefined;
+  #app: Service | undefined;
+  #command: Program | undefined;
+  #results: OutsideResults | undefined;
+  #isClosing = false;
+  /** The last start of a program. */
+  #launchedMs = now();
+
+  /** @param calm undefined for the calm runs themselves */
+  constructor(options: HuntOptions, plan: Plan, calm: Calm | undefined, untilMs: number) {
+    this.plan = plan;
+    this.withholding = plan.withheld && new Withholding(plan.withheld);
+    this.#options = options;
+    this.#calm = calm;
+    this.#untilMs = untilMs;
+    this.#ownRules = new OwnRules(plan.rules, now, (rule, request) => this.#note(rule, request));
+  }
+
+  /** The rules that have changed a request, in the order in which a replay needs them. */
+  get rules(): HuntRule[] {
+    const used = new Set(this.events.map(({ rule }) => rule));
+    const all = [...this.plan.rules.filter((rule) => used.has(rule)), ...this.#ofTurbulence.toReversed()];
+    return [...new Map(all.map((rule) => [JSON.stringify(rule), rule])).values()];
+  }
+
+  /** @param extraVariables for the programs of the user */
+  async run(extraVariables?: NodeJS.ProcessEnv): Promise<this> {
+    const { app, input = [], results, reset } = this.#options;
+    const running = await this.#startCluster();
+    const { kit } = running;
+    const archive: Archive = { report: new Report(), sources: new Set(), hasSeenRequests: false };
+    kit.traffic.findings.keepIn(archive);
+    const at = running.brokers[0]?.addresses[0];
+    const variables = clientVariables(
+      { ...process.env, ...extraVariables },
+      {
+        // Many programs put the variable into a list of one address.
+        bootstrapServers: `${at?.host}:${at?.port}`,
+        registryUrl: kit.nodes.schemaRegistryUrl,
+        controlUrl: `http://127.0.0.1:${running.controlPort}`,
+        controlToken: undefined,
+        secureFolder: undefined,
+      },
+    );
+    const stop = async (): Promise<void> => {
+      this.#isClosing = true;
+      await Promise.all([this.#command?.stop(), this.#app?.stop()]);
+    };
+    try {
+      // The first look at the logs creates the bookkeeper.
+      await kit.traffic.findings.observation.inspect();
+      this.input = await prepareInput(kit.nodes, input);
+      if (reset !== undefined) await runShell('--reset', reset, variables);
+      if (results !== undefined) this.#results = new OutsideResults(results, variables, this.ledger);
+      if (app !== undefined)
+        this.#app = new Service(app, variables, {
+          note: (text) => this.events.push({ atMs: now(), text }),
+          ended: (how) => this.#afterInstance(kit, how),
+        });
+      await this.#watch(kit, variables);
+      kit.traffic.faults.end();
+      await this.#results?.read();
+      await stop();
+      await untilMarkersAreWritten(kit.nodes, kit.activity).catch(() => (this.ending = 'unreadable'));
+      await kit.traffic.findings.end();
+      if (this.#bookkeeper?.read(true) !== true) this.ending = 'unreadable';
+      if (app !== undefined) await this.#results?.readAfterStop();
+      this.resultsFailure = this.#results?.failure?.message;
+      this.findings = archive.report.findings;
+      this.commandLines = Program.lastLinesOf(this.#command === undefined ? [] : [this.#command]);
+      this.appLines = this.#app?.lastLines ?? [];
+      return this;
+    } finally {
+      await stop();
+      await running.close();
+    }
+  }
+
+  #startCluster(): ReturnType<HuntOptions['startCluster']> {
+    const { startCluster, config = [], contents: files = [], port = 0 } = this.#options;
+    const { rules, turbulenceSeed: seed } = this.plan;
+    const { withholding } = this;
+    return startCluster(
+      {
+        config: { ...CLUSTER_CONFIG, ...Object.fromEntries(config) },
+        files,
+        port,
+        schemaRegistry: true,
+        logger: { ...silentLogger },
+        ...(seed !== undefined && { turbulence: { seed } }),
+      },
+      rules.filter((rule) => !isOwnRule(rule)),
+      {
+        // A consumer whose next record is withheld would fetch without a pause.
+        decide: (request) =>
+          withholding?.hasWithheld === true
+            ? request.api === 'Fetch' && { delay: TICK_MS }
+            : this.#ownRules.decide(request),
+        replyOf: (api, reply) => {
+          if (api === 'Metadata') return this.#ownRules.metadataOf(reply);
+          const stored = api === 'Fetch' || api === 'ShareFetch' ? this.#stored : undefined;
+          return (stored && withholding?.change(reply, stored)) ?? reply;
+        },
+        onChange: (rule, request, isOfTurbulence) => {
+          if (isOfTurbulence) this.#ofTurbulence.push(rule);
+          if (isOfTurbulence || rules.includes(rule)) this.#note(rule, request);
+        },
+        checkOf: ({ stored }) => (this.#bookkeeper = new Bookkeeper(this.ledger, (this.#stored = stored))),
+      },
+    );
+  }
+
+  /** Starts the application, and then the command and the input. Resolves when the run is over. */
+  async #watch(kit: Kit, variables: NodeJS.ProcessEnv): Promise<void> {
+    const { words } = this.#options;
+    const app = this.#app;
+    this.startMs = this.#launchedMs = now();
+    const readyMs = app && (await this.#startApplication(kit, app));
+    const printedMs = (app?.latest.printedMs ?? now()) - this.startMs;
+    if (this.ending === 'ended' && this.input.length > 0 && readyMs === undefined) this.ending = 'deaf';
+    this.commandStartMs = this.#launchedMs = now();
+    let failure: Error | undefined;
+    if (this.ending === 'ended') {
+      if (words.length > 0) this.#command = new Program(words, variables);
+      // The input waits for a second instance, so that work remains when the first one leaves.
+      const pace = () => (this.#isClosing ? 'end' : app?.deployment === 'starting' ? 'wait' : 'send');
+      Promise.all([this.#command?.ended ?? 0, sendInput(kit.nodes, this.input, pace)]).then(
+        ([code]) => {
+          if (this.#isClosing) return;
+          this.exitCode = code;
+          this.commandEndMs = this.ledger.workMs = now();
+        },
+        (error: Error) => (failure = error),
+      );
+    }
+    while (this.ending === 'ended' && !this.#isOver(kit)) {
+      await sleep(systemClock, TICK_MS);
+      if (failure !== undefined) throw failure;
+      // Not during the input, because a reader can lock a database such as SQLite for the service.
+      const sinceMs = Math.max(this.commandEndMs + QUIET.complete, (this.#results?.readMs ?? 0) + POLL_MS);
+      if (now() > sinceMs) await this.#results?.read();
+    }
+    this.#isClosing = true;
+    this.durationMs = now() - this.startMs;
+    this.hasClient = kit.traffic.recorder.hasRecorded;
+    this.application = { ...this.#observedApplication(), readyMs, printedMs, hasExited: app?.latest.exitCode === 0 };
+  }
+
+  #note(rule: HuntRule, request: FaultRequest): void {
+    const { ledger } = this;
+    this.events.push({ atMs: now(), rule, text: describeEffect(rule, request) });
+    if (isFailure(rule)) ledger.unrestMs = now();
+    if (rule.kill !== undefined) {
+      ledger.interruptions.push({ how: 'kill', atMs: now() });
+      this.#app?.kill();
+    }
+    const terminates = (): void => void ledger.interruptions.push({ how: 'deployment', atMs: now() });
+    if (rule.deploy === 'rolling') void this.#app?.deploy((next) => this.#hasJoined(next).finally(terminates));
+    if (rule.deploy !== 'restart') return;
+    terminates();
+    void this.#app?.deploy();
+  }
+
+  /** Waits until a new member joins a group, and then for the rebalance. */
+  async #hasJoined(next: Program): Promise<boolean> {
+    const { members, joining } = this.ledger;
+    const known = members.size;
+    const untilMs = now() + 2 * (this.#calm?.trial.application.readyMs ?? 0) + QUIET.committed;
+    const isRunning = (): boolean => next.exitCode === undefined && !this.#isClosing;
+    const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
+    while (isRunning() && (isRebalancing() || (members.size === known && now() < untilMs)))
+      await sleep(systemClock, TICK_MS);
+    return isRunning() && members.size > known;
+  }
+
+  /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
+  async #startApplication(kit: Kit, app: Service): Promise<number | undefined> {
+    app.start();
+    const mustFetch = this.input.length > 0 || this.#calm?.trial.application.readyMs !== undefined;
+    const limitMs = mustFetch ? QUIET.stuck : (this.#calm?.startWaitMs ?? this.plan.startWaitMs ?? FIRST_START_MS);
+    const { callers, joining } = this.ledger;
+    const isOpen = (): boolean => this.ending === 'ended' && (app.latest.exitCode !== 0 || this.#replacesEachExit);
+    while (now() - this.startMs < limitMs && isOpen()) {
+      await sleep(systemClock, TICK_MS);
+      if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
+        // Its other partitions follow.
+        await sleep(systemClock, 3 * TICK_MS);
+        return now() - this.startMs;
+      }
+      if (now() >= this.#untilMs) this.ending = 'late';
+      if (mustFetch || joining.size > 0 || !kit.traffic.recorder.hasRecorded) this.#launchedMs = now();
+      else if (now() - Math.max(this.#launchedMs, this.ledger.unrestMs) > QUIET.calm) break;
+    }
+    return undefined;
+  }
+
+  /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
+  get #replacesEachExit(): boolean {
+    return this.#calm?.trial.application.hasExited === false;
+  }
+
+  /** Removes the members of the dead process at once. Their session timeouts would do the same, but tests do not wait that long. */
+  async #afterInstance({ nodes }: Kit, how: 'killed' | 'stopped' | number): Promise<boolean> {
+    const { ledger } = this;
+    if (how === 0 && !this.#replacesEachExit) return false;
+    if (this.#calm === undefined) this.ending = 'crashed';
+    if (this.#calm === undefined) return false;
+    if (typeof how === 'number') ledger.interruptions.push({ how: 'exit', atMs: now() });
+    for (const [key, { groupId, memberId, link }] of ledger.members) {
+      if (!link.context.isClosed) continue;
+      ledger.members.delete(key);
+      // If this fails, the session of the member times out.
+      await nodes.client
+        .toCoordinator('group', groupId, LeaveGroup, { groupId, members: [{ memberId }] })
+        .catch(() => {});
+    }
+    if (ledger.linesBeforeRestart.length === 0) {
+      await this.#results?.read();
+      ledger.linesBeforeRestart = ledger.lines;
+    }
+    const text = typeof how === 'number' ? `has exited with ${how}, and starts again` : 'starts again';
+    if (this.#app?.latest.exitCode !== undefined) this.events.push({ atMs: now(), text: `the application ${text}` });
+    // An application that fails at each start makes no progress.
+    if (typeof how !== 'number') this.#launchedMs = now();
+    ledger.unrestMs = now();
+    return true;
+  }
+
+  #isOver(kit: Kit): boolean {
+    this.#bookkeeper?.read(false);
+    if (this.exitCode !== undefined && (this.#app === undefined || this.#hasFinished(this.#app))) return true;
+    if (now() >= this.#untilMs) this.ending = 'late';
+    else if (this.#calm !== undefined && this.#app?.deployment === undefined) {
+      const { durationMs } = this.#calm.trial;
+      const resumedMs = Math.max(this.#launchedMs, this.#ownRules.outageEndMs);
+      const isOverdue = now() - resumedMs > 2 * durationMs + QUIET.committed;
+      // The application gets a calm cluster to finish its work.
+      if (isOverdue) kit.traffic.turbulence?.stop();
+      const stuckMs = this.withholding === undefined ? QUIET.stuck : QUIET.committed;
+      if (isOverdue && now() - Math.max(resumedMs, this.ledger.progressMs) > stuckMs) this.ending = 'stuck';
+      else if (isOverdue && this.#waitsForLostResults()) this.ending = 'waiting';
+    }
+    return false;
+  }
+
+  /** Whether the application has nothing left to do. */
+  #hasFinished(app: Service): boolean {
+    const { ledger, withholding } = this;
+    const results = this.#results;
+    // The consumer of a control may ask for the withheld record again and again.
+    const unrestMs = withholding === undefined ? ledger.unrestMs : -Infinity;
+    const quietMs = now() - Math.max(ledger.progressMs, unrestMs, this.#launchedMs, this.#ownRules.outageEndMs);
+    const isUnread = results !== undefined && this.exitCode !== undefined && results.readMs < this.commandEndMs;
+    if (quietMs < QUIET.complete || app.deployment !== undefined || isUnread) return false;
+    const standing = { ledger, bookkeeper: this.#bookkeeper as Bookkeeper, exitCode: app.latest.exitCode };
+    if (this.#calm !== undefined)
+      return quietMs > (withholding ? settledMs(this.#calm) : faultQuietMs(standing, this.#calm, this.#ownRules));
+    const needsResults = results === undefined ? this.#command === undefined : results.failure === undefined;
+    return quietMs > calmQuietMs(standing, this.#observedApplication(), this.plan.first?.ledger, needsResults);
+  }
+
+  #waitsForLostResults(): boolean {
+    if (this.#calm === undefined || this.#app === undefined || !this.#hasFinished(this.#app)) return false;
+    const { writes } = this.#calm.trial.application;
+    const lacking = differences(this.#calm.expected, this.ledger).filter(({ lost }) => lost > 0);
+    // The lines of `--results` are read only after the command.
+    const ofKafka = lacking.filter(({ topic }) => topic.name !== RESULTS);
+    return ofKafka.length > 0 && ofKafka.every(({ topic }) => writes.has(topic.name));
+  }
+
+  #observedApplication(): Pick<Application, 'reads' | 'writes' | 'callers' | 'hasCommitted'> {
+    const { positions, writers, callers } = this.ledger;
+    const isOwn = ({ context }: Caller['link']): boolean =>
+      this.#app !== undefined && (this.#command === undefined || !context.isClosed);
+    const read = [...positions.values()].filter(({ offsets }) => [...offsets.keys()].some(isOwn));
+    const reads = new Set(read.map(({ topic }) => stableName(topic.name)));
+    const written = [...writers].filter(([, links]) => [...links].some(isOwn)).map(([name]) => name);
+    return {
+      reads,
+      hasCommitted: this.#bookkeeper?.isCommitted(reads) === true,
+      writes: new Set(this.#app !== undefined && this.#results !== undefined ? [...written, RESULTS] : written),
+      callers: [...callers.values()].filter(({ link }) => isOwn(link)),
+    };
+  }
+}

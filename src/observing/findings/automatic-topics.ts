@@ -1,0 +1,119 @@
+/** `accidental-topic`. */
+import type { Topic } from '../../metadata/index.ts';
+import { CreateTopics, Metadata, ShareFetch } from '../../wire/messages/index.ts';
+import { isMisspelt } from '../traffic/wrong-topic.ts';
+import type { Exchange } from '../traffic/exchange.ts';
+import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { Check, CheckContext, Outcome } from './check.ts';
+import type { SeenRequest } from '../traffic/clients.ts';
+import { FIXES } from './fixes.ts';
+import type { Report } from './report.ts';
+
+/** Each is compared with all topics. */
+const MAX_TOPICS = 1_000;
+
+export class AutomaticTopics implements Check {
+  readonly apis = [Metadata, CreateTopics, ShareFetch];
+  readonly #context: CheckContext;
+  readonly #readTopicIds: () => ReadonlySet<string>;
+  /** The request that has created each topic, by topic id. */
+  readonly #created: BoundedMap<string, SeenRequest>;
+  #hasOverflowed = false;
+  /** The topics that share consumers have fetched. */
+  readonly #sharedIds = new Set<string>();
+
+  /** @param readTopicIds the topics that a client or the test has read */
+  constructor(context: CheckContext, readTopicIds: () => ReadonlySet<string>) {
+    this.#context = context;
+    this.#readTopicIds = readTopicIds;
+    this.#created = new BoundedMap(MAX_TOPICS, () => (this.#hasOverflowed = true));
+  }
+
+  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    const { stored } = this.#context;
+    // A client that tries to create a topic intends its name.
+    for (const { name } of exchange.bodyOf(CreateTopics.request)?.topics ?? [])
+      this.#created.delete(stored.topicOf({ name })?.id ?? '');
+    for (const { topicId } of exchange.bodyOf(ShareFetch.request)?.topics ?? [])
+      if (stored.topicOf({ topicId }) !== undefined) this.#sharedIds.add(topicId);
+    const metadata = exchange.bodyOf(Metadata.request);
+    if (metadata?.allowAutoTopicCreation !== true || !stored.hasMetadata) return undefined;
+    let missing: readonly { readonly name: string | null }[] = [];
+    return {
+      handled: () => void (missing = (metadata.topics ?? []).filter((named) => stored.topicOf(named) === undefined)),
+      answered: () => {
+        for (const { name } of missing) {
+          const topic = stored.topicOf({ name });
+          if (topic !== undefined) this.#created.ensure(topic.id, () => request);
+        }
+      },
+    };
+  }
+
+  standing(report: Report): void {
+    if (this.#hasOverflowed)
+      report.blind('accidental-topic', `only ${MAX_TOPICS} automatically created topics are kept`);
+    this.#check(report, () => true);
+  }
+
+  beforeDeletion(topicIds: ReadonlySet<string>): void {
+    this.#check(this.#context.report, ({ topic }) => topicIds.has(topic.id));
+  }
+
+  /** Reports the pairs of similar topics in which one is selected. */
+  #check(report: Report, isSelected: (use: Use) => boolean): void {
+    if (this.#created.size === 0) return;
+    const { stored } = this.#context;
+    const readIds = this.#readTopicIds();
+    const useOf = (topic: Topic): Use => {
+      const ends = topic.partitions.map(({ index }) => stored.logOf({ topic, partition: index })?.logEndOffset);
+      const isWritten =
+        ends.some((end) => end !== undefined && end > 0) || (ends.includes(undefined) ? undefined : false);
+      return { topic, isRead: readIds.has(topic.id) || this.#sharedIds.has(topic.id), isWritten };
+    };
+    const uses = stored.topics().map(useOf);
+    const reported = new Set<Use>();
+    for (const use of uses) {
+      const { topic, isRead, isWritten } = use;
+      const request = this.#created.get(topic.id);
+      if (request === undefined || isRead === isWritten) continue;
+      const other = uses.find(
+        (each) => each !== use && completes(each, use) && isMisspelt(topic.name, each.topic.name),
+      );
+      if (other === undefined || reported.has(other) || !(isSelected(use) || isSelected(other))) continue;
+      if (isWritten === undefined) {
+        report.blind('accidental-topic', `${topic.name} could not be read`);
+        continue;
+      }
+      reported.add(use);
+      report.add({
+        kind: 'accidental-topic',
+        severity: 'warning',
+        client: request.client,
+        message:
+          `The name ${topic.name} may be a mistake for ${other.topic.name}: the topic was created automatically, and is ` +
+          (isRead ? 'read, but never written.' : 'written, but never read.'),
+        fix: FIXES.topicName,
+        topic: topic.name,
+        requests: [request],
+      });
+    }
+  }
+
+  clear(): void {
+    for (const topicId of this.#created.keys())
+      if (this.#context.stored.topicOf({ topicId }) === undefined) this.#created.delete(topicId);
+    this.#hasOverflowed &&= this.#created.size > 0;
+  }
+}
+
+interface Use {
+  readonly topic: Topic;
+  readonly isRead: boolean;
+  /** Undefined if a partition has no leader. */
+  readonly isWritten: boolean | undefined;
+}
+
+/** Whether a topic could be the one that was meant: it has the records that a reader misses, or waits for those of a writer. */
+const completes = (other: Use, { isRead }: Use): boolean =>
+  isRead ? other.isWritten === true : other.isRead || other.isWritten === false;

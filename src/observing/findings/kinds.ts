@@ -1,0 +1,34 @@
+import type { Finding, FindingKind, FindingOptions } from '../api/index.ts';
+import { checkProperties } from '../../tools/contents/index.ts';
+
+export const FINDING_KINDS: readonly FindingKind[] = [
+  'key-in-several-partitions',
+  'duplicate-write',
+  'reordered-write',
+  'lost-write',
+  'skipped-records',
+  'read-aborted',
+  'poll-interval-exceeded',
+  'left-without-leaving',
+  'open-transaction',
+  'unsafe-acks',
+  'accidental-topic',
+  'connection-churn',
+  'wrong-encoding',
+  'needs-older-kafka',
+  'incomplete',
+];
+
+/** To allow a kind also allows that its check is incomplete. */
+export const withoutAllowed = (findings: readonly Finding[], allow: readonly FindingKind[]): Finding[] =>
+  findings.filter(({ kind, evidence }) => !allow.includes(kind) && !allow.includes(evidence.kind ?? kind));
+
+/** Throws for an unknown option or kind. */
+export function allowedKinds(options: FindingOptions): readonly FindingKind[] {
+  checkProperties('the options of findings', options, { allow: ['array'] });
+  const { allow = [] } = options;
+  for (const kind of allow)
+    if (!FINDING_KINDS.includes(kind))
+      throw new Error(`there is no kind of finding ${JSON.stringify(kind)}, only ${FINDING_KINDS.join(', ')}`);
+  return allow;
+}

@@ -1,0 +1,221 @@
+/** The checks of one state of the brokers, from a start or a reset to the next reset. */
+import { sleep, systemClock, within } from '../../base/index.ts';
+import type { GroupEvent } from '../../groups/index.ts';
+import type { BegunRequest, RunRequest } from '../../server/index.ts';
+import { DeleteRecords, DeleteTopics } from '../../wire/messages/index.ts';
+import type { ObservedBrokers } from '../traffic/observed-brokers.ts';
+import type { Finding } from '../api/index.ts';
+import type { Exchange } from '../traffic/exchange.ts';
+import { AbortedInput } from './aborted-input.ts';
+import { AutomaticTopics } from './automatic-topics.ts';
+import type { Check, CheckFactory, Outcome } from './check.ts';
+import { Clients, type Link, type SeenRequest } from '../traffic/clients.ts';
+import { Encodings } from './encodings.ts';
+import { LostWrites } from './lost-writes.ts';
+import { Members } from './members.ts';
+import { checkVersion } from './old-versions.ts';
+import { Producers } from './producers.ts';
+import { Reads } from './reads.ts';
+import { Report } from './report.ts';
+import { Retries } from './retries.ts';
+import { Skips } from './skips.ts';
+import { StoredRecords } from '../traffic/stored-records.ts';
+import { Transactions } from './transactions.ts';
+import { Writes } from './writes.ts';
+
+/** The longest wait for the markers of transactions. */
+const MARKERS_MS = 5_000;
+/** The longest wait for the leaders of a cluster without failures. */
+const LEADERS_MS = 3_000;
+/** A client's `disconnect` can return before the broker sees its connections close. */
+const CLOSE_MS = 250;
+const RECHECK_MS = 5;
+
+export class Observation {
+  readonly #brokers: ObservedBrokers;
+  readonly #report = new Report();
+  readonly #stored: StoredRecords;
+  readonly #clients = new Clients((link) => this.#closed(link));
+  readonly #writes: Writes;
+  readonly #lostWrites: LostWrites;
+  readonly #members: Members;
+  readonly #reads: Reads;
+  readonly #checks: readonly Check[];
+  readonly #checksByApi = new Map<number, Check[]>();
+  #order = 0;
+
+  /** @param oldEnds the log end offsets before the test, by `placeKey` */
+  constructor(brokers: ObservedBrokers, oldEnds: ReadonlyMap<string, number>, extra: CheckFactory | undefined) {
+    const stored = new StoredRecords(brokers);
+    const context = { report: this.#report, stored };
+    const transactions = new Transactions(context, () => brokers.now());
+    const reads = new Reads(context, (place) => transactions.hasRecords(place));
+    const members = new Members(context, brokers);
+    this.#brokers = brokers;
+    this.#stored = stored;
+    this.#writes = new Writes(context, new Encodings(brokers, context));
+    this.#lostWrites = new LostWrites(context);
+    this.#members = members;
+    this.#reads = reads;
+    this.#checks = [
+      this.#writes,
+      new Retries(context),
+      this.#lostWrites,
+      new AbortedInput(context, members),
+      new Producers(context),
+      transactions,
+      reads,
+      members,
+      new Skips(context, { reads, members, oldEnds }),
+      new AutomaticTopics(context, () => new Set([...reads.topicIds(), ...brokers.readTopicIds()])),
+      ...(extra === undefined ? [] : [extra(context)]),
+    ];
+    for (const check of this.#checks)
+      for (const { request } of check.apis)
+        this.#checksByApi.set(request.apiKey, [...(this.#checksByApi.get(request.apiKey) ?? []), check]);
+  }
+
+  /**
+   * Shows a request and its outcome to the checks.
+   * @param applyFaults passes the request on to the function that it gets, or holds, changes or answers it
+   */
+  observe(
+    nodeId: number,
+    exchange: Exchange,
+    run: RunRequest,
+    applyFaults: (run: RunRequest) => BegunRequest,
+  ): BegunRequest {
+    const link = this.#clients.linkOf(exchange, nodeId);
+    const request: SeenRequest = {
+      api: exchange.api.name,
+      version: exchange.version,
+      client: link.client,
+      link,
+      order: ++this.#order,
+      arrivedMs: systemClock.elapsed(),
+      atMs: this.#brokers.now(),
+    };
+    const outcomes = this.#requested(exchange, request);
+    // Stays false if a fault holds, changes or answers the request.
+    let isPlain = false;
+    let hasReturned = false;
+    const begun = applyFaults((change, frame) => {
+      isPlain = !hasReturned && change === undefined && frame === undefined;
+      this.#beforeDeletion(exchange);
+      for (const outcome of outcomes) outcome.handled?.();
+      return run((result) => {
+        const response = change === undefined ? result : change(result);
+        for (const outcome of outcomes) outcome.answered?.(result, response);
+        if (isPlain) for (const outcome of outcomes) outcome.ended?.(!link.context.isClosed);
+        return response;
+      }, frame);
+    });
+    hasReturned = true;
+    if (!isPlain) followFault(request, begun, outcomes, this.#brokers);
+    return begun;
+  }
+
+  get hasSeenRequests(): boolean {
+    return this.#order > 0;
+  }
+
+  groupChanged(event: GroupEvent): void {
+    this.#members.changed(event);
+  }
+
+  /** Checks the records that are in the logs now. Call it before retention or compaction can delete some. */
+  async inspect(): Promise<void> {
+    await this.#writes.scan();
+    for (const check of this.#checks) check.inspect?.();
+  }
+
+  async findings(): Promise<Finding[]> {
+    const standing = new Report();
+    const { decidedMs } = this.#members;
+    if (!(await this.#awaitMarkers())) standing.blind('read-aborted', 'a transaction is still being ended');
+    while (systemClock.elapsed() <= decidedMs) await sleep(systemClock, RECHECK_MS);
+    const closedMs = systemClock.elapsed() + CLOSE_MS;
+    while (this.#lostWrites.awaitsClose && systemClock.elapsed() < closedMs) await sleep(systemClock, RECHECK_MS);
+    await this.#awaitLeaders();
+    await this.inspect();
+    for (const check of this.#checks) check.standing?.(standing);
+    const all = new Report();
+    for (const finding of [...this.#report.findings, ...standing.findings]) all.merge(finding);
+    return all.findings;
+  }
+
+  clear(): void {
+    for (const check of this.#checks) check.clear?.();
+    this.#report.clear();
+  }
+
+  /** A partition cannot be read while its leader moves, or while a busy machine has made a broker miss its heartbeats. */
+  async #awaitLeaders(): Promise<void> {
+    const untilMs = systemClock.elapsed() + LEADERS_MS;
+    while (this.#brokers.awaitsLeaders() && systemClock.elapsed() < untilMs) await sleep(systemClock, RECHECK_MS);
+  }
+
+  /** The markers of a transaction follow the response to its end. Resolves to false if some that matter are still missing. */
+  async #awaitMarkers(): Promise<boolean> {
+    const untilMs = systemClock.elapsed() + MARKERS_MS;
+    let ending: readonly string[] | undefined;
+    while (this.#reads.awaitsMarkers && ending?.length !== 0) {
+      const leftMs = untilMs - systemClock.elapsed();
+      if (leftMs <= 0) return false;
+      const listing = this.#brokers.endingTransactions().catch(() => undefined);
+      const ids = await within(systemClock, leftMs, listing, undefined);
+      if (ids !== undefined) ending = ending?.filter((id) => ids.includes(id)) ?? ids;
+      await sleep(systemClock, RECHECK_MS);
+    }
+    return true;
+  }
+
+  #requested(exchange: Exchange, request: SeenRequest): Outcome[] {
+    checkVersion(this.#report, exchange, request);
+    const outcomes: Outcome[] = [];
+    for (const check of this.#checksByApi.get(exchange.api.apiKey) ?? []) {
+      const outcome = check.requested(exchange, request);
+      if (outcome !== undefined) outcomes.push(outcome);
+    }
+    return outcomes;
+  }
+
+  #beforeDeletion(exchange: Exchange): void {
+    const deletion = exchange.bodyOf(DeleteTopics.request);
+    const named =
+      exchange.bodyOf(DeleteRecords.request)?.topics ??
+      (deletion && [...deletion.topics, ...deletion.topicNames.map((name) => ({ name }))]);
+    if (named === undefined) return;
+    const topicIds = new Set(named.flatMap((each) => this.#stored.topicOf(each)?.id ?? []));
+    this.#writes.scanNow(topicIds);
+    for (const check of this.#checks) check.inspect?.();
+    if (deletion !== undefined) for (const check of this.#checks) check.beforeDeletion?.(topicIds);
+  }
+
+  #closed(link: Link): void {
+    if (link.disturbedRequests > 0 || !this.#brokers.isRunning(link.nodeId)) link.isBroken = true;
+    for (const check of this.#checks) check.closed?.(link);
+  }
+}
+
+/** The client is not to blame for what happens until this request has ended. */
+function followFault(
+  { client, link }: SeenRequest,
+  begun: BegunRequest,
+  outcomes: readonly Outcome[],
+  brokers: ObservedBrokers,
+): void {
+  client.disturbedRequests++;
+  link.disturbedRequests++;
+  const end = (isDelivered: boolean, ofFault?: unknown): void => {
+    client.disturbedRequests--;
+    link.disturbedRequests--;
+    client.disturbedAtMs = systemClock.elapsed();
+    link.isBroken ||= !isDelivered;
+    for (const outcome of outcomes) outcome.ended?.(isDelivered, ofFault);
+  };
+  const answered = (frame: unknown): void =>
+    end(begun.closing === undefined && !link.context.isClosed, brokers.answerOfFault(frame));
+  if (begun.reply instanceof Promise) begun.reply.then(answered, () => end(false));
+  else answered(begun.reply);
+}

@@ -1,0 +1,90 @@
+import { isoTime } from '../../base/index.ts';
+import type { Finding, FindingEvidence, FindingKind } from '../api/index.ts';
+import type { Client, SeenRequest } from '../traffic/clients.ts';
+import type { Fix } from './fixes.ts';
+
+const MAX_FINDINGS_OF_KIND = 100;
+
+/** A finding as a check reports it. */
+export interface Observed extends Omit<Partial<FindingEvidence>, 'requests' | 'kind'> {
+  readonly kind: Exclude<FindingKind, 'incomplete'>;
+  readonly severity: Finding['severity'];
+  readonly client: Client;
+  readonly message: string;
+  readonly fix: Fix;
+  readonly requests: readonly SeenRequest[];
+  readonly count?: number;
+}
+
+/** Findings that agree in these are counted as one. */
+function keyOf({ kind, severity, client, fix, message, evidence }: Finding): string {
+  const { topic, group, transactionalId } = evidence;
+  return JSON.stringify([kind, severity, client?.id ?? message, fix, topic, group, transactionalId]);
+}
+
+/** Collects findings, up to a limit for each kind. */
+export class Report {
+  readonly #findings = new Map<string, Finding>();
+  readonly #counts = new Map<FindingKind, number>();
+
+  /** Errors first, and otherwise in the order in which they were found. */
+  get findings(): Finding[] {
+    const all = [...this.#findings.values()];
+    return all.sort((one, other) => Number(other.severity === 'error') - Number(one.severity === 'error'));
+  }
+
+  add({ kind, severity, client, message, fix, requests, offsets = [], count = 1, ...about }: Observed): void {
+    this.merge({
+      kind,
+      severity,
+      message,
+      fix: (client.library && fix[client.library]) ?? fix.other,
+      count,
+      client: { id: client.id, library: client.software },
+      evidence: {
+        ...about,
+        offsets,
+        requests: requests.map(({ atMs, api, version, link }) => ({
+          at: isoTime(atMs),
+          api,
+          version,
+          nodeId: link.nodeId,
+          connection: link.context.id,
+        })),
+      },
+    });
+  }
+
+  /** Says that findings of this kind may be missing. */
+  blind(kind: FindingKind, reason: string): void {
+    this.merge({
+      kind: 'incomplete',
+      severity: 'warning',
+      message: `Findings of the kind ${kind} may be missing, because ${reason}.`,
+      fix: `Ask for findings earlier, call clear() or reset() between tests, or allow ${kind} or incomplete.`,
+      count: 1,
+      client: null,
+      evidence: { kind, offsets: [], requests: [] },
+    });
+  }
+
+  merge(finding: Finding): void {
+    const { kind } = finding;
+    const key = keyOf(finding);
+    const known = this.#findings.get(key);
+    if (known !== undefined) return void this.#findings.set(key, { ...known, count: known.count + finding.count });
+    // Each kind has its own room for `incomplete`, because allowing one kind must not hide the gaps of another.
+    const room = finding.evidence.kind ?? kind;
+    const kept = this.#counts.get(room) ?? 0;
+    if (kept >= MAX_FINDINGS_OF_KIND && kind !== 'incomplete')
+      return this.blind(kind, `only the first ${MAX_FINDINGS_OF_KIND} are kept`);
+    if (kept >= 2 * MAX_FINDINGS_OF_KIND) return;
+    this.#counts.set(room, kept + 1);
+    this.#findings.set(key, finding);
+  }
+
+  clear(): void {
+    this.#findings.clear();
+    this.#counts.clear();
+  }
+}

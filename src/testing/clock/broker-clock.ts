@@ -1,0 +1,62 @@
+import { milliseconds } from '../../base/index.ts';
+import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
+import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
+import { ANY, checkSpelling } from '../../tools/contents/index.ts';
+import type { Traffic } from '../traffic/traffic.ts';
+import type { Activity } from '../access/waiting.ts';
+import { scheduleCompaction } from '../nodes/logs.ts';
+import type { Nodes } from '../nodes/nodes.ts';
+import { letReplicasCatchUp } from '../nodes/replication.ts';
+
+/** The clock of all brokers of a test: real time plus all advances. */
+export function brokerClock(nodes: Nodes, { members, findings }: Traffic, activity: Activity): BrokerClock {
+  return {
+    now: () => nodes.clock.now(),
+    get ahead() {
+      return nodes.clock.aheadMs;
+    },
+    async advance(duration: string | number, options: AdvanceOptions = {}): Promise<void> {
+      checkSpelling('advance', options, { expire: ANY });
+      const { expire = [] } = options;
+      if (expire !== true && !Array.isArray(expire)) throw new Error('expire must be true or a list of groups');
+      const ms = milliseconds(duration);
+      await nodes.exclusively(async () => {
+        await findings.observation.inspect();
+        // A write of a coordinator that waits for followers would time out.
+        await letReplicasCatchUp(nodes);
+        if (expire !== true)
+          for (const { broker } of nodes.brokerNodes) broker?.postponeTimeouts(members.ids(expire), ms);
+        nodes.advance(ms);
+        await letReplicasCatchUp(nodes);
+      });
+      await endTransactions(nodes, activity);
+      await nodes.exclusively(() => cleanLogs(nodes));
+      activity.changed();
+    },
+  };
+}
+
+/** Waits for the markers of the transactions that have timed out. */
+async function endTransactions(nodes: Nodes, activity: Activity): Promise<void> {
+  let ending: readonly string[] = [];
+  await activity.until(
+    async () => {
+      ending = await transactionalIdsIn(nodes, ENDING);
+      return ending.length === 0 ? true : undefined;
+    },
+    { missing: () => `transactions are still being ended: ${ending.join(', ')}` },
+  );
+}
+
+async function cleanLogs(nodes: Nodes): Promise<void> {
+  await letReplicasCatchUp(nodes, 'highWatermark');
+  const available = new Set(nodes.brokers().map(({ nodeId }) => nodeId));
+  for (const node of nodes.brokerNodes.filter(({ nodeId }) => available.has(nodeId))) {
+    // A compaction that the advance has started must end first, because it would overwrite the schedule.
+    await node.whileRunning((broker) => broker.cleanLogs());
+    await node.whileRunning((broker) => {
+      scheduleCompaction(broker, nodes.clock.now());
+      return broker.cleanLogs();
+    });
+  }
+}

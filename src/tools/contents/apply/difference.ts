@@ -1,0 +1,21 @@
+import type { Client } from '../../../client/index.ts';
+import type { RegistryClient } from '../../../services/serde/index.ts';
+
+/** The cluster that is compared with contents. */
+export interface Cluster {
+  readonly client: Client;
+  /** Called only for contents with schemas. */
+  readonly registry: () => Promise<RegistryClient>;
+}
+
+/** How a cluster differs from contents. */
+export type Difference = {
+  /** Such as `topic orders`. */
+  readonly resource: string;
+  /** The change, or why there is none. */
+  readonly text: string;
+} & (
+  | { readonly kind: 'change'; readonly apply: () => Promise<unknown> }
+  /** `impossible`: the cluster cannot become as the file says. `kept`: it has more than the file, and nothing is deleted. */
+  | { readonly kind: 'impossible' | 'kept' }
+);

@@ -1,0 +1,65 @@
+import {
+  ACL_WILDCARD,
+  AclOperation,
+  AclPattern,
+  AclPermission,
+  AclResource,
+  type Acl,
+} from '../../../metadata/index.ts';
+import type { AclToCreate } from '../api/index.ts';
+import { checkProperties, checkType, checkValues, type PropertyTypes } from '../input/checks.ts';
+
+export const ACL_PROPERTIES: PropertyTypes<keyof AclToCreate> = {
+  principal: ['string'],
+  operations: ['array'],
+  topic: ['string'],
+  group: ['string'],
+  transactionalId: ['string'],
+  cluster: ['boolean'],
+  prefixed: ['boolean'],
+  deny: ['boolean'],
+  host: ['string'],
+};
+
+/** Accepts `DescribeConfigs` and `DESCRIBE_CONFIGS`. */
+function operationCode(name: string): number {
+  const plain = name.replace(/[-_]/g, '').toLowerCase();
+  const [, code] = Object.entries(AclOperation).find(([known]) => known.toLowerCase() === plain) ?? [];
+  if (code === undefined)
+    throw new Error(`${name} is no operation of an ACL; use ${Object.keys(AclOperation).join(', ')}`);
+  return code;
+}
+
+/** One of Kafka's ACLs for each resource and operation. */
+export function aclsOf(given: AclToCreate): Acl[] {
+  checkProperties('an ACL', given, ACL_PROPERTIES);
+  const { principal, operations, cluster = false, prefixed = false, deny = false, host = ACL_WILDCARD } = given;
+  checkType('the principal of an ACL', principal, ['string']);
+  checkType('the operations of an ACL', operations, ['array']);
+  checkValues('operations', operations, ['string']);
+  const resources = [
+    [AclResource.Topic, given.topic],
+    [AclResource.Group, given.group],
+    [AclResource.TransactionalId, given.transactionalId],
+    [AclResource.Cluster, cluster ? 'kafka-cluster' : undefined],
+  ] as const;
+  const shared = {
+    principal: principal.includes(':') ? principal : `User:${principal}`,
+    host,
+    permissionType: deny ? AclPermission.deny : AclPermission.allow,
+  };
+  const acls = resources.flatMap(([resourceType, resourceName]) => {
+    if (resourceName === undefined) return [];
+    const patternType = prefixed && resourceType !== AclResource.Cluster ? AclPattern.prefixed : AclPattern.literal;
+    return operations.map((name) => ({
+      ...shared,
+      resourceType,
+      resourceName,
+      patternType,
+      operation: operationCode(name),
+    }));
+  });
+  if (acls.length === 0)
+    throw new Error(`an ACL of ${principal} needs an operation, and a topic, group, transactionalId or cluster`);
+  return acls;
+}

@@ -1,0 +1,143 @@
+import { systemRandom, type Logger } from '../../../base/index.ts';
+import {
+  allSucceeded,
+  commitOffsets,
+  createAcls,
+  deleteAcls,
+  deleteGroups,
+  deleteTopics,
+  HOW_TO_ENABLE_ACLS,
+  isKafkaError,
+  setPasswords,
+  type PartitionOffset,
+} from '../../../client/index.ts';
+import type { ContentsTarget } from '../../../launch/index.ts';
+import type { Acl } from '../../../metadata/index.ts';
+import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
+import { ErrorCode } from '../../../wire/index.ts';
+import { appendRecords, type RecordToAppend } from '../access/appending.ts';
+import { offsetsOfGroup } from '../access/groups.ts';
+import { withTargetOf, type Target } from '../access/target.ts';
+import { createMissingTopics, newTopic, TOPIC_PROPERTIES } from '../access/topics.ts';
+import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
+import { checkValues, checkWholeNumber } from '../input/checks.ts';
+import { warnOfUnknown } from '../input/warnings.ts';
+import { RECORD_PROPERTIES } from '../records/record-input.ts';
+import { schemaWarnings, unencodedParts } from '../records/unencoded.ts';
+import { aclsOf } from '../files/acls.ts';
+import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
+import { recordsOf } from '../files/record-file.ts';
+import { addSchemas, type Undo } from '../files/schemas.ts';
+
+/**
+ * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
+ * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
+ */
+export async function fill(target: Target, all: readonly Contents[]): Promise<string[]> {
+  const undo: Undo = [];
+  try {
+    const acls = all.flatMap((contents) => contents.acls ?? []).flatMap(aclsOf);
+    await addSchemas(target, all, undo);
+    const warnings = await addTopics(target, all, undo);
+    for (const [groupId, offsets] of all.flatMap(({ groups = {} }) => Object.entries(groups)))
+      await addGroup(target, groupId, offsets, undo);
+    await addAcls(target, acls, undo);
+    // Last, because a replaced password cannot be restored.
+    await setPasswords(target.client, usersOf(all), systemRandom);
+    return warnings;
+  } catch (cause) {
+    const reasons = [(cause as Error).message];
+    for (const step of undo.reverse())
+      await step().catch((error: unknown) =>
+        reasons.push(`a part of the contents remains in the data: ${(error as Error).message}`),
+      );
+    throw new ContentsError(reasons.join('\n'), { cause });
+  }
+}
+
+/** Names the properties of topics and records that `fill` does not use. */
+export function warnOfIgnored(logger: Logger, all: readonly Contents[]): void {
+  for (const { topics = [], records = {} } of all) {
+    warnOfUnknown(logger, topics, TOPIC_PROPERTIES, (name) => `${name} is ignored in the topics of the contents`);
+    for (const [topic, list] of Object.entries(records))
+      if (!isRecordFile(list))
+        warnOfUnknown(logger, list, RECORD_PROPERTIES, (name) => `${name} is ignored in the records for ${topic}`);
+  }
+}
+
+export const fillFromFiles = (running: ContentsTarget, files: readonly string[], logger: Logger): Promise<void> =>
+  withTargetOf(running, async (target) => {
+    for (const warning of await fill(target, await readAllContents(files))) logger.warn(warning);
+  });
+
+export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>
+  Object.fromEntries(all.flatMap(({ users = {} }) => Object.entries(users)));
+
+const nameOf = (topic: TopicToCreate): string => (typeof topic === 'string' ? topic : topic.name);
+
+/** Resolves to warnings. */
+async function addTopics(target: Target, all: readonly Contents[], undo: Undo): Promise<string[]> {
+  const exists = (name: unknown): boolean =>
+    typeof name === 'string' && target.image().topics.byName(name) !== undefined;
+  const declared = all.flatMap(({ topics = [] }) => topics).filter((topic) => !exists(nameOf(topic)));
+  const encoded: { readonly topic: string; readonly records: readonly RecordToAppend[]; readonly parts: Part[] }[] = [];
+  for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
+    if (exists(topic)) continue;
+    const records = await recordsOf(target, topic, given);
+    const parts = isRecordFile(given) ? partsWithoutSchemaId(records) : unencodedParts(given);
+    encoded.push({ topic, records, parts });
+  }
+  undo.push(async () => {
+    const created = [...declared.map(nameOf), ...encoded.map(({ topic }) => topic)].filter(exists);
+    if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
+  });
+  const problems: string[] = [];
+  await createMissingTopics(target, declared.map(newTopic), ({ message }) => problems.push(message));
+  if (problems.length > 0) throw new Error(problems.join('\n'));
+  for (const { topic, records } of encoded) await appendRecords(target, topic, records);
+  return (await Promise.all(encoded.map(({ topic, parts }) => schemaWarnings(target, topic, parts)))).flat();
+}
+
+const partsWithoutSchemaId = (records: readonly RecordToAppend[]): Part[] =>
+  (['key', 'value'] as const).filter((part) =>
+    records.some(
+      ({ [part]: bytes, headers = [] }) => bytes !== null && !hasSchemaId(bytes, schemaHeaderOf(headers, part)),
+    ),
+  );
+
+function offsetsOf(target: Target, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
+  checkValues(`groups.${groupId}`, offsets, ['number', 'array']);
+  return Object.entries(offsets).flatMap(([topic, given]) => {
+    const partitions = target.image().topics.byName(topic)?.partitions;
+    if (partitions === undefined) throw new Error(`group ${groupId} has offsets of ${topic}, which does not exist`);
+    return (typeof given === 'number' ? partitions.map(() => given) : given).map((offset, partition) => {
+      // -1 stands for no offset.
+      if (offset !== -1) checkWholeNumber(`groups.${groupId}.${topic}.${partition}`, offset);
+      if (partition >= partitions.length)
+        throw new Error(`group ${groupId} has an offset of ${topic}-${partition}, which does not exist`);
+      return { topic, partition, offset };
+    });
+  });
+}
+
+async function addGroup(target: Target, groupId: string, given: OffsetsToCommit, undo: Undo): Promise<void> {
+  const { client } = target;
+  if ((await offsetsOfGroup(target, groupId)).length > 0) return;
+  const results = await commitOffsets(client, groupId, offsetsOf(target, groupId, given));
+  if (results.some(({ error }) => error === undefined))
+    undo.push(async () => allSucceeded(await deleteGroups(client, [groupId])));
+  allSucceeded(results);
+}
+
+async function addAcls(target: Target, acls: readonly Acl[], undo: Undo): Promise<void> {
+  const missing = acls.filter((acl) => !target.image().acls.has(acl));
+  if (missing.length === 0) return;
+  const results = await createAcls(target.client, missing).catch((cause: unknown) => {
+    if (!isKafkaError(cause) || cause.code !== ErrorCode.SECURITY_DISABLED) throw cause;
+    throw new Error(`the ACLs of the contents need an authorizer: ${HOW_TO_ENABLE_ACLS}`, { cause });
+  });
+  const created = results.filter(({ error }) => error === undefined);
+  if (created.length > 0) undo.push(async () => allSucceeded(await deleteAcls(target.client, created)));
+  for (const { principal, error } of results)
+    if (error !== undefined) throw new Error(`an ACL of ${principal}: ${error.message}`);
+}

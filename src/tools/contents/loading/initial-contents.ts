@@ -1,0 +1,46 @@
+/** The command loads this file as a bundle of its own. */
+import { systemRandom, type Logger } from '../../../base/index.ts';
+import { alterUsers, isKafkaError } from '../../../client/index.ts';
+import type { ContentsTarget, InitialContents } from '../../../launch/index.ts';
+import { ScramMechanism } from '../../../metadata/index.ts';
+import { withTargetOf, type Target } from '../access/target.ts';
+import { createMissingTopics } from '../access/topics.ts';
+
+/** How long the contents of variables wait for the other nodes of a cluster. */
+const CLUSTER_TIMEOUT_MS = 60_000;
+
+/** Adds the initial contents to a running broker or cluster. Rejects with ContentsError for those of a file. */
+export async function loadContents(running: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void> {
+  const { files, topics, users } = contents;
+  // A further bundle, because the code for records and schemas would slow the start of a container.
+  if (files.length > 0) await (await import('./fill.ts')).fillFromFiles(running, files, logger);
+  if (topics.length + users.length > 0)
+    await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
+}
+
+/** As in other container images, existing users keep their passwords, and the broker runs on after a failure. */
+async function addFromVariables(
+  target: Target,
+  { topics, users, isOfCluster }: InitialContents,
+  logger: Logger,
+): Promise<void> {
+  const { scramCredentials } = target.image();
+  const missing = users.filter(({ user, mechanism }) => !scramCredentials.of(user).has(ScramMechanism[mechanism]));
+  try {
+    // A request may change a user only once.
+    for (const change of missing)
+      for (const { user, error } of await alterUsers(target.client, [change], systemRandom))
+        if (error !== undefined) logger.error(`the user ${user} was not created: ${error.message}`);
+    const distinct = [...new Map(topics.map((topic) => [topic.name, topic])).values()];
+    const onRefused = ({ message }: Error, name: string): void =>
+      logger.error(`the topic ${name} of KAFKA_CREATE_TOPICS was not created: ${message}`);
+    const onWait = ({ message }: Error, name: string): void =>
+      logger.info(
+        `the topic ${name} of KAFKA_CREATE_TOPICS waits up to ${CLUSTER_TIMEOUT_MS / 1_000} s for more brokers: ${message}`,
+      );
+    await createMissingTopics(target, distinct, onRefused, isOfCluster ? CLUSTER_TIMEOUT_MS : 0, onWait);
+  } catch (error) {
+    if (!isKafkaError(error)) throw error;
+    logger.error(`the topics and users of the variables were not all created: ${error.message}`);
+  }
+}

@@ -1,0 +1,12 @@
+/** What the command calls. The build puts each imported file into a bundle of its own, so that a start without contents loads none. */
+import type * as Apply from './apply/apply-files.ts';
+import type * as Loading from './loading/initial-contents.ts';
+
+export const loadContents: typeof Loading.loadContents = async (...args) =>
+  (await import('./loading/initial-contents.ts')).loadContents(...args);
+
+export const applyFiles: typeof Apply.applyFiles = async (...args) =>
+  (await import('./apply/apply-files.ts')).applyFiles(...args);
+
+export const warnOfDifferences: typeof Apply.warnOfDifferences = async (...args) =>
+  (await import('./apply/apply-files.ts')).warnOfDifferences(...args);

@@ -1,0 +1,112 @@
+import { types } from 'node:util';
+import { nextTurn, systemClock } from '../../../base/index.ts';
+import { exactJson, Serde, type Encoder } from '../../../services/serde/index.ts';
+import type { RecordToAppend } from '../access/appending.ts';
+import type { Target } from '../access/target.ts';
+import type { RecordProperties, RecordSchema, RecordToProduce } from '../api/index.ts';
+import { checkSpelling, checkWholeNumber } from '../input/checks.ts';
+import {
+  contentOf,
+  headerEntries,
+  isAsymmetric,
+  isSummaryOf,
+  isWithoutJson,
+  kindOf,
+  RECORD_PROPERTIES,
+  schemaChoice,
+  timestampOf,
+  type HeaderEntry,
+  type Side,
+} from './record-input.ts';
+import { registryOf } from '../access/registry-access.ts';
+
+type WholeRecord = Exclude<RecordToProduce, string | Uint8Array>;
+
+/** A count instead of a time, so that small calls never pause. */
+const RECORDS_PER_TURN = 1_000;
+
+/** Converts records to bytes. Rejects with an error that has the number of an invalid record. */
+export async function encodeRecords(
+  target: Target,
+  topic: string,
+  records: readonly RecordToProduce[],
+): Promise<RecordToAppend[]> {
+  const now = target.clock.now();
+  const encoderOf = encoders(target, topic);
+  const encoded: RecordToAppend[] = [];
+  try {
+    for (const record of records) {
+      if (encoded.length > 0 && encoded.length % RECORDS_PER_TURN === 0) await nextTurn(systemClock);
+      if (typeof record === 'string' || types.isUint8Array(record)) {
+        encoded.push({ timestampMs: now, key: null, value: bytesOf(record) });
+        continue;
+      }
+      checkSpelling('a record', record, RECORD_PROPERTIES);
+      const key = record.keySchema === undefined ? undefined : await encoderOf(record.keySchema, 'key');
+      const value = record.schema === undefined ? undefined : await encoderOf(record.schema, 'value');
+      encoded.push(encodeRecord(record, now, { key, value }));
+    }
+  } catch (cause) {
+    throw new Error(`${(cause as Error).message} (record ${encoded.length + 1} for ${topic})`, { cause });
+  }
+  return encoded;
+}
+
+/** Asks the registry once for each schema. */
+function encoders(target: Target, topic: string): (schema: RecordSchema, side: Side) => Promise<Encoder> {
+  const known = new Map<string, Promise<Encoder>>();
+  return (schema, side) => {
+    const choice = schemaChoice(schema, topic, side);
+    const name = JSON.stringify(choice);
+    const encoder = known.get(name) ?? new Serde(registryOf(target)).encoder(choice);
+    known.set(name, encoder);
+    return encoder;
+  };
+}
+
+function encodeRecord(
+  record: WholeRecord,
+  now: number,
+  encode: Readonly<Record<Side, Encoder | undefined>>,
+): RecordToAppend {
+  const { partition, timestamp } = record;
+  const value = contentOf(record.value, record.valueBytes);
+  if (value === undefined) throw new Error('a record has no value; null is a tombstone');
+  if (partition !== undefined) checkWholeNumber('partition', partition);
+  return {
+    partition,
+    timestampMs: timestamp === undefined ? now : timestampOf(timestamp),
+    key: bytesOf(contentOf(record.key, record.keyBytes) ?? null, encode.key),
+    value: bytesOf(value, encode.value),
+    headers: headersOf(record).flatMap(([key, content]) =>
+      content === undefined ? [] : { key, value: bytesOf(content) },
+    ),
+  };
+}
+
+function headersOf({ headers, headerList }: RecordProperties): readonly HeaderEntry[] {
+  const list = headerList && headerEntries(headerList);
+  return list !== undefined && isSummaryOf(headers, list) ? list : headerEntries(headers ?? []);
+}
+
+function bytesOf(content: unknown, encode?: Encoder): Buffer | null {
+  if (content === null) return null;
+  checkData(content, [], encode !== undefined);
+  if (encode !== undefined) return encode(content);
+  if (types.isUint8Array(content)) return Buffer.from(content);
+  if (typeof content === 'string' && /\p{Surrogate}/u.test(content))
+    throw new Error('text with half of a surrogate pair cannot be written as UTF-8');
+  return Buffer.from(typeof content === 'string' ? content : exactJson(content));
+}
+
+/** Throws for a value whose JSON would lose its content. */
+export function checkData(value: unknown, parents: readonly unknown[], hasSchema: boolean): void {
+  if (typeof value === 'number' && !Number.isFinite(value) && !hasSchema)
+    throw new Error(`${value} cannot be written as JSON`);
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value) || 'toJSON' in value) return;
+  if (isAsymmetric(value)) throw new Error('a matcher of expect cannot be produced');
+  if (isWithoutJson(value) || types.isRegExp(value)) throw new Error(`a ${kindOf(value)} cannot be written as JSON`);
+  if (parents.includes(value)) throw new Error('a value that contains itself cannot be written as JSON');
+  const path = [...parents, value];
+  for (const each of Object.values(value)) checkData(each, path, hasSchema);
+}
