@@ -8,40 +8,60 @@ export interface Known {
   readonly api?: { readonly listeners: readonly string[]; readonly latestVersionUnstable: boolean };
 }
 
-/** Returns one line per difference. */
-export function driftOf(definition: MessageDefinition, known: Known | undefined): string[] {
-  const { low, high } = definition.versions;
-  if (known === undefined) return [`${definition.name}: not known (${definition.type}, versions ${low}-${high})`];
-  const { message, api } = known;
-  const lines: string[] = [];
-  const compare = (what: string, ottlas: unknown, kafkas: unknown): void => {
-    if (String(ottlas) !== String(kafkas))
-      lines.push(`${definition.name}: ${what} is ${String(kafkas)} in Kafka, ${String(ottlas)} in Ottla`);
-  };
-  compare('api key', message.apiKey, definition.apiKey);
-  compare('version range', message.versions.join('-'), `${low}-${high}`);
-  compare('first flexible version', message.flexibleSince, definition.flexibleSince);
-  if (definition.type === 'request') {
-    compare('listeners', api?.listeners, definition.listeners);
-    compare('latest version unstable', api?.latestVersionUnstable, definition.latestVersionUnstable);
-  }
-  return [...lines, ...fieldDrift(definition, message)];
+/** A message in a form that does not depend on its source. */
+export interface Outline {
+  /** Facts about the whole message, by their name. */
+  readonly facts: Readonly<Record<string, string>>;
+  readonly versions: readonly number[];
+  /** One line for each field of a version, in wire order. */
+  readonly fields: (version: number) => readonly string[];
 }
 
-/** Returns one line per field that differs, with all affected versions. */
-function fieldDrift(definition: MessageDefinition, message: Message): string[] {
-  const differing = new Map<string, number[]>();
-  for (let version = definition.versions.low; version <= definition.versions.high; version++) {
-    const kafkas = linesOfDefinition(definition, version);
-    const ottlas = linesOfMessage(message, version);
-    const differences = [
-      ...kafkas.filter((line) => !ottlas.includes(line)).map((line) => `Kafka has ${line}`),
-      ...ottlas.filter((line) => !kafkas.includes(line)).map((line) => `Kafka lacks ${line}`),
+const from = (low: number, high: number): number[] => Array.from({ length: high - low + 1 }, (_, at) => low + at);
+
+function outlineOf(message: Omit<Message, 'shape'>, api: Known['api'], fields: Outline['fields']): Outline {
+  const facts = {
+    'api key': String(message.apiKey),
+    'version range': message.versions.join('-'),
+    'first flexible version': String(message.flexibleSince),
+    ...(api && { listeners: String(api.listeners), 'latest version unstable': String(api.latestVersionUnstable) }),
+  };
+  return { facts, versions: from(...message.versions), fields };
+}
+
+export const outlineOfSchema = ({ message, api }: Known): Outline =>
+  outlineOf(message, api, (version) => linesOfMessage(message, version));
+
+export function outlineOfDefinition(definition: MessageDefinition): Outline {
+  const message = { ...definition, versions: [definition.versions.low, definition.versions.high] as const };
+  const api = definition.type === 'request' ? definition : undefined;
+  return outlineOf(message, api, (version) => linesOfDefinition(definition, version));
+}
+
+/** Returns one line per difference between Ottla's schema and Kafka's definition. */
+export const driftOf = (definition: MessageDefinition, known: Known | undefined): string[] =>
+  messageChanges(definition.name, known && outlineOfSchema(known), outlineOfDefinition(definition));
+
+/** Returns one line per change of a message. An outline is undefined if that side lacks the message. */
+export function messageChanges(name: string, before: Outline | undefined, after: Outline | undefined): string[] {
+  if (after === undefined) return [`${name}: removed`];
+  if (before === undefined) return [`${name}: new, versions ${after.facts['version range']}`];
+  const facts = Object.entries(after.facts)
+    .filter(([what, value]) => before.facts[what] !== value)
+    .map(([what, value]) => `${name}: ${what} was ${before.facts[what]}, is ${value}`);
+  const changed = new Map<string, number[]>();
+  for (const version of after.versions) {
+    // A new version is compared with the latest one before it.
+    const old = before.fields(Math.min(version, before.versions.at(-1) ?? version));
+    const current = after.fields(version);
+    const lines = [
+      ...current.filter((line) => !old.includes(line)).map((line) => `adds ${line}`),
+      ...old.filter((line) => !current.includes(line)).map((line) => `drops ${line}`),
     ];
-    if (differences.length === 0 && kafkas.join() !== ottlas.join()) differences.push('the order of fields differs');
-    for (const line of differences) differing.set(line, [...(differing.get(line) ?? []), version]);
+    if (lines.length === 0 && current.join() !== old.join()) lines.push('the order of fields differs');
+    for (const line of lines) changed.set(line, [...(changed.get(line) ?? []), version]);
   }
-  return [...differing].map(([line, versions]) => `${definition.name} v${versions.join(',')}: ${line}`);
+  return [...facts, ...[...changed].map(([line, versions]) => `${name} v${versions.join(',')}: ${line}`)];
 }
 
 interface FieldLine {

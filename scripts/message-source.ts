@@ -1,6 +1,8 @@
 /** Converts Kafka's message definitions to the source code of Ottla's schemas. */
-import { format } from 'prettier';
+import { LATEST_RELEASE } from '../src/server/imitation/settings.ts';
 import type { FieldDefinition, MessageDefinition, StructDefinition, Versions } from './message-definitions.ts';
+
+export const ORIGIN = `Transcribed from Apache Kafka ${LATEST_RELEASE} by scripts/transcribe-messages.ts.`;
 
 export interface MessageFile {
   /** Path below `src/wire/messages`, without `.ts`. */
@@ -26,15 +28,19 @@ export async function sourceOf(file: MessageFile): Promise<string> {
     parts.push(`export const ${file.api} = { request: ${file.api}Request, response: ${file.api}Response };`);
   const up = file.path.includes('/') ? '../../' : '../';
   const imports = [...[...words].sort(), 'type Infer'].join(', ');
-  const text = `${comment([file.about, 'Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.'])}
+  const text = `${comment([file.about, ORIGIN])}
     import { ${imports} } from '${up}schema.ts';
 
     ${parts.join('\n\n')}\n`;
   return tidy(text);
 }
 
-export const tidy = (text: string): Promise<string> =>
-  format(text, { parser: 'typescript', singleQuote: true, printWidth: 120, trailingComma: 'all' });
+export async function tidy(text: string): Promise<string> {
+  // `npm ci` does not install prettier.
+  await import(new URL('tools/install.mjs', import.meta.url).href);
+  const { format } = await import('prettier');
+  return format(text, { parser: 'typescript', singleQuote: true, printWidth: 120, trailingComma: 'all' });
+}
 
 /** Returns a doc comment, wrapped at the line width. */
 export function comment(paragraphs: readonly string[]): string {

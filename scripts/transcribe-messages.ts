@@ -1,45 +1,25 @@
 /**
- * Generates `src/wire/messages` from the message definitions in Kafka's jars, or lists the differences between them.
+ * Generates `src/wire/messages` from the message definitions in Kafka's jars.
  *
- *   npx tsx scripts/transcribe-messages.ts JAR-OR-FOLDER...           write the files
- *   npx tsx scripts/transcribe-messages.ts --drift JAR-OR-FOLDER...   list the differences to a (newer) Kafka; exit
- *                                                                     with 1 if there are any
+ *   npx tsx scripts/transcribe-messages.ts JAR-OR-FOLDER...
  *
  * A folder contains Kafka's jars or unpacked definitions. The descriptions of the messages are in `message-notes.ts`.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { readDefinitions, type MessageDefinition } from './message-definitions.ts';
-import { driftOf, type Known } from './message-drift.ts';
 import { apis, files, leftOut } from './message-notes.ts';
-import { comment, sourceOf, tidy, type MessageFile } from './message-source.ts';
+import { comment, ORIGIN, sourceOf, tidy, type MessageFile } from './message-source.ts';
 
 const target = join(import.meta.dirname, '../src/wire/messages');
 
-const isDrift = process.argv[2] === '--drift';
-const paths = process.argv.slice(isDrift ? 3 : 2);
+const paths = process.argv.slice(2);
 if (paths.length === 0) {
-  console.error('usage: transcribe-messages.ts [--drift] JAR-OR-FOLDER...');
+  console.error('usage: transcribe-messages.ts JAR-OR-FOLDER...');
   process.exit(2);
 }
 const definitions = readDefinitions(paths).filter(({ name }) => !(name in leftOut));
-if (isDrift) await reportDrift();
-else await transcribe();
-
-async function reportDrift(): Promise<void> {
-  const exported: Record<string, unknown> = await import('../src/wire/messages/index.ts');
-  const { apis } = await import('../src/wire/messages/index.ts');
-  const known = (definition: MessageDefinition): Known | undefined => {
-    const message = exported[definition.name] as Known['message'] | undefined;
-    const api = apis.get(definition.apiKey);
-    return message && { message, ...(api && { api }) };
-  };
-  const drift = definitions.flatMap((definition) => driftOf(definition, known(definition)));
-  for (const line of drift) console.log(line);
-  const versions = definitions.reduce((sum, { versions }) => sum + versions.high - versions.low + 1, 0);
-  console.log(`${definitions.length} messages, ${versions} versions of them: ${drift.length} differences`);
-  if (drift.length > 0) process.exitCode = 1;
-}
+await transcribe();
 
 async function transcribe(): Promise<void> {
   const byName = new Map(definitions.map((definition) => [definition.name, definition]));
@@ -99,7 +79,7 @@ async function apisSource(requests: readonly MessageDefinition[]): Promise<strin
     return `api(${name}, [${listeners}]${unstable}),`;
   });
   const about = 'Every API of the broker and controller listeners, with the listeners that serve it.';
-  return tidy(`${comment([about, 'Transcribed from Apache Kafka 4.4 by scripts/transcribe-messages.ts.'])}
+  return tidy(`${comment([about, ORIGIN])}
     import type { MessagePair } from '../schema.ts';
     ${imports.join('\n')}
 

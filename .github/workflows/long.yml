@@ -1,4 +1,4 @@
-# The long forms of the simulations and of the compat suites, once a week.
+# Once a week: the long forms of the simulations and of the compat suites, and a comparison with the newest Apache Kafka.
 name: Long
 on:
   schedule:
@@ -8,6 +8,24 @@ permissions:
   contents: read
 
 jobs:
+  newest-kafka:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
+        with:
+          node-version: 20
+          cache: npm
+      - uses: actions/setup-java@dded0888837ed1f317902acf8a20df0ad188d165 # v5.0.0
+        with:
+          distribution: temurin
+          java-version: 17
+      - run: npm ci
+      # Naming the shell turns on pipefail, so a difference fails the job.
+      - run: npm run -s kafka-changes | tee -a "$GITHUB_STEP_SUMMARY"
+        shell: bash
+
   simulations:
     runs-on: ubuntu-latest
     timeout-minutes: 300
@@ -18,6 +36,8 @@ jobs:
           node-version: 20
           cache: npm
       - run: npm ci
+      - name: Choose new crash seeds
+        run: echo "OTTLA_CRASH_SEEDS=$((GITHUB_RUN_NUMBER * 1000 + 1))-$((GITHUB_RUN_NUMBER * 1000 + 1000))" | tee -a "$GITHUB_ENV"
       # CONTRIBUTING.md describes the variables.
       - run: npm run test:all
         env:

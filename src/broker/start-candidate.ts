@@ -103,7 +103,7 @@ async function start(
   });
   const access: ReturnType<typeof controllerAccess> = controllerAccess(candidate);
   cleanups.add(() => candidate.close());
-  const voterRoutes = [route(DescribeCandidate, {}, () => candidate.describe()), ...opened.routes];
+  const voterRoutes = [route(DescribeCandidate, { versions: [0, 0] }, () => candidate.describe()), ...opened.routes];
   const listener = await openControllerListener({
     ...forNetwork,
     nodeId,

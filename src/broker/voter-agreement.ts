@@ -59,7 +59,7 @@ export async function joinVoters(settings: VoterSettings, environment: Environme
   const { config, controllerListeners } = settings;
   const agreement = new Agreement(settings, environment);
   const security = await openSecurity(config, controllerListeners, { ...environment, image: () => emptyImage('') });
-  const routes = [route(DescribeVoter, {}, () => agreement.describe())];
+  const routes = [route(DescribeVoter, { versions: [0, 0] }, () => agreement.describe())];
   const listening = await openVoterListener(settings, security, routes, environment);
   await holdProcess(agreement.reach(security.connect.controllers));
   if (agreement.isController) await listening.close();

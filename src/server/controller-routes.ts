@@ -99,10 +99,10 @@ export function controllerRoutes(services: ControllerServices): Route[] {
     alterPartitionReassignments({ cluster }),
     listPartitionReassignments({ image }),
     // Unlike the routes of a broker, these do not alter the levels of loggers.
-    route(AlterConfigs, {}, (request, { connection }) =>
+    route(AlterConfigs, { versions: [0, 2] }, (request, { connection }) =>
       cluster.request('alterConfigs', { ...request, isDirect: !connection.isForwarded }),
     ),
-    route(IncrementalAlterConfigs, {}, (request, { connection }) =>
+    route(IncrementalAlterConfigs, { versions: [0, 1] }, (request, { connection }) =>
       cluster.request('incrementalAlterConfigs', { ...request, isDirect: !connection.isForwarded }),
     ),
     alterClientQuotas({ cluster }),
@@ -130,7 +130,7 @@ export function controllerRoutes(services: ControllerServices): Route[] {
   ];
   if (waitingCandidates !== undefined)
     ofActive.push(
-      route(AnnounceCandidate, {}, (request) => {
+      route(AnnounceCandidate, { versions: [0, 0] }, (request) => {
         if (request.nodeId !== nodeId) waitingCandidates.add(request.nodeId);
         return { errorCode: ErrorCode.NONE };
       }),

@@ -4,6 +4,8 @@ import { route, type Route } from './route.ts';
 
 /** The routes of the controller listener of a voter that runs etcd as its child. */
 export const etcdRoutes = (etcd: EtcdServices): Route[] => [
-  route(ManageEtcd, {}, (request) => etcd.manage(request)),
-  route(TunnelEtcd, { pipelined: true }, (request, { connection }) => etcd.tunnel(request, connection)),
+  route(ManageEtcd, { versions: [0, 0] }, (request) => etcd.manage(request)),
+  route(TunnelEtcd, { versions: [0, 0], pipelined: true }, (request, { connection }) =>
+    etcd.tunnel(request, connection),
+  ),
 ];

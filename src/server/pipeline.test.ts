@@ -11,6 +11,7 @@ test('a request whose preparation fails is refused, and later ones on the connec
   const failing = route(
     Metadata,
     {
+      versions: [0, 13],
       preparation: () => Promise.reject(new Error('a codec cannot be loaded')),
     },
     () => ({ brokers: [], topics: [] }),

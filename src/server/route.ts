@@ -17,8 +17,10 @@ export interface RequestContext {
 export const noReply: unique symbol = Symbol('no reply');
 
 export interface RouteOptions<Q extends Message, Prepared> {
-  /** Versions served, if fewer than the message has (an unstable latest version). */
-  readonly versions?: readonly [lowest: number, highest: number];
+  /** Versions served. Written as numbers, so that a message of a newer Kafka is not served before its handler is ready. */
+  readonly versions: readonly [lowest: number, highest: number];
+  /** Versions of the message that are not served, each with the reason. */
+  readonly declined?: Readonly<Record<number, string>>;
   /** Versions in ApiVersions, if they differ from those served. */
   readonly advertised?: readonly [lowest: number, highest: number];
   /** Whether ApiVersions leaves the API out at the moment. Requests are answered all the same. */
@@ -36,6 +38,7 @@ export interface Route {
   readonly apiKey: number;
   readonly name: string;
   readonly versions: readonly [lowest: number, highest: number];
+  readonly declined: Readonly<Record<number, string>>;
   readonly advertised: readonly [lowest: number, highest: number];
   /** Whether ApiVersions leaves the API out at the moment. */
   hidden(): boolean;
@@ -60,11 +63,12 @@ export function route<Q extends Message, P extends Message, Prepared = undefined
     prepared: Prepared,
   ) => Promise<Input<P> | typeof noReply> | Input<P>,
 ): Route {
-  const versions = options.versions ?? request.versions;
+  const { versions, declined = {} } = options;
   return {
     apiKey: request.apiKey,
     name: request.name.replace(/Request$/, ''),
     versions,
+    declined,
     advertised: options.advertised ?? versions,
     hidden: () => options.hidden?.() ?? false,
     pipelined: options.pipelined ?? false,

@@ -20,11 +20,11 @@ export interface ShareServices {
 /** The route of an API for the clients of share groups. It fails with UNSUPPORTED_VERSION while they are not enabled. */
 export function shareRoute<Q extends Message, P extends Message>(
   api: MessagePair<Q, P>,
-  access: ShareAccess,
+  { versions, share: access }: { readonly versions: Route['versions']; readonly share: ShareAccess },
   answer: (request: Infer<Q>, context: RequestContext, share: Share) => Promise<Input<P>> | Input<P>,
 ): Route {
   const preparation = (): string | Share | Promise<Share> => access.whyDisabled() ?? access.load();
-  return route(api, { preparation }, (request, context, share) => {
+  return route(api, { versions, preparation }, (request, context, share) => {
     if (typeof share !== 'string') return answer(request, context, share);
     const error = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: `Share groups are not enabled: ${share}` };
     return errorResponse(api, context.version, request, error);

@@ -14,15 +14,19 @@ export function addOffsetsToTxn(services: {
   readonly transactions: TransactionCoordinator;
   readonly groups: GroupCoordinator;
 }): Route {
-  return route(AddOffsetsToTxn, {}, async ({ transactionalId, producerId, producerEpoch, groupId }, { version }) => {
-    const answer = await services.transactions.request('addPartitions', transactionalId, {
-      transactionalId,
-      producerId,
-      producerEpoch,
-      partitions: new Map([[services.groups.topic, new Set([services.groups.partitionOf(groupId)])]]),
-      clientTransactionVersion: 0,
-    });
-    const errorCode = typeof answer === 'number' ? answer : answer.errorCode;
-    return { errorCode: fencedErrorFor(errorCode, version >= FIRST_WITH_PRODUCER_FENCED) };
-  });
+  return route(
+    AddOffsetsToTxn,
+    { versions: [0, 4] },
+    async ({ transactionalId, producerId, producerEpoch, groupId }, { version }) => {
+      const answer = await services.transactions.request('addPartitions', transactionalId, {
+        transactionalId,
+        producerId,
+        producerEpoch,
+        partitions: new Map([[services.groups.topic, new Set([services.groups.partitionOf(groupId)])]]),
+        clientTransactionVersion: 0,
+      });
+      const errorCode = typeof answer === 'number' ? answer : answer.errorCode;
+      return { errorCode: fencedErrorFor(errorCode, version >= FIRST_WITH_PRODUCER_FENCED) };
+    },
+  );
 }

@@ -34,7 +34,7 @@ interface Services {
 }
 
 export function addPartitionsToTxn(services: Services): Route {
-  return route(AddPartitionsToTxn, {}, async (request, { version }) => {
+  return route(AddPartitionsToTxn, { versions: [0, 5] }, async (request, { version }) => {
     if (version >= FIRST_BATCHED) {
       const answered = awaitInSlices(services.clock, request.transactions, async (transaction) => ({
         transactionalId: transaction.transactionalId,

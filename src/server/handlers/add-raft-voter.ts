@@ -12,7 +12,7 @@ export function addRaftVoter({
   readonly image: () => MetadataImage;
   readonly config: () => BrokerConfig;
 }): Route {
-  return route(AddRaftVoter, {}, (request) => {
+  return route(AddRaftVoter, { versions: [0, 1] }, (request) => {
     const [listener = ''] = config().get('controller.listener.names');
     const isReachable = request.listeners.some(({ name }) => name.toUpperCase() === listener.toUpperCase());
     return voterChangeRefusal(image(), request, isReachable ? undefined : `the voter has no listener ${listener}`);

@@ -4,5 +4,5 @@ import { AllocateProducerIds } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function allocateProducerIds({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AllocateProducerIds, {}, (request) => cluster.request('allocateProducerIds', request));
+  return route(AllocateProducerIds, { versions: [0, 0] }, (request) => cluster.request('allocateProducerIds', request));
 }

@@ -16,7 +16,7 @@ type Entry = AlterClientQuotasRequest['entries'][number];
 const MAX_HOST_CHARACTERS = 255;
 
 export function alterClientQuotas({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AlterClientQuotas, {}, async ({ entries, validateOnly }) => {
+  return route(AlterClientQuotas, { versions: [0, 1] }, async ({ entries, validateOnly }) => {
     const unresolved = new Set<Entry>();
     for (const entry of entries) if (!(await addressIsKnown(entry))) unresolved.add(entry);
     const resolved = entries.filter((entry) => !unresolved.has(entry));

@@ -32,7 +32,7 @@ export function alterConfigs({
     // The controller refuses invalid changes.
     return 'errorCode' in changes ? undefined : check(resourceName, changes);
   };
-  return route(AlterConfigs, {}, ({ resources, validateOnly }, context) =>
+  return route(AlterConfigs, { versions: [0, 2] }, ({ resources, validateOnly }, context) =>
     alterOwn(resources, { nodeId, problemOf }, (own) => alter({ resources: own, validateOnly }, context)),
   );
 }

@@ -5,7 +5,7 @@ import { AlterPartitionReassignments } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterPartitionReassignments({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AlterPartitionReassignments, {}, (request, { version }) => {
+  return route(AlterPartitionReassignments, { versions: [0, 1] }, (request, { version }) => {
     const isTooLate = request.timeoutMs <= 0 && request.topics.length > 0;
     return isTooLate
       ? errorResponse(AlterPartitionReassignments, version, request, ErrorCode.REQUEST_TIMED_OUT)

@@ -7,5 +7,5 @@ import { AlterPartition } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterPartition({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AlterPartition, {}, (request) => cluster.request('alterPartition', request));
+  return route(AlterPartition, { versions: [2, 3] }, (request) => cluster.request('alterPartition', request));
 }

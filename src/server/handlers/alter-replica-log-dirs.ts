@@ -11,7 +11,7 @@ import { AlterReplicaLogDirs } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterReplicaLogDirs({ replicas }: { readonly replicas: Replicas }): Route {
-  return route(AlterReplicaLogDirs, {}, ({ dirs }) => {
+  return route(AlterReplicaLogDirs, { versions: [1, 2] }, ({ dirs }) => {
     const wanted = new Map<string, Map<number, string>>();
     for (const { path, topics } of dirs) {
       for (const { name, partitions } of topics) {

@@ -4,7 +4,7 @@ import { askGroup, shareRoute, type ShareServices } from '../coordinators/share-
 import type { Route } from '../route.ts';
 
 export function alterShareGroupOffsets({ share, groups }: ShareServices): Route {
-  return shareRoute(AlterShareGroupOffsets, share, (request, context, { groupState }) =>
+  return shareRoute(AlterShareGroupOffsets, { versions: [0, 0], share }, (request, context, { groupState }) =>
     groupState.alterOffsets(askGroup(groups, context), request),
   );
 }

@@ -4,5 +4,7 @@ import { AlterUserScramCredentials } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function alterUserScramCredentials({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AlterUserScramCredentials, {}, (request) => cluster.request('alterUserScramCredentials', request));
+  return route(AlterUserScramCredentials, { versions: [0, 0] }, (request) =>
+    cluster.request('alterUserScramCredentials', request),
+  );
 }

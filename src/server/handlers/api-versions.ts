@@ -24,7 +24,7 @@ export function apiVersions(services: {
   /** Undefined on a controller listener, which does not check what the client expects. */
   readonly brokerId?: number;
 }): Route {
-  return route(ApiVersions, {}, (request, context) => {
+  return route(ApiVersions, { versions: [0, 5] }, (request, context) => {
     const { clientSoftwareName: name, clientSoftwareVersion: version, clusterId, nodeId } = request;
     if ((clusterId === null) !== (nodeId === NO_NODE)) return { errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] };
     if (context.version >= FIRST_WITH_SOFTWARE) {

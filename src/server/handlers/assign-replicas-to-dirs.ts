@@ -4,5 +4,7 @@ import { AssignReplicasToDirs } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function assignReplicasToDirs({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(AssignReplicasToDirs, {}, (request) => cluster.request('assignReplicasToDirs', request));
+  return route(AssignReplicasToDirs, { versions: [0, 0] }, (request) =>
+    cluster.request('assignReplicasToDirs', request),
+  );
 }

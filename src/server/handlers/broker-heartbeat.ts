@@ -15,7 +15,7 @@ interface Services {
 }
 
 export function brokerHeartbeat({ cluster, onHeartbeat }: Services): Route {
-  return route(BrokerHeartbeat, {}, async (request, { connection }) => {
+  return route(BrokerHeartbeat, { versions: [0, 2] }, async (request, { connection }) => {
     const response = await cluster.request('brokerHeartbeat', request);
     if (response.errorCode === ErrorCode.NONE) onHeartbeat(request.brokerId, connection);
     return response;

@@ -7,5 +7,5 @@ import { BrokerRegistration } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function brokerRegistration({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(BrokerRegistration, {}, (request) => cluster.request('registerBroker', request));
+  return route(BrokerRegistration, { versions: [0, 4] }, (request) => cluster.request('registerBroker', request));
 }

@@ -27,13 +27,16 @@ export function consumerGroupDescribe({ groups, isEnabled, clock }: Services): R
       authorizedOperations: includeOperations && known ? ALL_OPERATIONS.group : OPERATIONS_NOT_REQUESTED,
     };
   };
-  return route(ConsumerGroupDescribe, {}, async ({ groupIds, includeAuthorizedOperations }, context) =>
-    isEnabled()
-      ? {
-          groups: (
-            await awaitInSlices(clock, groupIds, (groupId) => describe(groupId, context, includeAuthorizedOperations))
-          ).flat(),
-        }
-      : errorResponse(ConsumerGroupDescribe, context.version, { groupIds }, ErrorCode.UNSUPPORTED_VERSION),
+  return route(
+    ConsumerGroupDescribe,
+    { versions: [0, 1] },
+    async ({ groupIds, includeAuthorizedOperations }, context) =>
+      isEnabled()
+        ? {
+            groups: (
+              await awaitInSlices(clock, groupIds, (groupId) => describe(groupId, context, includeAuthorizedOperations))
+            ).flat(),
+          }
+        : errorResponse(ConsumerGroupDescribe, context.version, { groupIds }, ErrorCode.UNSUPPORTED_VERSION),
   );
 }

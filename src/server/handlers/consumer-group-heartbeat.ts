@@ -17,7 +17,7 @@ interface Services {
 }
 
 export function consumerGroupHeartbeat({ groups, isEnabled, image }: Services): Route {
-  return route(ConsumerGroupHeartbeat, {}, async (request, context) => {
+  return route(ConsumerGroupHeartbeat, { versions: [0, 1] }, async (request, context) => {
     if (!isEnabled()) {
       const errorMessage = missingFeature(image().features, GROUP_VERSION, 1) ?? null;
       const error = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage };

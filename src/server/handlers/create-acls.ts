@@ -10,7 +10,7 @@ import { route, type Route } from '../route.ts';
 
 /** @param cluster undefined without an authorizer */
 export function createAcls({ cluster }: { readonly cluster: Pick<Cluster, 'request'> | undefined }): Route {
-  return route(CreateAcls, {}, (request, { version }) => {
+  return route(CreateAcls, { versions: [1, 3] }, (request, { version }) => {
     for (const { resourceType, resourcePatternType, operation, permissionType } of request.creations)
       refuseUnknownAcl('CreateAcls', [resourceType, resourcePatternType, operation, permissionType]);
     if (cluster !== undefined) return cluster.request('createAcls', request);

@@ -18,7 +18,7 @@ export function createDelegationToken({
   readonly cluster: ControllerRequests;
   readonly clock: Clock;
 }): Route {
-  return route(CreateDelegationToken, {}, async (request, { connection, version, rights }) => {
+  return route(CreateDelegationToken, { versions: [1, 3] }, async (request, { connection, version, rights }) => {
     const { principal: requester } = connection;
     const { ownerPrincipalType, ownerPrincipalName, renewers } = request;
     const owner =

@@ -10,7 +10,7 @@ import { route, type Route } from '../route.ts';
 const FIRST_WITH_QUOTA_ERROR = 3;
 
 export function createPartitions({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(CreatePartitions, {}, (request, context) =>
+  return route(CreatePartitions, { versions: [0, 3] }, (request, context) =>
     cluster.request('createPartitions', { ...request, ...withinMutationQuota(context, FIRST_WITH_QUOTA_ERROR) }),
   );
 }

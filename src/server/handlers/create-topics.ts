@@ -12,7 +12,7 @@ import { route, type Route } from '../route.ts';
 const FIRST_WITH_QUOTA_ERROR = 6;
 
 export function createTopics({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(CreateTopics, {}, (request, context) =>
+  return route(CreateTopics, { versions: [2, 7] }, (request, context) =>
     cluster.request('createTopics', { ...request, ...withinMutationQuota(context, FIRST_WITH_QUOTA_ERROR) }),
   );
 }

@@ -10,7 +10,7 @@ import { route, type Route } from '../route.ts';
 
 /** @param cluster undefined without an authorizer */
 export function deleteAcls({ cluster }: { readonly cluster: Pick<Cluster, 'request'> | undefined }): Route {
-  return route(DeleteAcls, {}, (request, { version }) => {
+  return route(DeleteAcls, { versions: [1, 3] }, (request, { version }) => {
     for (const { resourceTypeFilter, patternTypeFilter, operation, permissionType } of request.filters)
       refuseUnknownAcl('DeleteAcls', [resourceTypeFilter, patternTypeFilter, operation, permissionType]);
     if (cluster !== undefined) return cluster.request('deleteAcls', request);

@@ -28,7 +28,7 @@ export function deleteGroups({ groups, clock, deleteExternalState }: Services): 
     const error = await deleteExternalState?.(groupId, context);
     return error === undefined ? request(groupId, context) : { groupId, ...error };
   };
-  return route(DeleteGroups, {}, async ({ groupsNames }, context) => ({
+  return route(DeleteGroups, { versions: [0, 3] }, async ({ groupsNames }, context) => ({
     results: await awaitInSlices(clock, [...new Set(groupsNames)], (groupId) => remove(groupId, context)),
   }));
 }

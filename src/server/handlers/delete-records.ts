@@ -26,7 +26,7 @@ interface Answer {
 const failed = (errorCode: number): Answer => ({ lowWatermark: NO_LOW_WATERMARK, errorCode });
 
 export function deleteRecords({ replicas, clock }: { readonly replicas: Replicas; readonly clock: Clock }): Route {
-  return route(DeleteRecords, {}, async ({ topics, timeoutMs }, context) => {
+  return route(DeleteRecords, { versions: [0, 2] }, async ({ topics, timeoutMs }, context) => {
     const wanted = new Map<string, Map<number, number>>();
     for (const { name, partitions } of topics) {
       const offsets = wanted.get(name) ?? new Map<number, number>();

@@ -4,7 +4,7 @@ import { askGroup, shareRoute, type ShareServices } from '../coordinators/share-
 import type { Route } from '../route.ts';
 
 export function deleteShareGroupOffsets({ share, groups }: ShareServices): Route {
-  return shareRoute(DeleteShareGroupOffsets, share, (request, context, { groupState }) =>
+  return shareRoute(DeleteShareGroupOffsets, { versions: [0, 0], share }, (request, context, { groupState }) =>
     groupState.deleteOffsets(askGroup(groups, context), request),
   );
 }

@@ -4,7 +4,9 @@ import type { ShareAccess } from '../coordinators/share-access.ts';
 import { route, type Route } from '../route.ts';
 
 export function deleteShareGroupState({ share }: { readonly share: ShareAccess }): Route {
-  return route(DeleteShareGroupState, { preparation: () => share.load() }, (request, _, { coordinator }) =>
-    coordinator.answer('delete', request),
+  return route(
+    DeleteShareGroupState,
+    { versions: [0, 0], preparation: () => share.load() },
+    (request, _, { coordinator }) => coordinator.answer('delete', request),
   );
 }

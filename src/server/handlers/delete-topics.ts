@@ -14,7 +14,7 @@ const FIRST_WITH_QUOTA_ERROR = 5;
 const FIRST_WITH_DISABLED_ERROR = 3;
 
 export function deleteTopics({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(DeleteTopics, {}, async (request, context) => {
+  return route(DeleteTopics, { versions: [1, 6] }, async (request, context) => {
     const quota = withinMutationQuota(context, FIRST_WITH_QUOTA_ERROR);
     const answer = await cluster.request('deleteTopics', { ...request, ...quota });
     if (context.version >= FIRST_WITH_DISABLED_ERROR) return answer;

@@ -10,7 +10,7 @@ import { route, type Route } from '../route.ts';
 
 /** @param acls undefined without an authorizer */
 export function describeAcls({ acls }: { readonly acls: (() => Acls) | undefined }): Route {
-  return route(DescribeAcls, {}, (filter) => {
+  return route(DescribeAcls, { versions: [1, 3] }, (filter) => {
     const { resourceTypeFilter, patternTypeFilter, operation, permissionType } = filter;
     refuseUnknownAcl('DescribeAcls', [resourceTypeFilter, patternTypeFilter, operation, permissionType]);
     if (acls === undefined) {

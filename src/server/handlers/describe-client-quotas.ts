@@ -15,7 +15,7 @@ const MatchType = { exact: 0, default: 1, any: 2 } as const;
 const entityTypes = ['user', 'client-id', 'ip'];
 
 export function describeClientQuotas({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(DescribeClientQuotas, {}, ({ components, strict }) => {
+  return route(DescribeClientQuotas, { versions: [0, 1] }, ({ components, strict }) => {
     const refusal = filterProblem(components);
     if (refusal !== undefined) return { ...refusal, entries: null };
     const matching = [...image().clientQuotas].filter(

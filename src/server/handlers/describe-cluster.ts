@@ -27,7 +27,7 @@ function endpointProblem(own: number, wanted: number): string {
 export function describeCluster(services: { readonly nodeId: number; readonly image: () => MetadataImage }): Route {
   return route(
     DescribeCluster,
-    {},
+    { versions: [0, 2] },
     ({ endpointType, includeClusterAuthorizedOperations, includeFencedBrokers }, context) => {
       const image = services.image();
       if (endpointType !== BROKERS) {
@@ -65,33 +65,38 @@ export function describeControllers(services: {
   ) => { readonly host: string; readonly port: number } | undefined;
   readonly election?: Election | undefined;
 }): Route {
-  return route(DescribeCluster, {}, ({ endpointType, includeClusterAuthorizedOperations }, { connection }) => {
-    if (endpointType !== CONTROLLERS) {
+  return route(
+    DescribeCluster,
+    { versions: [0, 2] },
+    ({ endpointType, includeClusterAuthorizedOperations }, { connection }) => {
+      if (endpointType !== CONTROLLERS) {
+        return {
+          errorCode:
+            endpointType === BROKERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
+          errorMessage: endpointProblem(CONTROLLERS, endpointType),
+          endpointType: CONTROLLERS,
+          clusterId: '',
+          brokers: [],
+        };
+      }
+      const { nodeId, image, address, election } = services;
+      const { clusterId } = image();
+      if (clusterId === '') {
+        const errorMessage = 'this controller has not read the metadata from its store yet';
+        return { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage, endpointType: CONTROLLERS, clusterId, brokers: [] };
+      }
+      const reached = address(connection.listener, connection.clientAddress);
+      const voters = election?.voters ?? (reached === undefined ? [] : [{ id: nodeId, ...reached }]);
       return {
-        errorCode: endpointType === BROKERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE,
-        errorMessage: endpointProblem(CONTROLLERS, endpointType),
+        errorCode: ErrorCode.NONE,
         endpointType: CONTROLLERS,
-        clusterId: '',
-        brokers: [],
+        clusterId,
+        controllerId: election === undefined ? nodeId : (election.activeId() ?? -1),
+        brokers: voters.map(({ id, host, port }) => ({ brokerId: id, host, port, rack: null })),
+        clusterAuthorizedOperations: includeClusterAuthorizedOperations
+          ? ALL_OPERATIONS.cluster
+          : OPERATIONS_NOT_REQUESTED,
       };
-    }
-    const { nodeId, image, address, election } = services;
-    const { clusterId } = image();
-    if (clusterId === '') {
-      const errorMessage = 'this controller has not read the metadata from its store yet';
-      return { errorCode: ErrorCode.NOT_CONTROLLER, errorMessage, endpointType: CONTROLLERS, clusterId, brokers: [] };
-    }
-    const reached = address(connection.listener, connection.clientAddress);
-    const voters = election?.voters ?? (reached === undefined ? [] : [{ id: nodeId, ...reached }]);
-    return {
-      errorCode: ErrorCode.NONE,
-      endpointType: CONTROLLERS,
-      clusterId,
-      controllerId: election === undefined ? nodeId : (election.activeId() ?? -1),
-      brokers: voters.map(({ id, host, port }) => ({ brokerId: id, host, port, rack: null })),
-      clusterAuthorizedOperations: includeClusterAuthorizedOperations
-        ? ALL_OPERATIONS.cluster
-        : OPERATIONS_NOT_REQUESTED,
-    };
-  });
+    },
+  );
 }

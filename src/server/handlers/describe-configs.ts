@@ -36,7 +36,7 @@ interface Services {
 }
 
 export function describeConfigs(services: Services): Route {
-  return route(DescribeConfigs, {}, async ({ resources, includeSynonyms, includeDocumentation }) => {
+  return route(DescribeConfigs, { versions: [1, 4] }, async ({ resources, includeSynonyms, includeDocumentation }) => {
     const resultOf = ({ resourceType, resourceName, configurationKeys }: Resource): Result => {
       const described = describe(services, resourceType, resourceName);
       const resource = { resourceType, resourceName };

@@ -20,7 +20,7 @@ export function describeDelegationToken({
   /** `delegation.token.secret.key` */
   readonly secretKey: () => string | null;
 }): Route {
-  return route(DescribeDelegationToken, {}, ({ owners }, { connection, version, rights }) => {
+  return route(DescribeDelegationToken, { versions: [1, 3] }, ({ owners }, { connection, version, rights }) => {
     if (!mayUseTokens(connection)) return { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, tokens: [] };
     const key = secretKey();
     if (key === null) return { errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokens: [] };

@@ -20,9 +20,13 @@ export function describeGroups({ groups, clock }: { readonly groups: GroupCoordi
       authorizedOperations: includeOperations && known ? ALL_OPERATIONS.group : OPERATIONS_NOT_REQUESTED,
     };
   };
-  return route(DescribeGroups, {}, async ({ groups: groupIds, includeAuthorizedOperations }, context) => ({
-    groups: (
-      await awaitInSlices(clock, groupIds, (groupId) => describe(groupId, context, includeAuthorizedOperations))
-    ).flat(),
-  }));
+  return route(
+    DescribeGroups,
+    { versions: [0, 6] },
+    async ({ groups: groupIds, includeAuthorizedOperations }, context) => ({
+      groups: (
+        await awaitInSlices(clock, groupIds, (groupId) => describe(groupId, context, includeAuthorizedOperations))
+      ).flat(),
+    }),
+  );
 }

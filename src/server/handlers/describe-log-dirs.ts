@@ -31,7 +31,7 @@ export function describeLogDirs({
   readonly directories: LogDirectories;
   readonly image: () => MetadataImage;
 }): Route {
-  return route(DescribeLogDirs, { preparation: () => replicas.opening }, ({ topics }) => {
+  return route(DescribeLogDirs, { versions: [1, 5], preparation: () => replicas.opening }, ({ topics }) => {
     const isWanted = wantedBy(topics);
     const canCordon = (image().features.get(METADATA_VERSION) ?? 0) >= CORDONED_DIRECTORIES_LEVEL;
     const described = directories.describe().map((each) => ({ ...each, isCordoned: canCordon && each.isCordoned }));

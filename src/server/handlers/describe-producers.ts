@@ -36,7 +36,9 @@ export function describeProducers({ replicas, image, clock }: Services): Route {
     }
     return { topics };
   }
-  return route(DescribeProducers, {}, (request, context) => inRequestSlices(clock, context, answering(request)));
+  return route(DescribeProducers, { versions: [0, 0] }, (request, context) =>
+    inRequestSlices(clock, context, answering(request)),
+  );
 }
 
 function problemOf(name: string, { topics }: MetadataImage): { errorCode: number; errorMessage: string } | undefined {

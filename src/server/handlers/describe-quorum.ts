@@ -23,7 +23,7 @@ export function describeQuorum(services: {
   readonly config: () => BrokerConfig;
   readonly election?: Election | undefined;
 }): Route {
-  return route(DescribeQuorum, {}, (request, { version }) => {
+  return route(DescribeQuorum, { versions: [0, 2] }, (request, { version }) => {
     if (!isOfMetadata(request)) return refusal(request);
     const { nodeId, quorum, clock, config, election } = services;
     const { leaderEpoch, highWatermark, logEndOffset, voters, standbys, observers, warning = '' } = quorum();

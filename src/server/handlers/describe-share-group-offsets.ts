@@ -5,9 +5,13 @@ import { askGroup, shareRoute, type ShareServices } from '../coordinators/share-
 import type { Route } from '../route.ts';
 
 export function describeShareGroupOffsets({ share, groups, clock }: ShareServices & { readonly clock: Clock }): Route {
-  return shareRoute(DescribeShareGroupOffsets, share, async (request, context, { groupState }) => ({
-    groups: await awaitInSlices(clock, request.groups, (group) =>
-      groupState.describeOffsets(askGroup(groups, context), group),
-    ),
-  }));
+  return shareRoute(
+    DescribeShareGroupOffsets,
+    { versions: [0, 1], share },
+    async (request, context, { groupState }) => ({
+      groups: await awaitInSlices(clock, request.groups, (group) =>
+        groupState.describeOffsets(askGroup(groups, context), group),
+      ),
+    }),
+  );
 }

@@ -28,7 +28,7 @@ export function describeTopicPartitions(services: {
   /** Limit of partitions in one response. */
   readonly maxPartitions: () => number;
 }): Route {
-  return route(DescribeTopicPartitions, {}, (request, context) => {
+  return route(DescribeTopicPartitions, { versions: [0, 0] }, (request, context) => {
     const image = services.image();
     const names = wantedNames(request, image);
     const { rights } = context;

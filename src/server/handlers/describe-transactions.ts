@@ -15,7 +15,7 @@ export function describeTransactions({ transactions, clock }: Services): Route {
     const answer = await transactions.request('describeTransaction', transactionalId, { transactionalId });
     return typeof answer === 'number' ? undescribedTransaction(transactionalId, answer) : answer;
   };
-  return route(DescribeTransactions, {}, async ({ transactionalIds }) => ({
+  return route(DescribeTransactions, { versions: [0, 0] }, async ({ transactionalIds }) => ({
     transactionStates: await awaitInSlices(clock, transactionalIds, describe),
   }));
 }

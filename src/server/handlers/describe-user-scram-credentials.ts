@@ -9,7 +9,7 @@ import { DescribeUserScramCredentials } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function describeUserScramCredentials({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(DescribeUserScramCredentials, {}, ({ users: requested }) => {
+  return route(DescribeUserScramCredentials, { versions: [0, 0] }, ({ users: requested }) => {
     const { scramCredentials } = image();
     const users =
       requested === null || requested.length === 0 ? scramCredentials.users() : requested.map(({ name }) => name);

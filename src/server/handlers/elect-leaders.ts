@@ -5,7 +5,7 @@ import { ElectLeaders } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function electLeaders({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(ElectLeaders, {}, async (request, { version }) => {
+  return route(ElectLeaders, { versions: [0, 2] }, async (request, { version }) => {
     const isTooLate = request.timeoutMs <= 0 && request.topicPartitions?.length !== 0;
     const { errorCode, ...response } = isTooLate
       ? errorResponse(ElectLeaders, version, request, ErrorCode.REQUEST_TIMED_OUT)

@@ -19,28 +19,35 @@ export function envelope(services: {
   readonly answer: (frame: Buffer, client: ConnectionContext) => Promise<Buffer>;
 }): Route {
   const { forwardable, answer } = services;
-  return route(Envelope, {}, async ({ requestData, requestPrincipal, clientHostAddress }, { connection }) => {
-    const sender = principalIn(requestPrincipal);
-    if (sender === undefined) return { errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
-    const clientAddress = addressText(clientHostAddress);
-    if (clientAddress === undefined) return { errorCode: ErrorCode.INVALID_REQUEST };
-    const { listener, id } = connection;
-    const client = new ConnectionContext({ id, listener, clientAddress, principal: sender.principal });
-    client.isByToken = sender.isByToken;
-    client.isForwarded = true;
-    try {
-      const header = readRequestHeader(new Reader(requestData), (apiKey) => forwardable(apiKey)?.request.flexibleSince);
-      const target = forwardable(header.apiKey);
-      if (target === undefined) return { errorCode: ErrorCode.INVALID_REQUEST };
-      const [lowest, highest] = target.versions;
-      if (header.apiVersion < lowest || header.apiVersion > highest)
+  return route(
+    Envelope,
+    { versions: [0, 0] },
+    async ({ requestData, requestPrincipal, clientHostAddress }, { connection }) => {
+      const sender = principalIn(requestPrincipal);
+      if (sender === undefined) return { errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
+      const clientAddress = addressText(clientHostAddress);
+      if (clientAddress === undefined) return { errorCode: ErrorCode.INVALID_REQUEST };
+      const { listener, id } = connection;
+      const client = new ConnectionContext({ id, listener, clientAddress, principal: sender.principal });
+      client.isByToken = sender.isByToken;
+      client.isForwarded = true;
+      try {
+        const header = readRequestHeader(
+          new Reader(requestData),
+          (apiKey) => forwardable(apiKey)?.request.flexibleSince,
+        );
+        const target = forwardable(header.apiKey);
+        if (target === undefined) return { errorCode: ErrorCode.INVALID_REQUEST };
+        const [lowest, highest] = target.versions;
+        if (header.apiVersion < lowest || header.apiVersion > highest)
+          return { errorCode: ErrorCode.UNSUPPORTED_VERSION };
+      } catch (error) {
+        if (!isError(error, 'WireError')) throw error;
         return { errorCode: ErrorCode.UNSUPPORTED_VERSION };
-    } catch (error) {
-      if (!isError(error, 'WireError')) throw error;
-      return { errorCode: ErrorCode.UNSUPPORTED_VERSION };
-    }
-    return { errorCode: ErrorCode.NONE, responseData: await answer(requestData, client) };
-  });
+      }
+      return { errorCode: ErrorCode.NONE, responseData: await answer(requestData, client) };
+    },
+  );
 }
 
 /** Decodes an int16 version and DefaultPrincipalData (Kafka's DefaultKafkaPrincipalBuilder); undefined if malformed. */

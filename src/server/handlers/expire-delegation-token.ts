@@ -13,7 +13,7 @@ export function expireDelegationToken({
   readonly cluster: ControllerRequests;
   readonly clock: Clock;
 }): Route {
-  return route(ExpireDelegationToken, {}, async (request, { connection }) =>
+  return route(ExpireDelegationToken, { versions: [1, 2] }, async (request, { connection }) =>
     mayUseTokens(connection)
       ? cluster.request('expireDelegationToken', { ...request, requester: connection.principal, nowMs: clock.now() })
       : { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 },

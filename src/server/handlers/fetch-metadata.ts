@@ -12,7 +12,7 @@ export function fetchMetadata(services: {
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;
-  return route(Fetch, {}, (request, { version, connection }) =>
+  return route(Fetch, { versions: [4, 18] }, (request, { version, connection }) =>
     log.fetch(request, version, address(connection.listener, connection.clientAddress)),
   );
 }

@@ -8,7 +8,7 @@ export function fetchSnapshot(services: {
   readonly address: (listener: string, clientAddress: string) => LeaderAddress | undefined;
 }): Route {
   const { log, address } = services;
-  return route(FetchSnapshot, {}, (request, { version, connection }) =>
+  return route(FetchSnapshot, { versions: [0, 1] }, (request, { version, connection }) =>
     log.fetchSnapshot(request, version, address(connection.listener, connection.clientAddress)),
   );
 }

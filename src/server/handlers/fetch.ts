@@ -42,7 +42,7 @@ export function fetch(services: FetchServices, firstFetches?: FirstFetches): Rou
     localPeriods: new LocalPeriods(services.clock),
     reads: new SharedReads(services),
   };
-  return route(Fetch, {}, (request, context) => {
+  return route(Fetch, { versions: [4, 18] }, (request, context) => {
     if (!canBeSession(request)) return failed(request, context.version);
     const targets = targetsOf(services, request, context.version);
     const session = beginSession(services, request, targets, context.version);

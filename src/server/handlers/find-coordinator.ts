@@ -44,22 +44,26 @@ interface Services {
 
 export function findCoordinator(services: Services): Route {
   const ensureAvailable = waitForCoordinator(services);
-  return route(FindCoordinator, {}, async ({ key, keyType, coordinatorKeys }, { version, connection }) => {
-    const keys = version >= FIRST_WITH_LIST ? coordinatorKeys : [key];
-    const coordinator = [services.groups, services.transactions, services.share.stateTopic][keyType];
-    const idOf = (wanted: string): string | undefined => (keyType === SHARE ? shareKey(wanted, version) : wanted);
-    const ids = keys.flatMap((wanted) => idOf(wanted) ?? []);
-    if (coordinator !== undefined && ids.length > 0) await ensureAvailable(coordinator, ids);
-    const find = (wanted: string): Found => {
-      if (coordinator === undefined) return invalid(`there are no coordinators of type ${keyType}`);
-      const id = idOf(wanted);
-      if (id === undefined) return invalid(version >= FIRST_WITH_LIST ? '' : 'share partitions need version 6');
-      return locate(services.image(), coordinator, id, connection.listener);
-    };
-    if (version >= FIRST_WITH_LIST) return { coordinators: keys.map((wanted) => ({ key: wanted, ...find(wanted) })) };
-    const found = find(key);
-    return { ...found, errorMessage: found.errorCode === ErrorCode.NONE ? 'NONE' : found.errorMessage };
-  });
+  return route(
+    FindCoordinator,
+    { versions: [0, 6] },
+    async ({ key, keyType, coordinatorKeys }, { version, connection }) => {
+      const keys = version >= FIRST_WITH_LIST ? coordinatorKeys : [key];
+      const coordinator = [services.groups, services.transactions, services.share.stateTopic][keyType];
+      const idOf = (wanted: string): string | undefined => (keyType === SHARE ? shareKey(wanted, version) : wanted);
+      const ids = keys.flatMap((wanted) => idOf(wanted) ?? []);
+      if (coordinator !== undefined && ids.length > 0) await ensureAvailable(coordinator, ids);
+      const find = (wanted: string): Found => {
+        if (coordinator === undefined) return invalid(`there are no coordinators of type ${keyType}`);
+        const id = idOf(wanted);
+        if (id === undefined) return invalid(version >= FIRST_WITH_LIST ? '' : 'share partitions need version 6');
+        return locate(services.image(), coordinator, id, connection.listener);
+      };
+      if (version >= FIRST_WITH_LIST) return { coordinators: keys.map((wanted) => ({ key: wanted, ...find(wanted) })) };
+      const found = find(key);
+      return { ...found, errorMessage: found.errorCode === ErrorCode.NONE ? 'NONE' : found.errorMessage };
+    },
+  );
 }
 
 /** Creates a coordinator's topic if it is missing, and waits for the partitions of the keys to be loaded. */

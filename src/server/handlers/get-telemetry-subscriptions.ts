@@ -16,7 +16,7 @@ const accepted = (['zstd', 'lz4', 'gzip', 'snappy'] as const).map((type) => COMP
 export function getTelemetrySubscriptions({ telemetry }: { readonly telemetry: ClientTelemetry }): Route {
   return route(
     GetTelemetrySubscriptions,
-    { hidden: () => !telemetry.isOn },
+    { versions: [0, 0], hidden: () => !telemetry.isOn },
     ({ clientInstanceId }, { clientId, connection, version }) => {
       const subscription = telemetry.subscribe(clientInstanceId, { clientId, connection });
       if (typeof subscription === 'number') return errorResponse(GetTelemetrySubscriptions, version, {}, subscription);

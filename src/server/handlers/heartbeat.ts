@@ -9,7 +9,7 @@ import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function heartbeat({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(Heartbeat, {}, async (request, context) => {
+  return route(Heartbeat, { versions: [0, 4] }, async (request, context) => {
     const answer = await groups.request('heartbeat', request.groupId, request, context);
     if (typeof answer !== 'number') return answer;
     return { errorCode: answer === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ? ErrorCode.NONE : answer };

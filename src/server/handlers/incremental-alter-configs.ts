@@ -39,7 +39,7 @@ export function incrementalAlterConfigs({
   readonly image: () => MetadataImage;
   readonly check: BrokerConfigCheck;
 }): Route {
-  return route(IncrementalAlterConfigs, {}, ({ resources, validateOnly }, context) => {
+  return route(IncrementalAlterConfigs, { versions: [0, 1] }, ({ resources, validateOnly }, context) => {
     const invalid = (errorMessage: string) => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage });
     /** Number of entries of type BROKER_LOGGER by resource name. */
     const loggerEntries = occurrences(

@@ -23,7 +23,7 @@ export function initProducerId(services: {
 }): Route {
   return route(
     InitProducerId,
-    { versions: [0, 5] },
+    { versions: [0, 5], declined: { 6: 'two-phase commit (KIP-939), which is unstable in Apache Kafka' } },
     async ({ transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch }, { version }) => {
       if ((producerId === NONE_YET) !== (producerEpoch === NONE_YET))
         return errorResponse(InitProducerId, version, {}, ErrorCode.INVALID_REQUEST);

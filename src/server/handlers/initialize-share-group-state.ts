@@ -4,7 +4,9 @@ import type { ShareAccess } from '../coordinators/share-access.ts';
 import { route, type Route } from '../route.ts';
 
 export function initializeShareGroupState({ share }: { readonly share: ShareAccess }): Route {
-  return route(InitializeShareGroupState, { preparation: () => share.load() }, (request, _, { coordinator }) =>
-    coordinator.answer('initialize', request),
+  return route(
+    InitializeShareGroupState,
+    { versions: [0, 0], preparation: () => share.load() },
+    (request, _, { coordinator }) => coordinator.answer('initialize', request),
   );
 }

@@ -10,7 +10,7 @@ import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function joinGroup({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(JoinGroup, {}, async (request, context) => {
+  return route(JoinGroup, { versions: [0, 9] }, async (request, context) => {
     const answer = await groups.request('joinGroup', request.groupId, request, context);
     if (typeof answer !== 'number') return answer;
     return { ...errorResponse(JoinGroup, context.version, request, answer), memberId: request.memberId };

@@ -5,7 +5,7 @@ import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function leaveGroup({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(LeaveGroup, {}, async (request, context) => {
+  return route(LeaveGroup, { versions: [0, 5] }, async (request, context) => {
     const answer = await groups.request('leaveGroup', request.groupId, request, context);
     return typeof answer === 'number' ? errorResponse(LeaveGroup, context.version, request, answer) : answer;
   });

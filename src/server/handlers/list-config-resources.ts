@@ -14,7 +14,7 @@ import { route, type Route } from '../route.ts';
 const FIRST_WITH_TYPES = 1;
 
 export function listConfigResources({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(ListConfigResources, {}, ({ resourceTypes }, { version, connection }) => {
+  return route(ListConfigResources, { versions: [0, 1] }, ({ resourceTypes }, { version, connection }) => {
     const { topic, broker, brokerLogger, clientMetrics, group } = ConfigResourceType;
     const known: readonly number[] =
       version < FIRST_WITH_TYPES ? [clientMetrics] : [topic, broker, brokerLogger, clientMetrics, group];

@@ -5,7 +5,7 @@ import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function listGroups({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(ListGroups, {}, async (request, context) => {
+  return route(ListGroups, { versions: [0, 5] }, async (request, context) => {
     const listed = [];
     let errorCode: number = ErrorCode.NONE;
     for (const answer of await groups.requestFromAll('listGroups', request, context)) {

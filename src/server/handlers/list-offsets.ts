@@ -77,7 +77,7 @@ interface Services {
 }
 
 export function listOffsets(services: Services): Route {
-  return route(ListOffsets, {}, (request, context) =>
+  return route(ListOffsets, { versions: [1, 11] }, (request, context) =>
     inRequestSlices(services.clock, context, listing(services, request, context.version)),
   );
 }

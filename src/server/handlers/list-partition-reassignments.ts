@@ -5,7 +5,7 @@ import { ListPartitionReassignments } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function listPartitionReassignments({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(ListPartitionReassignments, {}, ({ topics: requested }) => {
+  return route(ListPartitionReassignments, { versions: [0, 0] }, ({ topics: requested }) => {
     const { topics } = image();
     const found =
       requested === null

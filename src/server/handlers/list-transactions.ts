@@ -10,7 +10,7 @@ import { route, type Route } from '../route.ts';
 import type { TransactionCoordinator } from '../coordinators/transaction-coordinator.ts';
 
 export function listTransactions({ transactions }: { readonly transactions: TransactionCoordinator }): Route {
-  return route(ListTransactions, {}, async (request) => {
+  return route(ListTransactions, { versions: [0, 2] }, async (request) => {
     const unknownStateFilters = [...new Set(request.stateFilters)].filter((state) => !KNOWN_STATES.has(state));
     const matches = await matcherOf(request.transactionalIdPattern);
     const failed = (errorCode: number) => ({ errorCode, unknownStateFilters, transactionStates: [] });

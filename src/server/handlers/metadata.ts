@@ -41,7 +41,7 @@ interface Services {
 }
 
 export function metadata(services: Services): Route {
-  return route(Metadata, {}, async (request, context) => {
+  return route(Metadata, { versions: [0, 13] }, async (request, context) => {
     if (isMalformed(request, context.version)) return refusal(request, context.version);
     const describe = (partition: Partition): PartitionAnswer => {
       const image = services.image();

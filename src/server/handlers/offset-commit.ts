@@ -17,7 +17,7 @@ export function offsetCommit(services: {
   readonly groups: GroupCoordinator;
   readonly image: () => MetadataImage;
 }): Route {
-  return route(OffsetCommit, {}, async (request, context) => {
+  return route(OffsetCommit, { versions: [2, 10] }, async (request, context) => {
     const byId = context.version >= FIRST_BY_TOPIC_ID;
     const { known, unknown } = resolveTopics(services.image(), request.topics, byId);
     if (known.length === 0 && request.topics.length > 0) return { topics: unknown };

@@ -13,7 +13,7 @@ export function offsetDelete(services: {
   readonly groups: GroupCoordinator;
   readonly image: () => MetadataImage;
 }): Route {
-  return route(OffsetDelete, {}, async (request, context) => {
+  return route(OffsetDelete, { versions: [0, 0] }, async (request, context) => {
     const { groupId } = request;
     if (groupId === '') return { errorCode: ErrorCode.INVALID_GROUP_ID, topics: [] };
     const { topics: existing } = services.image();

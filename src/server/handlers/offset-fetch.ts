@@ -37,7 +37,7 @@ export function offsetFetch(services: {
   readonly image: () => MetadataImage;
   readonly clock: Clock;
 }): Route {
-  return route(OffsetFetch, {}, async (request, context) => {
+  return route(OffsetFetch, { versions: [1, 10] }, async (request, context) => {
     // The guard has used this image. A later one could resolve a topic id that it has not authorized.
     const source = { groups: services.groups, existing: services.image().topics };
     if (context.version >= FIRST_WITH_GROUPS) {

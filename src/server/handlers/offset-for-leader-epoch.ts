@@ -39,5 +39,7 @@ export function offsetForLeaderEpoch({
     }
     return { topics };
   }
-  return route(OffsetForLeaderEpoch, {}, (request, context) => inRequestSlices(clock, context, answering(request)));
+  return route(OffsetForLeaderEpoch, { versions: [2, 4] }, (request, context) =>
+    inRequestSlices(clock, context, answering(request)),
+  );
 }

@@ -61,6 +61,7 @@ export function produce(services: ProduceServices): Route {
   return route(
     Produce,
     {
+      versions: [3, 13],
       advertised: [0, 13],
       pipelined: true,
       preparation: (request, { version }) => prepare(services, request, version),

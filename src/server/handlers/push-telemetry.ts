@@ -13,6 +13,7 @@ export function pushTelemetry({ telemetry }: { readonly telemetry: ClientTelemet
   return route(
     PushTelemetry,
     {
+      versions: [0, 0],
       hidden: () => !telemetry.isOn,
       preparation: (push) => telemetry.prepare(push),
     },

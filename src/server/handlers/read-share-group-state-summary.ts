@@ -4,7 +4,9 @@ import type { ShareAccess } from '../coordinators/share-access.ts';
 import { route, type Route } from '../route.ts';
 
 export function readShareGroupStateSummary({ share }: { readonly share: ShareAccess }): Route {
-  return route(ReadShareGroupStateSummary, { preparation: () => share.load() }, (request, _, { coordinator }) =>
-    coordinator.answer('summary', request),
+  return route(
+    ReadShareGroupStateSummary,
+    { versions: [0, 1], preparation: () => share.load() },
+    (request, _, { coordinator }) => coordinator.answer('summary', request),
   );
 }

@@ -4,7 +4,9 @@ import type { ShareAccess } from '../coordinators/share-access.ts';
 import { route, type Route } from '../route.ts';
 
 export function readShareGroupState({ share }: { readonly share: ShareAccess }): Route {
-  return route(ReadShareGroupState, { preparation: () => share.load() }, (request, _, { coordinator }) =>
-    coordinator.answer('read', request),
+  return route(
+    ReadShareGroupState,
+    { versions: [0, 0], preparation: () => share.load() },
+    (request, _, { coordinator }) => coordinator.answer('read', request),
   );
 }

@@ -5,5 +5,5 @@ import { route, type Route } from '../route.ts';
 import { voterChangeRefusal } from '../voter-change-refusal.ts';
 
 export function removeRaftVoter({ image }: { readonly image: () => MetadataImage }): Route {
-  return route(RemoveRaftVoter, {}, (request) => voterChangeRefusal(image(), request));
+  return route(RemoveRaftVoter, { versions: [0, 0] }, (request) => voterChangeRefusal(image(), request));
 }

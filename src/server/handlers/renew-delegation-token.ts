@@ -13,7 +13,7 @@ export function renewDelegationToken({
   readonly cluster: ControllerRequests;
   readonly clock: Clock;
 }): Route {
-  return route(RenewDelegationToken, {}, async (request, { connection }) =>
+  return route(RenewDelegationToken, { versions: [1, 2] }, async (request, { connection }) =>
     mayUseTokens(connection)
       ? cluster.request('renewDelegationToken', { ...request, requester: connection.principal, nowMs: clock.now() })
       : { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, expiryTimestampMs: -1 },

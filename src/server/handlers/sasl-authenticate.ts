@@ -7,7 +7,7 @@ import { SaslAuthenticate } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function saslAuthenticate(): Route {
-  return route(SaslAuthenticate, {}, () => ({
+  return route(SaslAuthenticate, { versions: [0, 2] }, () => ({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
     errorMessage: 'SaslAuthenticate request received after successful authentication',
     authBytes: Buffer.alloc(0),

@@ -7,7 +7,7 @@ import { SaslHandshake } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function saslHandshake(): Route {
-  return route(SaslHandshake, {}, () => ({
+  return route(SaslHandshake, { versions: [0, 1] }, () => ({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
     mechanisms: [],
   }));

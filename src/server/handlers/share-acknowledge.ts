@@ -13,7 +13,7 @@ export function shareAcknowledge({
   readonly share: ShareAccess;
   readonly image: () => MetadataImage;
 }): Route {
-  return shareRoute(ShareAcknowledge, share, async (request, context, loaded) => {
+  return shareRoute(ShareAcknowledge, { versions: [1, 2], share }, async (request, context, loaded) => {
     const acknowledged = await loaded.acknowledge(request, shareContext(context));
     if (typeof acknowledged === 'number')
       return errorResponse(ShareAcknowledge, context.version, request, acknowledged);

@@ -17,7 +17,7 @@ export function shareFetch({
   readonly share: ShareAccess;
   readonly image: () => MetadataImage;
 }): Route {
-  return shareRoute(ShareFetch, share, async (request, context, loaded) => {
+  return shareRoute(ShareFetch, { versions: [1, 2], share }, async (request, context, loaded) => {
     const fetched = await loaded.fetch(request, shareContext(context));
     if (typeof fetched === 'number') return errorResponse(ShareFetch, context.version, request, fetched);
     return sharePartitionResponses(

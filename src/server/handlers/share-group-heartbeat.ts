@@ -14,7 +14,7 @@ const MAX_MEMBER_ID_LENGTH = 36;
 const JOINING = 0;
 
 export function shareGroupHeartbeat({ share, groups }: ShareServices): Route {
-  return shareRoute(ShareGroupHeartbeat, share, async (request, context, { groupState }) => {
+  return shareRoute(ShareGroupHeartbeat, { versions: [1, 1], share }, async (request, context, { groupState }) => {
     const { groupId, memberId, memberEpoch } = request;
     if (memberEpoch === JOINING && groupState.isAltering(groupId))
       return errorResponse(ShareGroupHeartbeat, context.version, request, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS);

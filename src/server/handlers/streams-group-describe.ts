@@ -18,7 +18,7 @@ interface Services extends StreamsProtocol {
 }
 
 export function streamsGroupDescribe(services: Services): Route {
-  return route(StreamsGroupDescribe, {}, async (request, context) => {
+  return route(StreamsGroupDescribe, { versions: [0, 1] }, async (request, context) => {
     const { groupIds, includeAuthorizedOperations, includeTopologyDescription } = request;
     const disabled = streamsDisabled(services);
     if (disabled !== undefined) return errorResponse(StreamsGroupDescribe, context.version, { groupIds }, disabled);

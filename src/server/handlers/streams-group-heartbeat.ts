@@ -22,7 +22,7 @@ interface Services extends StreamsProtocol {
 
 export function streamsGroupHeartbeat(services: Services): Route {
   const topics = new StreamsTopics(services.autoTopics, services.clock);
-  return route(StreamsGroupHeartbeat, {}, async (request, context) => {
+  return route(StreamsGroupHeartbeat, { versions: [0, 1] }, async (request, context) => {
     const refusal = streamsDisabled(services) ?? refusalOfTopics(topicsOfTopology(request.topology));
     if (refusal !== undefined) return errorResponse(StreamsGroupHeartbeat, context.version, request, refusal);
     const answer = await services.groups.request('streamsGroupHeartbeat', request.groupId, request, context);

@@ -13,5 +13,9 @@ const NO_PLUGIN = {
 };
 
 export function streamsGroupTopologyDescriptionUpdate(services: StreamsProtocol): Route {
-  return route(StreamsGroupTopologyDescriptionUpdate, {}, () => streamsDisabled(services) ?? NO_PLUGIN);
+  return route(
+    StreamsGroupTopologyDescriptionUpdate,
+    { versions: [0, 0] },
+    () => streamsDisabled(services) ?? NO_PLUGIN,
+  );
 }

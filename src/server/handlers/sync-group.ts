@@ -9,7 +9,7 @@ import type { GroupCoordinator } from '../coordinators/group-coordinator.ts';
 import { route, type Route } from '../route.ts';
 
 export function syncGroup({ groups }: { readonly groups: GroupCoordinator }): Route {
-  return route(SyncGroup, {}, async (request, context) => {
+  return route(SyncGroup, { versions: [0, 5] }, async (request, context) => {
     const answer = await groups.request('syncGroup', request.groupId, request, context);
     return typeof answer === 'number' ? errorResponse(SyncGroup, context.version, request, answer) : answer;
   });

@@ -32,7 +32,7 @@ interface Services {
 }
 
 export function txnOffsetCommit(services: Services): Route {
-  return route(TxnOffsetCommit, {}, async (request, context) => {
+  return route(TxnOffsetCommit, { versions: [0, 6] }, async (request, context) => {
     const byId = context.version >= FIRST_BY_TOPIC_ID;
     const { known, unknown } = resolveTopics(services.image(), request.topics, byId);
     const stored = known.length > 0 ? await commit(services, { ...request, topics: known }, context) : [];

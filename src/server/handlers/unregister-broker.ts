@@ -4,5 +4,5 @@ import { UnregisterBroker } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function unregisterBroker({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(UnregisterBroker, {}, (request) => cluster.request('unregisterBroker', request));
+  return route(UnregisterBroker, { versions: [0, 0] }, (request) => cluster.request('unregisterBroker', request));
 }

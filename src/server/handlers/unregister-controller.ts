@@ -4,5 +4,7 @@ import { UnregisterController } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function unregisterController({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(UnregisterController, {}, (request) => cluster.request('unregisterController', request));
+  return route(UnregisterController, { versions: [0, 0] }, (request) =>
+    cluster.request('unregisterController', request),
+  );
 }

@@ -8,5 +8,5 @@ import { UpdateFeatures } from '../../wire/messages/index.ts';
 import { route, type Route } from '../route.ts';
 
 export function updateFeatures({ cluster }: { readonly cluster: ControllerRequests }): Route {
-  return route(UpdateFeatures, {}, (request) => cluster.request('updateFeatures', request));
+  return route(UpdateFeatures, { versions: [0, 2] }, (request) => cluster.request('updateFeatures', request));
 }

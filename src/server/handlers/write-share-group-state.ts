@@ -4,7 +4,9 @@ import type { ShareAccess } from '../coordinators/share-access.ts';
 import { route, type Route } from '../route.ts';
 
 export function writeShareGroupState({ share }: { readonly share: ShareAccess }): Route {
-  return route(WriteShareGroupState, { preparation: () => share.load() }, (request, _, { coordinator }) =>
-    coordinator.answer('write', request),
+  return route(
+    WriteShareGroupState,
+    { versions: [0, 1], preparation: () => share.load() },
+    (request, _, { coordinator }) => coordinator.answer('write', request),
   );
 }

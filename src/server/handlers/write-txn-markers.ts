@@ -15,7 +15,7 @@ type Answer = Input<typeof WriteTxnMarkersResponse>['markers'][number];
 
 export function writeTxnMarkers(services: LateMarkersServices & { readonly markers: LocalMarkers }): Route {
   const lateMarkers = new LateMarkers(services);
-  return route(WriteTxnMarkers, {}, async ({ markers }, context) => {
+  return route(WriteTxnMarkers, { versions: [1, 2] }, async ({ markers }, context) => {
     const mayBeLate = lateMarkers.received(context);
     const written = await Promise.all(markers.map((marker) => write(services.markers, marker, mayBeLate)));
     // As in Kafka, the response has one entry per producer id, and each partition once.

@@ -25,7 +25,7 @@ function handleGuarded(handler: Route, version: number, request: object): unknow
 
 test('batches for an unknown topic id do not reach the handler, which may know the id later', () => {
   const handled: unknown[] = [];
-  const handler = route(Produce, {}, ({ topicData }) => {
+  const handler = route(Produce, { versions: [3, 13] }, ({ topicData }) => {
     handled.push(...topicData);
     return { responses: [] };
   });
@@ -38,7 +38,7 @@ test('batches for an unknown topic id do not reach the handler, which may know t
 
 test('the deletion of an unknown topic id does not reach the controller, which may know the id already', () => {
   const handled: unknown[] = [];
-  const handler = route(DeleteTopics, {}, ({ topics }) => {
+  const handler = route(DeleteTopics, { versions: [1, 6] }, ({ topics }) => {
     handled.push(...topics);
     return { responses: [] };
   });

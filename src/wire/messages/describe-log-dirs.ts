@@ -39,7 +39,14 @@ export const DescribeLogDirsResponse = message(
       totalBytes: int64().since(4).default(-1).ignorable(),
       usableBytes: int64().since(4).default(-1).ignorable(),
       isCordoned: bool().since(5).default(false).ignorable(),
-      strayFolders: array({ name: string(), sizeBytes: int64(), marksLoss: bool() }).since(2).tagged(15000).ignorable(),
+      strayFolders: array({
+        name: string(),
+        sizeBytes: int64(),
+        marksLoss: bool(),
+      })
+        .since(2)
+        .tagged(15000)
+        .ignorable(),
     }),
   }),
 );

@@ -40,7 +40,13 @@ export const ListOffsetsResponse = message(
         timestamp: int64().default(-1),
         offset: int64().default(-1),
         leaderEpoch: int32().since(4).default(-1),
-        firstFetches: array({ reader: uint32(), fetchOffset: int64() }).since(6).tagged(15000).ignorable(),
+        firstFetches: array({
+          reader: uint32(),
+          fetchOffset: int64(),
+        })
+          .since(6)
+          .tagged(15000)
+          .ignorable(),
       }),
     }),
   }),
