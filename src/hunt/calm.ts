@@ -3,20 +3,20 @@ import { counted } from '../base/index.ts';
 import { expectedOf, type ExpectedTopic } from './comparing.ts';
 import { RESULTS } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
-import type { Calm, Trial } from './trial.ts';
+import type { Calm, Run } from './run.ts';
 
-export const calmOf = (first: Trial, trial: Trial, startWaitMs: number): Calm => ({
-  expected: expectedOf(trial.ledger, first.ledger),
-  trial,
+export const calmOf = (first: Run, second: Run, startWaitMs: number): Calm => ({
+  expected: expectedOf(second.ledger, first.ledger),
   first,
-  hasCommitted: first.application.hasCommitted || trial.application.hasCommitted,
-  pauseMs: Math.max(...[first, trial].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
+  second,
+  hasCommitted: first.application.hasCommitted || second.application.hasCommitted,
+  pauseMs: Math.max(...[first, second].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
   startWaitMs,
 });
 
 /** Whether `--app` has results that are compared. */
-export const comparesResults = ({ expected, trial }: Calm): boolean =>
-  expected.topics.some(({ name }) => trial.application.writes.has(name));
+export const comparesResults = ({ expected, second: run }: Calm): boolean =>
+  expected.topics.some(({ name }) => run.application.writes.has(name));
 
 export const ADDRESS_ADVICE =
   'The address of the cluster is in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS. If a program has a fixed one, such as localhost:9092, add --port 9092.';
@@ -29,22 +29,22 @@ export const OWN_BROKERS_ADVICE =
 
 /** Why nothing can be learnt from a calm run, and what to do. */
 export function calmFailureOf(
-  trial: Trial,
+  run: Run,
   { results, words }: HuntOptions,
   hasOwnBrokers: boolean,
 ): readonly string[] | undefined {
-  const { ending, exitCode, ledger, resultsFailure } = trial;
-  const ofAddress = trial.hasClient ? [] : [ADDRESS_ADVICE];
+  const { ending, exitCode, ledger, resultsFailure } = run;
+  const ofAddress = run.hasClient ? [] : [ADDRESS_ADVICE];
   if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
-  if (ending === 'deaf' && trial.application.hasExited)
+  if (ending === 'deaf' && run.application.hasExited)
     return [
       'the application exited with 0 before its first fetch',
       '--app must keep running, and wait for records.',
       ...ofAddress,
     ];
   if (ending === 'deaf') {
-    const topics = trial.input.map(([topic]) => topic).join(', ');
-    const advice = trial.hasClient
+    const topics = run.input.map(([topic]) => topic).join(', ');
+    const advice = run.hasClient
       ? `It has connected. Check that it reads a topic of --input: ${topics}.`
       : ADDRESS_ADVICE;
     return ['the application has not fetched from the cluster', advice];
@@ -59,8 +59,8 @@ export function calmFailureOf(
     return ['no client has read or written a record in the cluster of the hunt', ...advice];
   if (ledger.stored.length === 0) return ['no record was written to the cluster of the hunt', ...advice];
   const read = new Set(ledger.deliveries.map(({ topic }) => topic.name));
-  if (trial.input.length > 0 && !trial.input.some(([topic]) => read.has(topic))) {
-    const reads = [...trial.application.reads].join(', ') || 'no topic that exists';
+  if (run.input.length > 0 && !run.input.some(([topic]) => read.has(topic))) {
+    const reads = [...run.application.reads].join(', ') || 'no topic that exists';
     return [`the application has got no record of --input. It reads ${reads}`];
   }
   if (resultsFailure !== undefined) return [resultsFailure];
@@ -77,9 +77,9 @@ export const amountOf = ({ name, records }: ExpectedTopic): string =>
   `${counted(records.length, name === RESULTS ? 'line' : 'record')} of ${name}`;
 
 /** What is compared. That leaves out the records of `--input`, which no fault affects. */
-export function comparedOf({ expected, trial }: Calm): string[] {
+export function comparedOf({ expected, second: run }: Calm): string[] {
   const isInput = (name: string): boolean =>
-    trial.input.some(([topic]) => topic === name) && !trial.application.writes.has(name);
+    run.input.some(([topic]) => topic === name) && !run.application.writes.has(name);
   return expected.topics.flatMap((topic) => {
     const { name, sameness, records } = topic;
     if (isInput(name)) return [];
@@ -95,8 +95,8 @@ export function comparedOf({ expected, trial }: Calm): string[] {
 }
 
 /** What the hunt cannot see. */
-export function limitsOf({ expected, trial }: Calm): string[] {
-  const { reads, writes } = trial.application;
+export function limitsOf({ expected, second: run }: Calm): string[] {
+  const { reads, writes } = run.application;
   const countOf = (names: ReadonlySet<string>): number =>
     expected.topics.reduce((sum, { name, records }) => sum + (names.has(name) ? records.length : 0), 0);
   const lines = expected.varying.map(

@@ -2,7 +2,7 @@
 import { groupBy, occurrences } from '../base/index.ts';
 import { resembles } from '../testing/index.ts';
 import { placeKey } from '../observing/index.ts';
-import { idOf, type Ledger, type StoredRecord } from './ledger.ts';
+import { idOf, type Books, type StoredRecord } from './ledger.ts';
 
 /** What is the same in both calm runs: the records, their numbers by key, or only their number. */
 type Sameness = 'records' | 'keys' | 'number';
@@ -32,7 +32,7 @@ export interface Difference {
 /** Kafka Streams writes to these topics whenever it flushes a cache, and writes again after a failure. */
 const OF_STREAMS = /-(changelog|repartition)$/;
 
-const byTopic = ({ stored, lines }: Ledger): Map<string, StoredRecord[]> =>
+const byTopic = ({ stored, lines }: Books): Map<string, StoredRecord[]> =>
   groupBy([...stored, ...lines], ({ topicName }) => topicName);
 
 const IDENTITIES: Readonly<Record<Sameness, (record: StoredRecord) => string | null>> = {
@@ -56,7 +56,7 @@ const distinct = (records: readonly StoredRecord[]): StoredRecord[] => [
   ...new Map(records.map((record) => [record.content, record])).values(),
 ];
 
-export function expectedOf(first: Ledger, second: Ledger): Expected {
+export function expectedOf(first: Books, second: Books): Expected {
   const [one, other] = [byTopic(first), byTopic(second)];
   const topics: ExpectedTopic[] = [];
   const varying: string[] = [];
@@ -72,7 +72,7 @@ export function expectedOf(first: Ledger, second: Ledger): Expected {
   return { topics, varying };
 }
 
-export function differences({ topics, varying }: Expected, ledger: Ledger): Difference[] {
+export function differences({ topics, varying }: Expected, ledger: Books): Difference[] {
   const stored = byTopic(ledger);
   // The random part of a name can happen to look like a word.
   const unknown = [...stored].filter(([name]) => !varying.includes(name) && !topics.some((each) => each.name === name));
@@ -108,7 +108,7 @@ export interface Reordering {
  * that one follows, the application has repeated both, and their last order is right. Records without a key have no order, and neither
  * have those of two processes, which may read the partitions of their input in any sequence.
  */
-export function reorderings({ stored, offers, interruptions }: Ledger): Reordering[] {
+export function reorderings({ stored, offers, interruptions }: Books): Reordering[] {
   const keyed = stored.filter(({ key }) => key !== null);
   const lanes = groupBy(keyed, (record) => `${placeKey(record)} ${record.key}`);
   return [...lanes.values()].flatMap((lane) => {

@@ -7,7 +7,8 @@ import type { HuntOptions } from './options.ts';
 import { inconclusive, type Result } from './result.ts';
 import { Sources } from './sources.ts';
 import { named } from './story.ts';
-import { Trial, type Calm } from './trial.ts';
+import type { Calm } from './run.ts';
+import { runTrial } from './trial.ts';
 import type { Withheld } from './withholding.ts';
 
 const MARGIN_MS = 30_000;
@@ -26,20 +27,19 @@ export async function control(
   let reason = 'no results of the application are compared';
   for (const withheld of candidates) {
     // A slow last run of the search must not cost the whole result.
-    const untilMs = Math.max(endMs, systemClock.elapsed() + 3 * calm.trial.durationMs + MARGIN_MS);
-    const trial = await new Trial(options, { name: 'control', rules: [], withheld }, calm, untilMs).run();
+    const untilMs = Math.max(endMs, systemClock.elapsed() + 3 * calm.second.durationMs + MARGIN_MS);
+    const run = await runTrial(options, { name: 'control', rules: [], withheld }, calm, untilMs);
     const record = `the record of ${withheld.record.topicName} with ${named(withheld.record)}`;
-    if (trial.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
-    const lacking = differences(calm.expected, trial.ledger).find(({ lost }) => lost > 0);
-    const failure = trial.exitCode === undefined ? 'the command did not end' : 'the command failed';
-    const sign =
-      trial.exitCode !== 0 ? failure : lacking && `${lacking.lost} of ${amountOf(lacking.topic)} went missing`;
-    const isValid = trial.withholding?.hasWithheld === true && trial.resultsFailure === undefined;
+    if (run.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
+    const lacking = differences(calm.expected, run.ledger).find(({ lost }) => lost > 0);
+    const failure = run.exitCode === undefined ? 'the command did not end' : 'the command failed';
+    const sign = run.exitCode !== 0 ? failure : lacking && `${lacking.lost} of ${amountOf(lacking.topic)} went missing`;
+    const isValid = run.hasWithheld && run.resultsFailure === undefined;
     say(`control, without ${record}: ${isValid ? (sign ?? 'nothing noticed it') : 'not compared'}`);
     if (isValid && sign !== undefined) return [`Control: when no consumer got ${record}, ${sign}.`];
     reason = isValid
       ? `nothing noticed that no consumer got ${record}`
-      : (trial.resultsFailure ?? `no consumer asked for ${record} in the control`);
+      : (run.resultsFailure ?? `no consumer asked for ${record} in the control`);
   }
   return inconclusive(
     `The hunt cannot judge, because ${reason}.`,
@@ -55,10 +55,10 @@ export async function control(
  * The records to withhold, one in each run. A service may drop a record on purpose, so the first is one whose result the calm run
  * shows. A later result can replace an earlier one, so the second is the last record.
  */
-function recordsToWithhold({ trial, expected }: Calm): Withheld[] {
-  const { reads, writes, callers } = trial.application;
+function recordsToWithhold({ expected, second: run }: Calm): Withheld[] {
+  const { reads, writes, callers } = run.application;
   if (callers.length > 0 && !callers.some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) return [];
-  const read = readRecords(trial.ledger).filter(({ topicName }) => reads.size === 0 || reads.has(topicName));
+  const read = readRecords(run.ledger).filter(({ topicName }) => reads.size === 0 || reads.has(topicName));
   const outer = read.filter(({ topicName }) => !writes.has(topicName));
   const inputs = outer.length > 0 ? outer : read;
   const topicNames = new Set(inputs.map(({ topicName }) => topicName));

@@ -2,7 +2,7 @@
 import { groupBy, milliseconds } from '../base/index.ts';
 import type { HuntFlags } from './options.ts';
 import { KINDS, plansFrom, SEEDS_OF_ALL_KINDS, type SeededPlan } from './plans.ts';
-import type { Calm, Plan } from './trial.ts';
+import type { Calm, Plan } from './run.ts';
 
 /** Of `--time`. The rest is for the replays or the control. */
 export const SHARE_OF_SEARCH = 2 / 3;

@@ -21,7 +21,8 @@ import { EXIT_CODES, inconclusive, junitOf, textOf, writeFile, type Result } fro
 import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
 import { shrink } from './shrinking.ts';
 import { outputOf, tell } from './story.ts';
-import { FIRST_START_MS, Trial, type Plan, type Calm } from './trial.ts';
+import type { Calm, Plan, Run } from './run.ts';
+import { FIRST_START_MS, runTrial, Trial } from './trial.ts';
 import { findingIn, judge, type Problem, type Verdict } from './verdict.ts';
 
 export type { HuntFlags } from './options.ts';
@@ -84,7 +85,7 @@ class Hunt {
     const calm = await this.#learn();
     if ('outcome' in calm) return calm;
     // The control only matters for a pass, so it comes last, unless it is likely to fail.
-    const mayBeCountOrStale = results !== undefined && (reset === undefined || calm.trial.ledger.lines.length === 1);
+    const mayBeCountOrStale = results !== undefined && (reset === undefined || calm.second.ledger.lines.length === 1);
     const isDoubtful = app !== undefined && (!comparesResults(calm) || mayBeCountOrStale);
     let checked = isDoubtful ? await this.#control(calm) : undefined;
     if (checked !== undefined && 'outcome' in checked) return checked;
@@ -95,11 +96,7 @@ class Hunt {
       return 'outcome' in checked ? checked : this.#summary(calm, given, checked);
     }
     if (given === undefined) return this.#explain(found, calm);
-    return resultOf(found.problem, [
-      ...tell(found.problem, found.trial, calm),
-      '',
-      `The faults are those of ${faults}.`,
-    ]);
+    return resultOf(found.problem, [...tell(found.problem, found.run, calm), '', `The faults are those of ${faults}.`]);
   }
 
   #say(text: string): void {
@@ -142,13 +139,13 @@ class Hunt {
     return calm;
   }
 
-  async #calmRun(label: string, plan: Plan): Promise<Trial | Result> {
+  async #calmRun(label: string, plan: Plan): Promise<Run | Result> {
     this.#say(label);
     const trial = new Trial(this.#options, plan, undefined, this.#endMs);
     const hint = systemClock.after(HINT_MS, () => {
-      const { callers, stored } = trial.ledger;
-      const hasCommand = this.#options.words.length > 0 && trial.commandStartMs < now();
-      if (plan.first !== undefined || (hasCommand ? stored.length : callers.size) > 0) return;
+      const { awaited } = trial;
+      if (plan.first !== undefined || awaited === undefined) return;
+      const hasCommand = awaited === 'record';
       this.#say(`no client has ${hasCommand ? 'written a record' : 'asked for records'} yet. ${ADDRESS_ADVICE}`);
       if (hasCommand) this.#say(OWN_BROKERS_ADVICE);
     });
@@ -158,13 +155,13 @@ class Hunt {
       hint.cancel();
       if (plan.first === undefined) this.#say(`${OWN_BROKERS}. ${OWN_BROKERS_ADVICE}`);
     };
-    await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
-    const [failure, ...advice] = calmFailureOf(trial, this.#options, hasOwnBrokers) ?? [];
-    const output = [...outputOf('The command', trial.commandLines), ...outputOf('The application', trial.appLines)];
+    const run = await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
+    const [failure, ...advice] = calmFailureOf(run, this.#options, hasOwnBrokers) ?? [];
+    const output = [...outputOf('The command', run.commandLines), ...outputOf('The application', run.appLines)];
     if (failure !== undefined) return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...output);
-    const problem = findingIn(trial, undefined);
-    if (problem === undefined) return trial;
-    return resultOf(problem, [...tell(problem, trial, calmOf(trial, trial, 0)), '', 'This needs no fault.']);
+    const problem = findingIn(run, undefined);
+    if (problem === undefined) return run;
+    return resultOf(problem, [...tell(problem, run, calmOf(run, run, 0)), '', 'This needs no fault.']);
   }
 
   #control(calm: Calm): ReturnType<typeof control> {
@@ -172,11 +169,11 @@ class Hunt {
   }
 
   async #try(plan: Plan, calm: Calm, label: string): Promise<Verdict> {
-    const verdict = judge(await new Trial(this.#options, plan, calm, this.#endMs).run(), calm, this.#options);
-    const { problem, uncompared, duplicates, trial } = verdict;
+    const verdict = judge(await runTrial(this.#options, plan, calm, this.#endMs), calm, this.#options);
+    const { problem, uncompared, duplicates, run } = verdict;
     const clean = `nothing lost${duplicates > 0 ? `, ${counted(duplicates, 'duplicate')}` : ''}`;
     const outcome = problem?.headline ?? (uncompared === undefined ? clean : `not compared, because ${uncompared}`);
-    this.#say(`${label}${plan === CALM ? '' : ` (${counted(trial.rules.length, 'fault')})`}: ${outcome}`);
+    this.#say(`${label}${plan === CALM ? '' : ` (${counted(run.rules.length, 'fault')})`}: ${outcome}`);
     return verdict;
   }
 
@@ -187,24 +184,24 @@ class Hunt {
     const plans = plansFrom(seed, calm);
     const tally = this.#tally;
     let failure: Verdict | undefined;
-    for (let run = 1; run <= runs && now() < untilMs;) {
+    for (let number = 1; number <= runs && now() < untilMs;) {
       const plan = given === undefined ? plans.next().value : { name: GIVEN, kind: GIVEN, rules: given };
       if (given === undefined && outageMs(plan) > 0 && now() + outageMs(plan) > untilMs) continue;
       const startMs = now();
-      const verdict = await this.#try(plan, calm, `run ${run++}, ${plan.name}`);
+      const verdict = await this.#try(plan, calm, `run ${number++}, ${plan.name}`);
       tally.runs++;
-      tally.runsMs += Math.max(now() - startMs - outageMs(plan), calm.trial.durationMs);
-      const { problem, uncompared, duplicates, trial } = verdict;
+      tally.runsMs += Math.max(now() - startMs - outageMs(plan), calm.second.durationMs);
+      const { problem, uncompared, duplicates, run } = verdict;
       if (problem !== undefined && (problem.kind !== 'failure' || given !== undefined)) return verdict;
       if (problem !== undefined) failure ??= verdict;
-      for (const rule of trial.rules) if (given !== undefined) this.#usedRules.add(rule);
-      const isEmpty = trial.rules.length === 0;
+      for (const rule of run.rules) if (given !== undefined) this.#usedRules.add(rule);
+      const isEmpty = run.rules.length === 0;
       const reason =
         uncompared ?? (isEmpty && given === undefined ? 'the requests that it aims at did not come' : undefined);
       if (reason !== undefined) tally.uncompared.push(`${plan.name}: ${reason}`);
       const counts = Number(reason === undefined && !isEmpty);
       tally.compared += counts;
-      if (trial.ending !== 'late') this.#tried.set(plan.kind, (this.#tried.get(plan.kind) ?? 0) + counts);
+      if (run.ending !== 'late') this.#tried.set(plan.kind, (this.#tried.get(plan.kind) ?? 0) + counts);
       tally.duplicates += duplicates;
     }
     return failure;
@@ -212,17 +209,17 @@ class Hunt {
 
   async #explain(found: Verdict, calm: Calm): Promise<Result> {
     const { save, replay } = this.#options;
-    const hasTimeFor = (runs: number, { trial }: Verdict): boolean => now() + runs * trial.durationMs < this.#endMs;
+    const hasTimeFor = (runs: number, { run }: Verdict): boolean => now() + runs * run.durationMs < this.#endMs;
     const again = await this.#try(CALM, calm, 'calm run for comparison');
-    if (again.problem?.kind === found.problem?.kind || found.trial.rules.length === 0)
+    if (again.problem?.kind === found.problem?.kind || found.run.rules.length === 0)
       return inconclusive(
         `The results vary without any fault: ${(again.problem ?? found.problem)?.headline}.`,
         'A hunt needs the same number of results in each calm run, and a command that passes each time.',
-        ...outputOf('The command', again.trial.commandLines),
+        ...outputOf('The command', again.run.commandLines),
       );
     const run = async (rules: readonly HuntRule[]): Promise<Verdict | undefined> => {
       const verdict = await this.#try({ name: 'replay', rules }, calm, `replay of ${counted(rules.length, 'rule')}`);
-      return verdict.trial.ending === 'late' ? undefined : verdict;
+      return verdict.run.ending === 'late' ? undefined : verdict;
     };
     const { verdict, rules, isSmallest, runs, failures } = await shrink(found, { run, hasTimeFor });
     const problem = verdict.problem as Problem;
@@ -231,12 +228,12 @@ class Hunt {
       runs === 0
         ? 'No time was left to replay them.'
         : `They reproduce it in ${failures} of ${counted(runs, 'replay')}.`;
-    const all = found.trial.rules.length;
+    const all = found.run.rules.length;
     const needed = rules.length === all ? `${all}` : `${rules.length} of the ${all}`;
     const lines = [
-      ...tell(problem, verdict.trial, calm),
+      ...tell(problem, verdict.run, calm),
       '',
-      `Faults: ${needed} in the run with ${found.trial.plan.name}. ${replays}`,
+      `Faults: ${needed} in the run with ${found.run.plan.name}. ${replays}`,
       ...(isSmallest ? [] : ['Fewer may be enough; a longer --time would tell.']),
     ];
     try {
@@ -250,7 +247,7 @@ class Hunt {
   #summary(calm: Calm, given: readonly HuntRule[] | undefined, controlLines: readonly string[]): Result {
     const { runs, runsMs, compared, duplicates, uncompared } = this.#tally;
     const unused = (given ?? []).filter((rule) => !this.#usedRules.has(rule));
-    const effort = { learningMs: this.#learningMs, runMs: runs === 0 ? calm.trial.durationMs : runsMs / runs };
+    const effort = { learningMs: this.#learningMs, runMs: runs === 0 ? calm.second.durationMs : runsMs / runs };
     const lines = [
       ...controlLines,
       ...limitsOf(calm),
@@ -263,7 +260,7 @@ class Hunt {
     if (duplicates > 0)
       lines.push(`The runs had ${counted(duplicates, 'duplicate')}; --fail-on-duplicates explains one.`);
     if (compared === 0) return inconclusive('No run with a fault was compared.', ...lines);
-    const sent = calm.trial.input.reduce((sum, [, records]) => sum + records.length, 0);
+    const sent = calm.second.input.reduce((sum, [, records]) => sum + records.length, 0);
     const subjects = [...comparedOf(calm), ...(this.#options.words.length > 0 ? ['the exit code of the command'] : [])];
     return {
       outcome: 'clean',

@@ -116,8 +116,19 @@ export class Ledger {
   unrestMs = -Infinity;
 }
 
+type Unchangeable<T> = T extends (infer Item)[]
+  ? readonly Item[]
+  : T extends Map<infer Key, infer Value>
+    ? ReadonlyMap<Key, Value>
+    : T extends Set<infer Item>
+      ? ReadonlySet<Item>
+      : T;
+
+/** A ledger for those who only read it. */
+export type Books = { readonly [Name in keyof Ledger]: Unchangeable<Ledger[Name]> };
+
 /** The stored records that a consumer was sent. */
-export function readRecords({ stored, deliveries }: Ledger): StoredRecord[] {
+export function readRecords({ stored, deliveries }: Books): StoredRecord[] {
   const spans = new Map<string, { readonly from: number; readonly to: number }>();
   for (const [key, moves] of groupBy(deliveries, placeKey))
     spans.set(key, {

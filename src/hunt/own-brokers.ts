@@ -6,10 +6,10 @@ import { OWN_BROKERS_VARIABLE } from '../testing/index.ts';
 const POLL_MS = 100;
 
 /** Runs the command with the given variables, and calls `onSeen` as soon as a test kit of Ottla starts a broker in it. */
-export async function watchOwnBrokers(
-  run: (variables: NodeJS.ProcessEnv) => Promise<unknown>,
+export async function watchOwnBrokers<T>(
+  run: (variables: NodeJS.ProcessEnv) => Promise<T>,
   onSeen: () => void,
-): Promise<void> {
+): Promise<T> {
   const path = join(tmpdir(), `ottla-hunt-${randomUuid(systemRandom)}`);
   let isRunning = true;
   const ended = run({ [OWN_BROKERS_VARIABLE]: path }).finally(() => (isRunning = false));
@@ -17,7 +17,7 @@ export async function watchOwnBrokers(
   try {
     while (isRunning && !isSeen()) await Promise.race([ended, sleep(systemClock, POLL_MS)]);
     if (isSeen()) onSeen();
-    await ended;
+    return await ended;
   } finally {
     diskFileSystem.removeTree(path);
   }

@@ -3,7 +3,7 @@ import { SeededRandom } from '../base/index.ts';
 import { MAX_TURBULENCE_SEED } from '../launch/index.ts';
 import type { Caller } from './ledger.ts';
 import type { HuntRule } from './rules.ts';
-import type { Calm, Plan, Trial } from './trial.ts';
+import type { Calm, Plan, Run } from './run.ts';
 
 /** Longer than the retries of Sarama and kafka-go. */
 const SHORT_OUTAGE_S = 8;
@@ -29,21 +29,21 @@ type Scenario = (aim: Aim) => HuntRule[];
 
 /** A fault after the last result tests nothing, and a request that only one calm run had may not come again. */
 function targetOf({ calm, random }: Aim, callers: Iterable<Caller>, ...apis: string[]): Target | undefined {
-  const countBefore = ({ ledger }: Trial, { api, clientId }: Caller, atMs = ledger.workMs): number =>
+  const countBefore = ({ ledger }: Run, { api, clientId }: Caller, atMs = ledger.workMs): number =>
     ledger.callers.get(`${api} ${clientId}`)?.times.filter((each) => each <= atMs).length ?? 0;
   const targets = [...callers].flatMap((caller) => {
     if (!apis.includes(caller.api)) return [];
-    const to = Math.min(countBefore(calm.first, caller), countBefore(calm.trial, caller));
-    const idle = countBefore(calm.trial, caller, calm.trial.ledger.deliveries[0]?.atMs ?? 0);
+    const to = Math.min(countBefore(calm.first, caller), countBefore(calm.second, caller));
+    const idle = countBefore(calm.second, caller, calm.second.ledger.deliveries[0]?.atMs ?? 0);
     return to === 0 ? [] : { ...caller, from: caller.api === 'Fetch' ? Math.min(idle + 1, to) : 1, to };
   });
   return targets.length === 0 ? undefined : random.pick(targets);
 }
 
 const ofApp = (aim: Aim, ...apis: string[]): Target | undefined =>
-  targetOf(aim, aim.calm.trial.application.callers, ...apis);
+  targetOf(aim, aim.calm.second.application.callers, ...apis);
 const ofAnyone = (aim: Aim, ...apis: string[]): Target | undefined =>
-  targetOf(aim, aim.calm.trial.ledger.callers.values(), ...apis);
+  targetOf(aim, aim.calm.second.ledger.callers.values(), ...apis);
 
 /** Prefers the requests of `--app`. */
 const producerOf = (aim: Aim): Target | undefined =>
@@ -72,7 +72,7 @@ const atWork = (aim: Aim): Target | undefined => ofApp(aim, 'Produce') ?? ofApp(
 const killAtWork: Scenario = (aim) => earlyRule(aim, atWork(aim), { kill: aim.round % 2 === 0 ? 'before' : 'after' });
 
 const rollingDeployment: Scenario = (aim) =>
-  aim.calm.trial.ledger.members.size > 0 && aim.calm.trial.application.readyMs !== undefined
+  aim.calm.second.ledger.members.size > 0 && aim.calm.second.application.readyMs !== undefined
     ? earlyRule(aim, atWork(aim), { deploy: 'rolling' })
     : [];
 
@@ -120,7 +120,7 @@ const anyClient = (aim: Aim): Target | undefined => producerOf(aim) ?? ofAnyone(
 
 /** A long outage costs as much time as many other runs, so only every second round has one. */
 const longOutage: Scenario = (aim) => {
-  const seconds = Math.ceil(aim.calm.trial.ledger.longestTimeoutMs / 1_000) + SHORT_OUTAGE_S;
+  const seconds = Math.ceil(aim.calm.second.ledger.longestTimeoutMs / 1_000) + SHORT_OUTAGE_S;
   const length = Math.min(seconds, LONGEST_OUTAGE_S.java);
   return aim.round % 2 === 0 ? outage(aim, anyClient(aim), length, aim.round % 4 === 2) : [];
 };
@@ -181,7 +181,7 @@ export interface SeededPlan extends Plan {
 
 /** One plan for each seed from this one on, except those whose scenario does not fit. Every second round adds turbulence to all. */
 export function* plansFrom(firstSeed: number, calm: Calm): Generator<SeededPlan, never> {
-  const { listedEnds } = calm.trial.ledger;
+  const { listedEnds } = calm.second.ledger;
   // A consumer that begins at the end nearly always loses records in a kill before its first commit, so that comes first.
   const beginsAtEnd = listedEnds.has('latest') && !listedEnds.has('earliest');
   const scenarios = beginsAtEnd ? [...SCENARIOS.slice(0, 2).reverse(), ...SCENARIOS.slice(2)] : SCENARIOS;

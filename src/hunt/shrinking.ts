@@ -27,7 +27,7 @@ export interface Shrunk {
 
 export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> {
   let verdict = found;
-  let rules: readonly HuntRule[] = found.trial.rules;
+  let rules: readonly HuntRule[] = found.run.rules;
   let [runs, failures, isSmallest] = [0, 0, true];
   const hasProblem = (each: Verdict): boolean => each.problem?.kind === found.problem?.kind;
 
@@ -37,7 +37,7 @@ export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> 
       isSmallest &&= replay !== undefined;
       if (replay === undefined) return false;
       if (!hasProblem(replay)) continue;
-      [verdict, rules, runs, failures] = [replay, replay.trial.rules, attempt, 1];
+      [verdict, rules, runs, failures] = [replay, replay.run.rules, attempt, 1];
       return true;
     }
     return false;

@@ -5,7 +5,7 @@ import { CAUSES, explain, IDEMPOTENCE_ALONE, STOPPING_BUGS, type Cause } from '.
 import { idOf, RESULTS, type Offer, type StoredRecord, type Written } from './ledger.ts';
 import { endsApplication, isFailure, isOwnRule } from './rules.ts';
 import { Sources } from './sources.ts';
-import type { Calm, Event, Trial } from './trial.ts';
+import type { Calm, Event, Run } from './run.ts';
 import type { Problem } from './verdict.ts';
 
 const SHOWN_FAULTS = 4;
@@ -22,11 +22,11 @@ interface Story {
   readonly clients?: readonly (Client | undefined)[];
 }
 
-export function tell(problem: Problem, trial: Trial, calm: Calm): string[] {
-  const { opening, events, closing = [], cause, clients = [] } = storyOf(problem, trial, calm);
+export function tell(problem: Problem, run: Run, calm: Calm): string[] {
+  const { opening, events, closing = [], cause, clients = [] } = storyOf(problem, run, calm);
   const lastMs = events.length === 0 ? Infinity : Math.max(...events.map(({ atMs }) => atMs));
-  const before = trial.events.filter(({ atMs }) => atMs <= lastMs);
-  const ownAndRestarts = trial.events
+  const before = run.events.filter(({ atMs }) => atMs <= lastMs);
+  const ownAndRestarts = run.events
     .filter(({ rule }) => rule === undefined || isOwnRule(rule))
     .slice(0, SHOWN_FAULTS + 1);
   const lastOfRules = new Map(before.map((event) => [event.rule, event]));
@@ -37,24 +37,24 @@ export function tell(problem: Problem, trial: Trial, calm: Calm): string[] {
     .sort((one, other) => one.atMs - other.atMs)
     .map(
       ({ atMs, text, rule }) =>
-        `${((atMs - trial.startMs) / 1_000).toFixed(2).padStart(8)} s  ${rule ? 'FAULT: ' : ''}${text}`,
+        `${((atMs - run.startMs) / 1_000).toFixed(2).padStart(8)} s  ${rule ? 'FAULT: ' : ''}${text}`,
     );
   const known = clients.filter((client) => client !== undefined);
   return [...opening, ...timeline, ...closing, ...(cause === undefined ? [] : explain(cause, known))];
 }
 
-function storyOf(problem: Problem, trial: Trial, calm: Calm): Story {
+function storyOf(problem: Problem, run: Run, calm: Calm): Story {
   switch (problem.kind) {
     case 'lost':
-      return lossOf(problem.record, problem.isExact, trial, calm);
+      return lossOf(problem.record, problem.isExact, run, calm);
     case 'duplicated':
-      return duplicateOf(problem.record, trial);
+      return duplicateOf(problem.record, run);
     case 'reordered':
-      return reorderingOf(problem.late, problem.overtaker, trial);
+      return reorderingOf(problem.late, problem.overtaker, run);
     case 'finding':
       return { opening: [], events: [], closing: describeFinding(problem.finding).split('\n') };
     case 'failure':
-      return failureOf(trial);
+      return failureOf(run);
   }
 }
 
@@ -71,7 +71,7 @@ export const named = ({ topicName, key, value }: Written): string =>
     : `${key === null ? '' : `key ${quoted(Buffer.from(key, 'latin1'))}, `}${value === null ? 'no value' : `value ${quoted(value)}`}`;
 
 const positionOf = (record: StoredRecord): string => `offset ${record.offset} of ${placeName(record)}`;
-const attemptsOf = (record: Written, { ledger }: Trial): readonly Offer[] =>
+const attemptsOf = (record: Written, { ledger }: Run): readonly Offer[] =>
   ledger.offers.get(idOf(record))?.attempts ?? [];
 
 function outcomeOf({ error, baseOffset, isAcknowledged, acks }: Offer): string {
@@ -92,13 +92,13 @@ function attemptEvents(attempts: readonly Offer[], what = 'it'): Event[] {
   });
 }
 
-function lossOf(record: Written, isExact: boolean, trial: Trial, calm: Calm): Story {
-  const attempts = isExact ? attemptsOf(record, trial) : [];
+function lossOf(record: Written, isExact: boolean, run: Run, calm: Calm): Story {
+  const attempts = isExact ? attemptsOf(record, run) : [];
   const last = attempts.at(-1);
   const opening = [isExact ? `One of them has ${named(record)}.` : `In a calm run, one of them had ${named(record)}.`];
-  const input = inputOf(record, trial, calm);
+  const input = inputOf(record, run, calm);
   const events = attemptEvents(attempts, input.events.length > 0 ? 'the record' : 'it');
-  const writer = (last ?? attemptsOf(record, calm.trial)[0])?.request.client;
+  const writer = (last ?? attemptsOf(record, calm.second)[0])?.request.client;
   const ofProducer = (cause: Cause | 'unsure', closing: string, more: readonly Event[] = []): Story => ({
     opening,
     events: [...events, ...more],
@@ -115,7 +115,7 @@ function lossOf(record: Written, isExact: boolean, trial: Trial, calm: Calm): St
     ),
     clients: [input.client],
   });
-  const { lines, linesBeforeRestart, interruptions } = trial.ledger;
+  const { lines, linesBeforeRestart, interruptions } = run.ledger;
   if (record.topicName === RESULTS) {
     const isSame = ({ content, key }: Written): boolean =>
       content === record.content || (key !== null && key === record.key);
@@ -123,37 +123,37 @@ function lossOf(record: Written, isExact: boolean, trial: Trial, calm: Calm): St
     return ofConsumer(isRemoved ? CAUSES.removedAtStart : (input.cause ?? 'unsure'));
   }
   if (last?.isAcknowledged === true || last?.acks === 0) {
-    const aborted = trial.ledger.aborted.find((each) => idOf(each) === idOf(record));
+    const aborted = run.ledger.aborted.find((each) => idOf(each) === idOf(record));
     const closing = aborted && `It is at ${positionOf(aborted)}, in a transaction that was not committed.`;
     if (closing !== undefined) return ofProducer(input.cause ?? CAUSES.aborted, closing, input.events);
     const ofAll = last.producer === undefined ? 'unsure' : CAUSES.mistaken;
     return ofProducer(last.acks === -1 ? ofAll : CAUSES.unsafeAcks, 'No partition has the record.');
   }
   if (input.cause !== undefined) return ofConsumer(input.cause);
-  const { reads, writes } = calm.trial.application;
+  const { reads, writes } = calm.second.application;
   // After a refusal, the producer may have given up long before its process ended.
   const mayHaveDied = writes.has(record.topicName) && interruptions.length > 0;
-  const hasOtherFaults = trial.rules.some((rule) => isFailure(rule) && !endsApplication(rule));
+  const hasOtherFaults = run.rules.some((rule) => isFailure(rule) && !endsApplication(rule));
   const hasExited = interruptions.some(({ how }) => how === 'exit');
   if (mayHaveDied && reads.size === 0 && (!hasOtherFaults || hasExited))
     return ofProducer(CAUSES.diedWithRecord, ending);
   if (mayHaveDied || !hasOtherFaults) return ofConsumer('unsure');
-  const gap = [...trial.ledger.offers.values()]
+  const gap = [...run.ledger.offers.values()]
     .flatMap((each) => each.attempts)
     .findLast(({ error, request }) => error === SEQUENCE_GAP && request.client.id === writer?.id);
   if (last?.error === SEQUENCE_GAP) return ofProducer(CAUSES.sequenceGap, ending);
   if (last === undefined && gap !== undefined)
     return ofProducer(CAUSES.sequenceGap, ending, attemptEvents([gap], 'another record'));
   const neverSent =
-    attemptsOf(record, calm.trial)[0]?.producer === undefined ? CAUSES.neverSent : CAUSES.droppedInSequence;
-  const hasFailedWrites = trial.rules.some((rule) => isFailure(rule) && (rule.api === 'Produce' || isOwnRule(rule)));
+    attemptsOf(record, calm.second)[0]?.producer === undefined ? CAUSES.neverSent : CAUSES.droppedInSequence;
+  const hasFailedWrites = run.rules.some((rule) => isFailure(rule) && (rule.api === 'Produce' || isOwnRule(rule)));
   if (last === undefined) return ofProducer(hasFailedWrites ? neverSent : 'unsure', ending, input.events);
-  const isLeftOut = writer?.library === 'kafkajs' && last.error === 'NOT_LEADER_OR_FOLLOWER' && hasSibling(last, trial);
+  const isLeftOut = writer?.library === 'kafkajs' && last.error === 'NOT_LEADER_OR_FOLLOWER' && hasSibling(last, run);
   return ofProducer(isLeftOut ? CAUSES.leftOut : CAUSES.gaveUp, ending, input.events);
 }
 
 /** Whether the leader has really moved, and a request next to this one went to another partition. */
-function hasSibling(offer: Offer, { ledger, rules }: Trial): boolean {
+function hasSibling(offer: Offer, { ledger, rules }: Run): boolean {
   const isSibling = (other: Offer): boolean =>
     other.request.client === offer.request.client && other.isAcknowledged && placeKey(other) !== placeKey(offer);
   const hasMoved = rules.some(({ event }) => event === 'leaderMoves');
@@ -161,8 +161,8 @@ function hasSibling(offer: Offer, { ledger, rules }: Trial): boolean {
 }
 
 /** The input that a result stems from: the only one with its value, its key or one of its words, or else the one with its rank in the calm run. */
-function sourceOf(result: Written, { ledger }: Trial, calm: Calm): StoredRecord | undefined {
-  const { reads, writes } = calm.trial.application;
+function sourceOf(result: Written, { ledger }: Run, calm: Calm): StoredRecord | undefined {
+  const { reads, writes } = calm.second.application;
   const fetched = new Set(ledger.deliveries.map(placeKey));
   const isInput = (each: StoredRecord): boolean =>
     each.topicName !== result.topicName && (reads.size > 0 ? reads.has(each.topicName) : fetched.has(placeKey(each)));
@@ -172,7 +172,7 @@ function sourceOf(result: Written, { ledger }: Trial, calm: Calm): StoredRecord 
     const [first, second] = inputs.filter(fits);
     return second === undefined ? first : undefined;
   };
-  const results = calm.trial.ledger.stored.filter(({ topicName }) => topicName === result.topicName);
+  const results = calm.second.ledger.stored.filter(({ topicName }) => topicName === result.topicName);
   const isOneToOne = results.length === inputs.length && new Set([...inputs, ...results].map(placeKey)).size === 2;
   return (
     onlyOf(({ value }) => value !== null && result.value?.equals(value) === true) ??
@@ -187,11 +187,11 @@ function sourceOf(result: Written, { ledger }: Trial, calm: Calm): StoredRecord 
  * What the consumer did with the input of a result, and the cause if that explains the loss. Without a known input, the last commit
  * before a restart stands for it.
  */
-function inputOf(result: Written, trial: Trial, calm: Calm): { events: Event[]; cause?: Cause; client?: Client } {
-  const { deliveries, commits, jumps, interruptions } = trial.ledger;
-  const { writes } = calm.trial.application;
+function inputOf(result: Written, run: Run, calm: Calm): { events: Event[]; cause?: Cause; client?: Client } {
+  const { deliveries, commits, jumps, interruptions } = run.ledger;
+  const { writes } = calm.second.application;
   if (writes.size > 0 && !writes.has(result.topicName)) return { events: [] };
-  const source = sourceOf(result, trial, calm);
+  const source = sourceOf(result, run, calm);
   const covers = (each: Place & { from: number; to: number }): boolean =>
     source !== undefined &&
     placeKey(each) === placeKey(source) &&
@@ -217,7 +217,7 @@ function inputOf(result: Written, trial: Trial, calm: Calm): { events: Event[]; 
     return { events: [...events, { atMs, text }], cause, client: request.client };
   }
   // After these events, a consumer goes on from the committed offsets.
-  const handovers = trial.events.filter(({ rule }) => rule === undefined || rule.event === 'memberExpires');
+  const handovers = run.events.filter(({ rule }) => rule === undefined || rule.event === 'memberExpires');
   const handoverMs = handovers.at(-1)?.atMs ?? -Infinity;
   const commit =
     source === undefined
@@ -236,16 +236,16 @@ function inputOf(result: Written, trial: Trial, calm: Calm): { events: Event[]; 
 const withoutIdempotence = (cause: Cause, offer: Offer | undefined): Cause =>
   offer?.acks === -1 ? { ...cause, fix: IDEMPOTENCE_ALONE } : cause;
 
-function duplicateOf(record: Written | undefined, trial: Trial): Story {
-  const hasTransactions = [...trial.ledger.callers.values()].some(({ api }) => api === 'TxnOffsetCommit');
+function duplicateOf(record: Written | undefined, run: Run): Story {
+  const hasTransactions = [...run.ledger.callers.values()].some(({ api }) => api === 'TxnOffsetCommit');
   const repeatedWork = hasTransactions ? 'unsure' : CAUSES.repeatedWork;
   if (record === undefined) return { opening: ['The copies differ in their bytes.'], events: [], cause: repeatedWork };
   if (record.topicName === RESULTS)
     return { opening: [`One has ${named(record)}.`], events: [], cause: CAUSES.storedTwice };
-  const attempts = attemptsOf(record, trial);
+  const attempts = attemptsOf(record, run);
   const [first, last] = [attempts[0], attempts.at(-1)];
-  const copies = trial.ledger.stored.filter((each) => idOf(each) === idOf(record));
-  const isRestarted = trial.events.some(({ rule }) => rule === undefined);
+  const copies = run.ledger.stored.filter((each) => idOf(each) === idOf(record));
+  const isRestarted = run.events.some(({ rule }) => rule === undefined);
   const isSameSession = first?.producer?.id === last?.producer?.id && first?.producer?.epoch === last?.producer?.epoch;
   const isRetry = !isRestarted && attempts.slice(0, -1).every(({ isAcknowledged }) => !isAcknowledged);
   return {
@@ -263,19 +263,19 @@ function duplicateOf(record: Written | undefined, trial: Trial): Story {
   };
 }
 
-function reorderingOf(late: StoredRecord, overtaker: StoredRecord, trial: Trial): Story {
-  const attempts = attemptsOf(late, trial);
+function reorderingOf(late: StoredRecord, overtaker: StoredRecord, run: Run): Story {
+  const attempts = attemptsOf(late, run);
   return {
     opening: [`One record has ${named(late)}.`],
-    events: [...attemptEvents(attempts), ...attemptEvents(attemptsOf(overtaker, trial).slice(-1), 'a later record')],
+    events: [...attemptEvents(attempts), ...attemptEvents(attemptsOf(overtaker, run).slice(-1), 'a later record')],
     closing: [`It is at ${positionOf(late)}, behind the later one with ${named(overtaker)}.`],
     cause: attempts[0]?.producer === undefined ? withoutIdempotence(CAUSES.overtaken, attempts[0]) : CAUSES.resentLate,
     clients: [attempts[0]?.request.client],
   };
 }
 
-function failureOf(trial: Trial): Story {
-  const { rules, ledger, commandLines, appLines, ending } = trial;
+function failureOf(run: Run): Story {
+  const { rules, ledger, commandLines, appLines, ending } = run;
   const attempts = [...ledger.offers.values()].flatMap((each) => each.attempts);
   const last = attempts.reduce<Offer | undefined>(
     (a, b) => (a && a.request.order > b.request.order ? a : b),
@@ -299,7 +299,7 @@ function failureOf(trial: Trial): Story {
     ...(ending === 'stuck' && closes('Fetch') ? [STOPPING_BUGS.closedFetch] : []),
     ...(closes('Produce') && ledger.aborted.length > 0 ? [STOPPING_BUGS.closedTransaction] : []),
   ];
-  const cause = ending === 'stuck' && trial.exitCode === 0 ? CAUSES.standstill : CAUSES.failure;
+  const cause = ending === 'stuck' && run.exitCode === 0 ? CAUSES.standstill : CAUSES.failure;
   const clients = [...ledger.callers.values()].map(({ link }) => link.client);
   return { opening: [], events: [], closing, cause: { ...cause, bugs }, clients };
 }

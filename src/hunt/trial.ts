@@ -2,19 +2,19 @@
 import { silentLogger, sleep, systemClock } from '../base/index.ts';
 import { clientVariables } from '../launch/index.ts';
 import { LeaveGroup } from '../wire/messages/index.ts';
-import { stableName, untilMarkersAreWritten, type FaultRequest, type Finding, type Kit } from '../testing/index.ts';
+import { stableName, untilMarkersAreWritten, type FaultRequest, type Kit } from '../testing/index.ts';
 import { Report, type Archive, type StoredRecords } from '../observing/index.ts';
 import { Bookkeeper } from './bookkeeper.ts';
-import { differences } from './comparing.ts';
+import { endingOf, isOverdue, QUIET, type Moment, type Standing } from './ending.ts';
 import { prepareInput, sendInput, type Input } from './input.ts';
 import { Ledger, RESULTS, type Application, type Caller } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { OutsideResults, runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
-import { calmQuietMs, faultQuietMs, QUIET, settledMs, type Habits } from './quiet.ts';
 import { describeEffect, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
+import type { Calm, Ending, Event, Plan, Run } from './run.ts';
 import { Service } from './service.ts';
-import { Withholding, type Withheld } from './withholding.ts';
+import { Withholding } from './withholding.ts';
 
 const TICK_MS = 100;
 /** The pause between two calls of `--results`. */
@@ -28,70 +28,24 @@ const CLUSTER_CONFIG = {
   'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
 } as const;
 
-export interface Plan {
-  readonly name: string;
-  readonly rules: readonly HuntRule[];
-  readonly turbulenceSeed?: number;
-  /** For a control. */
-  readonly withheld?: Withheld;
-  /** For the second calm run, which can end when it has as many results as the first. */
-  readonly first?: Trial;
-  /** For a calm run, in place of `Calm.startWaitMs`. */
-  readonly startWaitMs?: number;
-}
-
-/** What the calm runs have shown. */
-export interface Calm extends Habits {
-  /** The second run. The first may have compiled the application, and so says less about its pace. */
-  readonly trial: Trial;
-  readonly first: Trial;
-  /** The time that an application without a fetch gets for its start. */
-  readonly startWaitMs: number;
-}
-
-export interface Event {
-  readonly atMs: number;
-  readonly text: string;
-  readonly rule?: HuntRule;
-}
-
 const now = (): number => systemClock.elapsed();
 
+/** What is known when the programs still run. */
+type Watched = Pick<Run, 'startMs' | 'durationMs' | 'hasClient' | 'application'>;
+
+export const runTrial = (...settings: ConstructorParameters<typeof Trial>): Promise<Run> =>
+  new Trial(...settings).run();
+
 export class Trial {
-  readonly plan: Plan;
-  readonly ledger = new Ledger();
-  readonly events: Event[] = [];
-  /**
-   * `waiting`: the command still waited when the application had finished. `late`: the time of the hunt was over. `deaf`: the
-   * application has not asked for the records of `--input`.
-   */
-  ending: 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf' = 'ended';
-  /** That of the command, unless the hunt has ended it. Without a command, 0 when the input is sent. */
-  exitCode: number | undefined;
-  commandLines: readonly string[] = [];
-  appLines: readonly string[] = [];
-  findings: readonly Finding[] = [];
-  /** Whether a client has sent any request. */
-  hasClient = false;
-  /** Why `--results` has failed. */
-  resultsFailure: string | undefined;
-  application: Application = {
-    reads: new Set(),
-    writes: new Set(),
-    callers: [],
-    hasCommitted: false,
-    readyMs: undefined,
-    printedMs: 0,
-    hasExited: false,
-  };
-  /** The records of `--input`. */
-  input: Input = [];
-  startMs = now();
-  /** When the command and the input began, and when both had ended. */
-  commandStartMs = Infinity;
-  commandEndMs = Infinity;
-  durationMs = 0;
-  readonly withholding: Withholding | undefined;
+  readonly #plan: Plan;
+  readonly #ledger = new Ledger();
+  readonly #events: Event[] = [];
+  /** Undefined while the run goes on. */
+  #ending: Ending | undefined;
+  #exitCode: number | undefined;
+  #input: Input = [];
+  #commandEndMs = Infinity;
+  readonly #withholding: Withholding | undefined;
   readonly #options: HuntOptions;
   readonly #calm: Calm | undefined;
   readonly #untilMs: number;
@@ -108,23 +62,29 @@ export class Trial {
 
   /** @param calm undefined for the calm runs themselves */
   constructor(options: HuntOptions, plan: Plan, calm: Calm | undefined, untilMs: number) {
-    this.plan = plan;
-    this.withholding = plan.withheld && new Withholding(plan.withheld);
+    this.#plan = plan;
+    this.#withholding = plan.withheld && new Withholding(plan.withheld);
     this.#options = options;
     this.#calm = calm;
     this.#untilMs = untilMs;
     this.#ownRules = new OwnRules(plan.rules, now, (rule, request) => this.#note(rule, request));
   }
 
-  /** The rules that have changed a request, in the order in which a replay needs them. */
-  get rules(): HuntRule[] {
-    const used = new Set(this.events.map(({ rule }) => rule));
-    const all = [...this.plan.rules.filter((rule) => used.has(rule)), ...this.#ofTurbulence.toReversed()];
+  /** What the run still waits for, if no client has come: a record of the command, or a request of the application. */
+  get awaited(): 'record' | 'request' | undefined {
+    const { stored, callers } = this.#ledger;
+    if (this.#command !== undefined) return stored.length === 0 ? 'record' : undefined;
+    return callers.size === 0 ? 'request' : undefined;
+  }
+
+  #usedRules(): HuntRule[] {
+    const used = new Set(this.#events.map(({ rule }) => rule));
+    const all = [...this.#plan.rules.filter((rule) => used.has(rule)), ...this.#ofTurbulence.toReversed()];
     return [...new Map(all.map((rule) => [JSON.stringify(rule), rule])).values()];
   }
 
   /** @param extraVariables for the programs of the user */
-  async run(extraVariables?: NodeJS.ProcessEnv): Promise<this> {
+  async run(extraVariables?: NodeJS.ProcessEnv): Promise<Run> {
     const { app, input = [], results, reset } = this.#options;
     const running = await this.#startCluster();
     const { kit } = running;
@@ -149,27 +109,38 @@ export class Trial {
     try {
       // The first look at the logs creates the bookkeeper.
       await kit.traffic.findings.observation.inspect();
-      this.input = await prepareInput(kit.nodes, input);
+      this.#input = await prepareInput(kit.nodes, input);
       if (reset !== undefined) await runShell('--reset', reset, variables);
-      if (results !== undefined) this.#results = new OutsideResults(results, variables, this.ledger);
+      if (results !== undefined) this.#results = new OutsideResults(results, variables, this.#ledger);
       if (app !== undefined)
         this.#app = new Service(app, variables, {
-          note: (text) => this.events.push({ atMs: now(), text }),
+          note: (text) => this.#events.push({ atMs: now(), text }),
           ended: (how) => this.#afterInstance(kit, how),
         });
-      await this.#watch(kit, variables);
+      const watched = await this.#watch(kit, variables);
       kit.traffic.faults.end();
       await this.#results?.read();
       await stop();
-      await untilMarkersAreWritten(kit.nodes, kit.activity).catch(() => (this.ending = 'unreadable'));
+      await untilMarkersAreWritten(kit.nodes, kit.activity).catch(() => (this.#ending = 'unreadable'));
       await kit.traffic.findings.end();
-      if (this.#bookkeeper?.read(true) !== true) this.ending = 'unreadable';
+      if (this.#bookkeeper?.read(true) !== true) this.#ending = 'unreadable';
       if (app !== undefined) await this.#results?.readAfterStop();
-      this.resultsFailure = this.#results?.failure?.message;
-      this.findings = archive.report.findings;
-      this.commandLines = Program.lastLinesOf(this.#command === undefined ? [] : [this.#command]);
-      this.appLines = this.#app?.lastLines ?? [];
-      return this;
+      return {
+        ...watched,
+        plan: this.#plan,
+        ending: this.#ending ?? 'ended',
+        ledger: { ...this.#ledger },
+        events: [...this.#events],
+        rules: this.#usedRules(),
+        exitCode: this.#exitCode,
+        commandLines: Program.lastLinesOf(this.#command === undefined ? [] : [this.#command]),
+        appLines: this.#app?.lastLines ?? [],
+        findings: archive.report.findings,
+        resultsFailure: this.#results?.failure?.message,
+        input: this.#input,
+        hasWithheld: this.#withholding?.hasWithheld === true,
+        commandEndMs: this.#commandEndMs,
+      };
     } finally {
       await stop();
       await running.close();
@@ -178,8 +149,8 @@ export class Trial {
 
   #startCluster(): ReturnType<HuntOptions['startCluster']> {
     const { startCluster, config = [], contents: files = [], port = 0 } = this.#options;
-    const { rules, turbulenceSeed: seed } = this.plan;
-    const { withholding } = this;
+    const { rules, turbulenceSeed: seed } = this.#plan;
+    const withholding = this.#withholding;
     return startCluster(
       {
         config: { ...CLUSTER_CONFIG, ...Object.fromEntries(config) },
@@ -205,50 +176,58 @@ export class Trial {
           if (isOfTurbulence) this.#ofTurbulence.push(rule);
           if (isOfTurbulence || rules.includes(rule)) this.#note(rule, request);
         },
-        checkOf: ({ stored }) => (this.#bookkeeper = new Bookkeeper(this.ledger, (this.#stored = stored))),
+        checkOf: ({ stored }) => (this.#bookkeeper = new Bookkeeper(this.#ledger, (this.#stored = stored))),
       },
     );
   }
 
   /** Starts the application, and then the command and the input. Resolves when the run is over. */
-  async #watch(kit: Kit, variables: NodeJS.ProcessEnv): Promise<void> {
+  async #watch(kit: Kit, variables: NodeJS.ProcessEnv): Promise<Watched> {
     const { words } = this.#options;
     const app = this.#app;
-    this.startMs = this.#launchedMs = now();
+    const startMs = (this.#launchedMs = now());
     const readyMs = app && (await this.#startApplication(kit, app));
-    const printedMs = (app?.latest.printedMs ?? now()) - this.startMs;
-    if (this.ending === 'ended' && this.input.length > 0 && readyMs === undefined) this.ending = 'deaf';
-    this.commandStartMs = this.#launchedMs = now();
+    const printedMs = (app?.latest.printedMs ?? now()) - startMs;
+    if (this.#ending === undefined && this.#input.length > 0 && readyMs === undefined) this.#ending = 'deaf';
+    this.#launchedMs = now();
     let failure: Error | undefined;
-    if (this.ending === 'ended') {
+    if (this.#ending === undefined) {
       if (words.length > 0) this.#command = new Program(words, variables);
       // The input waits for a second instance, so that work remains when the first one leaves.
       const pace = () => (this.#isClosing ? 'end' : app?.deployment === 'starting' ? 'wait' : 'send');
-      Promise.all([this.#command?.ended ?? 0, sendInput(kit.nodes, this.input, pace)]).then(
+      Promise.all([this.#command?.ended ?? 0, sendInput(kit.nodes, this.#input, pace)]).then(
         ([code]) => {
           if (this.#isClosing) return;
-          this.exitCode = code;
-          this.commandEndMs = this.ledger.workMs = now();
+          this.#exitCode = code;
+          this.#commandEndMs = this.#ledger.workMs = now();
         },
         (error: Error) => (failure = error),
       );
     }
-    while (this.ending === 'ended' && !this.#isOver(kit)) {
+    while (this.#ending === undefined) {
+      const moment = this.#moment();
+      this.#ending = endingOf(moment);
+      if (this.#ending !== undefined) break;
+      // The application gets a calm cluster to finish its work.
+      if (isOverdue(moment)) kit.traffic.turbulence?.stop();
       await sleep(systemClock, TICK_MS);
       if (failure !== undefined) throw failure;
       // Not during the input, because a reader can lock a database such as SQLite for the service.
-      const sinceMs = Math.max(this.commandEndMs + QUIET.complete, (this.#results?.readMs ?? 0) + POLL_MS);
+      const sinceMs = Math.max(this.#commandEndMs + QUIET.complete, (this.#results?.readMs ?? 0) + POLL_MS);
       if (now() > sinceMs) await this.#results?.read();
     }
     this.#isClosing = true;
-    this.durationMs = now() - this.startMs;
-    this.hasClient = kit.traffic.recorder.hasRecorded;
-    this.application = { ...this.#observedApplication(), readyMs, printedMs, hasExited: app?.latest.exitCode === 0 };
+    return {
+      startMs,
+      durationMs: now() - startMs,
+      hasClient: kit.traffic.recorder.hasRecorded,
+      application: { ...this.#observedApplication(), readyMs, printedMs, hasExited: app?.latest.exitCode === 0 },
+    };
   }
 
   #note(rule: HuntRule, request: FaultRequest): void {
-    const { ledger } = this;
-    this.events.push({ atMs: now(), rule, text: describeEffect(rule, request) });
+    const ledger = this.#ledger;
+    this.#events.push({ atMs: now(), rule, text: describeEffect(rule, request) });
     if (isFailure(rule)) ledger.unrestMs = now();
     if (rule.kill !== undefined) {
       ledger.interruptions.push({ how: 'kill', atMs: now() });
@@ -263,9 +242,9 @@ export class Trial {
 
   /** Waits until a new member joins a group, and then for the rebalance. */
   async #hasJoined(next: Program): Promise<boolean> {
-    const { members, joining } = this.ledger;
+    const { members, joining } = this.#ledger;
     const known = members.size;
-    const untilMs = now() + 2 * (this.#calm?.trial.application.readyMs ?? 0) + QUIET.committed;
+    const untilMs = now() + 2 * (this.#calm?.second.application.readyMs ?? 0) + QUIET.committed;
     const isRunning = (): boolean => next.exitCode === undefined && !this.#isClosing;
     const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
     while (isRunning() && (isRebalancing() || (members.size === known && now() < untilMs)))
@@ -275,35 +254,36 @@ export class Trial {
 
   /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
   async #startApplication(kit: Kit, app: Service): Promise<number | undefined> {
+    const startMs = now();
     app.start();
-    const mustFetch = this.input.length > 0 || this.#calm?.trial.application.readyMs !== undefined;
-    const limitMs = mustFetch ? QUIET.stuck : (this.#calm?.startWaitMs ?? this.plan.startWaitMs ?? FIRST_START_MS);
-    const { callers, joining } = this.ledger;
-    const isOpen = (): boolean => this.ending === 'ended' && (app.latest.exitCode !== 0 || this.#replacesEachExit);
-    while (now() - this.startMs < limitMs && isOpen()) {
+    const mustFetch = this.#input.length > 0 || this.#calm?.second.application.readyMs !== undefined;
+    const limitMs = mustFetch ? QUIET.stuck : (this.#calm?.startWaitMs ?? this.#plan.startWaitMs ?? FIRST_START_MS);
+    const { callers, joining } = this.#ledger;
+    const isOpen = (): boolean => this.#ending === undefined && (app.latest.exitCode !== 0 || this.#replacesEachExit);
+    while (now() - startMs < limitMs && isOpen()) {
       await sleep(systemClock, TICK_MS);
       if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
         // Its other partitions follow.
         await sleep(systemClock, 3 * TICK_MS);
-        return now() - this.startMs;
+        return now() - startMs;
       }
-      if (now() >= this.#untilMs) this.ending = 'late';
+      if (now() >= this.#untilMs) this.#ending = 'late';
       if (mustFetch || joining.size > 0 || !kit.traffic.recorder.hasRecorded) this.#launchedMs = now();
-      else if (now() - Math.max(this.#launchedMs, this.ledger.unrestMs) > QUIET.calm) break;
+      else if (now() - Math.max(this.#launchedMs, this.#ledger.unrestMs) > QUIET.calm) break;
     }
     return undefined;
   }
 
   /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
   get #replacesEachExit(): boolean {
-    return this.#calm?.trial.application.hasExited === false;
+    return this.#calm?.second.application.hasExited === false;
   }
 
   /** Removes the members of the dead process at once. Their session timeouts would do the same, but tests do not wait that long. */
   async #afterInstance({ nodes }: Kit, how: 'killed' | 'stopped' | number): Promise<boolean> {
-    const { ledger } = this;
+    const ledger = this.#ledger;
     if (how === 0 && !this.#replacesEachExit) return false;
-    if (this.#calm === undefined) this.ending = 'crashed';
+    if (this.#calm === undefined) this.#ending = 'crashed';
     if (this.#calm === undefined) return false;
     if (typeof how === 'number') ledger.interruptions.push({ how: 'exit', atMs: now() });
     for (const [key, { groupId, memberId, link }] of ledger.members) {
@@ -319,57 +299,50 @@ export class Trial {
       ledger.linesBeforeRestart = ledger.lines;
     }
     const text = typeof how === 'number' ? `has exited with ${how}, and starts again` : 'starts again';
-    if (this.#app?.latest.exitCode !== undefined) this.events.push({ atMs: now(), text: `the application ${text}` });
+    if (this.#app?.latest.exitCode !== undefined) this.#events.push({ atMs: now(), text: `the application ${text}` });
     // An application that fails at each start makes no progress.
     if (typeof how !== 'number') this.#launchedMs = now();
     ledger.unrestMs = now();
     return true;
   }
 
-  #isOver(kit: Kit): boolean {
-    this.#bookkeeper?.read(false);
-    if (this.exitCode !== undefined && (this.#app === undefined || this.#hasFinished(this.#app))) return true;
-    if (now() >= this.#untilMs) this.ending = 'late';
-    else if (this.#calm !== undefined && this.#app?.deployment === undefined) {
-      const { durationMs } = this.#calm.trial;
-      const resumedMs = Math.max(this.#launchedMs, this.#ownRules.outageEndMs);
-      const isOverdue = now() - resumedMs > 2 * durationMs + QUIET.committed;
-      // The application gets a calm cluster to finish its work.
-      if (isOverdue) kit.traffic.turbulence?.stop();
-      const stuckMs = this.withholding === undefined ? QUIET.stuck : QUIET.committed;
-      if (isOverdue && now() - Math.max(resumedMs, this.ledger.progressMs) > stuckMs) this.ending = 'stuck';
-      else if (isOverdue && this.#waitsForLostResults()) this.ending = 'waiting';
-    }
-    return false;
-  }
-
-  /** Whether the application has nothing left to do. */
-  #hasFinished(app: Service): boolean {
-    const { ledger, withholding } = this;
+  #moment(): Moment {
     const results = this.#results;
-    // The consumer of a control may ask for the withheld record again and again.
-    const unrestMs = withholding === undefined ? ledger.unrestMs : -Infinity;
-    const quietMs = now() - Math.max(ledger.progressMs, unrestMs, this.#launchedMs, this.#ownRules.outageEndMs);
-    const isUnread = results !== undefined && this.exitCode !== undefined && results.readMs < this.commandEndMs;
-    if (quietMs < QUIET.complete || app.deployment !== undefined || isUnread) return false;
-    const standing = { ledger, bookkeeper: this.#bookkeeper as Bookkeeper, exitCode: app.latest.exitCode };
-    if (this.#calm !== undefined)
-      return quietMs > (withholding ? settledMs(this.#calm) : faultQuietMs(standing, this.#calm, this.#ownRules));
-    const needsResults = results === undefined ? this.#command === undefined : results.failure === undefined;
-    return quietMs > calmQuietMs(standing, this.#observedApplication(), this.plan.first?.ledger, needsResults);
+    const hasSent = this.#exitCode !== undefined;
+    this.#bookkeeper?.read(false);
+    return {
+      nowMs: now(),
+      untilMs: this.#untilMs,
+      plan: this.#plan,
+      calm: this.#calm,
+      ledger: this.#ledger,
+      hasSent,
+      launchedMs: this.#launchedMs,
+      outageEndMs: this.#ownRules.outageEndMs,
+      isRulePending: this.#ownRules.isPending,
+      hasUnreadResults: results !== undefined && hasSent && results.readMs < this.#commandEndMs,
+      needsResults: results === undefined ? this.#command === undefined : results.failure === undefined,
+      app: this.#app && this.#standingOf(this.#app),
+    };
   }
 
-  #waitsForLostResults(): boolean {
-    if (this.#calm === undefined || this.#app === undefined || !this.#hasFinished(this.#app)) return false;
-    const { writes } = this.#calm.trial.application;
-    const lacking = differences(this.#calm.expected, this.ledger).filter(({ lost }) => lost > 0);
-    // The lines of `--results` are read only after the command.
-    const ofKafka = lacking.filter(({ topic }) => topic.name !== RESULTS);
-    return ofKafka.length > 0 && ofKafka.every(({ topic }) => writes.has(topic.name));
+  #standingOf(app: Service): Standing {
+    const bookkeeper = this.#bookkeeper as Bookkeeper;
+    const { reads, writes } = this.#calm?.second.application ?? this.#observedApplication();
+    return {
+      reads,
+      writes,
+      exitCode: app.latest.exitCode,
+      isDeploying: app.deployment !== undefined,
+      isJoining: [...this.#ledger.joining].some(({ link }) => !link.context.isClosed),
+      hasFetched: bookkeeper.isFetched(reads),
+      hasCommitted: bookkeeper.isCommitted(reads),
+      hasOpenTransaction: bookkeeper.hasOpenTransaction,
+    };
   }
 
   #observedApplication(): Pick<Application, 'reads' | 'writes' | 'callers' | 'hasCommitted'> {
-    const { positions, writers, callers } = this.ledger;
+    const { positions, writers, callers } = this.#ledger;
     const isOwn = ({ context }: Caller['link']): boolean =>
       this.#app !== undefined && (this.#command === undefined || !context.isClosed);
     const read = [...positions.values()].filter(({ offsets }) => [...offsets.keys()].some(isOwn));
