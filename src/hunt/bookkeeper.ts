@@ -1,6 +1,29 @@
 /** Fills a ledger from the traffic and the logs, until the next reset of the cluster. */
 import { systemClock } from '../base/index.ts';
-import { ErrorCode, errorName, type Input } from '../wire/index.ts';
+import {
+  batchIn,
+  contentOf,
+  dataBatches,
+  isAborted,
+  LATEST,
+  mapRecords,
+  partitionResponseOf,
+  placeKey,
+  type Account,
+  type Check,
+  type CheckContext,
+  type Commit,
+  type Delivery,
+  type Exchange,
+  type Member,
+  type Outcome,
+  type Place,
+  type SeenRequest,
+  type StartAtEnd,
+  type StoredRecords,
+} from '../observing/index.ts';
+import { stableName } from '../testing/index.ts';
+import { ErrorCode, errorName } from '../wire/index.ts';
 import {
   ConsumerGroupHeartbeat,
   EndTxn,
@@ -14,36 +37,13 @@ import {
   ShareFetch,
   StreamsGroupHeartbeat,
   TxnOffsetCommit,
-} from '../wire/messages/index.ts';
-import type {
-  FetchRequest,
-  OffsetCommitRequest,
-  ProduceRequest,
-  TxnOffsetCommitRequest,
+  type ProduceRequest,
 } from '../wire/messages/index.ts';
 import type { RecordCursor } from '../wire/records/index.ts';
-import { stableName } from '../testing/index.ts';
-import {
-  batchIn,
-  contentOf,
-  dataBatches,
-  isAborted,
-  mapRecords,
-  offsetsOf,
-  partitionResponseOf,
-  placeKey,
-  readerKey,
-  type Check,
-  type Exchange,
-  type Outcome,
-  type Place,
-  type SeenRequest,
-  type StoredRecords,
-} from '../observing/index.ts';
 import { idOf, KEPT_BYTES, type Ledger, type Offer, type Written } from './ledger.ts';
 
-const LATEST = -1;
 const EARLIEST = -2;
+const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
 
 const writtenOf = (topicName: string, record: RecordCursor): Written => ({
   topicName,
@@ -59,19 +59,14 @@ export class Bookkeeper implements Check {
   ];
   readonly #ledger: Ledger;
   readonly #stored: StoredRecords;
-  /** By `placeKey`: the next offset to read, the offset of the first fetch, and the last committed one of each group. */
+  readonly #account: Account;
+  /** The next offset to read, by `placeKey`. */
   readonly #readEnds = new Map<string, number>();
-  readonly #firstFetches = new Map<string, number>();
-  readonly #committed = new Map<string, Map<string, number>>();
-  /** By client and partition, from its OffsetFetch to its next Fetch. Without a group, from its ListOffsets. */
-  readonly #starts = new Map<string, { readonly groupId?: string; latest?: number }>();
-  /** The ids of the clients that have asked for the offsets of a group. */
-  readonly #groupClients = new Set<string>();
 
-  constructor(ledger: Ledger, stored: StoredRecords) {
+  constructor(ledger: Ledger, { stored, account }: CheckContext) {
     this.#ledger = ledger;
     this.#stored = stored;
-    ledger.positions.clear();
+    this.#account = account;
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
@@ -79,14 +74,44 @@ export class Bookkeeper implements Check {
     const produce = exchange.bodyOf(Produce.request);
     this.#count(request, produce?.acks !== 0);
     if (produce !== undefined) return this.#produces(produce, request);
-    const fetch = exchange.bodyOf(Fetch.request);
-    if (fetch !== undefined) return this.#fetches(fetch, request);
-    if (request.api === 'ShareFetch') return this.#delivers(request);
-    const commit = exchange.bodyOf(OffsetCommit.request) ?? exchange.bodyOf(TxnOffsetCommit.request);
-    if (commit !== undefined) return { answered: (result) => this.#commits(commit, result, request) };
-    if (request.api === 'OffsetFetch') return void this.#asksForOffsets(exchange, request);
-    if (request.api === 'ListOffsets') return { answered: (_, response) => this.#lists(exchange, response, request) };
-    return ['EndTxn', 'ShareAcknowledge'].includes(request.api) ? undefined : this.#joins(exchange, request);
+    for (const { timestamp } of exchange.bodyOf(ListOffsets.request)?.topics.flatMap(({ partitions }) => partitions) ??
+      [])
+      if (timestamp === LATEST || timestamp === EARLIEST)
+        this.#ledger.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
+    return JOINS.has(request.api) ? this.#joins(exchange, request) : undefined;
+  }
+
+  delivered({ topic, partition, request, range: [from, to], fetchOffset = from }: Delivery): void {
+    const atMs = (this.#ledger.unrestMs = systemClock.elapsed());
+    this.#ledger.deliveries.push({ topic, partition, request, from: Math.max(from, fetchOffset), to, atMs });
+  }
+
+  committed(commit: Commit): void {
+    this.#ledger.commits.push(commit);
+    this.#ledger.progressMs = systemClock.elapsed();
+  }
+
+  beganAtEnd({ groupId, offset: to, requests: [, request], topic, partition }: StartAtEnd): void {
+    const place = { topic, partition };
+    const committed = this.#account.offsets.committedAt(place).get(groupId ?? '');
+    const from = committed ?? this.#account.fetches.firstOffsetOf(place) ?? 0;
+    const had = groupId === undefined ? 'no group' : committed === undefined ? 'no offset' : 'offset';
+    if (from < to) this.#ledger.jumps.push({ ...place, request, from, to, had, atMs: request.arrivedMs });
+  }
+
+  /** Without those of share groups, which hold no partitions. */
+  members(): Member[] {
+    return this.#account.members.all().filter(({ last }) => last.api !== 'ShareGroupHeartbeat');
+  }
+
+  /** The stable names of the topics that open connections have fetched, or that any has. */
+  fetchedTopics(by: 'open connections' | 'any connection'): Set<string> {
+    const { fetches } = this.#account;
+    const topics =
+      by === 'any connection'
+        ? fetches.topics()
+        : fetches.positions().flatMap(({ topic }) => this.#stored.topicOf(topic) ?? []);
+    return new Set(topics.map(({ name }) => stableName(name)));
   }
 
   inspect(): void {
@@ -124,13 +149,11 @@ export class Bookkeeper implements Check {
 
   /** Whether an open connection has fetched all records of these topics. */
   isFetched(topicNames: ReadonlySet<string>): boolean {
-    return this.#allReach(topicNames, (key) =>
-      [...(this.#ledger.positions.get(key)?.offsets ?? [])].flatMap(([link, at]) => (link.context.isClosed ? [] : at)),
-    );
+    return this.#allReach(topicNames, (place) => this.#account.fetches.positions(place).map(({ offset }) => offset));
   }
 
   isCommitted(topicNames: ReadonlySet<string>): boolean {
-    return this.#allReach(topicNames, (key) => [...(this.#committed.get(key)?.values() ?? [])]);
+    return this.#allReach(topicNames, (place) => [...this.#account.offsets.committedAt(place).values()]);
   }
 
   get hasOpenTransaction(): boolean {
@@ -140,11 +163,11 @@ export class Bookkeeper implements Check {
     });
   }
 
-  #allReach(topicNames: ReadonlySet<string>, offsetsOf: (key: string) => readonly number[]): boolean {
+  #allReach(topicNames: ReadonlySet<string>, offsetsOf: (place: Place) => readonly number[]): boolean {
     return this.#places().every((place) => {
       const end = this.#readEnds.get(placeKey(place));
       if (end === undefined || !topicNames.has(stableName(place.topic.name))) return true;
-      return offsetsOf(placeKey(place)).some((offset) => offset >= end);
+      return offsetsOf(place).some((offset) => offset >= end);
     });
   }
 
@@ -211,122 +234,14 @@ export class Bookkeeper implements Check {
     };
   }
 
-  #fetches({ topics }: FetchRequest, request: SeenRequest): Outcome {
-    const { positions } = this.#ledger;
-    for (const named of topics) {
-      const topic = this.#stored.topicOf(named);
-      if (topic === undefined) continue;
-      for (const { partition, fetchOffset } of named.partitions) {
-        const key = placeKey({ topic, partition });
-        const position = positions.get(key) ?? { topic, partition, offsets: new Map() };
-        positions.set(key, position);
-        this.#noteJump({ topic, partition }, fetchOffset, request, !position.offsets.has(request.link));
-        position.offsets.set(request.link, fetchOffset);
-        if (!this.#firstFetches.has(key)) this.#firstFetches.set(key, fetchOffset);
-      }
-    }
-    return this.#delivers(request);
-  }
-
-  #delivers(request: SeenRequest): Outcome {
-    const { deliveries, positions } = this.#ledger;
-    return {
-      answered: (_, response) => {
-        for (const named of (response as Input<typeof Fetch.response>).responses ?? [])
-          for (const { partitionIndex: partition = 0, records } of named.partitions ?? []) {
-            const [from, to] = (records && records.length > 0 ? offsetsOf(records) : undefined) ?? [];
-            const topic = this.#stored.topicOf(named);
-            if (from === undefined || to === undefined || topic === undefined) continue;
-            this.#ledger.unrestMs = systemClock.elapsed();
-            // The first batch can begin before the fetch offset.
-            const asked = positions.get(placeKey({ topic, partition }))?.offsets.get(request.link) ?? from;
-            deliveries.push({
-              topic,
-              partition,
-              request,
-              from: Math.max(from, asked),
-              to,
-              atMs: systemClock.elapsed(),
-            });
-          }
-      },
-    };
-  }
-
-  #noteJump(place: Place, to: number, request: SeenRequest, isFirstFetch: boolean): void {
-    const key = readerKey(request.client.id, place);
-    const start = this.#starts.get(key);
-    this.#starts.delete(key);
-    if (start?.latest !== to || (start.groupId === undefined && !isFirstFetch)) return;
-    const committed = this.#committed.get(placeKey(place))?.get(start.groupId ?? '');
-    const from = committed ?? this.#firstFetches.get(placeKey(place)) ?? 0;
-    const had = start.groupId === undefined ? 'no group' : committed === undefined ? 'no offset' : 'offset';
-    if (from < to) this.#ledger.jumps.push({ ...place, request, from, to, had, atMs: request.arrivedMs });
-  }
-
-  #asksForOffsets(exchange: Exchange, { client }: SeenRequest): void {
-    const body = exchange.bodyOf(OffsetFetch.request);
-    this.#groupClients.add(client.id);
-    for (const { groupId, topics } of body === undefined ? [] : [body, ...body.groups])
-      for (const named of topics ?? []) {
-        const topic = this.#stored.topicOf(named);
-        if (topic === undefined) continue;
-        for (const partition of named.partitionIndexes)
-          this.#starts.set(readerKey(client.id, { topic, partition }), { groupId });
-      }
-  }
-
-  #lists(exchange: Exchange, response: unknown, { client }: SeenRequest): void {
-    const asked = exchange.bodyOf(ListOffsets.request)?.topics ?? [];
-    for (const { timestamp } of asked.flatMap(({ partitions }) => partitions))
-      if (timestamp === LATEST || timestamp === EARLIEST)
-        this.#ledger.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
-    for (const { name, partitions = [] } of (response as Input<typeof ListOffsets.response>).topics ?? []) {
-      const topic = this.#stored.topicOf({ name });
-      const ofTopic = asked.find((each) => each.name === name)?.partitions ?? [];
-      for (const { partitionIndex: partition = 0, offset = -1 } of partitions) {
-        const isLatest = ofTopic.some((each) => each.partitionIndex === partition && each.timestamp === LATEST);
-        if (topic === undefined || !isLatest) continue;
-        const key = readerKey(client.id, { topic, partition });
-        const start = this.#starts.get(key) ?? (this.#groupClients.has(client.id) ? undefined : {});
-        if (start !== undefined) this.#starts.set(key, { ...start, latest: offset });
-      }
-    }
-  }
-
-  #commits(
-    { groupId, topics }: OffsetCommitRequest | TxnOffsetCommitRequest,
-    result: unknown,
-    request: SeenRequest,
-  ): void {
-    const answers = (result as Input<typeof OffsetCommit.response>).topics ?? [];
-    if (answers.some(({ partitions = [] }) => partitions.some(({ errorCode }) => errorCode))) return;
-    for (const named of topics) {
-      const topic = this.#stored.topicOf(named);
-      if (topic === undefined) continue;
-      for (const { partitionIndex: partition, committedOffset: offset } of named.partitions) {
-        const key = placeKey({ topic, partition });
-        const ofGroups = this.#committed.get(key) ?? new Map<string, number>();
-        const before = ofGroups.get(groupId) ?? -1;
-        if (before === offset) continue;
-        this.#committed.set(key, ofGroups.set(groupId, offset));
-        this.#ledger.commits.push({ topic, partition, groupId, offset, request });
-        this.#ledger.progressMs = systemClock.elapsed();
-      }
-    }
-  }
-
   /** For JoinGroup, and for the heartbeats of the newer protocols. */
   #joins(exchange: Exchange, request: SeenRequest): Outcome {
     const ledger = this.#ledger;
-    const { groupId, memberEpoch = 0, sessionTimeoutMs = 0 } = exchange.body as Joining;
+    const { memberEpoch = 0, sessionTimeoutMs = 0 } = exchange.body as Joining;
     ledger.longestTimeoutMs = Math.max(ledger.longestTimeoutMs, sessionTimeoutMs);
     if (memberEpoch === 0) ledger.joining.add(request);
+    ledger.hasMembers = true;
     return {
-      answered: (result) => {
-        const { memberId } = result as { readonly memberId?: string | null };
-        if (memberId) ledger.members.set(`${groupId} ${memberId}`, { groupId, memberId, link: request.link });
-      },
       ended: () => {
         if (ledger.joining.delete(request)) ledger.unrestMs = systemClock.elapsed();
       },
@@ -335,7 +250,6 @@ export class Bookkeeper implements Check {
 }
 
 interface Joining {
-  readonly groupId: string;
   readonly memberEpoch?: number;
   readonly sessionTimeoutMs?: number;
 }

@@ -1,6 +1,6 @@
 /** What one run has offered, stored, fetched and committed. Times are real time, `systemClock.elapsed`. */
 import { groupBy } from '../base/index.ts';
-import { placeKey, type Link, type Place, type SeenRequest } from '../observing/index.ts';
+import { placeKey, type Commit, type Link, type Place, type SeenRequest } from '../observing/index.ts';
 
 /** Stands for the topic of the lines of `--results`. No topic has a space in its name. */
 export const RESULTS = 'the results';
@@ -43,12 +43,6 @@ export interface Move extends Place {
   readonly atMs: number;
   readonly from: number;
   readonly to: number;
-}
-
-export interface Commit extends Place {
-  readonly request: SeenRequest;
-  readonly groupId: string;
-  readonly offset: number;
 }
 
 /** The requests of one API from one client id. */
@@ -99,10 +93,8 @@ export class Ledger {
   readonly callers = new Map<string, Caller>();
   /** The connections that have written to each topic, by its stable name. */
   readonly writers = new Map<string, Set<Link>>();
-  /** The last fetch offset of each connection, by `placeKey`. */
-  readonly positions = new Map<string, Place & { readonly offsets: Map<Link, number> }>();
-  /** The connection of each member's last join. */
-  readonly members = new Map<string, { readonly groupId: string; readonly memberId: string; readonly link: Link }>();
+  /** Whether a client has joined a group. */
+  hasMembers = false;
   readonly joining = new Set<SeenRequest>();
   /** The ends of partitions that clients have asked for with ListOffsets. */
   readonly listedEnds = new Set<'earliest' | 'latest'>();

@@ -72,7 +72,7 @@ const atWork = (aim: Aim): Target | undefined => ofApp(aim, 'Produce') ?? ofApp(
 const killAtWork: Scenario = (aim) => earlyRule(aim, atWork(aim), { kill: aim.round % 2 === 0 ? 'before' : 'after' });
 
 const rollingDeployment: Scenario = (aim) =>
-  aim.calm.second.ledger.members.size > 0 && aim.calm.second.application.readyMs !== undefined
+  aim.calm.second.ledger.hasMembers && aim.calm.second.application.readyMs !== undefined
     ? earlyRule(aim, atWork(aim), { deploy: 'rolling' })
     : [];
 

@@ -2,7 +2,7 @@
 import { silentLogger, sleep, systemClock } from '../base/index.ts';
 import { clientVariables } from '../launch/index.ts';
 import { LeaveGroup } from '../wire/messages/index.ts';
-import { stableName, untilMarkersAreWritten, type FaultRequest, type Kit } from '../testing/index.ts';
+import { untilMarkersAreWritten, type FaultRequest, type Kit } from '../testing/index.ts';
 import { Report, type Archive, type StoredRecords } from '../observing/index.ts';
 import { Bookkeeper } from './bookkeeper.ts';
 import { endingOf, isOverdue, QUIET, type Moment, type Standing } from './ending.ts';
@@ -176,7 +176,10 @@ export class Trial {
           if (isOfTurbulence) this.#ofTurbulence.push(rule);
           if (isOfTurbulence || rules.includes(rule)) this.#note(rule, request);
         },
-        checkOf: ({ stored }) => (this.#bookkeeper = new Bookkeeper(this.#ledger, (this.#stored = stored))),
+        checkOf: (context) => {
+          this.#stored = context.stored;
+          return (this.#bookkeeper = new Bookkeeper(this.#ledger, context));
+        },
       },
     );
   }
@@ -242,14 +245,14 @@ export class Trial {
 
   /** Waits until a new member joins a group, and then for the rebalance. */
   async #hasJoined(next: Program): Promise<boolean> {
-    const { members, joining } = this.#ledger;
-    const known = members.size;
+    const { joining } = this.#ledger;
+    const known = new Set(this.#bookkeeper?.members());
+    const hasNewMember = (): boolean => this.#bookkeeper?.members().some((member) => !known.has(member)) === true;
     const untilMs = now() + 2 * (this.#calm?.second.application.readyMs ?? 0) + QUIET.committed;
     const isRunning = (): boolean => next.exitCode === undefined && !this.#isClosing;
     const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
-    while (isRunning() && (isRebalancing() || (members.size === known && now() < untilMs)))
-      await sleep(systemClock, TICK_MS);
-    return isRunning() && members.size > known;
+    while (isRunning() && (isRebalancing() || (!hasNewMember() && now() < untilMs))) await sleep(systemClock, TICK_MS);
+    return isRunning() && hasNewMember();
   }
 
   /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
@@ -286,9 +289,8 @@ export class Trial {
     if (this.#calm === undefined) this.#ending = 'crashed';
     if (this.#calm === undefined) return false;
     if (typeof how === 'number') ledger.interruptions.push({ how: 'exit', atMs: now() });
-    for (const [key, { groupId, memberId, link }] of ledger.members) {
-      if (!link.context.isClosed) continue;
-      ledger.members.delete(key);
+    for (const { groupId, memberId, last } of this.#bookkeeper?.members() ?? []) {
+      if (!last.link.context.isClosed) continue;
       // If this fails, the session of the member times out.
       await nodes.client
         .toCoordinator('group', groupId, LeaveGroup, { groupId, members: [{ memberId }] })
@@ -342,11 +344,13 @@ export class Trial {
   }
 
   #observedApplication(): Pick<Application, 'reads' | 'writes' | 'callers' | 'hasCommitted'> {
-    const { positions, writers, callers } = this.#ledger;
+    const { writers, callers } = this.#ledger;
     const isOwn = ({ context }: Caller['link']): boolean =>
       this.#app !== undefined && (this.#command === undefined || !context.isClosed);
-    const read = [...positions.values()].filter(({ offsets }) => [...offsets.keys()].some(isOwn));
-    const reads = new Set(read.map(({ topic }) => stableName(topic.name)));
+    const fetched = this.#bookkeeper?.fetchedTopics(
+      this.#command === undefined ? 'any connection' : 'open connections',
+    );
+    const reads = new Set(this.#app === undefined ? [] : fetched);
     const written = [...writers].filter(([, links]) => [...links].some(isOwn)).map(([name]) => name);
     return {
       reads,

@@ -1,12 +1,11 @@
 /** What clients have done, as the brokers saw it, and the findings that follow from it. */
 export type * from './api/index.ts';
-export type { Check, CheckFactory, Outcome } from './findings/check.ts';
+export type { Check, CheckContext, CheckFactory } from './findings/check.ts';
 export { describeFinding, describeFindings, printable } from './findings/describing.ts';
 export { findingMethods, Findings, FindingsError, type Archive } from './findings/findings.ts';
 export { FIXES, type Fix } from './findings/fixes.ts';
 export { escaped } from './findings/junit.ts';
 export { FINDING_KINDS } from './findings/kinds.ts';
-export { offsetsOf, readerKey } from './findings/reads.ts';
 export { contentOf, mapRecords } from './findings/record-contents.ts';
 export { Report } from './findings/report.ts';
 export { watchFindings } from './findings/run-report.ts';
@@ -19,12 +18,14 @@ export {
   type StoredRecords,
 } from './traffic/stored-records.ts';
 export { libraryOf, type Client, type Link, type SeenRequest } from './traffic/clients.ts';
-export { ConnectedMembers } from './traffic/connected-members.ts';
-export { Consumers } from './traffic/consumers.ts';
 export { Exchange, type TopicNames } from './traffic/exchange.ts';
 export { GroupHistory } from './traffic/group-history.ts';
 export { batchIn, partitionResponseOf } from './traffic/produced.ts';
-export { StartPositions } from './traffic/start-positions.ts';
 export { nameDoubt, type NameDoubt } from './traffic/wrong-topic.ts';
 export { isApplicationTopic } from './traffic/application-topics.ts';
 export type { ObservedBrokers } from './traffic/observed-brokers.ts';
+export type { Account } from './traffic/account.ts';
+export { offsetsOf, type Delivery } from './traffic/fetches.ts';
+export type { Member } from './traffic/group-members.ts';
+export { LATEST, type Commit, type StartAtEnd } from './traffic/group-offsets.ts';
+export type { Outcome } from './traffic/outcome.ts';

@@ -7,10 +7,10 @@ import { EndTxn, Fetch, InitProducerId, Produce, TxnOffsetCommit } from '../../w
 import type { FetchRequest, ProduceRequest, TxnOffsetCommitRequest } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
-import type { Check, CheckContext, Outcome } from './check.ts';
+import type { Outcome } from '../traffic/outcome.ts';
+import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
-import type { Members } from './members.ts';
 import { partitionResponseOf } from '../traffic/produced.ts';
 import { contentOf, mapRecords, storedOf } from './record-contents.ts';
 import { dataBatches, placeKey, placeName, type Place } from '../traffic/stored-records.ts';
@@ -44,13 +44,11 @@ const isSame = (one: Position, other: Position): boolean =>
 export class AbortedInput implements Check {
   readonly apis = [InitProducerId, Produce, TxnOffsetCommit, EndTxn, Fetch];
   readonly #context: CheckContext;
-  readonly #members: Members;
   /** Only those with an open transaction, or with aborted input. */
   readonly #producers: BoundedMap<string, Producer>;
 
-  constructor(context: CheckContext, members: Members) {
+  constructor(context: CheckContext) {
     this.#context = context;
-    this.#members = members;
     this.#producers = new BoundedMap(MAX_PRODUCERS, (limit) =>
       context.report.blind('skipped-records', `only ${limit} transactional ids are kept`),
     );
@@ -108,7 +106,7 @@ export class AbortedInput implements Check {
       const staysUnread = ({ groupId, topic, partition, offset }: Position): boolean => {
         const isBefore = named.partitions.some((each) => each.partition === partition && each.fetchOffset < offset);
         if (topic.id !== topicId || !isBefore) return true;
-        const clientIds = this.#members.clientIdsOf(groupId);
+        const clientIds = this.#context.account.members.clientIdsOf(groupId);
         return clientIds.size > 0 && !clientIds.has(client.id);
       };
       for (const producer of this.#producers.values()) {

@@ -4,7 +4,8 @@ import { CreateTopics, Metadata, ShareFetch } from '../../wire/messages/index.ts
 import { isMisspelt } from '../traffic/wrong-topic.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
-import type { Check, CheckContext, Outcome } from './check.ts';
+import type { Outcome } from '../traffic/outcome.ts';
+import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';

@@ -5,17 +5,19 @@ import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { DeleteRecords, DeleteTopics } from '../../wire/messages/index.ts';
 import type { ObservedBrokers } from '../traffic/observed-brokers.ts';
 import type { Finding } from '../api/index.ts';
+import { Account, type AccountListener } from '../traffic/account.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { AbortedInput } from './aborted-input.ts';
+import { AbortedReads } from './aborted-reads.ts';
 import { AutomaticTopics } from './automatic-topics.ts';
-import type { Check, CheckFactory, Outcome } from './check.ts';
+import type { Outcome } from '../traffic/outcome.ts';
+import type { Check, CheckFactory } from './check.ts';
 import { Clients, type Link, type SeenRequest } from '../traffic/clients.ts';
 import { Encodings } from './encodings.ts';
 import { LostWrites } from './lost-writes.ts';
-import { Members } from './members.ts';
+import { Departures, KINDS_OF_MEMBERS } from './departures.ts';
 import { checkVersion } from './old-versions.ts';
 import { Producers } from './producers.ts';
-import { Reads } from './reads.ts';
 import { Report } from './report.ts';
 import { Retries } from './retries.ts';
 import { Skips } from './skips.ts';
@@ -31,15 +33,19 @@ const LEADERS_MS = 3_000;
 const CLOSE_MS = 250;
 const RECHECK_MS = 5;
 
+/** The kinds of findings that need each part of the account. */
+const DEPENDENT_KINDS = { members: KINDS_OF_MEMBERS, fetches: ['read-aborted'], offsets: ['skipped-records'] } as const;
+
 export class Observation {
+  readonly account: Account;
   readonly #brokers: ObservedBrokers;
   readonly #report = new Report();
   readonly #stored: StoredRecords;
   readonly #clients = new Clients((link) => this.#closed(link));
   readonly #writes: Writes;
   readonly #lostWrites: LostWrites;
-  readonly #members: Members;
-  readonly #reads: Reads;
+  readonly #departures: Departures;
+  readonly #reads: AbortedReads;
   readonly #checks: readonly Check[];
   readonly #checksByApi = new Map<number, Check[]>();
   #order = 0;
@@ -47,31 +53,34 @@ export class Observation {
   /** @param oldEnds the log end offsets before the test, by `placeKey` */
   constructor(brokers: ObservedBrokers, oldEnds: ReadonlyMap<string, number>, extra: CheckFactory | undefined) {
     const stored = new StoredRecords(brokers);
-    const context = { report: this.#report, stored };
+    const account = (this.account = new Account(stored, this.#listener()));
+    const context = { report: this.#report, stored, account };
     const transactions = new Transactions(context, () => brokers.now());
-    const reads = new Reads(context, (place) => transactions.hasRecords(place));
-    const members = new Members(context, brokers);
+    const reads = new AbortedReads(context, (place) => transactions.hasRecords(place));
     this.#brokers = brokers;
     this.#stored = stored;
     this.#writes = new Writes(context, new Encodings(brokers, context));
     this.#lostWrites = new LostWrites(context);
-    this.#members = members;
+    this.#departures = new Departures(context, brokers);
     this.#reads = reads;
     this.#checks = [
       this.#writes,
       new Retries(context),
       this.#lostWrites,
-      new AbortedInput(context, members),
+      new AbortedInput(context),
       new Producers(context),
       transactions,
       reads,
-      members,
-      new Skips(context, { reads, members, oldEnds }),
-      new AutomaticTopics(context, () => new Set([...reads.topicIds(), ...brokers.readTopicIds()])),
+      this.#departures,
+      new Skips(context, oldEnds),
+      new AutomaticTopics(
+        context,
+        () => new Set([...account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]),
+      ),
       ...(extra === undefined ? [] : [extra(context)]),
     ];
     for (const check of this.#checks)
-      for (const { request } of check.apis)
+      for (const { request } of check.apis ?? [])
         this.#checksByApi.set(request.apiKey, [...(this.#checksByApi.get(request.apiKey) ?? []), check]);
   }
 
@@ -95,6 +104,7 @@ export class Observation {
       arrivedMs: systemClock.elapsed(),
       atMs: this.#brokers.now(),
     };
+    link.client.noteLookup(exchange);
     const outcomes = this.#requested(exchange, request);
     // Stays false if a fault holds, changes or answers the request.
     let isPlain = false;
@@ -105,6 +115,7 @@ export class Observation {
       for (const outcome of outcomes) outcome.handled?.();
       return run((result) => {
         const response = change === undefined ? result : change(result);
+        link.client.noteLookup(exchange);
         for (const outcome of outcomes) outcome.answered?.(result, response);
         if (isPlain) for (const outcome of outcomes) outcome.ended?.(!link.context.isClosed);
         return response;
@@ -120,7 +131,8 @@ export class Observation {
   }
 
   groupChanged(event: GroupEvent): void {
-    this.#members.changed(event);
+    this.#departures.changed(event);
+    this.account.members.changed(event);
   }
 
   /** Checks the records that are in the logs now. Call it before retention or compaction can delete some. */
@@ -131,7 +143,7 @@ export class Observation {
 
   async findings(): Promise<Finding[]> {
     const standing = new Report();
-    const { decidedMs } = this.#members;
+    const { decidedMs } = this.#departures;
     if (!(await this.#awaitMarkers())) standing.blind('read-aborted', 'a transaction is still being ended');
     while (systemClock.elapsed() <= decidedMs) await sleep(systemClock, RECHECK_MS);
     const closedMs = systemClock.elapsed() + CLOSE_MS;
@@ -146,6 +158,7 @@ export class Observation {
 
   clear(): void {
     for (const check of this.#checks) check.clear?.();
+    this.account.fetches.clear();
     this.#report.clear();
   }
 
@@ -174,10 +187,25 @@ export class Observation {
     checkVersion(this.#report, exchange, request);
     const outcomes: Outcome[] = [];
     for (const check of this.#checksByApi.get(exchange.api.apiKey) ?? []) {
-      const outcome = check.requested(exchange, request);
+      const outcome = check.requested?.(exchange, request);
       if (outcome !== undefined) outcomes.push(outcome);
     }
+    const ofAccount = this.account.requested(exchange, request);
+    if (ofAccount !== undefined) outcomes.push(ofAccount);
     return outcomes;
+  }
+
+  #listener(): AccountListener {
+    const tell = (event: (check: Check) => void): void => this.#checks.forEach(event);
+    return {
+      delivered: (delivery) => tell((check) => check.delivered?.(delivery)),
+      accepted: (commit, source) => tell((check) => check.accepted?.(commit, source)),
+      committed: (commit) => tell((check) => check.committed?.(commit)),
+      beganAtEnd: (start) => tell((check) => check.beganAtEnd?.(start)),
+      overflowed: (part, reason) => {
+        for (const kind of DEPENDENT_KINDS[part]) this.#report.blind(kind, reason);
+      },
+    };
   }
 
   #beforeDeletion(exchange: Exchange): void {
@@ -195,6 +223,7 @@ export class Observation {
   #closed(link: Link): void {
     if (link.disturbedRequests > 0 || !this.#brokers.isRunning(link.nodeId)) link.isBroken = true;
     for (const check of this.#checks) check.closed?.(link);
+    this.account.fetches.closed(link);
   }
 }
 

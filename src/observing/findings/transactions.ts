@@ -12,7 +12,8 @@ import {
 import type { ProduceRequest } from '../../wire/messages/index.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
-import type { Check, CheckContext, Outcome } from './check.ts';
+import type { Outcome } from '../traffic/outcome.ts';
+import type { Check, CheckContext } from './check.ts';
 import type { Link, SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
 import { batchIn, partitionResponseOf } from '../traffic/produced.ts';

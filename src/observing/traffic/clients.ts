@@ -1,7 +1,7 @@
 /** Who sends a request: the client by its id and library, and the connection. */
 import { systemClock } from '../../base/index.ts';
 import type { ConnectionContext } from '../../server/index.ts';
-import { ApiVersions, Metadata } from '../../wire/messages/index.ts';
+import { ApiVersions, ListOffsets, Metadata, OffsetFetch } from '../../wire/messages/index.ts';
 import type { Exchange } from './exchange.ts';
 
 export type Library = 'java' | 'librdkafka' | 'kafkajs' | 'franz-go' | 'sarama';
@@ -18,6 +18,11 @@ export const libraryOf = (name: string): Library | undefined => LIBRARIES.find((
 
 /** kafkajs sends no name. Only Java's client 2.0, which Kafka 4 does not support, has the same two highest versions. */
 const KAFKAJS = { apiVersions: 2, metadata: 6 } as const;
+
+/** A consumer sends these between its assignment and its first fetch. */
+const LOOKUPS: ReadonlySet<number> = new Set(
+  [OffsetFetch, ApiVersions, ListOffsets].map(({ request }) => request.apiKey),
+);
 
 const MAX_CLIENTS = 50_000;
 
@@ -37,6 +42,8 @@ export class Client {
   /** The requests that a fault holds or changes now, and the end of the last one. */
   disturbedRequests = 0;
   disturbedAtMs = -Infinity;
+  /** Its last request or response of `LOOKUPS`. */
+  lookedUpMs = 0;
 
   constructor(id: string, sinceMs: number) {
     this.id = id;
@@ -73,6 +80,10 @@ export class Client {
 
   isDisturbedSince(ms: number): boolean {
     return this.disturbedRequests > 0 || this.disturbedAtMs >= ms;
+  }
+
+  noteLookup({ api }: Exchange): void {
+    if (LOOKUPS.has(api.apiKey)) this.lookedUpMs = systemClock.elapsed();
   }
 
   identify({ api, version, connection }: Exchange): void {

@@ -39,11 +39,15 @@ export class StoredRecords {
   }
 
   /** Undefined for a topic that does not exist or belongs to the broker. */
-  topicOf({ name, topic, topicId = '' }: NamedTopic): Topic | undefined {
+  topicOf(named: NamedTopic): Topic | undefined {
+    const found = this.anyTopicOf(named);
+    return found !== undefined && isApplicationTopic({ topic: found.name }) ? found : undefined;
+  }
+
+  anyTopicOf({ name, topic, topicId = '' }: NamedTopic): Topic | undefined {
     const topics = this.#brokers.image()?.topics;
     const given = name || topic;
-    const found = given ? topics?.byName(given) : topics?.byId(topicId);
-    return found !== undefined && isApplicationTopic({ topic: found.name }) ? found : undefined;
+    return given ? topics?.byName(given) : topics?.byId(topicId);
   }
 
   /** False during a start, whose last steps come after the listeners are open. */

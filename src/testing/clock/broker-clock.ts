@@ -9,7 +9,7 @@ import type { Nodes } from '../nodes/nodes.ts';
 import { letReplicasCatchUp } from '../nodes/replication.ts';
 
 /** The clock of all brokers of a test: real time plus all advances. */
-export function brokerClock(nodes: Nodes, { members, findings }: Traffic, activity: Activity): BrokerClock {
+export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity): BrokerClock {
   return {
     now: () => nodes.clock.now(),
     get ahead() {
@@ -21,11 +21,14 @@ export function brokerClock(nodes: Nodes, { members, findings }: Traffic, activi
       if (expire !== true && !Array.isArray(expire)) throw new Error('expire must be true or a list of groups');
       const ms = milliseconds(duration);
       await nodes.exclusively(async () => {
-        await findings.observation.inspect();
+        await traffic.findings.observation.inspect();
         // A write of a coordinator that waits for followers would time out.
         await letReplicasCatchUp(nodes);
-        if (expire !== true)
-          for (const { broker } of nodes.brokerNodes) broker?.postponeTimeouts(members.ids(expire), ms);
+        const staying = traffic.account.members
+          .connected()
+          .filter(({ groupId }) => expire !== true && !expire.includes(groupId));
+        const stayingIds = new Set(staying.map(({ memberId }) => memberId));
+        for (const { broker } of nodes.brokerNodes) broker?.postponeTimeouts(stayingIds, ms);
         nodes.advance(ms);
         await letReplicasCatchUp(nodes);
       });

@@ -130,7 +130,7 @@ export class Kit {
   }
 
   restore(saved: SavedNodes): Promise<void> {
-    const { faults, history, consumers, positions, returning, emptyReads } = this.traffic;
+    const { faults, history, returning, emptyReads } = this.traffic;
     this.activity.endTest();
     return this.nodes.exclusively(async () => {
       this.nodes.checkFits(saved);
@@ -143,7 +143,8 @@ export class Kit {
         disconnected();
         this.restores++;
         this.traffic.findings.reset();
-        for (const each of [history, consumers, positions, this.clearedTransactions]) each.clear();
+        history.clear();
+        this.clearedTransactions.clear();
       });
       await this.#events.idle();
       await balance(this.nodes);

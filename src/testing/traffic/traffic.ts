@@ -6,14 +6,7 @@ import type { StoreFault, StoreOperation } from '../../adapters/object-store/ind
 import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults } from '../faults/faults.ts';
-import {
-  ConnectedMembers,
-  Consumers,
-  Exchange,
-  Findings,
-  GroupHistory,
-  StartPositions,
-} from '../../observing/index.ts';
+import { Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
 import { warn } from '../../tools/contents/index.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
@@ -49,9 +42,6 @@ export interface TrafficOptions {
 /** The path of each request of a client, on any broker: recorder, observers, faults, and then the handler. */
 export class Traffic implements BrokerHooks {
   readonly recorder: Recorder;
-  readonly members = new ConnectedMembers();
-  readonly consumers: Consumers;
-  readonly positions: StartPositions;
   readonly history: GroupHistory;
   readonly returning: ReturningClients;
   readonly emptyReads: EmptyReads;
@@ -71,8 +61,6 @@ export class Traffic implements BrokerHooks {
     const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
     const nodeIds = brokers.map((broker) => broker.config.get('node.id'));
     this.recorder = new Recorder(clock);
-    this.consumers = new Consumers(names);
-    this.positions = new StartPositions(names);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
     this.emptyReads = new EmptyReads(image, logger);
@@ -100,15 +88,11 @@ export class Traffic implements BrokerHooks {
     this.#hunter = hunter;
     this.#isCluster = settings.controller !== undefined;
     const retention = new RetentionWarning(config, logger, () => ({ image: image(), now: clock.now() }));
-    this.#observers = [
-      this.members,
-      this.consumers,
-      this.positions,
-      this.history,
-      this.returning,
-      this.emptyReads,
-      retention,
-    ];
+    this.#observers = [this.history, this.returning, this.emptyReads, retention];
+  }
+
+  get account(): Account {
+    return this.findings.observation.account;
   }
 
   readonly onGroupEvent = (event: GroupEvent): void => {

@@ -11,7 +11,7 @@ export async function shareLag(
   const missing = given?.find((topic) => nodes.image().topics.byName(topic) === undefined);
   if (missing !== undefined) return `topic ${missing} does not exist`;
   const stored = await shareOffsets(nodes.client, groupId);
-  const subscribed = [...members.flatMap(({ topics }) => topics), ...traffic.consumers.topicsOf(groupId)];
+  const subscribed = [...members.flatMap(({ topics }) => topics), ...traffic.account.members.topicsOf(groupId)];
   const topics = new Set(given ?? [...stored.map(({ topic }) => topic), ...subscribed]);
   const partitions = [...topics].flatMap((topic) => partitionsOfTopic(nodes, topic));
   if (partitions.length === 0) return `group ${groupId} subscribes to no existing topic`;

@@ -1,4 +1,4 @@
-import { isError } from '../../base/index.ts';
+import { isError, systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../tools/contents/index.ts';
 import type { Kit } from '../kit/kit.ts';
@@ -29,24 +29,34 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
 
 async function hasStartingMember({ nodes, traffic }: Kit, group: GroupDescription): Promise<boolean> {
   const { groupId, type, protocolType, members } = group;
-  const { positions, consumers } = traffic;
+  const { account } = traffic;
+  const assignedMs = account.members.assignedMs(groupId);
   const isShare = type === 'share';
   if (!isShare && protocolType !== 'consumer') return false;
-  const active = members.filter(
-    ({ clientId, memberId }) =>
-      positions.idleMs(groupId, clientId) < (positions.isUnacknowledged(memberId) ? UNACKNOWLEDGED_MS : IDLE_MS),
-  );
+  const active = members.filter(({ memberId }) => {
+    const member = account.members.get(groupId, memberId);
+    const idleMs = systemClock.elapsed() - Math.max(assignedMs, member?.last.client.lookedUpMs ?? 0);
+    return idleMs < (member?.isUnacknowledged === true ? UNACKNOWLEDGED_MS : IDLE_MS);
+  });
   if (active.length === 0) return false;
   const stored = isShare ? await shareOffsets(nodes.client, groupId) : await offsetsOfGroup(nodes, groupId);
   const storedOf = byPartition(stored.filter(({ offset }) => offset >= 0));
   return active.some(({ clientId, assignment }) => {
     // Many clients have one default id, so the fetches of another group can look like those of this member.
-    const others = [...traffic.members.groupsOf(clientId)].filter((each) => each !== groupId);
-    const readersOf = (topic: string): number =>
-      1 + others.filter((each) => [...consumers.topicsOf(each)].includes(topic)).length;
+    const own = account.members.connected().filter(({ last }) => last.client.id === clientId);
+    const others = [...new Set(own.map((each) => each.groupId))].filter((each) => each !== groupId);
+    const isFetched = ({ topic: name, partition }: TopicPartition): boolean => {
+      const topic = nodes.image().topics.byName(name);
+      const positions = topic === undefined ? [] : account.fetches.positions({ topic, partition });
+      const found = positions.filter(({ link, isCurrent }) => isCurrent && link.client.id === clientId);
+      const readers = 1 + others.filter((each) => account.members.topicsOf(each).has(name)).length;
+      return (
+        found.length >= readers &&
+        found.some(({ link }) => (account.fetches.lastOf(link)?.arrivedMs ?? 0) >= assignedMs)
+      );
+    };
     const isKnown = (partition: TopicPartition): boolean =>
-      storedOf(partition) !== undefined ||
-      (!isShare && positions.isFetched(groupId, clientId, partition, readersOf(partition.topic)));
+      storedOf(partition) !== undefined || (!isShare && isFetched(partition));
     return !assignment.every(isKnown);
   });
 }

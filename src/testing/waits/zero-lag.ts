@@ -78,7 +78,7 @@ function subscriptionOf({ traffic }: Kit, group: GroupDescription | undefined): 
     ...topics,
     ...targetAssignment.map(({ topic }) => topic),
   ]);
-  return group.state === 'Stable' ? current : [...current, ...traffic.consumers.topicsOf(group.groupId)];
+  return group.state === 'Stable' ? current : [...current, ...traffic.account.members.topicsOf(group.groupId)];
 }
 
 async function describeLag(
@@ -93,7 +93,10 @@ async function describeLag(
   for await (const unread of unreadRecords(nodes, positions)) {
     const where = partitionName(unread) + (unread.isUnstable ? ' behind an open transaction' : '');
     counts.set(where, (counts.get(where) ?? 0) + unread.count);
-    isFetched &&= members.some(({ clientId }) => traffic.consumers.positionOf(clientId, unread) > unread.lastOffset);
+    const topic = nodes.image().topics.byName(unread.topic);
+    const offsetOf = (clientId: string): number =>
+      topic === undefined ? -1 : traffic.account.fetches.offsetOf(clientId, { ...unread, topic });
+    isFetched &&= members.some(({ clientId }) => offsetOf(clientId) > unread.lastOffset);
   }
   const lag = `group ${groupId} has unread records: ${[...counts].map(([where, count]) => `${count} in ${where}`).join(', ')}`;
   if (members.length === 0) return `${lag}. It has no members`;

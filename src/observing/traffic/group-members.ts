@@ -1,0 +1,172 @@
+import { systemClock } from '../../base/index.ts';
+import type { GroupEvent } from '../../groups/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import { ConsumerGroupHeartbeat } from '../../wire/messages/index.ts';
+import { BoundedMap } from './bounded-map.ts';
+import type { SeenRequest } from './clients.ts';
+import type { Exchange } from './exchange.ts';
+import {
+  followsRebalance,
+  joiningOf,
+  leavingOf,
+  MEMBER_APIS,
+  subscribedIn,
+  type Joining,
+  type OfMember,
+} from './member-requests.ts';
+import type { Outcome } from './outcome.ts';
+import type { StoredRecords } from './stored-records.ts';
+
+const MAX_MEMBERS = 50_000;
+const API_KEYS: ReadonlySet<number> = new Set(MEMBER_APIS.map(({ request }) => request.apiKey));
+
+export interface Member {
+  readonly groupId: string;
+  readonly memberId: string;
+  /** Undefined if it is no consumer, or has joined an earlier run of the broker. */
+  readonly joined: (Joining & { readonly request: SeenRequest }) | undefined;
+  last: SeenRequest;
+  /** Whether its last response has let it go on, and it does not wait for one to JoinGroup or SyncGroup. */
+  isServed: boolean;
+  /** Whether its last request has no response yet. */
+  isWaiting: boolean;
+  /** Whether a member of the consumer protocol has not yet confirmed its last assignment. */
+  isUnacknowledged: boolean;
+}
+
+/** Includes what members that have left have shown. */
+interface Group {
+  readonly clientIds: Set<string>;
+  readonly topics: Set<string>;
+  /** When a member last got or confirmed an assignment, by `systemClock.elapsed`. */
+  assignedMs: number;
+}
+
+export const memberKey = (groupId: string, memberId: string): string => `${memberId} ${groupId}`;
+
+/** The members of groups, with their connections, which no coordinator tells. */
+export class GroupMembers {
+  readonly #stored: StoredRecords;
+  readonly #onFull: () => void;
+  readonly #members: BoundedMap<string, Member>;
+  readonly #groups: BoundedMap<string, Group>;
+  #clientIdCount = 0;
+
+  constructor(stored: StoredRecords, onFull: (reason: string) => void) {
+    this.#stored = stored;
+    this.#onFull = () => onFull(`only ${MAX_MEMBERS} members of groups are kept`);
+    this.#members = new BoundedMap(MAX_MEMBERS, this.#onFull);
+    this.#groups = new BoundedMap(MAX_MEMBERS, this.#onFull);
+  }
+
+  all(): Member[] {
+    return [...this.#members.values()];
+  }
+
+  /** Those whose last request came over a connection that is still open. */
+  connected(): Member[] {
+    return this.all().filter(({ last }) => !last.link.context.isClosed);
+  }
+
+  get(groupId: string, memberId: string): Member | undefined {
+    return this.#members.get(memberKey(groupId, memberId));
+  }
+
+  /** Of the present and past consumers whose join was seen. */
+  clientIdsOf(groupId: string): ReadonlySet<string> {
+    return this.#groups.get(groupId)?.clientIds ?? new Set();
+  }
+
+  /** The topics to which a present or past member has subscribed. */
+  topicsOf(groupId: string): ReadonlySet<string> {
+    return this.#groups.get(groupId)?.topics ?? new Set();
+  }
+
+  assignedMs(groupId: string): number {
+    return this.#groups.get(groupId)?.assignedMs ?? 0;
+  }
+
+  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    if (!API_KEYS.has(exchange.api.apiKey) || exchange.body === undefined) return undefined;
+    const { groupId, memberId } = exchange.body as OfMember;
+    const leaving = leavingOf(exchange);
+    for (const each of leaving ?? []) this.#members.delete(memberKey(groupId, each.memberId));
+    if (leaving !== undefined) return undefined;
+    for (const topic of subscribedIn(exchange, (topicId) => this.#stored.anyTopicOf({ topicId })?.name))
+      this.#groupOf(groupId).topics.add(topic);
+    let member = memberId ? (this.get(groupId, memberId) ?? this.#add(groupId, memberId, request)) : undefined;
+    if (member !== undefined) this.#continues(member, exchange, request);
+    const joining = joiningOf(exchange);
+    let errorCode: number | undefined;
+    return {
+      answered: (_, response) => {
+        const { memberId: given, errorCode: code = ErrorCode.NONE, assignment } = response as OfMember;
+        errorCode = code;
+        if (code === ErrorCode.UNKNOWN_MEMBER_ID && member !== undefined && member.joined === undefined)
+          this.#members.delete(memberKey(groupId, member.memberId));
+        const isAccepted = code === ErrorCode.NONE || code === ErrorCode.MEMBER_ID_REQUIRED;
+        if (given && isAccepted && (joining !== undefined || given !== memberId))
+          member = this.#add(groupId, given, request, joining);
+        if (!assignment || request.api === 'StreamsGroupHeartbeat') return;
+        this.#groupOf(groupId).assignedMs = systemClock.elapsed();
+        if (member !== undefined) member.isUnacknowledged = request.api === 'ConsumerGroupHeartbeat';
+      },
+      ended: (isDelivered) => {
+        if (member?.last !== request) return;
+        member.isServed =
+          isDelivered && (errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS);
+        member.isWaiting = false;
+      },
+    };
+  }
+
+  changed({ groupId, reason }: GroupEvent): void {
+    for (const memberId of removedIn(reason)) this.#members.delete(memberKey(groupId, memberId));
+  }
+
+  #add(groupId: string, memberId: string, request: SeenRequest, joining?: Joining): Member {
+    const joined = joining && this.#noteClient(groupId, request.client.id) ? { ...joining, request } : undefined;
+    const member = {
+      groupId,
+      memberId,
+      joined,
+      last: request,
+      isServed: false,
+      isWaiting: true,
+      isUnacknowledged: false,
+    };
+    this.#members.set(memberKey(groupId, memberId), member);
+    return member;
+  }
+
+  #continues(member: Member, exchange: Exchange, request: SeenRequest): void {
+    member.last = request;
+    member.isWaiting = true;
+    if (followsRebalance(request)) member.isServed = false;
+    if (!member.isUnacknowledged || !exchange.bodyOf(ConsumerGroupHeartbeat.request)?.topicPartitions?.length) return;
+    member.isUnacknowledged = false;
+    this.#groupOf(member.groupId).assignedMs = systemClock.elapsed();
+  }
+
+  #noteClient(groupId: string, clientId: string): boolean {
+    if (this.clientIdsOf(groupId).has(clientId)) return true;
+    if (this.#clientIdCount >= MAX_MEMBERS) {
+      this.#onFull();
+      return false;
+    }
+    this.#clientIdCount++;
+    this.#groupOf(groupId).clientIds.add(clientId);
+    return true;
+  }
+
+  #groupOf(groupId: string): Group {
+    return this.#groups.ensure(groupId, () => ({ clientIds: new Set(), topics: new Set(), assignedMs: 0 }));
+  }
+}
+
+function removedIn(reason: GroupEvent['reason']): readonly string[] {
+  if (reason.kind === 'memberReplaced') return [reason.replacedId];
+  if (reason.kind === 'membersJoined') return reason.missingIds;
+  if (reason.kind === 'membersLeft') return reason.members.map(({ memberId }) => memberId);
+  return reason.kind === 'membersTimedOut' ? reason.memberIds : [];
+}
