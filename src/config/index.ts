@@ -98,3 +98,4 @@ export {
   type ControllerStoreSettings,
   type EtcdSettings,
 } from './sources/controller-store.ts';
+export { deletesRecords, isDeletingConfig } from './admin/deleting-configs.ts';

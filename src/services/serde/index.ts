@@ -8,6 +8,7 @@ export {
   httpTransport,
   RegistryClient,
   RegistryRequestError,
+  subjectPath,
   type RegistryAddress,
   type RegistryTransport,
 } from './registry-client.ts';

@@ -2,6 +2,7 @@
 import type { RequestOptions } from 'node:https';
 import { isError } from '../../base/index.ts';
 import { httpSender } from '../../adapters/http/index.ts';
+import { asPathPart } from '../../client/index.ts';
 import { exactJson, isPlainObject, parseExactJson } from './exact-json.ts';
 
 /** The default of a registry's `kafkastore.topic`. */
@@ -9,6 +10,20 @@ export const DEFAULT_SCHEMAS_TOPIC = '_schemas';
 
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 const TIMEOUT_MS = 30_000;
+
+interface PathOptions {
+  /** `config` has the subject's compatibility level. */
+  readonly below?: 'subjects' | 'config';
+  /** Makes the error of a front end. */
+  readonly refusal?: (message: string) => Error;
+}
+
+/** The path of a subject in the API. Throws for a name that no path can have. */
+export function subjectPath(subject: string, { below = 'subjects', refusal = Error }: PathOptions = {}): string {
+  const part = asPathPart(subject);
+  if (part === undefined) throw refusal(`a subject cannot be named "${subject}"`);
+  return `/${below}/${part}`;
+}
 
 /** Delivers a request to a registry. `path` starts with a slash and includes the query. */
 export type RegistryTransport = (

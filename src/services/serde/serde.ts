@@ -2,7 +2,7 @@ import { isError } from '../../base/index.ts';
 import type { Codec, Normalize, SchemaType } from './codec.ts';
 import { exactJson } from './exact-json.ts';
 import { compactJson } from './json-text.ts';
-import type { RegistryClient, RegistryRequestError } from './registry-client.ts';
+import { subjectPath, type RegistryClient, type RegistryRequestError } from './registry-client.ts';
 import { PREFIX_BYTES, unframe } from './schema-id.ts';
 
 const NOT_FOUND = 404;
@@ -56,7 +56,7 @@ export const decodedJson = ({ json, value }: Decoded): string =>
   json === undefined ? exactJson(value) : compactJson(json).toString();
 
 const versionPath = (subject: string, version: number | 'latest'): string =>
-  `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
+  `${subjectPath(subject)}/versions/${version}`;
 
 /** Encodes and decodes keys and values. It remembers the schema of each id. */
 export class Serde {

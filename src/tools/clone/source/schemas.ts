@@ -8,7 +8,7 @@ import {
   type RegistryContents,
   type SchemasRecord,
 } from '../../../services/registry/index.ts';
-import type { RegistryClient, RegistryRequestError } from '../../../services/serde/index.ts';
+import { subjectPath, type RegistryClient, type RegistryRequestError } from '../../../services/serde/index.ts';
 import { CloneError } from '../clone-error.ts';
 
 export interface RegistrySchemas {
@@ -52,7 +52,7 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
     };
   };
   const versionsOf = async (subject: string) => {
-    const path = `/subjects/${encodeURIComponent(subject)}/versions`;
+    const path = `${subjectPath(subject)}/versions`;
     // Records can have the id of a version that is soft-deleted.
     const all = await get(`${path}?deleted=true`, v.array(v.number()));
     const live = new Set(await optional(path, v.array(v.number())));

@@ -1,7 +1,6 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { isError } from '../../../base/index.ts';
-import { asPathPart } from '../../../client/index.ts';
-import type { RegistryRequestError } from '../../../services/serde/index.ts';
+import { subjectPath, type RegistryRequestError } from '../../../services/serde/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
@@ -62,13 +61,8 @@ function reference(text: string): Reference {
   return { name, subject, version: Number(version) };
 }
 
-function subjectPart(subject: string): string {
-  const part = asPathPart(subject);
-  if (part === undefined) throw new UsageError(`a subject cannot be named "${subject}"`);
-  return part;
-}
-
-const pathOf = (subject: string): string => `/subjects/${subjectPart(subject)}`;
+const refusal = (message: string): Error => new UsageError(message);
+const pathOf = (subject: string): string => subjectPath(subject, { refusal });
 
 /** Requests each version, because not all registries have `/schemas`, and Confluent's returns only its first page. */
 async function showVersions(session: Session, paths: readonly string[]): Promise<void> {
@@ -165,7 +159,7 @@ async function compatibility(
   { set }: { readonly set?: string },
 ): Promise<void> {
   const registry = await session.registry();
-  const path = subject === undefined ? '/config' : `/config/${subjectPart(subject)}`;
+  const path = subject === undefined ? '/config' : subjectPath(subject, { below: 'config', refusal });
   if (set !== undefined) await registry.request('PUT', path, { compatibility: set });
   const level =
     set ??

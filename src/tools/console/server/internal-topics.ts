@@ -3,11 +3,6 @@ import type { Client, TopicDescription } from '../../../client/index.ts';
 import { knownStateOf, statesOf, type TopicState } from '../../readable-records/index.ts';
 import { Refusal } from './refusal.ts';
 
-/** The configs by which a broker deletes records. */
-const DELETING_CONFIG = /^(cleanup\.policy|(local\.|delete\.)?retention\.|remote\.)/;
-
-export const isDeletingConfig = (config: string): boolean => DELETING_CONFIG.test(config);
-
 /** For lists, which cannot read the records of each topic. */
 export const isInternal = ({ name, isInternal }: Pick<TopicDescription, 'name' | 'isInternal'>): boolean =>
   isInternal || knownStateOf(name) !== undefined;

@@ -1,4 +1,13 @@
 /** Values that fit a schema, for the dialog that produces a record. The caller checks them, because not every keyword is followed. */
+import {
+  Document,
+  isJsonArray,
+  isJsonObject,
+  parseJson,
+  printJson,
+  stringAt,
+  type Json as SchemaJson,
+} from '../../../services/schema-json/index.ts';
 import { isPlainObject } from '../../../services/serde/index.ts';
 
 type Json = Readonly<Record<string, unknown>>;
@@ -77,44 +86,48 @@ const FORMATS: Json = {
 };
 
 /** @param isMinimal whether it has only the required properties */
-export function jsonSample(root: unknown, isMinimal: boolean): unknown {
+export function jsonSample(text: string, isMinimal: boolean): unknown {
   const count = partCounter();
-  const sampleOf = (schema: unknown): unknown => {
+  const document = new Document(parseJson(text), new Map());
+  const sampleOf = (schema: SchemaJson | undefined): unknown => {
     count();
-    const part = objectOf(schema);
-    const { $ref: pointer, properties, required, allOf, anyOf, oneOf = anyOf, minimum, exclusiveMinimum } = part;
-    const [given] = [part['const'], listOf(part['examples'])[0], part['default'], listOf(part['enum'])[0]].filter(
+    if (!isJsonObject(schema)) return null;
+    const listAt = (key: string): readonly SchemaJson[] => [schema.get(key)].filter(isJsonArray).flat();
+    const numberAt = (key: string, otherwise: number): number =>
+      numberOf((schema.get(key) as { readonly value?: number } | null | undefined)?.value, otherwise);
+    const given = [schema.get('const'), listAt('examples')[0], schema.get('default'), listAt('enum')[0]].find(
       (each) => each !== undefined,
     );
-    if (given !== undefined) return given;
-    if (typeof pointer === 'string')
-      return sampleOf(
-        pointer
-          .split('/')
-          .slice(1)
-          .reduce((at, name) => objectOf(at)[name], root),
-      );
-    const inherited = [...listOf(allOf), ...listOf(oneOf).slice(0, 1)].map(sampleOf);
+    if (given !== undefined) return JSON.parse(printJson(given));
+    const reference = stringAt(schema, '$ref');
+    if (reference !== undefined) return sampleOf(document.find(reference, schema).json);
+    const inherited = [...listAt('allOf'), ...listAt(schema.has('oneOf') ? 'oneOf' : 'anyOf').slice(0, 1)].map(
+      sampleOf,
+    );
+    const properties = schema.get('properties');
     const type =
-      [part['type']].flat().find((each) => each !== 'null') ?? (properties === undefined ? undefined : 'object');
+      [schema.get('type')].flat().find((each) => each !== 'null') ?? (properties === undefined ? undefined : 'object');
     if (type === 'boolean') return false;
-    if (type === 'integer' || type === 'number') return numberOf(minimum, numberOf(exclusiveMinimum, -1) + 1);
+    if (type === 'integer' || type === 'number') return numberAt('minimum', numberAt('exclusiveMinimum', -1) + 1);
     if (type === 'array')
-      return Array.from({ length: Math.min(numberOf(part['minItems'], isMinimal ? 0 : 1), MAX_LENGTH) }, () =>
-        sampleOf(part['items']),
+      return Array.from({ length: Math.min(numberAt('minItems', isMinimal ? 0 : 1), MAX_LENGTH) }, () =>
+        sampleOf(schema.get('items')),
       );
     if (type === 'string') {
-      const text = 'text'
-        .padEnd(Math.min(numberOf(part['minLength'], 0), MAX_LENGTH), 'x')
-        .slice(0, numberOf(part['maxLength'], Infinity));
-      return Object.hasOwn(FORMATS, String(part['format'])) ? FORMATS[String(part['format'])] : text;
+      const format = stringAt(schema, 'format') ?? '';
+      if (Object.hasOwn(FORMATS, format)) return FORMATS[format];
+      return 'text'
+        .padEnd(Math.min(numberAt('minLength', 0), MAX_LENGTH), 'x')
+        .slice(0, numberAt('maxLength', Infinity));
     }
     if (type !== 'object' && !inherited.some(isPlainObject)) return inherited[0] ?? null;
-    const own = Object.entries(objectOf(properties)).filter(([name]) => !isMinimal || listOf(required).includes(name));
+    const own = [...(isJsonObject(properties) ? properties : [])].filter(
+      ([name]) => !isMinimal || listAt('required').includes(name),
+    );
     return Object.fromEntries([
       ...inherited.flatMap((each) => Object.entries(objectOf(each))),
       ...own.map(([name, each]) => [name, sampleOf(each)]),
     ]);
   };
-  return sampleOf(root);
+  return sampleOf(document.root);
 }

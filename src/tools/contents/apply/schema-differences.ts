@@ -1,7 +1,7 @@
 import { isError } from '../../../base/index.ts';
-import type { RegistryClient, RegistryRequestError } from '../../../services/serde/index.ts';
+import { subjectPath, type RegistryClient, type RegistryRequestError } from '../../../services/serde/index.ts';
 import type { Contents } from '../api/index.ts';
-import { LATEST, subjectPath, subjectsOf, type Registration } from '../files/schemas.ts';
+import { LATEST, subjectsOf, type Registration } from '../files/schemas.ts';
 import type { Cluster, Difference } from './difference.ts';
 
 /** The registry's codes for a missing subject, version or schema. Any other 404 is from a wrong address. */

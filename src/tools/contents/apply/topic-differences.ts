@@ -13,7 +13,7 @@ import {
   type Outcome,
   type TopicDescription,
 } from '../../../client/index.ts';
-import { configSource } from '../../../config/index.ts';
+import { deletesRecords, configSource } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { newTopic } from '../access/topics.ts';
 import type { Contents, TopicToCreate } from '../api/index.ts';
@@ -109,15 +109,6 @@ function plain(value: string): string {
     .toLowerCase()
     .replace(/\s*,\s*/g, ',');
   return /^-?\d*\.\d+$|^-?\d{1,15}$/.test(text) ? String(Number(text)) : text;
-}
-
-function deletesRecords(name: string, from: string, to: string): boolean {
-  const limitOf = (value: string): number => (Number(value) < 0 ? Infinity : Number(value));
-  if (name === 'cleanup.policy')
-    return plain(to)
-      .split(',')
-      .some((policy) => !from.includes(policy));
-  return /^retention\.(ms|bytes)$/.test(name) && limitOf(to) < limitOf(from);
 }
 
 async function ofConfigs(

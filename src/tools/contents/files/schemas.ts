@@ -1,4 +1,4 @@
-import { exactJson } from '../../../services/serde/index.ts';
+import { exactJson, subjectPath } from '../../../services/serde/index.ts';
 import type { Target } from '../access/target.ts';
 import type { Contents, SchemaToRegister } from '../api/index.ts';
 import { checkProperties, type PropertyTypes } from '../input/checks.ts';
@@ -59,8 +59,6 @@ export function subjectsOf(all: readonly Contents[]): Map<string, readonly Regis
   for (const subject of open.keys()) add(subject);
   return ordered;
 }
-
-export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`;
 
 /** Registers the subjects that do not exist. */
 export async function addSchemas(target: Target, all: readonly Contents[], undo: Undo): Promise<void> {

@@ -4,6 +4,7 @@ import {
   decodedJson,
   parseExactJson,
   Serde,
+  subjectPath,
   type RegistryClient,
   type RegistryRequestError,
   type SchemaType,
@@ -115,7 +116,7 @@ async function versionOf(
   registry: RegistryClient,
   { subject, type, text, id, version }: SchemaQuery,
 ): Promise<Version> {
-  const path = `/subjects/${encodeURIComponent(subject)}`;
+  const path = subjectPath(subject);
   if (text !== undefined) {
     const body = { schema: text, schemaType: type };
     // A lookup needs no right to register.

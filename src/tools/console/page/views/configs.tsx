@@ -1,4 +1,5 @@
 import type { JSX } from 'preact';
+import { isDeletingConfig } from '../../../../config/admin/deleting-configs.ts';
 import type { ConfigOwner, ConfigRow, SameTopic } from '../../api.ts';
 import { call, SLOW_MS, useAllowed, useCall } from '../calls.ts';
 import { bytes, duration, NONE } from '../format.ts';
@@ -17,9 +18,6 @@ function meaningOf({ name, value }: ConfigRow): string {
   return name.endsWith('.ms') ? duration(Number(value)) : bytes(Number(value));
 }
 
-/** The configs of a topic by which a broker deletes records. */
-const DELETING = /^(cleanup\.policy|retention\.(ms|bytes)|remote\.(storage\.enable|log\.delete\.on\.disable))$/;
-
 const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => (
   <>
     <Notice>A change of this config can delete records of the topic for good.</Notice>
@@ -28,7 +26,7 @@ const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => (
 );
 
 const lossBy = ({ type, name }: ConfigOwner, config: string): JSX.Element | false =>
-  type === 'topic' && DELETING.test(config) && <TopicUse topic={name} />;
+  type === 'topic' && isDeletingConfig(config) && <TopicUse topic={name} />;
 
 function openEdit(
   owner: ConfigOwner & SameTopic,

@@ -12,7 +12,7 @@ import type { RegistryRequestError } from '../../../../services/serde/index.ts';
 import type { Calls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Session } from '../session.ts';
-import { subjectPath } from './schemas.ts';
+import { pathOf } from './schemas.ts';
 
 type Allowed = Partial<Record<keyof Calls, boolean>>;
 
@@ -50,7 +50,7 @@ async function onGroup({ client }: Session, groupId: string): Promise<Allowed> {
 /** No registry tells rights. It checks them before it refuses a request without a schema. */
 async function mayRegister(session: Session, subject: string): Promise<boolean> {
   try {
-    await (await session.registry()).request('POST', `/subjects/${subjectPath(subject)}/versions`, {});
+    await (await session.registry()).request('POST', `${pathOf(subject)}/versions`, {});
     return true;
   } catch (error) {
     if (!isError<RegistryRequestError>(error, 'RegistryRequestError')) throw error;

@@ -1,6 +1,6 @@
 import { isError } from '../../../../base/index.ts';
-import { asPathPart, compareNames } from '../../../../client/index.ts';
-import { decodedJson } from '../../../../services/serde/index.ts';
+import { compareNames } from '../../../../client/index.ts';
+import { decodedJson, subjectPath } from '../../../../services/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
@@ -24,19 +24,16 @@ const rowOf = ({ subject: name, version, id, schemaType: type = 'AVRO' }: Regist
   id,
 });
 
-/** The subject as a part of a path. */
-export function subjectPath(subject: string): string {
-  const part = asPathPart(subject);
-  if (part === undefined) throw new Refusal('invalid', `a subject cannot be named "${subject}"`);
-  return part;
-}
+const refusal = (message: string): Error => new Refusal('invalid', message);
+export const pathOf = (subject: string): string => subjectPath(subject, { refusal });
 
-const subjectIn = (input: Fields): string => subjectPath(input.text('subject'));
+const configPathIn = (input: Fields): string => subjectPath(input.text('subject'), { below: 'config', refusal });
+const pathIn = (input: Fields): string => pathOf(input.text('subject'));
 
 /** Rejects if that is unknown. */
 export async function hasSubject(session: Session, subject: string): Promise<boolean> {
   try {
-    await (await session.registry()).request('GET', `/subjects/${subjectPath(subject)}/versions`);
+    await (await session.registry()).request('GET', `${pathOf(subject)}/versions`);
     return true;
   } catch (error) {
     if (failureOf(error as Error).kind === 'missing') return false;
@@ -48,7 +45,7 @@ export async function hasSubject(session: Session, subject: string): Promise<boo
 async function sampleOf(session: Session, subject: string): Promise<string | null> {
   const [registry, schemas] = [await session.registry(), session.schemas(new Set())];
   const versionOf = (name: string, version: number | string): Promise<Registered> =>
-    registry.request('GET', `/subjects/${subjectPath(name)}/versions/${version}`);
+    registry.request('GET', `${pathOf(name)}/versions/${version}`);
   if (!(await hasSubject(session, subject))) return null;
   const { id, schema, schemaType = 'AVRO', references = [] } = await versionOf(subject, 'latest');
   const encode = await schemas.encoder({ id });
@@ -62,7 +59,7 @@ async function sampleOf(session: Session, subject: string): Promise<string | nul
   };
   const attempts =
     schemaType === 'JSON'
-      ? [false, true].map((isMinimal) => () => jsonSample(JSON.parse(schema), isMinimal))
+      ? [false, true].map((isMinimal) => () => jsonSample(schema, isMinimal))
       : // A decoded Protobuf message has all its fields, with their defaults.
         [schemaType === 'AVRO' ? ofAvro : () => ({})];
   for (const attempt of attempts)
@@ -96,10 +93,10 @@ export const schemaCalls: Handlers<
   },
 
   async subject(session, input) {
-    const [registry, subject] = [await session.registry(), subjectIn(input)];
-    const versions = await registry.request<number[]>('GET', `/subjects/${subject}/versions`);
+    const [registry, path] = [await session.registry(), pathIn(input)];
+    const versions = await registry.request<number[]>('GET', `${path}/versions`);
     const config = await registry
-      .request<{ readonly compatibilityLevel?: string }>('GET', `/config/${subject}?defaultToGlobal=true`)
+      .request<{ readonly compatibilityLevel?: string }>('GET', `${configPathIn(input)}?defaultToGlobal=true`)
       .catch((error: unknown) => {
         if (!isError(error, 'RegistryRequestError')) throw error;
       });
@@ -107,7 +104,7 @@ export const schemaCalls: Handlers<
   },
 
   async schema(session, input) {
-    const path = `/subjects/${subjectIn(input)}/versions/${input.whole('version', 1)}`;
+    const path = `${pathIn(input)}/versions/${input.whole('version', 1)}`;
     const registered = await (await session.registry()).request<Registered>('GET', path);
     return { ...rowOf(registered), text: registered.schema, references: registered.references ?? [] };
   },
@@ -120,7 +117,7 @@ export const schemaCalls: Handlers<
       );
     const { id } = await (
       await session.registry()
-    ).request<Registered>('POST', `/subjects/${subjectIn(input)}/versions`, {
+    ).request<Registered>('POST', `${pathIn(input)}/versions`, {
       schemaType: input.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']),
       schema: input.content('text'),
       references: input.list('references').map(({ all }) => all),
@@ -131,12 +128,14 @@ export const schemaCalls: Handlers<
   async setCompatibility(session, input) {
     await (
       await session.registry()
-    ).request('PUT', `/config/${subjectIn(input)}`, { compatibility: input.text('level') });
+    ).request('PUT', configPathIn(input), {
+      compatibility: input.text('level'),
+    });
     return null;
   },
 
   async deleteSubject(session, input) {
-    await (await session.registry()).request('DELETE', `/subjects/${subjectIn(input)}`);
+    await (await session.registry()).request('DELETE', pathIn(input));
     return null;
   },
 };
