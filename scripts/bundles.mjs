@@ -55,6 +55,10 @@ const apart = {
   'process-metrics': { entry: 'src/services/metrics/process-metrics.ts', imported: /\/process-metrics\.ts$/ },
   lag: { entry: 'src/services/metrics/remote-lag.ts', imported: /\/remote-lag\.ts$/ },
   releases: { entry: 'src/server/imitation/releases.ts', imported: /\/releases\.ts$/ },
+  'removed-versions': {
+    entry: 'src/server/imitation/removed/removed-versions.ts',
+    imported: /\/removed-versions\.ts$/,
+  },
   share: { entry: 'src/share/index.ts', imported: /\/share\/index\.ts$/ },
   tiered: { entry: 'src/remote/tiered/index.ts', imported: /\/tiered\/index\.ts$/ },
   saving: { entry: 'src/remote/restore/saving/index.ts', imported: /\/saving\/index\.ts$/ },

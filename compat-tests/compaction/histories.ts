@@ -9,7 +9,7 @@ import {
   type CompressionType,
   type RecordInput,
 } from '../../src/wire/records/index.ts';
-import { legacyBytes } from '../../src/wire/records/legacy-fixture.ts';
+import { legacyBytes } from '../../src/wire/records/build-legacy.ts';
 
 /** How to write the log of a topic, and its configs. */
 export interface Scenario {

@@ -55,6 +55,8 @@ export const OPTIONAL = [
   'examples',
   // Runs 70 applications at once, which time out on an overloaded machine.
   'turbulence',
+  // Downloads another release of Apache Kafka; `npm test` has the same kinds of checks.
+  'removed-versions',
   // Each hunt takes minutes.
   'hunt',
 ];

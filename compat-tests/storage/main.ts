@@ -15,7 +15,7 @@ import {
   recordsOf,
   type BatchInput,
 } from '../../src/wire/records/index.ts';
-import { legacyBytes } from '../../src/wire/records/legacy-fixture.ts';
+import { legacyBytes } from '../../src/wire/records/build-legacy.ts';
 import { Broker, reference } from '../brokers.ts';
 import { Tally } from '../tally.ts';
 import { compiledJava } from '../toolchain.ts';

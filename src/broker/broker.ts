@@ -31,6 +31,8 @@ export interface Environment {
   readonly connect?: Connect;
   /** Whether the broker runs with `--memory`. */
   readonly isInMemory?: boolean;
+  /** Whether the test kit runs the node. It then accepts weak certificates, with a warning. */
+  readonly isForTests?: boolean;
   /** Whether the node began with a copy of a data folder (`--from`). */
   readonly isPreloaded?: boolean | undefined;
   /** When the machine booted, ms since the epoch. Earlier writes may be lost in a power loss. Unset for files in memory and for test brokers. */

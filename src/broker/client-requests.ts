@@ -73,7 +73,11 @@ export async function clientRequests(
       clock,
     });
   const imitationSettings = readImitation(staticProperties).settings;
-  const imitation = await imitate(imitationSettings, () => cluster.image());
+  const imitation = await imitate(imitationSettings, {
+    image: () => cluster.image(),
+    clock: networkClock,
+    replicas: services.replicas,
+  });
   const rates = new ClientRates(() => cluster.image().clientQuotas, quotaWindows(staticConfig));
   const pipeline = new Pipeline(
     routes({

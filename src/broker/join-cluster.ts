@@ -30,13 +30,21 @@ export interface JoinedBroker extends OpenedCluster, OpenedListeners {
 export async function joinCluster(
   context: BrokerContext,
   plans: readonly ListenerPlan[],
-  { fs, connect, isPreloaded }: Environment,
+  { fs, connect, isPreloaded, isForTests = false }: Environment,
   { newClusterId, controls, schemaRegistry, candidate }: BrokerExtras,
   metricsListener: HttpEndpoint | undefined,
 ): Promise<JoinedBroker> {
   const { nodeId, staticConfig: config, current, clock, networkClock, random, levels, cleanups } = context;
   const image = (): MetadataImage => cluster.image();
-  const forSecurity = { clock: networkClock, random, logger: levels.logger(LOGGERS.network), levels, image, connect };
+  const forSecurity = {
+    clock: networkClock,
+    random,
+    logger: levels.logger(LOGGERS.network),
+    levels,
+    image,
+    connect,
+    isForTests,
+  };
   const httpEndpoints = [metricsListener, schemaRegistry].filter((endpoint) => endpoint !== undefined);
   const security = await openSecurity(config, plans, forSecurity, httpEndpoints);
   const { brokers: toBrokers, controllers: toControllers } = security.connect;

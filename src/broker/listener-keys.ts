@@ -24,15 +24,24 @@ export const hasSasl = (protocol: string): boolean => protocol.startsWith('SASL_
 const trusts = ({ trust }: TlsSettings, { cert }: TlsSettings): boolean =>
   trust === undefined || cert === undefined || trust.isAnchorOf(cert);
 
+export interface KeyOptions {
+  readonly logger: Logger;
+  readonly isForTests?: boolean;
+}
+
 /** The TLS settings of the listeners. Their keys and certificates can be replaced while the broker runs (KIP-226). */
 export class ListenerKeys {
   readonly #authentication: typeof Authentication;
+  readonly #logger: Logger;
+  readonly #isForTests: boolean;
   #config: BrokerConfig;
   /** By listener, also for one that this node only connects to. */
   readonly #settings = new Map<string, TlsSettings>();
   readonly #acceptors = new Map<string, TlsAcceptor>();
 
-  constructor(authentication: typeof Authentication, config: BrokerConfig) {
+  constructor(authentication: typeof Authentication, config: BrokerConfig, { logger, isForTests = false }: KeyOptions) {
+    this.#logger = logger;
+    this.#isForTests = isForTests;
     this.#authentication = authentication;
     this.#config = config;
   }
@@ -49,6 +58,7 @@ export class ListenerKeys {
     return this.#authentication.readTlsSettings(config, listener, {
       files: diskFileSystem,
       hasSasl: hasSasl(protocol),
+      isForTests: this.#isForTests,
     });
   }
 
@@ -64,6 +74,8 @@ export class ListenerKeys {
       throw new this.#authentication.SecuritySettingsError(
         `${user} needs a certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
       );
+    if (settings.weakness !== undefined)
+      this.#logger.warn(`only a broker for tests accepts the key store of ${user}: ${settings.weakness}`);
     const acceptor = new this.#authentication.TlsAcceptor(settings, this.#config.get('connections.max.idle.ms'));
     this.#acceptors.set(listener, acceptor);
     return acceptor;

@@ -6,15 +6,7 @@ import type {
   ScramName,
   TlsAcceptor,
 } from '../security/authentication/index.ts';
-import {
-  diskFileSystem,
-  isError,
-  messageOf,
-  type Clock,
-  type Logger,
-  type LogLevels,
-  type Random,
-} from '../base/index.ts';
+import { diskFileSystem, isError, messageOf, type Clock, type LogLevels, type Random } from '../base/index.ts';
 import { listenerProtocol, readListeners, type BrokerConfig } from '../config/index.ts';
 import { httpSender, type HttpEndpoint, type HttpSecurity, type SendHttpRequest } from '../adapters/http/index.ts';
 import { ScramMechanism, tokenHmac, type MetadataImage } from '../metadata/index.ts';
@@ -22,17 +14,16 @@ import { connectTcp, type Connect } from '../adapters/network/index.ts';
 import { SignIn, type ListenerSecurity } from '../server/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { slowRefusals } from './http-users.ts';
-import { hasSasl, hasTls, ListenerKeys, type ConfigChanges } from './listener-keys.ts';
+import { hasSasl, hasTls, ListenerKeys, type ConfigChanges, type KeyOptions } from './listener-keys.ts';
 import { listenerForHttp, UnusableConfigError, type ListenerPlan } from './settings.ts';
 
 const DEFAULT_PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 
 type Socket = Parameters<TlsAcceptor['accept']>[0];
 
-interface Services {
+interface Services extends KeyOptions {
   readonly clock: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   /** Its audit log gets the failed sign-ins. Undefined if no listener is opened. */
   readonly levels?: Pick<LogLevels, 'audit'>;
   readonly image: () => MetadataImage;
@@ -92,7 +83,7 @@ export async function openSecurity(
   if (isPlain) return PLAIN;
   const authentication = await import('../security/authentication/index.ts');
   try {
-    const keys = new ListenerKeys(authentication, config);
+    const keys = new ListenerKeys(authentication, config, services);
     const incoming = new IncomingSecurity(authentication, config, keys, services);
     const listeners = new Map(secured.map(({ name }) => [name, incoming.ofListener(name)]));
     // Reads the settings of the HTTP interfaces now, so that invalid configs prevent the start.

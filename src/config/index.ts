@@ -34,6 +34,13 @@ export {
   standaloneProperties,
   testProperties,
 } from './definitions/node-defaults.ts';
+export {
+  convertsDown,
+  IMITATED_RELEASE,
+  isBeforeKafka4,
+  removedTopicConfigs,
+  TIMESTAMP_DIFFERENCE,
+} from './definitions/removed-topic-configs.ts';
 export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
 export { canonicalDouble, oneFolder, splitList } from './definitions/text.ts';
 export { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from './definitions/topics.ts';

@@ -1,4 +1,4 @@
-import { clientMetricsConfigs, groupConfigs, topicConfigs } from '../config/index.ts';
+import { clientMetricsConfigs, groupConfigs, removedTopicConfigs, topicConfigs } from '../config/index.ts';
 import { ImmutableMap } from './immutable-map.ts';
 import { METADATA_TOPIC } from './topic-name.ts';
 
@@ -12,7 +12,7 @@ const configsByType: ReadonlyMap<number, { has(name: string): boolean }> = new M
   number,
   { has(name: string): boolean }
 >([
-  [ConfigResourceType.topic, topicConfigs],
+  [ConfigResourceType.topic, { has: (name) => topicConfigs.has(name) || removedTopicConfigs.has(name) }],
   [ConfigResourceType.clientMetrics, clientMetricsConfigs],
   [ConfigResourceType.group, groupConfigs],
 ]);
@@ -74,8 +74,8 @@ export class ConfigsDelta {
   }
 
   /**
-   * A null value removes the config. Ignores configs that no longer exist, such as message.format.version in logs from
-   * before Kafka 4, because a resource with such a config could not be altered. The metadata topic has those of `skipped-offsets.ts`.
+   * A null value removes the config. Ignores unknown configs,
+   * because a resource with such a config could not be altered. The metadata topic has those of `skipped-offsets.ts`.
    */
   set(type: number, name: string, key: string, value: string | null): void {
     if (configsByType.get(type)?.has(key) === false && name !== METADATA_TOPIC) return;

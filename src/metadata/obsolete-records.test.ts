@@ -17,7 +17,7 @@ const config = (resourceType: number, resourceName: string, name: string): Metad
 test('a topic with a config that Apache Kafka 4 removed can be altered', () => {
   const controller = new Controller();
   controller.create({ name: 'orders' });
-  controller.replay(config(TOPIC, 'orders', 'message.format.version'));
+  controller.replay(config(TOPIC, 'orders', 'message.checksum.type'));
   expect(controller.alter(TOPIC, 'orders', 'retention.ms', SET, '1000')).toBe(ErrorCode.NONE);
   expect([...controller.image.configs.of(TOPIC, 'orders').keys()]).toEqual(['retention.ms']);
 });

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../base/index.ts';
 import { COMPRESSION_TYPES, prepareCompression, type CompressionType } from '../wire/records/index.ts';
-import { legacyBytes, type LegacyMessage } from '../wire/records/legacy-fixture.ts';
+import { legacyBytes, type LegacyMessage } from '../wire/records/build-legacy.ts';
 import { CleanerFixture, contents } from './compaction/cleaner-fixture.ts';
 import { dumpFile, verifyDirectory, type Finding } from './inspection/index.ts';
 import { append, LogFixture } from './log-fixture.ts';

@@ -1,7 +1,7 @@
 /** Trust stores, PEM as people save it, and the certificates of outgoing connections. */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { createServer, type TLSSocket } from 'node:tls';
+import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
 import {
   issueCertificate,
@@ -18,6 +18,7 @@ import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../..
 import { readNodeSettings } from '../../src/broker/index.ts';
 import { openSecurity } from '../../src/broker/security.ts';
 import { NodeClient } from '../../src/adapters/network/index.ts';
+import { emptyImage } from '../../src/metadata/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
 import { fc } from '../kit/fast-check.ts';
@@ -55,13 +56,28 @@ async function connects(ofBroker: Settings, ofClient: Settings): Promise<boolean
   return version !== undefined;
 }
 
-test('a key store whose certificate is signed with SHA-1 is refused with the remedy', () => {
+test('a key store whose certificate is signed with SHA-1 is refused with the remedy, except by a broker for tests', async () => {
   const certificate = DerValue.read(readPemCertificates(server.certificatePem)[0] as Buffer);
   const sha1 = sequence(objectId('1.2.840.10045.4.1'));
   const fields = certificate.child(0).children();
   const body = sequence(...fields.map(({ whole }, at) => (at === 2 ? sha1 : whole)));
   const certificatePem = toPem('CERTIFICATE', sequence(body, sha1, certificate.child(2).whole));
   expect(() => read(keysOf({ ...server, certificatePem }))).toThrow('signed with SHA-1 or MD5; issue it again');
+  const warnings: string[] = [];
+  const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) };
+  const { config, listeners } = readNodeSettings(
+    new Map(Object.entries({ ...LISTENER, ...keysOf({ ...server, certificatePem }) })),
+    { wildcardHost: 'localhost' },
+  );
+  const services = { ...environment, logger, image: () => emptyImage('') };
+  await expect(openSecurity(config, listeners, services)).rejects.toThrow('signed with SHA-1');
+  await openSecurity(config, listeners, { ...services, isForTests: true });
+  expect(warnings).toEqual([expect.stringMatching(/only a broker for tests accepts .* SHA-1/)]);
+  const ofBroker = { 'ssl.keystore.certificate.chain': certificatePem };
+  const { port } = await broker({ config: { ...LISTENER, ...ofBroker } });
+  const socket = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
+  await once(socket, 'secureConnect');
+  socket.destroy();
 });
 
 describe('a trust store with one certificate that is no authority', () => {

@@ -55,7 +55,7 @@ test('with security and an authorizer, clients sign in and need rights; replicas
 
 test('as an older release, it has transactions over several brokers', async () => {
   const running = await cluster({ as: '2.8', topics: [{ name: 'payments', partitions: 3 }] });
-  expect(running.missing).toContain('Fetch 0-3');
+  expect(running.missing).toEqual([]);
   const transaction = await (await new Clients(running).producer({ transactionalId: 'till' })).transaction();
   await transaction.send({ topic: 'payments', messages: [0, 1, 2].map((partition) => ({ partition, value: '3' })) });
   await transaction.commit();

@@ -21,7 +21,7 @@ describe('a broker that imitates an older release', () => {
     const wire = await client(await broker({ as: '2.8' }));
     const { apiKeys, supportedFeatures, finalizedFeatures } = await wire.request(ApiVersions, 3, software);
     const offered = new Map(apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]]));
-    expect(offered.get(Fetch.request.apiKey)).toEqual([4, 12]);
+    expect(offered.get(Fetch.request.apiKey)).toEqual([0, 12]);
     expect(offered.get(Metadata.request.apiKey)).toEqual([0, 11]);
     expect(offered.has(DescribeTopicPartitions.request.apiKey)).toBe(false);
     expect([...supportedFeatures, ...finalizedFeatures]).toEqual([]);
@@ -60,11 +60,8 @@ describe('a broker that imitates an older release', () => {
     await expect(wire.request(Metadata, 12, { topics: [{ name: 'orders' }] })).rejects.toThrow('closed the connection');
   });
 
-  test('lists the APIs and versions that Ottla does not support', async () => {
-    const { missing } = await broker({ as: '2.8' });
-    expect(missing).toContain('Fetch 0-3');
-    expect(missing).toContain('Produce 0-2');
-    expect(missing.filter((each) => each.startsWith('Metadata'))).toEqual([]);
+  test('lacks no API or version of that release', async () => {
+    expect((await broker({ as: '2.8' })).missing).toEqual([]);
     expect((await broker({ as: '4.0' })).missing).toEqual([]);
     expect((await broker()).missing).toEqual([]);
   });

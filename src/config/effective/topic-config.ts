@@ -1,4 +1,5 @@
 import type { ConfigValue, Properties } from '../definitions/definition.ts';
+import { hasRemovedConfigs, TIMESTAMP_DIFFERENCE } from '../definitions/removed-topic-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from '../definitions/topics.ts';
 import type { BrokerConfig } from './broker-config.ts';
 import { resourceValue } from './resource-value.ts';
@@ -9,7 +10,16 @@ export interface TopicConfig {
 }
 
 /** Returns the configs of a topic; those it does not set come from the broker. */
-export function topicConfig(broker: BrokerConfig, overrides: Properties): TopicConfig {
+export function topicConfig(broker: BrokerConfig, own: Properties): TopicConfig {
+  const difference = hasRemovedConfigs(broker) ? own.get(TIMESTAMP_DIFFERENCE) : undefined;
+  const overrides =
+    difference === undefined
+      ? own
+      : new Map([
+          ['message.timestamp.before.max.ms', difference],
+          ['message.timestamp.after.max.ms', difference],
+          ...own,
+        ]);
   const values = new Map<string, ConfigValue>();
   for (const definition of topicConfigs.values()) {
     const synonym = topicSynonyms[definition.name as TopicConfigName];

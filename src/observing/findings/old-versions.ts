@@ -4,7 +4,7 @@ import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';
 
-export function checkVersion(report: Report, { api, version }: Exchange, request: SeenRequest): void {
+export function checkVersion(report: Report, { api, sentVersion: version }: Exchange, request: SeenRequest): void {
   const [lowest] = api.request.versions;
   if (version >= lowest || version < 0) return;
   report.add({
@@ -13,6 +13,6 @@ export function checkVersion(report: Report, { api, version }: Exchange, request
     client: request.client,
     message: `The client sent ${api.name} version ${version}. Kafka 4 needs at least version ${lowest}, and closes the connection.`,
     fix: FIXES.newerClient,
-    requests: [request],
+    requests: [{ ...request, version }],
   });
 }

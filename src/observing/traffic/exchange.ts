@@ -7,6 +7,8 @@ import { apis, type Api } from '../../wire/messages/index.ts';
 export class Exchange {
   readonly api: Api;
   readonly version: number;
+  /** Lower than `version` if the broker has rewritten the request of an old client. */
+  readonly sentVersion: number;
   readonly correlationId: number;
   readonly clientId: string | null;
   readonly connection: ConnectionContext;
@@ -18,6 +20,7 @@ export class Exchange {
     const header = readRequestHeader(new Reader(frame), () => api.request.flexibleSince);
     this.api = api;
     this.version = header.apiVersion;
+    this.sentVersion = connection.removedVersion ?? header.apiVersion;
     this.correlationId = header.correlationId;
     this.clientId = header.clientId;
     this.connection = connection;

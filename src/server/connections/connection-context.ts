@@ -29,6 +29,8 @@ export class ConnectionContext {
   /** From ApiVersions v3 and newer (KIP-511). */
   clientSoftware: { readonly name: string; readonly version: string } = { name: 'unknown', version: 'unknown' };
   lastClientId: string | null = null;
+  /** The version that the client has sent, while a request begins that was rewritten from a version which Kafka 4 lacks. */
+  removedVersion: number | undefined;
   /** Set by a handler that is about to close the connection: later requests must not start. */
   isRefused = false;
   /** Reads no further requests for this time, ms. Set by the connection. */

@@ -37,8 +37,8 @@ function inCommon(reply: Input<typeof ApiVersionsResponse>, { versions, features
     ...reply,
     apiKeys: apiKeys.flatMap(({ apiKey, minVersion, maxVersion }) => {
       const [lowest, highest] = versions.get(apiKey) ?? [0, -1];
-      // librdkafka needs version 0 of Produce to be listed.
-      const min = apiKey === PRODUCE ? minVersion : Math.max(minVersion, lowest);
+      // librdkafka needs version 0 of Produce to be listed. `removedVersions` serves those below `minVersion`.
+      const min = apiKey === PRODUCE ? minVersion : lowest;
       const max = Math.min(maxVersion, highest);
       return min > max ? [] : [{ apiKey, minVersion: min, maxVersion: max }];
     }),

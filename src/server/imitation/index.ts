@@ -1,10 +1,12 @@
 /** Makes the broker behave like another Apache Kafka: an older release, or without the intended differences. */
-import type { MetadataImage } from '../../metadata/index.ts';
+import { convertsDown, isBeforeKafka4 } from '../../config/index.ts';
+import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
 import { apis, ApiVersions, GetTelemetrySubscriptions, PushTelemetry } from '../../wire/messages/index.ts';
 import type { Interceptor } from '../interceptor.ts';
 import type { OwnRequests } from '../own-requests.ts';
 import { asRelease } from './as-release.ts';
 import { latestRelease, loadRelease } from './release.ts';
+import type { ConversionServices } from './removed/conversions.ts';
 import { LATEST_RELEASE, readImitation, type ImitationSettings } from './settings.ts';
 import { strict } from './strict.ts';
 
@@ -16,12 +18,20 @@ export * from './settings.ts';
  */
 export async function imitate(
   { release, isStrict }: ImitationSettings,
-  image: () => MetadataImage,
+  { image, clock, replicas }: Pick<ConversionServices, 'clock' | 'replicas'> & { readonly image: () => MetadataImage },
 ): Promise<(first: Interceptor | undefined) => Interceptor | undefined> {
   const stages: Interceptor[] = [];
-  if (release !== undefined) stages.push(asRelease(await loadRelease(release)));
+  const imitated = release === undefined ? undefined : await loadRelease(release);
+  if (imitated !== undefined) stages.push(asRelease(imitated));
   if (isStrict) stages.push(strict(image));
-  return (first) => [...(first ? [first] : []), ...stages].reduceRight<Interceptor | undefined>(behind, undefined);
+  const rewriting: Interceptor[] = [];
+  if (imitated !== undefined && isBeforeKafka4(release)) {
+    const { removedVersions } = await import('./removed/removed-versions.ts');
+    const ofTopic = (topic: string): boolean => convertsDown(image().configs.of(ConfigResourceType.topic, topic));
+    rewriting.push(removedVersions(imitated, { clock, replicas, convertsDown: ofTopic }));
+  }
+  return (first) =>
+    [...rewriting, ...(first ? [first] : []), ...stages].reduceRight<Interceptor | undefined>(behind, undefined);
 }
 
 /** Combines two interceptors: `next` handles the requests that `first` passes on. */
@@ -39,7 +49,7 @@ function behind(next: Interceptor | undefined, first: Interceptor): Interceptor 
 /** A broker advertises these APIs only if a metric reporter receives the metrics of clients. */
 const OPTIONAL: ReadonlySet<number> = new Set([GetTelemetrySubscriptions.request.apiKey, PushTelemetry.request.apiKey]);
 
-/** Resolves to the APIs and versions that the imitated release has and this broker lacks, such as `Fetch 0-3`. */
+/** Resolves to the APIs and versions that the imitated release has and this broker lacks, each as a name and a range. */
 export async function missingApis(
   given: ReadonlyMap<string, string>,
   request: OwnRequests,
@@ -51,15 +61,7 @@ export async function missingApis(
   return [...versions].flatMap(([apiKey, [lowest, highest]]) => {
     const api = apis.get(apiKey);
     if (api === undefined || OPTIONAL.has(apiKey)) return [];
-    const { minVersion = Infinity, maxVersion = -1 } = served.get(apiKey) ?? {};
-    // Produce is advertised from version 0, but served only from the first version of its messages.
-    const first = Math.max(minVersion, api.request.versions[0]);
-    const gaps = [
-      [lowest, Math.min(highest, first - 1)],
-      [Math.max(lowest, first, maxVersion + 1), highest],
-    ] as const;
-    return gaps
-      .filter(([from, to]) => from <= to)
-      .map(([from, to]) => `${api.name} ${from === to ? from : `${from}-${to}`}`);
+    const first = Math.max(lowest, (served.get(apiKey)?.maxVersion ?? -1) + 1);
+    return first > highest ? [] : [`${api.name} ${first === highest ? first : `${first}-${highest}`}`];
   });
 }

@@ -1,4 +1,6 @@
 /** Ottla's own configs to behave like an older release of Apache Kafka, or without intended differences. */
+import { IMITATED_RELEASE, isBeforeKafka4 } from '../../config/index.ts';
+
 export interface ImitationSettings {
   /** A release of Apache Kafka, such as 2.8. Undefined for `LATEST_RELEASE`. */
   readonly release: string | undefined;
@@ -6,12 +8,12 @@ export interface ImitationSettings {
   readonly isStrict: boolean;
 }
 
-export const imitationConfigs = { release: 'ottla.as', strict: 'ottla.strict' } as const;
+export const imitationConfigs = { release: IMITATED_RELEASE, strict: 'ottla.strict' } as const;
 
 /** The release whose message definitions Ottla has. */
 export const LATEST_RELEASE = '4.4';
 
-const RELEASES: readonly string[] = [
+export const RELEASES: readonly string[] = [
   ...['2.8', '3.0', '3.1', '3.2', '3.3', '3.4', '3.5', '3.6', '3.7', '3.8', '3.9', '4.0', '4.1', '4.2', '4.3'],
   LATEST_RELEASE,
 ];
@@ -45,14 +47,15 @@ export function readImitation(given: ReadonlyMap<string, string>): {
   };
 }
 
-/** The first release in which the consumer protocol of groups is enabled by default. */
-const FIRST_WITH_CONSUMER_PROTOCOL = '4.0';
+/** The defaults before Kafka 4 that affect clients: no consumer protocol of groups, and no limit for timestamps in the future. */
+const OLDER_DEFAULTS: ReadonlyMap<string, string> = new Map([
+  ['group.coordinator.rebalance.protocols', 'classic'],
+  ['log.message.timestamp.after.max.ms', '9223372036854775807'],
+]);
 
-/** Defaults that were different in the imitated release and affect clients. */
-export function defaultsOf({ release }: ImitationSettings): ReadonlyMap<string, string> {
-  const isOlder = release !== undefined && RELEASES.indexOf(release) < RELEASES.indexOf(FIRST_WITH_CONSUMER_PROTOCOL);
-  return new Map(isOlder ? [['group.coordinator.rebalance.protocols', 'classic']] : []);
-}
+/** Defaults that were different in the imitated release. */
+export const defaultsOf = ({ release }: ImitationSettings): ReadonlyMap<string, string> =>
+  isBeforeKafka4(release) ? OLDER_DEFAULTS : new Map();
 
 /**
  * A new cluster that imitates an older release starts with the feature levels of 4.3, so that brokers of 4.3 can join it. In 4.1,

@@ -134,7 +134,7 @@ export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, 
   /** URL of the control API, with `control: true`. */
   readonly controlUrl: string | undefined;
 
-  /** APIs and versions of the release in `as` that Ottla does not have, such as `Fetch 0-3`. */
+  /** APIs and versions of the release in `as` that Ottla does not have, each as a name and a range. */
   readonly missing: readonly string[];
 
   readonly clock: BrokerClock;

@@ -233,6 +233,7 @@ export class BrokerNode {
       random: systemRandom,
       logger: kit.logger,
       isPreloaded: kit.isPreloaded,
+      isForTests: true,
       ...(kit.logLevel && { logLevel: kit.logLevel }),
       ...(network && { connect: network.connectFrom(process) }),
     };

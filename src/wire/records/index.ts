@@ -45,6 +45,8 @@ export type { BatchFilter } from './batch-filter.ts';
 export { filteringBatch } from './filter-batch.ts';
 export { openingRecords, visitingRecords } from './large-batches.ts';
 export { batchAt } from './legacy-batch.ts';
+export { legacyBytes } from './build-legacy.ts';
+export { legacyRecordsOf } from './legacy-records.ts';
 export { markerBatch } from './marker-batch.ts';
 export { renumberRecords } from './renumber.ts';
 export { openRecords, RecordCursor, recordsOf, type ReadOptions, type Record } from './record.ts';

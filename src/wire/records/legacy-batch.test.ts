@@ -3,7 +3,7 @@ import { SeededRandom } from '../../base/index.ts';
 import { crc32 } from './crc32.ts';
 import { COMPRESSION_TYPES, prepareCompression, recordsOf } from './index.ts';
 import { batchAt } from './legacy-batch.ts';
-import { legacyBytes, type LegacyMessage } from './legacy-fixture.ts';
+import { legacyBytes, type LegacyMessage } from './build-legacy.ts';
 
 const random = new SeededRandom(5);
 const maxBytes = 1 << 20;

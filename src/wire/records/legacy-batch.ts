@@ -9,8 +9,8 @@ const MIN_BYTES = { v0: 26, v1: 34 } as const;
 
 /**
  * A view of a batch of magic 0 or 1, the formats before Kafka 0.11. It is a single message; if that is compressed, its value
- * contains the messages of the batch (Kafka's AbstractLegacyRecordBatch). Ottla reads these formats from old segments and never
- * writes them.
+ * contains the messages of the batch (Kafka's AbstractLegacyRecordBatch). Ottla reads these formats from old segments and old
+ * producers, and never stores them.
  *
  * The header contains only the last offset, so `baseOffset` returns the last offset too. `openRecords` returns the real
  * offsets.

@@ -11,11 +11,15 @@ const LZ4_HEADER = { flags: 4, contentSize: 0x08, maxBytes: 15 } as const;
 
 /** Converts the batch to an uncompressed batch of magic 2. @throws the errors of `openRecords` */
 export function inCurrentFormat(batch: RecordBatch, maxBytes: number): RecordBatch {
-  const records = batch.compressionType === 'none' ? [messageOf(batch)] : messagesWithin(batch, maxBytes);
+  const records = legacyRecordsOf(batch, maxBytes);
   const { timestampType, maxTimestamp } = batch;
   const baseOffset = records[0]?.offset ?? 0;
   return new RecordBatch(buildBatch({ baseOffset, records, timestampType, logAppendTimeMs: maxTimestamp }));
 }
+
+/** The messages of a batch of magic 0 or 1. @throws the errors of `openRecords` */
+export const legacyRecordsOf = (batch: RecordBatch, maxBytes: number): Message[] =>
+  batch.compressionType === 'none' ? [messageOf(batch)] : messagesWithin(batch, maxBytes);
 
 interface Message extends RecordInput {
   readonly offset: number;

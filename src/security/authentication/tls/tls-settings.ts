@@ -1,4 +1,4 @@
-import { createSecureContext, type SecureContextOptions, type SecureVersion } from 'node:tls';
+import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions, type SecureVersion } from 'node:tls';
 import type { FileSystem } from '../../../base/index.ts';
 import { BrokerConfig, type BrokerConfigName, type Properties } from '../../../config/index.ts';
 import { loadKeyStore, loadTrustStore, storeProblem } from '../stores/load.ts';
@@ -24,6 +24,8 @@ export interface TlsSettings {
   readonly checksHostName: boolean;
   /** librdkafka's `enable.ssl.certificate.verification=false`. Only the connections of a client to brokers can have it. */
   readonly trustsAnyServer?: boolean;
+  /** Why OpenSSL would refuse the key store at its usual security level. If set, that level is off. */
+  readonly weakness?: string;
 }
 
 const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
@@ -33,7 +35,12 @@ const OLD_VERSIONS = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1'];
 /** Configs that exist only for Java classes. */
 const JAVA_ONLY = ['ssl.engine.factory.class', 'ssl.provider'] as const satisfies readonly BrokerConfigName[];
 
-const WEAK_SIGNATURE = 'a certificate is signed with SHA-1 or MD5; issue it again with SHA-256';
+/** What OpenSSL refuses and Java accepts from a private authority, by the code of the error. */
+const WEAKNESSES: Readonly<Record<string, string>> = {
+  ERR_SSL_CA_MD_TOO_WEAK: 'a certificate is signed with SHA-1 or MD5; issue it again with SHA-256',
+  ERR_SSL_EE_KEY_TOO_SMALL: 'the key is too short; issue the certificate again with an RSA key of 2048 bits',
+  ERR_SSL_CA_KEY_TOO_SMALL: 'the key of the authority is too short; give it an RSA key of 2048 bits',
+};
 
 const certificatePem = (der: Buffer): string => toPem('CERTIFICATE', der);
 
@@ -41,11 +48,16 @@ const certificatePem = (der: Buffer): string => toPem('CERTIFICATE', der);
  * Reads the `ssl.*` configs of a listener and the stores that they name. Throws SecuritySettingsError.
  * @param hasSasl whether clients authenticate by SASL: client certificates are then requested only if `ssl.client.auth` is set
  *   for this listener
+ * @param isForTests whether a weak key store is accepted
  */
 export function readTlsSettings(
   config: BrokerConfig,
   listener: string,
-  { files, hasSasl }: { readonly files: FileSystem; readonly hasSasl: boolean },
+  {
+    files,
+    hasSasl,
+    isForTests = false,
+  }: { readonly files: FileSystem; readonly hasSasl: boolean; readonly isForTests?: boolean },
 ): TlsSettings {
   const get = <N extends BrokerConfigName>(name: N) => config.ofListener(listener, name);
   for (const name of JAVA_ONLY)
@@ -61,7 +73,7 @@ export function readTlsSettings(
     return trusted && new TrustAnchors(trusted);
   });
   const suites = cipherSuites(get('ssl.cipher.suites'));
-  return usable({
+  const settings = {
     key: entry && toPem('PRIVATE KEY', entry.key),
     cert: entry?.chain.map(certificatePem).join(''),
     trust,
@@ -70,7 +82,8 @@ export function readTlsSettings(
     clientAuth: clientAuth,
     mapping,
     checksHostName: get('ssl.endpoint.identification.algorithm') !== '',
-  });
+  };
+  return usable(settings, isForTests);
 }
 
 /** Reads the `ssl.*` properties of a client, which have the names and defaults of a broker's. Throws SecuritySettingsError. */
@@ -88,24 +101,27 @@ export const contextOptions = ({
   ciphers,
   minVersion,
   maxVersion,
+  weakness,
 }: TlsSettings): SecureContextOptions => ({
   key,
   cert,
   ca: trust && [...trust.pem],
   ...(ciphers !== undefined && { ciphers }),
+  ...(weakness !== undefined && { ciphers: `${ciphers ?? DEFAULT_CIPHERS}:@SECLEVEL=0` }),
   minVersion,
   maxVersion,
 });
 
 /** OpenSSL refuses some valid stores, such as those with a short key. */
-function usable(settings: TlsSettings): TlsSettings {
+function usable(settings: TlsSettings, takesWeak: boolean): TlsSettings {
   try {
     if (settings.key !== undefined) createSecureContext({ ...contextOptions(settings), ca: [] });
     return settings;
   } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    const reason = code === 'ERR_SSL_CA_MD_TOO_WEAK' ? WEAK_SIGNATURE : message;
-    throw new SecuritySettingsError(`ssl.keystore: OpenSSL refuses the key or its certificate: ${reason}`);
+    const { code = '', message } = error as NodeJS.ErrnoException;
+    const weakness = WEAKNESSES[code];
+    if (takesWeak && weakness !== undefined) return usable({ ...settings, weakness }, false);
+    throw new SecuritySettingsError(`ssl.keystore: OpenSSL refuses the key or its certificate: ${weakness ?? message}`);
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ConfigEntry } from '../../../client/index.ts';
-import { clusterProperties, configSource, topicConfigs } from '../../../config/index.ts';
+import { clusterProperties, configSource, topicConfigs, TIMESTAMP_DIFFERENCE } from '../../../config/index.ts';
 import type { Omissions } from '../omissions.ts';
 
 const LONG_MAX = '9223372036854775807';
@@ -10,8 +10,7 @@ const FOREVER_MS = String(100 * 365 * 86_400_000);
 const OF_TIERS = /^(remote\.|local\.retention\.)/;
 /** They name brokers of the source. */
 const OF_REASSIGNMENT = /\.replication\.throttled\.replicas$/;
-/** Apache Kafka 4 has two configs in its place (KIP-937). */
-const TIMESTAMP_DIFFERENCE = 'message.timestamp.difference.max.ms';
+/** Apache Kafka 4 has these in place of `TIMESTAMP_DIFFERENCE` (KIP-937). */
 const TIMESTAMP_LIMITS = ['message.timestamp.before.max.ms', 'message.timestamp.after.max.ms'];
 /** The values with which each config deletes nothing. */
 const KEEPING: Readonly<Record<string, string>> = {

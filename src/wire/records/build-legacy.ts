@@ -31,7 +31,7 @@ export function legacyBytes(
   // Clients of magic 0 calculated the header checksum over the frame's magic number too (KAFKA-3160).
   if (compressionType === 'lz4' && magic === 0) value[6] = xxh32(value, 0, 6) >>> 8;
   const offset = messages.at(-1)?.offset ?? 0;
-  const timestampMs = Math.max(...stamped.map((each) => each.timestampMs));
+  const timestampMs = stamped.reduce((latest, each) => Math.max(latest, each.timestampMs), -1);
   return message(magic, { offset, timestampMs, key: null, value }, compressionIdOf(compressionType) | ofTime);
 }
 
