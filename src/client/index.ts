@@ -8,7 +8,7 @@ export {
 } from './admin/acls.ts';
 export { aclWarnings } from './admin/acl-warnings.ts';
 export { apiVersionsOf, type SupportedApi } from './admin/api-versions.ts';
-export { beginnings } from './admin/beginnings.ts';
+export { beginnings, type MemberClient } from './admin/beginnings.ts';
 export {
   askEachBroker,
   describeCluster,

@@ -13,14 +13,15 @@ export interface Beginning extends Outcome {
   readonly highest: number | undefined;
 }
 
-type Reader = Pick<MemberDescription, 'clientId' | 'clientHost'>;
+/** What tells a leader which member has fetched. */
+export type MemberClient = Pick<MemberDescription, 'clientId' | 'clientHost'>;
 
 /** Asks the leaders. Returns a function that gives the beginning of a member in one of the partitions. */
 export async function beginnings(
   client: Client,
   partitions: readonly TopicPartition[],
   options: CallOptions,
-): Promise<(partition: TopicPartition, member: Reader | undefined) => Beginning> {
+): Promise<(partition: TopicPartition, member: MemberClient | undefined) => Beginning> {
   const query = { timeoutMs: client.requestTimeoutMs, withFirstFetches: true } as const;
   const results = await client.toLeaders(
     partitions,

@@ -1,5 +1,5 @@
 import { forEachInSlices, nextTurn, type Clock } from '../../base/index.ts';
-import type { BrokerAccess } from '../../client/index.ts';
+import type { BrokerAccess, MemberClient } from '../../client/index.ts';
 import type { ShardSet } from '../../coordinator/index.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupRequest, RequestContext } from '../../groups/index.ts';
 import type { Replicas } from '../../replication/index.ts';
@@ -20,15 +20,10 @@ export interface GroupOffset {
   lagMs?: number | undefined;
 }
 
-interface Member {
-  readonly clientId: string;
-  readonly clientHost: string;
-}
-
 /** A partition that is assigned to a member and has no committed offset. */
 interface Uncommitted extends Pick<GroupOffset, 'topic' | 'partition'> {
   readonly committed: undefined;
-  readonly member: Member;
+  readonly member: MemberClient;
   /** Its records from where the member began, or all if that is unknown; undefined if no leader answers. */
   lag: number | undefined;
 }
@@ -128,11 +123,11 @@ type Ask = <A extends GroupApi>(
 type Assignment = readonly {
   readonly topic: string;
   readonly partitions: readonly number[];
-  readonly member: Member;
+  readonly member: MemberClient;
 }[];
 
 const ofMember = (
-  { clientId = '', clientHost = '' }: Partial<Member>,
+  { clientId = '', clientHost = '' }: Partial<MemberClient>,
   topics: readonly Omit<Assignment[number], 'member'>[],
 ): Assignment => topics.map(({ topic, partitions }) => ({ topic, partitions, member: { clientId, clientHost } }));
 

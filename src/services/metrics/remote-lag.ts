@@ -8,6 +8,7 @@ import {
   listOffsets,
   measureLag,
   type BrokerAccess,
+  type MemberClient,
   type TopicPartition,
 } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -24,7 +25,7 @@ const LAST_FETCH_WITH_NAMES = 12;
 interface GroupOffset extends TopicPartition {
   /** Without one, the lag counts from where the member began. */
   readonly committed: number | undefined;
-  readonly member?: { readonly clientId: string; readonly clientHost: string };
+  readonly member?: MemberClient;
   lag: number | undefined;
 }
 
