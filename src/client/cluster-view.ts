@@ -26,6 +26,8 @@ const BATCHED_VERSION = 4;
 const KEYS_PER_REQUEST = 2_000;
 /** The brokers that are tried beside a slow one. Some of them can be other names of that one. */
 const MAX_SPARES = 3;
+/** The coordinators that are remembered beside those of one call. */
+const MAX_COORDINATORS = 1_000;
 
 /** What a client knows of brokers, leaders and coordinators. It asks the cluster for what it does not know. */
 export class ClusterView {
@@ -33,7 +35,7 @@ export class ClusterView {
   readonly #lane: Lane;
   readonly #probeLane: Lane;
   #brokers: ReadonlyMap<number, BrokerAddress> = new Map();
-  /** The leader of each partition, or the error code of the topic. */
+  /** The leader of each partition, or the error code of a topic that may exist. */
   readonly #leaders = new Map<string, readonly LogIdentity[] | number>();
   readonly #coordinators = { group: new Map<string, Route>(), transaction: new Map<string, Route>() };
   /** Selects the broker for requests that every broker can answer. It changes only if that broker fails or is slow. */
@@ -113,11 +115,11 @@ export class ClusterView {
 
   /** @param names null for all topics */
   async refresh(names: readonly string[] | null, deadline: Deadline, creates = false): Promise<MetadataResponse> {
-    return this.#store(
-      await this.#askInTurn(deadline, (send) =>
-        this.#transport.reachesControllers === true ? describeControllers(send) : askMetadata(send, names, { creates }),
-      ),
+    const response = await this.#askInTurn(deadline, (send) =>
+      this.#transport.reachesControllers === true ? describeControllers(send) : askMetadata(send, names, { creates }),
     );
+    if (names === null) this.#leaders.clear();
+    return this.#store(response);
   }
 
   /**
@@ -155,10 +157,12 @@ export class ClusterView {
   #store(response: MetadataResponse): MetadataResponse {
     this.#brokers = new Map(response.brokers.map((broker) => [broker.nodeId, broker]));
     for (const { name, topicId, errorCode, partitions } of response.topics) {
-      this.#leaders.set(
-        name ?? '',
-        errorCode || partitions.map(({ leaderId, leaderEpoch }) => ({ leaderId, leaderEpoch, topicId })),
-      );
+      if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) this.#leaders.delete(name ?? '');
+      else
+        this.#leaders.set(
+          name ?? '',
+          errorCode || partitions.map(({ leaderId, leaderEpoch }) => ({ leaderId, leaderEpoch, topicId })),
+        );
     }
     return response;
   }
@@ -198,6 +202,7 @@ export class ClusterView {
     deadline: Deadline,
     isStale: boolean,
   ): Promise<Route[]> {
+    if (this.#coordinators[type].size > keys.length + MAX_COORDINATORS) this.#coordinators[type] = new Map();
     const known = this.#coordinators[type];
     const unknown = [...new Set(keys)].filter((key) => isStale || !known.has(key) || isKafkaError(known.get(key)));
     while (unknown.length > 0) {

@@ -2,7 +2,7 @@ import { isError, type Clock } from '../base/index.ts';
 import type { Principal } from '../metadata/index.ts';
 import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../adapters/network/index.ts';
 import type { Infer, Input, Message, MessagePair } from '../wire/index.ts';
-import { ApiVersions } from '../wire/messages/index.ts';
+import { ApiVersions, Fetch } from '../wire/messages/index.ts';
 
 export interface BrokerAddress extends Address {
   /** -1 for a bootstrap server. */
@@ -35,7 +35,13 @@ export interface LocalBroker {
   readonly request: <Q extends Message, P extends Message>(
     api: MessagePair<Q, P>,
     body: Input<Q>,
-    options: { readonly version?: number; readonly clientId: string; readonly principal: Principal },
+    options: {
+      readonly version?: number;
+      readonly clientId: string;
+      readonly principal: Principal;
+      /** Requests with the same signal share a connection, which closes with it. */
+      readonly closing?: AbortSignal | undefined;
+    },
   ) => Promise<Infer<P>>;
 }
 
@@ -77,6 +83,8 @@ class LocalChannel implements Channel {
   readonly #options: LocalChannelOptions;
   readonly #waiting = new Set<(error: Error) => void>();
   #versions: ReadonlyMap<number, number> | undefined;
+  /** A broker knows where a consumer began only while the connection of its fetches is open. */
+  #fetching: AbortController | undefined;
 
   constructor(options: LocalChannelOptions) {
     this.#options = options;
@@ -103,7 +111,9 @@ class LocalChannel implements Channel {
       };
       let timer = clock.after(CHECK_MS, check);
       this.#waiting.add(fail);
-      request(api, body, { clientId, principal, ...(version !== undefined && { version }) })
+      const isFetch = api.request.apiKey === Fetch.request.apiKey;
+      const closing = isFetch ? (this.#fetching ??= new AbortController()).signal : undefined;
+      request(api, body, { clientId, principal, closing, ...(version !== undefined && { version }) })
         .then(answered)
         .then(finish, (error: Error) =>
           // Over the network, the broker would close the connection.
@@ -124,6 +134,8 @@ class LocalChannel implements Channel {
 
   close(): void {
     for (const fail of this.#waiting) fail(new NodeUnavailableError('closed', 'the client was closed'));
+    this.#fetching?.abort();
+    this.#fetching = undefined;
   }
 
   #broker(): LocalBroker | undefined {

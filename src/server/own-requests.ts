@@ -18,7 +18,13 @@ import type { Pipeline } from './pipeline.ts';
 export type OwnRequests = <Q extends Message, P extends Message>(
   api: MessagePair<Q, P>,
   body: Input<Q>,
-  options?: { readonly version?: number; readonly clientId?: string; readonly principal?: Principal },
+  options?: {
+    readonly version?: number;
+    readonly clientId?: string;
+    readonly principal?: Principal;
+    /** Requests with the same signal share a connection, which closes with it. Without one, the connection ends with the request. */
+    readonly closing?: AbortSignal | undefined;
+  },
 ) => Promise<Infer<P>>;
 
 interface OwnRequestOptions {
@@ -33,13 +39,22 @@ export function ownRequests(
   pipeline: Pipeline,
   { listener, clock, maxBytesAtOnce = 32 * 1024 }: OwnRequestOptions,
 ): OwnRequests {
-  return async ({ request, response }, body, options = {}) => {
-    const { principal = THIS_BROKER } = options;
+  const shared = new WeakMap<AbortSignal, ConnectionContext>();
+  const connectionOf = (principal: Principal, closing: AbortSignal | undefined): ConnectionContext => {
+    const known = closing && shared.get(closing);
+    if (known !== undefined) return known;
     const connection = new ConnectionContext({ id: 0, listener, clientAddress: '127.0.0.1', principal });
+    if (closing !== undefined) shared.set(closing, connection);
+    closing?.addEventListener('abort', () => connection.closed());
+    return connection;
+  };
+  return async ({ request, response }, body, options = {}) => {
+    const { principal = THIS_BROKER, closing } = options;
+    const connection = connectionOf(principal, closing);
     const version = options.version ?? pipeline.highestVersion(request.apiKey) ?? request.versions[1];
     const header = { correlationId: 0, clientId: options.clientId ?? 'ottla' };
     const frame = Buffer.concat(encodeRequestFrame(request, version, header, body)).subarray(4);
-    const answer = await answerFrame(pipeline, frame, connection, clock);
+    const answer = await answerFrame(pipeline, frame, connection, clock).finally(() => closing ?? connection.closed());
     if (answer.length > maxBytesAtOnce) await laterTurn(clock);
     return decodeMessage(response, version, answer, readResponseHeader(answer, response, version).bodyAt);
   };

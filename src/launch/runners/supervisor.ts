@@ -44,7 +44,9 @@ export function childBroker(child: ChildProcess, nodeId: number, clock: Clock): 
     });
   return {
     nodeId,
-    request: ({ request: { apiKey } }, body, options) => send({ apiKey, body, options }),
+    // A signal cannot be sent to another process.
+    request: ({ request: { apiKey } }, body, options) =>
+      send({ apiKey, body, options: { ...options, closing: undefined } }),
     activity: () => within(clock, ACTIVITY_MS, send<BrokerActivity[]>('activity'), []).catch(() => []),
   };
 }

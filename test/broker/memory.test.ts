@@ -1,0 +1,181 @@
+/** A finished call leaves no memory behind. Each test repeats calls against a broker in its own process, and compares its heap. */
+import { fileURLToPath } from 'node:url';
+import { afterEach, expect, test } from '@jest/globals';
+import kafkajs from 'kafkajs';
+import type { Calls } from '../../src/tools/console/api.ts';
+import { endAll, ottla, printed, ready } from '../kit/command.ts';
+import { callsTo } from '../kit/console.ts';
+import { proxyAt } from '../kit/proxy.ts';
+
+const PROBE = fileURLToPath(new URL('../kit/heap-probe.cjs', import.meta.url));
+const FLAGS = '--memory --host 127.0.0.1 --port 0 --metrics-port 0 --schema-registry-port 0 --console-port 0';
+/** A deleted topic otherwise stays for a minute. */
+const CONFIGS = '-c log.segment.delete.delay.ms=0';
+const ROUNDS = 15;
+/** Timers and bounded histories need about 5,000. A round whose fetches leave their connections behind needs more. */
+const MAX_BYTES_PER_ROUND = 9_000;
+const MAX_WINDOWS = 16;
+const TIMEOUT_MS = 240_000;
+
+afterEach(endAll);
+
+async function started(flags: string) {
+  const env = { NODE_OPTIONS: `--require ${JSON.stringify(PROBE)}` };
+  const run = ottla(['start', ...`${FLAGS} ${CONFIGS} ${flags}`.split(' ')], { env, stdin: 'pipe' });
+  const port = await ready(run);
+  let [probes, rounds] = [0, 0];
+  async function heap(): Promise<number> {
+    run.process.stdin?.write(String(++probes));
+    return Number((await printed(run, new RegExp(`heap ${probes}: (\\d+)\n`)))[1]);
+  }
+  /** Caches and bounded lists stop growing, but a leak shows in every window. So the smallest growth counts. */
+  async function bytesPerRound(round: (name: string) => Promise<unknown>): Promise<number> {
+    let [least, before] = [Infinity, -Infinity];
+    for (let window = 0; window < MAX_WINDOWS && least >= MAX_BYTES_PER_ROUND; window++) {
+      for (let count = 0; count < ROUNDS; count++) await round(`name-${++rounds}`);
+      const after = await heap();
+      [least, before] = [Math.min(least, (after - before) / ROUNDS), after];
+    }
+    return least;
+  }
+  const urlOf = async (line: string): Promise<string> =>
+    (await printed(run, new RegExp(`${line}.* (http://[^/\\s]+)`)))[1] ?? '';
+  return { port, urlOf, bytesPerRound };
+}
+
+/** Rejects unless the request succeeds. @param line such as `GET /subjects` */
+async function succeed(url: string, line: string, body?: object): Promise<Record<string, unknown>> {
+  const answer = await proxyAt(url).send(line, body, { 'content-type': 'application/json' });
+  if (answer.status >= 300) throw new Error(`${line}: ${answer.text}`);
+  return answer.body as Record<string, unknown>;
+}
+
+/** Every call of the console, in an order in which they undo their changes. */
+function consoleCalls(name: string): { readonly [Name in keyof Calls]: Calls[Name]['input'] } {
+  const [topic, group, subject] = [{ topic: name }, { group: name }, { subject: 'orders-value' }];
+  const [content, place] = [{ text: 'a' }, { ...topic, partition: 0, offset: 0 }];
+  const acl = { principal: `User:${name}`, permission: 'allow', operation: 'Read', host: '*' };
+  const fullAcl = { ...acl, resourceType: 'Topic', resourceName: name, pattern: 'literal' };
+  const [goal, connector] = [{ kind: 'balance' } as const, { name, config: {} }];
+  return {
+    ...{ ping: {}, allowed: { scope: 'topic', name }, createTopic: { ...topic, configs: {} } },
+    ...{ growTopic: { ...topic, partitions: 8 }, topics: {}, topicsGap: {}, topicFigures: {}, topic },
+    ...{ topicActivity: topic, configs: { type: 'topic', name }, overview: {} },
+    setConfig: { type: 'topic', name, config: 'retention.ms', value: '9000000' },
+    produce: { ...topic, partition: 0, key: content, value: content, headers: [] },
+    ...{ records: { ...topic, order: 'newest', limit: 10 }, record: place, exportRecords: topic },
+    ...{ planResend: { ...topic, to: name }, resend: { ...topic, to: name }, samples: topic },
+    ...{ planReset: { ...group, ...topic, to: 'earliest' }, reset: { ...group, offsets: [place] } },
+    ...{ groups: {}, groupsGap: {}, group, diagnosis: group, rebalances: group },
+    ...{ skip: { ...group, ...place, current: 0 }, deleteGroup: group, emptyTopic: topic, deleteTopic: topic },
+    ...{ transactions: {}, transactionsGap: {}, abortTransaction: { id: name } },
+    registerSchema: { ...subject, type: 'AVRO', text: '"string"', references: [] },
+    ...{ subjects: {}, subject, schema: { ...subject, version: 1 }, setCompatibility: { ...subject, level: 'FULL' } },
+    // The registry keeps a deleted subject, as Confluent's does.
+    deleteSubject: { subject: name },
+    ...{ setUser: { name, mechanism: 'SCRAM-SHA-256', password: 'secret' }, users: {}, deleteUser: { name } },
+    ...{ aclWarnings: { acls: [fullAcl] }, createAcls: { acls: [fullAcl] }, acls: {}, deleteAcl: fullAcl },
+    ...{ setQuota: { entity: { user: name }, name: 'producer_byte_rate', value: null }, quotas: {} },
+    ...{ clients: {}, clientsGap: {}, moves: {}, planMoves: { goal }, startMoves: { goal, digest: '' } },
+    ...{ stopMoves: { id: name }, leftThrottle: {}, removeThrottle: {} },
+    ...{ connectors: {}, connector, connectorClasses: {}, connectorOffsets: connector, checkConnector: connector },
+    ...{ saveConnector: connector, controlConnector: { name, action: 'pause' }, deleteConnector: connector },
+    ...{ setConnectorOffsets: { name, json: null }, control: {}, findings: {}, request: { id: 1 } },
+    ...{ addFault: { rule: {} }, removeFault: { id: 1 }, advanceClock: { duration: '1 s' } },
+  };
+}
+
+/** This broker has no Kafka Connect and no control API, and nothing to abort, delete or move. */
+const REFUSED =
+  /[cC]onnector|Fault$|^(control|findings|request|advanceClock|abortTransaction|deleteSubject|st\w+Moves)$/;
+
+test(
+  'the calls of the console, with new names',
+  async () => {
+    const { urlOf, bytesPerRound } = await started(
+      '-c authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer -c super.users=User:ANONYMOUS',
+    );
+    const { post } = callsTo(await urlOf('The console'));
+    const growth = await bytesPerRound(async (name) => {
+      for (const [call, input] of Object.entries(consoleCalls(name)))
+        await post(call, JSON.stringify(input)).catch((error: Error) => {
+          if (!REFUSED.test(call)) throw new Error(`${call}: ${error.message}`);
+        });
+    });
+    expect(growth).toBeLessThan(MAX_BYTES_PER_ROUND);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'the calls of the proxy, the registry and the metrics, and short-lived clients with new names',
+  async () => {
+    const { port, urlOf, bytesPerRound } = await started('--proxy-port 0');
+    const [proxyUrl, registry] = [await urlOf('The HTTP proxy'), await urlOf('The schema registry')];
+    const [proxy, metrics] = [proxyAt(proxyUrl), await urlOf('Metrics')];
+    const kafkaOf = (clientId: string): kafkajs.Kafka =>
+      new kafkajs.Kafka({ clientId, brokers: [`127.0.0.1:${port}`], logLevel: kafkajs.logLevel.NOTHING });
+    async function useClients(name: string): Promise<void> {
+      const kafka = kafkaOf(name);
+      const [admin, producer] = [kafka.admin(), kafka.producer()];
+      const consumer = kafka.consumer({ groupId: name, maxWaitTimeInMs: 10 });
+      await admin.createTopics({ topics: [{ topic: name }] });
+      await producer.connect();
+      await producer.send({ topic: name, messages: [{ value: '1' }] });
+      await consumer.subscribe({ topic: name, fromBeginning: true });
+      await new Promise((read) => void consumer.run({ eachMessage: async (message) => read(message) }));
+      await Promise.all([consumer.disconnect(), producer.disconnect()]);
+      await proxy.produceValues(name, 2);
+      const reader = await proxy.instance(name, [name]);
+      expect(await reader.values()).toContain(2);
+      await reader.call('DELETE');
+      await admin.deleteGroups([name]);
+      await admin.deleteTopics({ topics: [name] });
+      await admin.disconnect();
+    }
+    const admin = kafkaOf('admin').admin();
+    await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 24 }] });
+    await admin.disconnect();
+    const lasting = await proxy.instance('billing', ['orders']);
+    const schema = { schema: '"string"' };
+    const growth = await bytesPerRound(async (name) => {
+      await useClients(name);
+      await proxy.produceValues('orders', name);
+      expect(await lasting.values()).toEqual([name]);
+      for (const line of ['POST /offsets', 'GET /subscription', 'GET /assignments']) await lasting.call(line);
+      for (const path of ['topics', 'topics/orders', 'topics/orders/partitions/0/offsets', 'brokers', 'v3/clusters'])
+        await succeed(proxyUrl, `GET /${path}`);
+      for (const path of ['subjects/a/versions', 'subjects/a', 'compatibility/subjects/a/versions/latest'])
+        await succeed(registry, `POST /${path}`, schema);
+      for (const path of ['subjects', 'subjects/a/versions/1', 'schemas', 'schemas/ids/1', 'config', 'mode'])
+        await succeed(registry, `GET /${path}`);
+      await proxyAt(registry).send(`GET /subjects/${name}/versions`);
+      for (const path of ['metrics', 'health', 'ready']) await succeed(metrics, `GET /${path}`);
+    });
+    expect(growth).toBeLessThan(MAX_BYTES_PER_ROUND);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'the calls of the control API, with new names',
+  async () => {
+    const { urlOf, bytesPerRound } = await started('--control 127.0.0.1:0');
+    const url = await urlOf('Control API');
+    const call = (operation: string, body: object = {}) => succeed(url, `POST /${operation}`, body);
+    const growth = await bytesPerRound(async (topic) => {
+      await call('createTopics', { topics: [topic] });
+      await call('produce', { topic, records: [{ value: 'a' }] });
+      for (const operation of ['waitForTopic', 'records', 'waitForRecords']) await call(operation, { topic });
+      const { snapshot } = await call('snapshot');
+      await call('stop', { broker: (await call('fork'))['broker'] });
+      for (const operation of ['restore', 'snapshot/remove']) await call(operation, { snapshot });
+      await call('addFault', { api: 'Produce', topic, error: 'NOT_LEADER_OR_FOLLOWER' });
+      await call('clock/advance', { duration: '1 s' });
+      for (const operation of 'clearFaults requests clearRequests findings warnings checkReads clear reset'.split(' '))
+        await call(operation);
+    });
+    expect(growth).toBeLessThan(MAX_BYTES_PER_ROUND);
+  },
+  TIMEOUT_MS,
+);
