@@ -172,8 +172,8 @@ class IncomingSecurity {
     try {
       return await acceptor.accept(socket);
     } catch (error) {
-      // Load balancers and port checks connect without sending anything.
-      if (socket.bytesRead > 0)
+      // Load balancers and port checks connect without sending anything. A client that leaves has not been refused.
+      if (socket.bytesRead > 0 && !isError(error, 'AbandonedHandshake'))
         this.#services.levels?.audit.failedSignIn({ user: undefined, address, listener, reason: messageOf(error) });
       throw error;
     }

@@ -1,6 +1,7 @@
 /** Trust stores, PEM as people save it, and the certificates of outgoing connections. */
 import { once } from 'node:events';
-import type { AddressInfo } from 'node:net';
+import { connect as connectPlain, type AddressInfo } from 'node:net';
+import { Duplex } from 'node:stream';
 import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
 import {
@@ -14,7 +15,7 @@ import {
 import { objectId, sequence } from '../../src/security/authentication/certificates/der-writer.ts';
 import { DerValue } from '../../src/security/authentication/stores/der.ts';
 import { readPemCertificates, toPem } from '../../src/security/authentication/stores/pem.ts';
-import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
+import { MemoryFileSystem, RecordingLogger, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings } from '../../src/broker/index.ts';
 import { openSecurity } from '../../src/broker/security.ts';
 import { NodeClient } from '../../src/adapters/network/index.ts';
@@ -23,6 +24,7 @@ import { Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../kit/broker.ts';
 import { fc } from '../kit/fast-check.ts';
 import { controller } from '../kit/quorum.ts';
+import { until } from '../kit/until.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -96,6 +98,28 @@ describe('a trust store with one certificate that is no authority', () => {
     expect(await connects({ ...trusting(carol), 'ssl.client.auth': 'required' }, {})).toBe(false);
   });
 });
+
+test.each(['TLSv1.2', 'TLSv1.3'] as const)(
+  'with %s, an untrusted certificate is a failed sign-in, and a client that leaves during the handshake is none',
+  async (maxVersion) => {
+    const logger = new RecordingLogger();
+    const config = { ...LISTENER, ...trusting(root), 'ssl.client.auth': 'required' };
+    const { port } = await broker({ config, logger });
+    const audited = () =>
+      logger.lines.filter(({ message }) => message === 'audit').map(({ fields }) => JSON.stringify(fields));
+    const leaving = connectPlain(port, '127.0.0.1').resume();
+    // It sends the first message of the handshake, and closes.
+    const write = (hello: Buffer): void => void leaving.end(hello);
+    connectTls({ socket: new Duplex({ read() {}, write }), maxVersion });
+    await once(leaving, 'close');
+    const { keyPem: key, certificatePem: cert } = issue('mallory', issue('other root'));
+    connectTls({ host: '127.0.0.1', port, ca: root.certificatePem, key, cert, maxVersion })
+      .on('error', () => {})
+      .resume();
+    await until(() => audited().length > 0);
+    expect(audited()).toEqual([expect.stringContaining("the client's certificate is not trusted")]);
+  },
+);
 
 test('a client compares the host name, whichever certificate it trusts', async () => {
   const other = issue('other', root, { hosts: ['other.invalid'] });

@@ -30,6 +30,8 @@ class AbandonedHandshake extends Error {
 interface Waiting {
   secured(socket: TLSSocket): void;
   failed(reason: string): void;
+  /** Set when the handshake has keys, if the listener requires a certificate. */
+  socket?: TLSSocket;
 }
 
 /** Performs the TLS handshakes of a listener whose sockets are accepted elsewhere. */
@@ -68,9 +70,11 @@ export class TlsAcceptor {
         this.#waiting.delete(peer);
         failed(reason === CLOSED ? new AbandonedHandshake(reason) : new Error(reason));
       };
-      const whenClosed = (): void =>
-        refuse(this.#settings.clientAuth === 'required' ? `${CLOSED}, or its certificate is not trusted` : CLOSED);
-      this.#waiting.set(peer, {
+      const whenClosed = (): void => {
+        const error = waiting.socket?.authorizationError;
+        refuse(error ? `the client's certificate is not trusted: ${String(error)}` : CLOSED);
+      };
+      const waiting: Waiting = {
         failed: (reason) => (reason === CLOSED ? whenClosed() : refuse(reason)),
         secured: (secured) => {
           this.#waiting.delete(peer);
@@ -81,7 +85,8 @@ export class TlsAcceptor {
           secured.destroy();
           refuse(identity.problem);
         },
-      });
+      };
+      this.#waiting.set(peer, waiting);
       socket.once('close', whenClosed);
       socket.on('error', () => {});
       this.#beginAfterHello(socket, refuse);
@@ -104,7 +109,7 @@ export class TlsAcceptor {
   }
 
   #createServer(settings: TlsSettings): Server {
-    return createServer({
+    const server = createServer({
       ...contextOptions(settings),
       requestCert: settings.clientAuth !== 'none',
       // With this option, a client without a certificate gets a TLS alert with the reason. `#identityOf` checks all clients.
@@ -115,6 +120,13 @@ export class TlsAcceptor {
       .on('tlsClientError', (error: NodeJS.ErrnoException, socket) =>
         this.#waiting.get(peerOf(socket))?.failed(explain(error)),
       );
+    // Node closes the socket of an untrusted certificate as if the client had left. Only this event has that socket in time.
+    if (settings.clientAuth === 'required')
+      server.on('keylog', (_line, socket) => {
+        const waiting = this.#waiting.get(peerOf(socket));
+        if (waiting !== undefined) waiting.socket = socket;
+      });
+    return server;
   }
 
   #identityOf(socket: TLSSocket): { readonly user: string | undefined } | { readonly problem: string } {
@@ -144,6 +156,7 @@ function explain({ code, message }: NodeJS.ErrnoException): string {
       return NO_CERTIFICATE;
     case 'ECONNRESET':
     case 'EPIPE':
+    case 'ERR_SSL_UNEXPECTED_EOF_WHILE_READING':
       return CLOSED;
     case 'ERR_TLS_HANDSHAKE_TIMEOUT':
       return TOO_LONG;
