@@ -12,6 +12,7 @@ import { checkBackups } from './backup.ts';
 import { checkEtcdClient } from './etcd-checks.ts';
 import { makeBridge } from './network.ts';
 import { withManagedEtcd, withOperatorsEtcd } from './operator.ts';
+import { threeNodesOfManual } from './manual.ts';
 import { Stage } from './stage.ts';
 import { playYear, toolsOfYear } from './year.ts';
 
@@ -25,6 +26,10 @@ const managed =
 const YEAR = 'an ordinary year';
 const SHORT: Readonly<Record<string, Part>> = {
   'the client': checkEtcdClient,
+  'the manual': (tally, scratch) =>
+    tally
+      .check('the three nodes of controllers.md survive a node', () => threeNodesOfManual(scratch), 180_000)
+      .then(() => {}),
   'some accidents': managed(someAccidents),
 };
 const LONG: Readonly<Record<string, Part>> = {

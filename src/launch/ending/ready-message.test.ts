@@ -47,6 +47,18 @@ async function lines(
 const OPEN_TO_OTHERS = 'Other machines can connect without signing in; --host localhost keeps them out';
 
 describe('the ready message', () => {
+  test('of one of several voters says that new topics will have one replica', async () => {
+    const configs = {
+      listeners: 'PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093',
+      'controller.quorum.voters': '1@localhost:9093,2@localhost:9094,3@localhost:9095',
+      'node.id': '1',
+      'process.roles': 'broker,controller',
+    };
+    const ports = { PLAINTEXT: 9092 };
+    expect((await lines(configs, ports)).join()).toContain('New topics will have one replica');
+    expect((await lines({ ...configs, 'default.replication.factor': '3' }, ports)).join()).not.toContain('replica');
+  });
+
   test('contains the open port, and a warning if other machines can connect', async () => {
     expect(await lines({ listeners: 'PLAINTEXT://:0' }, { PLAINTEXT: 41000 })).toEqual([
       'Ottla is ready on localhost:41000, data in memory (250 ms)',

@@ -28,6 +28,7 @@ export async function readyMessage(
   return text([
     ...(control ? [`Control API: http://${address(control.host, controlPort ?? 0)}/openapi.json`] : []),
     ...(single ? brokerLines(single, settings, data) : clusterLines(brokers, settings, data)),
+    ...replicaLines(plan),
     ...interfaceLines(settings, metricsPorts, registryPort),
     ...toolLines,
     ...openControlApi(control, settings),
@@ -47,9 +48,16 @@ export function controllerReadyMessage(plan: StartPlan, port: number | undefined
   return text([
     `The Ottla controller is ready on ${address(host, port)}, ${dataText(plan, elapsedMs)}`,
     `Brokers join with process.roles=broker and controller.quorum.bootstrap.servers=${reached}`,
+    ...replicaLines(plan),
     ...interfaceLines(settings, [], undefined),
   ]);
 }
+
+/** Whoever runs several voters expects to survive the loss of a node, but Apache Kafka's default is one replica. */
+const replicaLines = ({ settings: { candidate, voter, config } }: StartPlan): string[] =>
+  ((candidate ?? voter)?.voters.length ?? 0) > 1 && config.get('default.replication.factor') === 1
+    ? ['New topics will have one replica, and so depend on one node; default.replication.factor=3 changes that']
+    : [];
 
 const text = (lines: readonly string[]): string => `${lines.join('\n')}\n`;
 
