@@ -1,6 +1,7 @@
 /** What somebody on call does: read odd records, search, find the cause of a lag, send dead letters back. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { allSucceeded, commitOffsets, createTopics, Producer, Transactions } from '../../src/client/index.ts';
 import { search, type Task } from './tasks.ts';
 
@@ -136,12 +137,22 @@ export const ON_CALL_TASKS: readonly Task[] = [
       );
       await visitor.open('groups/workers');
       await visitor.sees('The group has no members');
+      /** Goes back to the record that fails, as an error handler with endless retries does. */
+      const retrying = (one: ReturnType<typeof kafka.consumer>): Promise<void> =>
+        one.run({
+          autoCommit: false,
+          async eachMessage({ topic, partition, message: { offset, value } }) {
+            if (String(value) !== 'poison') return;
+            await sleep(200);
+            one.seek({ topic, partition, offset });
+          },
+        });
       const consumer = kafka.consumer({ groupId: 'workers', maxWaitTimeInMs: 300, sessionTimeout: 60_000 });
       await consumer.subscribe({ topic: 'jobs' });
-      await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+      await retrying(consumer);
       const newcomer = kafka.consumer({ groupId: 'newcomers', maxWaitTimeInMs: 300, sessionTimeout: 60_000 });
       await newcomer.subscribe({ topic: 'jobs', fromBeginning: true });
-      await newcomer.run({ autoCommit: false, eachMessage: async () => {} });
+      await retrying(newcomer);
       await visitor.open('');
       await visitor.sees('stuck (1), no commit (1)');
       await visitor.sees('Healthy cluster');

@@ -16,6 +16,7 @@ const hurried = (rules: string, startSeconds: number): string =>
   rules
     .replaceAll(/for: \d+m/g, 'for: 1s')
     .replace('ottla_failed_sign_ins_total[10m]) > 20', 'ottla_failed_sign_ins_total[10m]) > 0.2')
+    .replace('ottla_group_uncommitted_records offset 1m', 'ottla_group_uncommitted_records offset 1s')
     .replaceAll('[10m]', `[${6 * intervalOf(startSeconds)}s]`)
     .replace('process_start_time_seconds < 600', `process_start_time_seconds < ${Math.ceil(12 + 2 * startSeconds)}`);
 

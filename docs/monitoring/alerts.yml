@@ -134,15 +134,21 @@ groups:
       - alert: OttlaGroupWithoutCommit
         # Clients work off one partition after the other, so a commit of the last minute in any partition shows progress.
         expr: |
-          sum by (job, namespace, group, topic) (ottla_group_uncommitted_records) > 0
+          (
+            sum by (job, namespace, group, topic) (ottla_group_uncommitted_records) > 0
+            or (
+              sum by (job, namespace, group, topic) (ottla_group_uncommitted_records offset 1m) > 0
+              and on (job, namespace, group) ottla_group_state{state="Empty"}
+            )
+          )
           unless on (job, namespace, group)
           (ottla_group_committed_offset unless ottla_group_committed_offset == ottla_group_committed_offset offset 1m)
-        # By default, a consumer that hangs leaves its group after 5 minutes (max.poll.interval.ms).
-        for: 3m
+        # A healthy consumer can need Kafka's default max.poll.interval.ms. One that hangs then leaves, so an empty group counts for another minute.
+        for: 5m
         labels: { severity: warning }
         annotations:
           summary: Group {{ $labels.group }} has committed none of {{ $value }} records in {{ $labels.topic }}
-          description: A member may hang before its first commit.
+          description: No commit for 5 minutes. A member is slow, or hangs before its first commit.
       - alert: OttlaClientsThrottled
         expr: rate(ottla_throttle_seconds_total[10m]) > 0.1
         for: 10m

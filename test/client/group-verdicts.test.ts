@@ -22,13 +22,6 @@ import { callsTo } from '../kit/console.ts';
 import { PATIENT } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
 
-/** The name of the assignor tells a watch how much a consumer takes at once. With this one, that is 500 records. */
-const asInJava: kafkajs.PartitionAssigner = (options) => {
-  const assigner = kafkajs.PartitionAssigners.roundRobin(options);
-  const name = 'roundrobin';
-  return { ...assigner, name, protocol: (subscription) => ({ ...assigner.protocol(subscription), name }) };
-};
-
 const endings: (() => unknown)[] = [];
 afterEach(() => Promise.all(endings.splice(0).map((end) => end())));
 
@@ -50,19 +43,19 @@ async function started(options: TestBrokerOptions) {
     expect(listed?.verdict).toBe(diagnosis.verdict);
     return diagnosis;
   }
-  /** Its test decides what it commits. It crashes on the value `crash`. */
-  async function consumer({ fromBeginning = true, assigner = asInJava } = {}) {
+  /** Its test decides what it commits. It crashes on the value `crash`, and seeks back to the value `retry`. */
+  async function consumer({ fromBeginning = true } = {}) {
     const one = kafka.consumer({
       groupId: 'billing',
       maxWaitTimeInMs: 50,
-      partitionAssigners: [assigner],
       retry: { retries: 0, restartOnFailure: async () => false },
     });
     endings.push(() => one.disconnect());
     await one.subscribe({ topic: 'orders', fromBeginning });
     await one.run({
       autoCommit: false,
-      async eachMessage({ message }) {
+      async eachMessage({ topic, partition, message }) {
+        if (String(message.value) === 'retry') one.seek({ topic, partition, offset: message.offset });
         if (String(message.value) === 'crash') throw new Error('crash');
       },
     });
@@ -121,7 +114,7 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
   expect(await after(10)).toMatchObject({
     verdict: 'behind',
     severity: 'doubt',
-    summary: expect.stringContaining('after 5 min'),
+    summary: expect.stringContaining('for at least 10 s'),
   });
   expect(await after(290)).toMatchObject({
     verdict: 'no commit',
@@ -195,7 +188,7 @@ test('a consumer that commits every 20 s is never in trouble, until it misses th
     severities.add((await after(5)).severity);
   }
   expect([...severities]).toEqual(['doubt', 'fine']);
-  expect(await after(59)).toMatchObject({ verdict: 'catching up' });
+  expect(await after(59)).toMatchObject({ verdict: 'behind', severity: 'doubt' });
   expect(await after(1)).toMatchObject({ verdict: 'stuck', causes: [{ record: { offset: 2_000 } }] });
 });
 
@@ -228,23 +221,50 @@ test('a first poll may take max.poll.interval.ms, also for a partition with few 
   expect(await after(1)).toMatchObject({ verdict: 'stuck' });
 });
 
-test('kafkajs gets the time for its whole backlog, because it commits only after that', async () => {
-  const { own, after, consumer } = await started({ records: { orders: Array(1_500).fill('a') } });
-  await consumer({ assigner: kafkajs.PartitionAssigners.roundRobin });
-  await own.waitForGroup('billing', PATIENT);
-  await after(0);
-  expect(await after(899)).toMatchObject({ verdict: 'behind', severity: 'doubt' });
-  expect(await after(1)).toMatchObject({ verdict: 'no commit' });
-});
-
-test('records that arrive after a consumer has hung do not delay the verdict', async () => {
-  const { own, after, consumer } = await started({ records: { orders: ['a'] }, groups: { billing: { orders: 0 } } });
+test('a slow consumer is only behind, with the facts, however few records wait', async () => {
+  const { own, after, consumer } = await started({
+    records: { orders: Array(30).fill('a') },
+    groups: { billing: { orders: 0 } },
+  });
   await consumer();
   await own.waitForGroup('billing', PATIENT);
   await after(0);
-  await after(5);
-  await own.produce('orders', ...Array<string>(1_000).fill('b'));
-  expect(await after(5)).toMatchObject({ verdict: 'stuck' });
+  expect(await after(240)).toMatchObject({
+    severity: 'doubt',
+    causes: [],
+    summary: expect.stringContaining('no commit in orders-0 for at least 4 min, while 30 records wait'),
+  });
+});
+
+test('a rhythm of single records is not applied to a burst', async () => {
+  const { own, after, consumer } = await started({ topics: ['orders'], groups: { billing: { orders: 0 } } });
+  const { commit } = await consumer();
+  await after(0);
+  for (const offset of [1, 2, 3]) {
+    await own.produce('orders', 'a');
+    await after(2);
+    await commit(offset);
+    await after(2);
+  }
+  await own.produce('orders', ...Array<string>(30).fill('b'));
+  await after(2);
+  expect(await after(170)).toMatchObject({ verdict: 'behind' });
+  expect(await after(10)).toMatchObject({ verdict: 'stuck' });
+});
+
+test('a consumer that fetches one offset again and again is stuck after 10 s', async () => {
+  const { own, after, consumer } = await started({
+    records: { orders: ['a', 'retry', 'b'] },
+    groups: { billing: { orders: 1 } },
+  });
+  await consumer();
+  await own.waitForGroup('billing', PATIENT);
+  await after(0);
+  await after(10);
+  await until(async () => (await after(0)).verdict === 'stuck');
+  expect((await after(0)).causes).toMatchObject([
+    { text: expect.stringContaining('fetches offset 1 again and again') },
+  ]);
 });
 
 test('a consumer that began at the end is caught up, in the metrics too, until it hangs on a new record', async () => {
@@ -260,5 +280,5 @@ test('a consumer that began at the end is caught up, in the metrics too, until i
   expect(page).toMatch(/^ottla_group_uncommitted_records\{group="billing".*\} 0$/m);
   await own.produce('orders', 'new');
   await after(1);
-  expect(await after(10)).toMatchObject({ verdict: 'no commit', causes: [{ record: { offset: 5_000 } }] });
+  expect(await after(300)).toMatchObject({ verdict: 'no commit', causes: [{ record: { offset: 5_000 } }] });
 });

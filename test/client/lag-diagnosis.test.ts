@@ -100,7 +100,7 @@ test('a group that commits in bursts has a trend, and a time when it is done', a
 
 test('a member that commits nothing is stuck on its next record, and a group that keeps rebalancing is in a loop', async () => {
   const { after, client } = await started(10);
-  const { causes } = await after(10, () => ({ offset: 3 }));
+  const { causes } = await after(300, () => ({ offset: 3 }));
   expect(causes).toEqual([
     {
       kind: 'stuck',
@@ -135,7 +135,7 @@ test('an open transaction is named, and its marker alone is no lag', async () =>
   const { json, after, client } = await started(1);
   const transactions = await Transactions.start(client, 'checkout-7');
   await new Producer(client, { transactions }).send([{ topic: 'orders', key: null, value: Buffer.from('b') }]);
-  expect(kinds(await after(10, () => ({ offset: 0 })))).toEqual(['stuck']);
+  expect(kinds(await after(300, () => ({ offset: 0 })))).toEqual(['stuck']);
   expect(await after(10, () => ({ offset: 1 }))).toMatchObject({
     verdict: 'blocked',
     causes: [{ kind: 'open transaction', text: expect.stringContaining('checkout-7') }],

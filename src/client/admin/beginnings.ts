@@ -11,10 +11,14 @@ export interface Beginning extends Outcome {
   readonly offset: number;
   /** The highest one, which differs if consumers share a client id and a host; undefined if the leader does not know. */
   readonly highest: number | undefined;
+  /** The offset that the member fetches again and again, although it gets records. Only Ottla's brokers tell it. */
+  readonly repeated?: number | undefined;
 }
 
 /** What tells a leader which member has fetched. */
 export type MemberClient = Pick<MemberDescription, 'clientId' | 'clientHost'>;
+
+const repeaterOf = ({ clientId, clientHost }: MemberClient): number => readerHash(clientId, `${clientHost} again`);
 
 /** Asks the leaders. Returns a function that gives the beginning of a member in one of the partitions. */
 export async function beginnings(
@@ -39,6 +43,12 @@ export async function beginnings(
       .filter((each) => each.reader === reader)
       .map(({ fetchOffset }) => Math.max(fetchOffset, result.offset))
       .sort((one, other) => one - other);
-    return { offset: offsets[0] ?? result.offset, highest: offsets.at(-1), error: undefined };
+    const repeater = member && repeaterOf(member);
+    const repeats = result.firstFetches
+      .filter((each) => each.reader === repeater)
+      .map(({ fetchOffset }) => fetchOffset);
+    // Consumers that share a client id and a host cannot be told apart, so all must repeat the same offset.
+    const repeated = repeats.length === offsets.length && new Set(repeats).size === 1 ? repeats[0] : undefined;
+    return { offset: offsets[0] ?? result.offset, highest: offsets.at(-1), repeated, error: undefined };
   };
 }

@@ -1,32 +1,39 @@
 /** A commit is overdue after `PAUSE_FACTOR` times the longest of these last pauses. */
 const KEPT_PAUSES = 32;
 const PAUSE_FACTOR = 3;
-/** The default of `max.poll.records`. Spring Kafka and the Java client commit after each poll. */
-const POLL_RECORDS = 500;
-/** kafkajs commits after all that it has fetched from a partition: 1 MiB, here in records of 100 bytes. */
-const KAFKAJS_POLL_RECORDS = 10_000;
-const KAFKAJS_ASSIGNOR = 'RoundRobinAssigner';
-/** The longest time for a record with which a poll ends within the default of `max.poll.interval.ms`, ms. */
-const RECORD_MS = 300_000 / POLL_RECORDS;
+/** Fewer pauses are no rhythm. */
+const MIN_PAUSES = 2;
+/** Kafka's default of `max.poll.interval.ms`. */
+const MAX_POLL_INTERVAL_MS = 300_000;
 
-/** How long the consumers of a group work between two commits. */
+interface Pause {
+  /** For how long the partition had lag before the commit. */
+  readonly ms: number;
+  /** How many records the commit has passed; undefined if the beginning of the pause was not seen. */
+  readonly records: number | undefined;
+  /** How many still waited after it. */
+  readonly left: number;
+}
+
+/** The pauses between the commits of a group that were seen. */
 export class CommitRhythm {
-  readonly #pauses: { readonly ms: number; readonly records: number }[] = [];
+  readonly #pauses: Pause[] = [];
 
-  /**
-   * @param ms for how long the partition had lag before the commit
-   * @param records how many the commit has passed; undefined if the beginning of the pause was not seen
-   */
-  add(ms: number, records: number | undefined): void {
-    this.#pauses.push({ ms, records: records ?? 0 });
-    if (this.#pauses.length > KEPT_PAUSES) this.#pauses.shift();
+  add(pause: Pause): void {
+    if (this.#pauses.push(pause) > KEPT_PAUSES) this.#pauses.shift();
   }
 
-  /** The time without a commit that is still normal while so many records wait, ms. */
-  patienceMs(waiting: number, assignor: string | undefined): number {
-    const pollRecords = assignor === KAFKAJS_ASSIGNOR ? KAFKAJS_POLL_RECORDS : POLL_RECORDS;
-    const longestMs = Math.max(0, ...this.#pauses.map(({ ms }) => ms));
-    const pollMs = this.#pauses.some(({ records }) => records >= pollRecords) ? 0 : RECORD_MS * waiting;
-    return Math.min(Math.max(PAUSE_FACTOR * longestMs, pollMs), RECORD_MS * pollRecords);
+  get longestMs(): number {
+    return Math.max(0, ...this.#pauses.map(({ ms }) => ms));
+  }
+
+  /** The time without a commit after which the group is far past its rhythm, ms. */
+  patienceMs(waiting: number): number {
+    const seen = this.#pauses.flatMap(({ records, ...pause }) => (records === undefined ? [] : { ...pause, records }));
+    if (seen.length < MIN_PAUSES) return MAX_POLL_INTERVAL_MS;
+    // A group that has never committed in the middle of a backlog may commit only after all of it.
+    const commitsMidway = seen.some(({ records, left }) => left >= PAUSE_FACTOR * records);
+    const forBacklogMs = commitsMidway ? 0 : waiting * Math.max(...seen.map(({ ms, records }) => ms / records));
+    return Math.min(PAUSE_FACTOR * Math.max(this.longestMs, forBacklogMs), MAX_POLL_INTERVAL_MS);
   }
 }

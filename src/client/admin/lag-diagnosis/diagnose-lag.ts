@@ -2,6 +2,7 @@ import { counted, mapInSlices } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
 import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../../partitions.ts';
+import { beginnings } from '../beginnings.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
 import { listOffsets, type Isolation } from '../log-offsets.ts';
 import { describeProducers, listTransactions } from '../transactions.ts';
@@ -108,6 +109,7 @@ function uncommittedText(partitions: readonly ExaminedPartition[]): string[] {
 interface Bounds {
   readonly startOf: (partition: TopicPartition) => number | undefined;
   readonly stableEndOf: (partition: TopicPartition) => number | undefined;
+  readonly repeatedBy: (partition: PartitionLag) => number | undefined;
   readonly errors: readonly string[];
 }
 
@@ -119,8 +121,12 @@ async function boundsOf(client: Client, partitions: readonly TopicPartition[], t
     const listedOf = byPartition(listed.filter(({ error }) => error === undefined));
     return (partition: TopicPartition) => listedOf(partition)?.offset;
   };
-  const [startOf, stableEndOf] = await Promise.all([list('earliest'), list('latest', 'read_committed')]);
-  return { startOf, stableEndOf, errors };
+  const [startOf, stableEndOf, beginningOf] = await Promise.all([
+    list('earliest'),
+    list('latest', 'read_committed'),
+    beginnings(client, partitions, { timeoutMs }),
+  ]);
+  return { startOf, stableEndOf, repeatedBy: (each) => beginningOf(each, each.member).repeated, errors };
 }
 
 const firstOffset = (each: PartitionLag, { startOf }: Bounds): number => Math.max(positionOf(each), startOf(each) ?? 0);
@@ -153,7 +159,7 @@ function examine({ partitions }: GroupLag, bounds: Bounds, watch: LagWatch): Exa
     const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);
     if (waits) watch.noteBlocked(each);
     const transaction = waits ? { offset: stableEnd, name: 'A transaction' } : undefined;
-    return { ...each, start: bounds.startOf(each), next, transaction };
+    return { ...each, start: bounds.startOf(each), next, transaction, repeated: bounds.repeatedBy(each) };
   });
 }
 

@@ -26,6 +26,8 @@ export interface ExaminedPartition extends PartitionLag {
   readonly start: number | undefined;
   /** The first record that the group has not committed; undefined if that is unknown. */
   readonly next: NextRecord | undefined;
+  /** The offset that its member fetches again and again, if its leader knows one. */
+  readonly repeated: number | undefined;
   /** Set if the group waits at the first record of an open transaction. */
   readonly transaction: { readonly offset: number; readonly name: string } | undefined;
 }
@@ -54,8 +56,8 @@ export const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
   groupId.startsWith('connect-') ? 120_000 : type === 'streams' || assignor === 'stream' ? 60_000 : MIN_WATCH_MS;
 
 /** The time without a commit after which a partition is stuck. */
-export const patienceMsOf = (group: GroupLag, partition: PartitionLag, watch: LagWatch): number =>
-  Math.max(stuckMsOf(group), watch.rhythm.patienceMs(watch.workOf(partition), group.assignor));
+const patienceMsOf = (group: GroupLag, partition: PartitionLag, watch: LagWatch): number =>
+  Math.max(stuckMsOf(group), watch.rhythm.patienceMs(watch.workOf(partition)));
 
 /** The first offset that the group has not committed. It can be below the log start offset. */
 export const positionOf = ({ committed, end = 0, uncommitted }: PartitionLag): number =>
@@ -118,12 +120,14 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
     const text = `No member is assigned to ${partitionName(each)}. If the group no longer reads ${topic}, delete its offsets there.`;
     return isRebalancing(group.state) ? undefined : { kind: 'unassigned', text };
   }
-  if (each.mayBeIdle || Math.min(standsMs, watch.unoccupiedForMs(each)) < patienceMsOf(group, each, watch))
-    return undefined;
+  const repeats = each.repeated !== undefined && each.repeated >= positionOf(each);
+  const isOverdue =
+    !each.mayBeIdle && Math.min(standsMs, watch.unoccupiedForMs(each)) >= patienceMsOf(group, each, watch);
+  if (!repeats && !isOverdue) return undefined;
   const record = nextPlace(each);
   const text =
     `${member.clientId || member.memberId} on ${member.clientHost.replace(/^\//, '')} has committed nothing in ${partitionName(each)} ` +
-    `for at least ${durationText(standsMs)}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`;
+    `for at least ${durationText(standsMs)}${repeats ? `, and fetches offset ${each.repeated} again and again` : ''}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`;
   return { kind: committed === undefined ? 'no commit' : 'stuck', text, record };
 }
 

@@ -96,7 +96,7 @@ export class LagWatch {
       const passed = old?.offset === undefined && offset !== undefined ? 1 : advance;
       if (isTimed && passed > 0) {
         const pauseMs = atMs - (old.standsSinceMs ?? lastMs);
-        this.rhythm.add(pauseMs, old.isSinceSeen ? passed : undefined);
+        this.rhythm.add({ ms: pauseMs, records: old.isSinceSeen ? passed : undefined, left: each.lag ?? 0 });
         if (each.member !== undefined && (pauseMs >= MIN_WATCH_MS || (each.lag ?? 0) >= passed))
           this.#busyAt.set(each.member.memberId, atMs);
       }

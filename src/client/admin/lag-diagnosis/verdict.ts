@@ -2,15 +2,8 @@
 import { counted } from '../../../base/index.ts';
 import { partitionName } from '../../partitions.ts';
 import type { GroupLag } from '../lag.ts';
-import {
-  durationText,
-  isBehind,
-  patienceMsOf,
-  stuckMsOf,
-  type ExaminedPartition,
-  type LagCause,
-} from './lag-causes.ts';
-import { MIN_WATCH_MS, type LagWatch, type Pace } from './lag-watch.ts';
+import { durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import type { LagWatch, Pace } from './lag-watch.ts';
 
 /** The worst first. `trend` is the coarser field of `groups describe --json`. */
 const VERDICTS = {
@@ -77,15 +70,16 @@ export function verdictOf(
   return group.total.error === undefined ? course : judged('unknown', 'The lag is unknown.');
 }
 
-/** Why a partition with lag has no estimate. */
-function doubtOf(each: ExaminedPartition, patienceMs: number, watch: LagWatch): string {
-  const name = partitionName(each);
-  const text = `No steady commits have been seen in ${name} yet, so there is no estimate.`;
+/** What was seen of a partition that has no estimate. From outside, a slow consumer and a hung one look the same. */
+function doubtOf(each: ExaminedPartition, watch: LagWatch): string {
+  const [name, standsMs, waiting] = [partitionName(each), watch.standsForMs(each), each.lag ?? each.uncommitted];
+  const records = `${waiting.toLocaleString('en')} ${waiting === 1 ? 'record waits' : 'records wait'}`;
+  const text =
+    standsMs < 1_000
+      ? `No steady commits have been seen in ${name} yet, so there is no estimate.`
+      : `There has been no commit in ${name} for at least ${durationText(standsMs)}, while ${records}.`;
   if (each.mayBeIdle) return `${text} With auto.offset.reset=latest, its member may only wait for new records.`;
-  if (watch.standsForMs(each) < MIN_WATCH_MS) return text;
-  return watch.unoccupiedForMs(each) < watch.standsForMs(each)
-    ? `${text} Its member is working on another partition.`
-    : `${text} Its member may be working on a large poll, and counts as stuck after ${durationText(patienceMs)} of watching.`;
+  return watch.unoccupiedForMs(each) < standsMs ? `${text} Its member has committed in another partition.` : text;
 }
 
 /** Judges by the pace of each partition, because a sum hides one that does not advance. */
@@ -97,9 +91,8 @@ function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: 
   for (const each of behind) {
     if (watch.lagsForMs(each) < commitMs) continue;
     const [name, lag, pace] = [partitionName(each), each.lag ?? 0, watch.paceOf(each)];
-    const patienceMs = patienceMsOf(group, each, watch);
-    if (pace === undefined || watch.standsForMs(each) >= patienceMs)
-      return judged('behind', doubtOf(each, patienceMs, watch));
+    if (pace === undefined || watch.standsForMs(each) > Math.max(commitMs, watch.rhythm.longestMs))
+      return judged('behind', doubtOf(each, watch));
     // Between two commits, every group has a lag.
     if (lag > (pace.consumed * commitMs) / 1000) late.push({ ...pace, name, lag });
   }
