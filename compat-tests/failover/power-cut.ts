@@ -1,15 +1,6 @@
 /** All nodes lose power and the unsynced ends of their logs, and one does not return. The operator does what the messages say. */
 import assert from 'node:assert/strict';
-import {
-  copyFileSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  truncateSync,
-  writeFileSync,
-} from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, renameSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { eventually } from '../../test/kit/until.ts';
 import type { Stage } from './stage.ts';
@@ -98,6 +89,6 @@ export async function powerCut(stage: Stage): Promise<void> {
     PARTITIONS.map((partition) => `${TOPIC}-${partition}`),
     damage,
   );
-  for (const path of new Set(damage.match(/\/\S+\/loss\b/g))) rmSync(path);
+  await voters.run('cluster', 'accept-loss', '--execute');
   await voters.controller();
 }

@@ -74,15 +74,16 @@ export class ReplicaLosses {
     // A folder that is missing in another directory was moved here, unless this log is a new one.
     const wasDestroyed = affected.some((each) => each === directories.directoryOf(log) || log.logEndOffset === 0);
     const lostFrom = this.#lostFrom(log) ?? Infinity;
+    const note = lostOffsets(log, lostFrom, this.#lostEnds.get(log)?.offset);
     this.#lostEnds.delete(log);
     if (others.length === 0 || lostFrom < firstBaseOffset(log) || lostFrom >= log.logEndOffset) {
       if (wasDestroyed)
-        this.#markLoss(log, `${others.length === 0 ? 'an only replica' : 'a leader'} has lost records`, image);
+        this.#markLoss(log, `${others.length === 0 ? 'an only replica' : 'a leader'} has lost records`, image, note);
       return;
     }
     const fields = { topic, partition, lostFrom, brokers: others.join() };
     logger.warn('consumers skip lost records that other replicas may have: copy the folders on these brokers', fields);
-    this.#markLoss(log, 'a log leads with a gap', image);
+    this.#markLoss(log, 'a log leads with a gap', image, note);
   }
 
   /**
@@ -95,7 +96,12 @@ export class ReplicaLosses {
     this.#lostEnds.delete(log);
     const isReplaced = lost.offset > log.logStartOffset && log.epochOf(lost.offset - 1) > lost.leaderEpoch;
     if (isReplaced || log.logEndOffset < lost.offset)
-      this.#markLoss(log, 'a replica has lost records that its leader lacks too', image);
+      this.#markLoss(
+        log,
+        'a replica has lost records that its leader lacks too',
+        image,
+        `the last records before offset ${lost.offset}`,
+      );
   }
 
   #lostFrom(log: PartitionLog): number | undefined {
@@ -149,7 +155,7 @@ export class ReplicaLosses {
     return this.#options.directories.online.some(({ strays }) => strays.hasLoss(log));
   }
 
-  #markLoss(replica: Replica, problem: string, image: MetadataImage): void {
+  #markLoss(replica: Replica, problem: string, image: MetadataImage, note?: string): void {
     if (this.acceptsLoss(replica.topic, image)) return;
     this.#reportDamage(replica, problem);
     const { directories } = this.#options;
@@ -157,7 +163,7 @@ export class ReplicaLosses {
     // An unused directory may be the mount point of a missing disk, whose return would cover the mark.
     const lasting = directories.online.find(({ wasUsed }) => wasUsed) ?? directories.online[0];
     const directory = log === undefined ? lasting : directories.directoryOf(log);
-    if (directory !== undefined) this.#syncs.push(directory.markLoss(replica, this.#logs.isStarting));
+    if (directory !== undefined) this.#syncs.push(directory.markLoss(replica, this.#logs.isStarting, note));
   }
 
   #reportDamage({ topic, partition }: Replica, problem: string): void {
@@ -189,6 +195,17 @@ export class ReplicaLosses {
     }
     return writes;
   }
+}
+
+/**
+ * What is known of the lost offsets, for the operator. Only the first gap is known, and its segment may still have some records.
+ * @param formerEnd the stored high watermark, if the log ends before it
+ */
+function lostOffsets({ segmentSizes, logEndOffset }: PartitionLog, lostFrom: number, formerEnd = -1): string {
+  const [next] = segmentSizes.find(([baseOffset]) => baseOffset > lostFrom) ?? [];
+  const gap = next === undefined ? [] : [`a first gap within the offsets ${lostFrom} to ${next - 1}`];
+  if (formerEnd > logEndOffset) return [...gap, `the offsets ${logEndOffset} to at least ${formerEnd - 1}`].join('; ');
+  return gap[0] ?? (lostFrom === Infinity ? '' : `records at or after offset ${lostFrom}`);
 }
 
 const firstBaseOffset = (log: PartitionLog): number => log.segmentSizes[0]?.[0] ?? 0;

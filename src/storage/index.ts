@@ -6,6 +6,7 @@ export {
   type LogConfig,
   type TieringConfig,
 } from './segments/log-config.ts';
+export { lossMarkIn } from './damage/stray-folders.ts';
 export { canMove, parsePartitionDirectoryName, strayDirectoryName } from './segments/file-names.ts';
 export { DuplicateLogError, LogDirectories, type DescribedDirectory } from './directories/log-directories.ts';
 export {

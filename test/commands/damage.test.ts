@@ -8,7 +8,7 @@ import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { startBrokerIn } from '../kit/broker-in.ts';
 import { commandsFor } from '../kit/client-command.ts';
-import { COMMAND } from '../kit/command.ts';
+import { COMMAND, endAll, ottla, ready } from '../kit/command.ts';
 import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
 import { WireClient } from '../kit/wire-client.ts';
 
@@ -18,12 +18,57 @@ let cluster: TestCluster | undefined;
 
 beforeEach(() => void (folder = mkdtempSync(join(tmpdir(), 'ottla-damage-'))));
 afterEach(async () => {
+  await endAll();
   await cluster?.stop();
   cluster = undefined;
   rmSync(folder, { recursive: true, force: true });
 });
 
-test('an only replica that has lost its records names the file whose removal accepts that', async () => {
+test('for a deleted segment, the first choice loses nothing, and one command accepts the listed losses', async () => {
+  const dataDir = join(folder, 'data');
+  async function start() {
+    const run = ottla(['start', '-p', '0', '-d', dataDir, '--no-console', '--no-metrics', '--no-schema-registry']);
+    const port = await ready(run);
+    const stop = () => (run.process.kill(), run.ended);
+    return { port, stop, ...commandsFor(`127.0.0.1:${port}`) };
+  }
+  const first = await start();
+  await first.json('topics create orders payments --partitions 1 --config segment.bytes=1048576');
+  const wire = await WireClient.connect(first.port);
+  for (const topic of ['orders', 'payments'])
+    for (let count = 0; count < 3; count++) await produceTo(wire, topic, batchOf(['a'.repeat(600_000), 'b']));
+  wire.close();
+  await first.stop();
+  const segmentOf = (topic: string): string => join(dataDir, `${topic}-0`, `${'2'.padStart(20, '0')}.log`);
+  const backup = readFileSync(segmentOf('orders'));
+  for (const topic of ['orders', 'payments']) rmSync(segmentOf(topic));
+
+  const second = await start();
+  const { code, out } = await second.run('cluster damage');
+  expect(code).toBe(1);
+  expect(out).toMatch(
+    /Lost: a first gap within the offsets 2 to 3[^]*1\. .*only those files[^]*2\. .*resend[^]*3\. Accept[^]*4\. .*whole data folder/,
+  );
+  await second.stop();
+  writeFileSync(segmentOf('orders'), backup);
+
+  const { run, json } = await start();
+  expect((await run('consume orders')).out.match(/b$/gm)).toHaveLength(3);
+  expect(await json('cluster accept-loss')).toMatchObject({
+    executed: false,
+    losses: [{ topic: 'orders' }, { topic: 'payments' }],
+  });
+  expect(await run('cluster accept-loss order --execute')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('topic order'),
+  });
+  expect((await run('cluster accept-loss orders --execute')).out).toContain('Accepted 1 loss');
+  expect(await run('cluster health')).toMatchObject({ code: 1, out: expect.stringContaining('payments-0: run') });
+  expect((await run('cluster accept-loss --execute')).code).toBe(0);
+  expect([(await run('cluster health')).code, (await run('cluster damage')).code]).toEqual([0, 0]);
+}, 60_000);
+
+test('a loss on another machine is not accepted, and its broker is named', async () => {
   const fs = new MemoryFileSystem();
   const first = await startBrokerIn({ fs, clock: systemClock }, {});
   const wire = await WireClient.connect(first.port);
@@ -35,14 +80,11 @@ test('an only replica that has lost its records names the file whose removal acc
 
   const { broker, port } = await startBrokerIn({ fs, clock: systemClock }, {});
   const { run } = commandsFor(`127.0.0.1:${port}`);
-  const [health, damage] = [await run('cluster health'), await run('cluster damage')];
-  fs.remove(/Accept the loss: remove (\S+) on broker 1/.exec(damage.out)?.[1] ?? '');
-  const after = [await run('cluster health'), await run('cluster damage')];
+  const [accepted, damage] = [await run('cluster accept-loss --execute'), await run('cluster damage')];
   await broker.close();
-  expect(health).toMatchObject({ code: 1, out: expect.stringContaining('orders-0: run `ottla cluster damage`') });
-  expect(damage).toMatchObject({ code: 1, out: expect.stringContaining('bring back its disk or a backup') });
+  expect(accepted).toMatchObject({ code: 1, out: expect.stringContaining('on the machine of broker 1') });
+  expect(damage).toMatchObject({ code: 1, out: expect.stringContaining('1. The log is empty. If its disk') });
   expect(damage.out).toContain('After a power cut, no backup has the lost records');
-  expect(after.map(({ code }) => code)).toEqual([0, 0]);
 });
 
 test('a disk that is missing at the start gets the choice that loses nothing', async () => {

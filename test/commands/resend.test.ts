@@ -127,3 +127,13 @@ test.each([
     err: expect.stringContaining(message),
   });
 });
+
+test('a second run sends nothing to a topic with LogAppendTime', async () => {
+  const { run, valuesNow } = await topicWith(['a'], { 'message.timestamp.type': 'LogAppendTime' });
+  const folder = strayWith([batchOf(1, ['b', 'b', 'c'])]);
+  for (const count of [3, 0])
+    expect((await run(`cluster resend ${folder} --execute`)).out).toMatch(
+      new RegExp(`LogAppendTime.*\nSent ${count} records`),
+    );
+  expect(await valuesNow()).toEqual(['a', 'b', 'b', 'c']);
+});

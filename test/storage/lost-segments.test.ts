@@ -346,3 +346,13 @@ test('`log verify` keeps its exit code if its output is closed', async () => {
     stderr: expect.not.stringContaining('EPIPE'),
   });
 });
+
+test('retention reports a first segment that was deleted after the start', async () => {
+  await produceNine();
+  broker = await startBroker({ dataDir: dataDir(), logger });
+  await fetchFrom(await client(broker), 'orders', 8);
+  for (const suffix of ['log', 'index', 'timeindex']) rmSync(pathOf(`${'0'.repeat(20)}.${suffix}`), { force: true });
+  await broker.clock.advance('10 min').catch(() => undefined);
+  await until(() => /lost records|deleting a segment/.test(messages()));
+  expect(messages()).not.toContain('deleting a segment');
+});

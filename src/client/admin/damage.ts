@@ -122,7 +122,7 @@ function stateOf(
 }
 
 /** The choice that loses least comes first. */
-function choicesFor({ topic }: TopicPartition, replicas: readonly ReplicaState[]): Choice[] {
+function choicesFor(partition: TopicPartition, replicas: readonly ReplicaState[]): Choice[] {
   const having = (...states: ReplicaState['state'][]): ReplicaState[] =>
     replicas.filter(({ state }) => states.includes(state));
   const broken = having('damaged', 'unreadable');
@@ -165,37 +165,51 @@ function choicesFor({ topic }: TopicPartition, replicas: readonly ReplicaState[]
       action: 'Elect the longest running log: run `ottla cluster recover --execute`.',
       loses: 'the records that this log lacks; a broker that returns with them saves them',
     });
-  const marks = replicas.flatMap((each) => each.marks);
-  return marks.length === 0 ? choices : choices.concat(choicesAt(topic, marks, replicas.length > 1));
+  return replicas.every(({ marks }) => marks.length === 0) ? choices : choices.concat(lossChoices(partition, replicas));
 }
 
-function choicesAt(topic: string, marks: readonly StrayFolder[], isReplicated: boolean): Choice[] {
-  const accept = `remove ${marks.map(({ broker, path }) => `${path}/loss on broker ${broker}`).join(', and ')}`;
+/** The choices for a marked loss, ordered by what they keep. */
+function lossChoices(partition: TopicPartition, replicas: readonly ReplicaState[]): Choice[] {
+  const name = partitionName(partition);
+  const marks = replicas.flatMap((each) => each.marks);
+  const brokers = [...new Set(marks.map(({ broker }) => `broker ${broker}`))].join(', ');
   const saved = marks.filter(({ sizeBytes }) => sizeBytes > 0);
+  const isOnlyCopy = replicas.length === 1;
   const choices: Choice[] = [];
+  const repair = (action: string, loses: string): void =>
+    void choices.push({ action: `${action} Then accept the loss, which clears the report.`, loses });
+  if (isOnlyCopy && replicas[0]?.endOffset === 0)
+    repair(
+      `The log is empty. If its disk is not mounted, stop ${brokers}, mount the disk, and start the broker. If a backup has the folder ${name}, copy only that folder back in the same way.`,
+      'only the records that the disk or backup lacks, and those that were written to its partitions in the meantime',
+    );
+  else if (isOnlyCopy && saved.length === 0)
+    repair(
+      `If a backup has segment files that the folder ${name} lacks before its last segment, stop ${brokers}, copy only those files back, and start it.`,
+      'only the records that the backup lacks',
+    );
   // Clients cannot write to internal topics.
-  const acceptsRecords = !topic.startsWith('__');
-  const commands = saved.map(({ broker, path }) => `\`ottla cluster resend ${path} --execute\` on broker ${broker}`);
-  if (saved.length > 0 && acceptsRecords)
+  if (!partition.topic.startsWith('__')) {
+    const commands = saved.map(({ broker, path }) => `\`ottla cluster resend ${path} --execute\` on broker ${broker}`);
+    const source = isOnlyCopy ? 'a backup or a former disk' : 'another replica or a backup';
+    if (saved.length > 0)
+      repair(`Send the saved records that the log lacks: run ${commands.join(', then ')}.`, 'their offsets and order');
+    else
+      repair(
+        `If ${source} has the lost records, run \`ottla cluster resend\` on a copy of its folder ${name}.`,
+        'their offsets and order, and the records that this copy lacks',
+      );
+  }
+  choices.push({
+    action: `Accept the loss: run \`ottla cluster accept-loss ${partition.topic}\` on the machine of ${brokers}.${isOnlyCopy ? ' After a power cut, no backup has the lost records.' : ''}`,
+    loses: 'the records that are still missing; no record is deleted',
+  });
+  if (isOnlyCopy && saved.length === 0)
     choices.push({
-      action: `Send the saved records that the log lacks: run ${commands.join(', then ')}. Then take the next choice.`,
-      loses: 'their offsets and order',
+      action: `Only if a backup is newer than all records that you need: stop ${brokers}, restore the whole data folder, and start it.`,
+      loses: 'all that was written since the backup, in every topic',
     });
-  else if (isReplicated && acceptsRecords)
-    choices.push({
-      action:
-        "If the leader has a gap, another replica may have its records: run `ottla cluster resend` on a copy of that replica's folder. Then take the next choice.",
-      loses: 'their offsets and order, and records that no replica has',
-    });
-  else if (!isReplicated)
-    choices.push({
-      action: `After a power cut, no backup has the lost records, so take the next choice. If a disk or files are missing, stop broker ${marks[0]?.broker}, bring back its disk or a backup of its data folder, and start it. When the records are back, remove the file \`loss\` that this command still names.`,
-      loses: 'the records that were written since, unless you copy the present folder first',
-    });
-  return [
-    ...choices,
-    { action: `Accept the loss: ${accept}.`, loses: 'the records that are still missing; no file is deleted' },
-  ];
+  return choices;
 }
 
 /** A follower may have the only copy of records that its leader has lost, and a reassignment would delete them. */

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import { isFileError, syncableDirectory, type DiskSteps, type FileSystem } from '../../base/index.ts';
 import { fileIn, formerName, strayDirectoryName, type PartitionName } from '../segments/file-names.ts';
 
-/** An empty file in a stray folder. Its partition counts as damaged until the operator removes it. */
+/** A file in a stray folder, with a line of text about the lost offsets if they are known. Its partition counts as damaged until the operator removes it. */
 const LOSS_MARKER = 'loss';
 const COPY_BYTES = 4 * 1024 * 1024;
 
@@ -41,8 +41,9 @@ export class StrayFolders {
   /**
    * Creates the replica's folder unless it exists.
    * @param mark the reason for the mark of a loss: records that are `saved` here, or that are `lost` altogether
+   * @param note what is known of the lost offsets
    */
-  *making(replica: Replica, mark: 'saved' | 'lost' | undefined): DiskSteps {
+  *making(replica: Replica, mark: 'saved' | 'lost' | undefined, note = ''): DiskSteps {
     const folder = this.folderOf(replica);
     const { topic, partition, topicId } = replica;
     const hasOtherReason = mark === 'lost' || (this.hasLoss(replica) && !this.savedLosses.has(folder));
@@ -50,8 +51,17 @@ export class StrayFolders {
     else if (mark === 'saved') this.savedLosses.set(folder, { topic, partition, topicId });
     this.#fs.makeDirectory(folder);
     this.names.add(folderName(replica));
-    if (mark !== undefined) this.#fs.open(fileIn(folder, LOSS_MARKER), { create: true }).close();
+    if (mark !== undefined) this.#mark(folder, note);
     yield* [folder, this.#path].map((path) => syncableDirectory(this.#fs, path));
+  }
+
+  #mark(folder: string, note: string): void {
+    const file = this.#fs.open(fileIn(folder, LOSS_MARKER), { create: true });
+    try {
+      if (note !== '') file.write([Buffer.from(`${note}\n`)], file.size());
+    } finally {
+      file.close();
+    }
   }
 
   /** Saves a file of batches from `position` on in the folder of `making`. A whole file is moved, so it needs no space. */
@@ -83,7 +93,10 @@ export class StrayFolders {
     const [fs, folder] = [this.#fs, fileIn(this.#path, name)];
     return unlessUnreadable(() => ({
       name,
-      sizeBytes: fs.list(folder).reduce((bytes, file) => bytes + (fs.info(fileIn(folder, file))?.size ?? 0), 0),
+      sizeBytes: fs
+        .list(folder)
+        .filter((file) => file !== LOSS_MARKER)
+        .reduce((bytes, file) => bytes + (fs.info(fileIn(folder, file))?.size ?? 0), 0),
       marksLoss: hasLossMarker(fs, folder),
     }));
   }
@@ -113,6 +126,16 @@ export const lossMarksIn = (fs: FileSystem, directory: string): string[] =>
     .list(directory)
     .filter((name) => name.endsWith('-stray') && hasLossMarker(fs, join(directory, name)))
     .map((name) => join(directory, name, LOSS_MARKER));
+
+/** The mark in a stray folder; undefined if this machine has none there. @throws FileError */
+export function lossMarkIn(
+  fs: FileSystem,
+  folder: string,
+): { readonly path: string; readonly note: string } | undefined {
+  const path = fileIn(folder, LOSS_MARKER);
+  if (!folder.endsWith('-stray') || !hasLossMarker(fs, folder)) return undefined;
+  return { path, note: fs.readFile(path).toString().trim().replaceAll('\n', '; ') };
+}
 
 const hasLossMarker = (fs: FileSystem, folder: string): boolean =>
   unlessUnreadable(() => fs.info(fileIn(folder, LOSS_MARKER))) !== undefined;

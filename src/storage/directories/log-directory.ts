@@ -298,8 +298,12 @@ export class LogDirectory {
   }
 
   /** Marks a partition as damaged. A disk failure takes the directory offline. */
-  async markLoss(log: Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>, mayBlock: boolean): Promise<void> {
-    const steps = this.strays.making(log, 'lost');
+  async markLoss(
+    log: Pick<PartitionLog, 'topic' | 'topicId' | 'partition'>,
+    mayBlock: boolean,
+    note?: string,
+  ): Promise<void> {
+    const steps = this.strays.making(log, 'lost', note);
     if (mayBlock) this.#attempt(() => runSteps(steps));
     else await this.#attemptLater(runStepsLater(steps));
     this.incomplete.accept(partitionDirectoryName(log.topic, log.partition));

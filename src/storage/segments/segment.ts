@@ -469,6 +469,12 @@ export class Segment implements Releasable {
     return (this.#largestTimestamp ??= this.indexes.times().largest());
   }
 
+  /** A missing log file looks empty and very old. This reports it, as a read would. @throws FileError */
+  requireFile(): void {
+    if (this.#isActive || this.#mustCreateFile) return;
+    if (this.#context.fs.info(this.path(SUFFIX.log)) === undefined) this.#openFile().close();
+  }
+
   /** Modification time of the log file. The cleaner gives a merged segment the time of the newest original. */
   get modifiedMs(): number {
     return this.#context.fs.info(this.path(SUFFIX.log))?.modifiedMs ?? 0;

@@ -64,7 +64,7 @@ export function logStartAfterRetention(
   return count < 2 ? undefined : Math.max(segments[count]?.baseOffset ?? log.logEndOffset, log.logStartOffset);
 }
 
-/** The time compared with `retention.ms`: the maximum timestamp, or the file's modification time if none is known. */
+/** The time compared with `retention.ms`: the maximum timestamp, or the file's modification time if none is known. @throws FileError */
 export function retentionTimestamp(segment: Segment): number {
   try {
     const { timestampMs } = segment.largestTimestamp();
@@ -72,6 +72,7 @@ export function retentionTimestamp(segment: Segment): number {
   } catch (error) {
     if (!isError(error, 'CorruptSegmentError')) throw error;
   }
+  segment.requireFile();
   return Math.floor(segment.modifiedMs);
 }
 

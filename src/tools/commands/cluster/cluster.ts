@@ -17,7 +17,7 @@ import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { listOf, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
-import { damage } from './damage.ts';
+import { acceptLoss, damage } from './damage.ts';
 import { addFeaturesCommand } from './features.ts';
 import { health } from './health.ts';
 import { balance, drain, moveFlags, noteVoters } from './moving.ts';
@@ -32,6 +32,10 @@ export function clusterCommand(define: Define): Command {
   define(cluster.command('damage'), damage).description(
     'show the damaged partitions, with the choices and what each loses; exit with 1 if there is one',
   );
+  define(cluster.command('accept-loss'), acceptLoss)
+    .description("on a broker's machine, accept its lost records so that health checks pass, after a preview")
+    .argument('[topic...]', 'only the losses of these topics')
+    .option('--execute', 'accept them; no record is deleted');
   for (const command of [
     define(cluster.command('balance'), balance).description(
       'preview or spread replicas and leaders evenly over the running brokers',

@@ -34,7 +34,14 @@ export async function resend(
 ): Promise<void> {
   const { saved, target } = openFolder(session, folder);
   const client = await session.client();
-  const verdictOf = await compare(client, target, saved);
+  const [described] = allSucceeded(await describeConfigs(client, [{ type: 'topic', name: target.topic }]));
+  const has = (config: string, part: string): boolean =>
+    described?.configs.some(({ name, value }) => name === config && value?.includes(part)) === true;
+  const kind = {
+    isCompacted: has('cleanup.policy', 'compact'),
+    setsTimes: has('message.timestamp.type', 'LogAppendTime'),
+  };
+  const verdictOf = await compare(client, target, saved, kind);
   const producer = new Producer(client, { ...producerOptions(await session.properties()), onIncident: session.report });
   if (execute) await producer.open(target.topic);
   const counts: Record<Verdict, number> = { present: 0, replaced: 0, uncertain: 0, missing: 0 };
@@ -53,6 +60,9 @@ export async function resend(
   const name = partitionName(target);
   const lines = [
     `${name} has ${counted(counts.present, 'saved record')} already, and lacks ${counts.missing}.`,
+    kind.setsTimes
+      ? 'The topic has LogAppendTime, so a record with the same key, value and headers counts as the saved one.'
+      : [],
     counts.replaced === 0 ? [] : `Left out: ${counted(counts.replaced, 'record')} whose key has a newer value.`,
     counts.uncertain === 0
       ? []
@@ -91,19 +101,18 @@ async function compare(
   client: Client,
   target: TopicPartition,
   saved: SavedRecords,
+  { isCompacted, setsTimes }: { readonly isCompacted: boolean; readonly setsTimes: boolean },
 ): Promise<(record: SavedRecord) => Verdict> {
-  const [described] = allSucceeded(await describeConfigs(client, [{ type: 'topic', name: target.topic }]));
-  const isCompacted = described?.configs.some(
-    ({ name, value }) => name === 'cleanup.policy' && value?.includes('compact'),
-  );
+  // With LogAppendTime, a record that is sent again gets another timestamp.
+  const comparable = <R extends object>(record: R): R => (setsTimes ? { ...record, timestampMs: 0 } : record);
   const missing = new MissingRecords();
   /** For each saved key of a compacted topic, its latest timestamp in the log. */
   const latest = new Map<string | undefined, number>();
   const keyOf = ({ key }: { readonly key: Buffer | null }): string | undefined => key?.toString('latin1');
   for await (const records of saved.read())
     for (const record of records) {
-      missing.add(record);
-      if (isCompacted === true) latest.set(keyOf(record), -Infinity);
+      missing.add(comparable(record));
+      if (isCompacted) latest.set(keyOf(record), -Infinity);
     }
   const offsetAt = async (at: 'earliest' | 'latest'): Promise<number> =>
     allSucceeded(await listOffsets(client, [target], at))[0]?.offset ?? 0;
@@ -115,12 +124,12 @@ async function compare(
   };
   for await (const records of readRanges(client, [range]))
     for (const record of records) {
-      missing.take(record);
+      missing.take(comparable(record));
       const known = latest.size === 0 ? undefined : latest.get(keyOf(record));
       if (known !== undefined) latest.set(keyOf(record), Math.max(known, record.timestampMs));
     }
   return (record) => {
-    if (!missing.take(record)) return 'present';
+    if (!missing.take(comparable(record))) return 'present';
     if ((latest.get(keyOf(record)) ?? -Infinity) >= record.timestampMs) return 'replaced';
     return record.isUndecided || record.offset < start ? 'uncertain' : 'missing';
   };
