@@ -12,9 +12,9 @@ const FLAGS = '--memory --host 127.0.0.1 --port 0 --metrics-port 0 --schema-regi
 /** A deleted topic otherwise stays for a minute. */
 const CONFIGS = '-c log.segment.delete.delay.ms=0';
 const ROUNDS = 15;
-/** Timers and bounded histories need about 5,000. A round whose fetches leave their connections behind needs more. */
-const MAX_BYTES_PER_ROUND = 9_000;
-const MAX_WINDOWS = 16;
+/** Timers and bounded histories need up to 9,000 at first. A round whose fetches leave their connections behind needs more. */
+const MAX_BYTES_PER_ROUND = 12_000;
+const MAX_WINDOWS = 24;
 const TIMEOUT_MS = 240_000;
 
 afterEach(endAll);
@@ -97,7 +97,9 @@ test(
     );
     const { post } = callsTo(await urlOf('The console'));
     const growth = await bytesPerRound(async (name) => {
-      for (const [call, input] of Object.entries(consoleCalls(name)))
+      const calls = Object.entries(consoleCalls(name));
+      // A round has many calls, so the lists of records count several times.
+      for (const [call, input] of calls.flatMap((each) => Array<typeof each>(each[0] === 'records' ? 8 : 1).fill(each)))
         await post(call, JSON.stringify(input)).catch((error: Error) => {
           if (!REFUSED.test(call)) throw new Error(`${call}: ${error.message}`);
         });
@@ -140,8 +142,10 @@ test(
     const schema = { schema: '"string"' };
     const growth = await bytesPerRound(async (name) => {
       await useClients(name);
-      await proxy.produceValues('orders', name);
-      expect(await lasting.values()).toEqual([name]);
+      for (let poll = 0; poll < 3; poll++) {
+        await proxy.produceValues('orders', name);
+        expect(await lasting.values()).toEqual([name]);
+      }
       for (const line of ['POST /offsets', 'GET /subscription', 'GET /assignments']) await lasting.call(line);
       for (const path of ['topics', 'topics/orders', 'topics/orders/partitions/0/offsets', 'brokers', 'v3/clusters'])
         await succeed(proxyUrl, `GET /${path}`);

@@ -13,7 +13,9 @@ let http: ReturnType<typeof proxyAt>;
 
 beforeAll(async () => {
   const flags = 'start --host localhost --port 0 --no-metrics --no-console --schema-registry-port 0 --proxy-port 0';
-  const run = ottla([...flags.split(' '), '--memory'], { env: { NODE_OPTIONS: '--max-old-space-size=256' } });
+  const run = ottla([...flags.split(' '), '--memory', '-c', 'message.max.bytes=8000000'], {
+    env: { NODE_OPTIONS: '--max-old-space-size=256' },
+  });
   url = (await printed(run, /proxy is on (\S+)\n/))[1] ?? '';
   http = proxyAt(url);
 });
@@ -44,7 +46,8 @@ test.each([
 test(
   'answers that are not read count until their connections close',
   async () => {
-    for (let count = 0; count < 8; count++) await http.produceValues('large', 'x'.repeat(1_000_000));
+    // One record, because an answer with several ends early on a busy machine, and then fits into the buffers of its socket.
+    expect((await http.produceValues('large', 'x'.repeat(7_000_000))).body).toMatchObject({ offsets: [{ offset: 0 }] });
     const unread: ClientRequest[] = [];
     let status: number | undefined;
     while (status !== 429 && unread.length < 60) {
