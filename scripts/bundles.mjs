@@ -77,6 +77,7 @@ const apart = {
 /** The same for modules that the test broker does not need. */
 const apartForCommand = {
   'other-commands': { entry: 'src/cli/other-commands.ts', imported: /\/other-commands\.ts$/ },
+  compose: { entry: 'src/launch/compose/read-compose.ts', imported: /\/read-compose\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
   clone: { entry: 'src/cli/clone/run-clone.ts', imported: /\/run-clone\.ts$/ },

@@ -74,7 +74,8 @@ export class ListenerKeys {
       throw new this.#authentication.SecuritySettingsError(
         `${user} needs a certificate: set ssl.keystore.location, or ssl.keystore.key and ssl.keystore.certificate.chain`,
       );
-    if (settings.weakness !== undefined)
+    const isWarned = [...this.#acceptors.values()].some((each) => each.settings.weakness === settings.weakness);
+    if (settings.weakness !== undefined && !isWarned)
       this.#logger.warn(`only a broker for tests accepts the key store of ${user}: ${settings.weakness}`);
     const acceptor = new this.#authentication.TlsAcceptor(settings, this.#config.get('connections.max.idle.ms'));
     this.#acceptors.set(listener, acceptor);

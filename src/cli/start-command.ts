@@ -64,6 +64,14 @@ export function startCommand(): Command {
       '--remote-storage <location>',
       's3://bucket/prefix or a folder, for old records of topics with remote.storage.enable=true (docs/operating/tiered-storage.md)',
     )
+    .addOption(
+      new Option(
+        '--compose <file>',
+        'start the Kafka of a compose file without Docker; may be repeated (docs/testing/compose.md)',
+      )
+        .argParser((file, before: readonly string[] = []) => [...before, file])
+        .conflicts(['port', 'brokers', 'controllers', 'from', 'secure', 'acls', 'image']),
+    )
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
     .option(
       '--metrics-port <port>',
@@ -146,7 +154,7 @@ export function startCommand(): Command {
       }
       const options = launchOptions(command);
       for (const name of ['turbulence', 'faults'] as const)
-        if (options[name] !== undefined && options.control === undefined)
+        if (options[name] !== undefined && (options.control ?? options.compose) === undefined)
           command.error(`error: --${name} is for tests: add --control 127.0.0.1:0, or use ottla run`);
       return launch(options, testKit, unknownVariables(process.env));
     });
@@ -174,7 +182,7 @@ export function launchOptions(command: Command): LaunchOptions {
   const ofProxy = command.options.find(
     (option) => option.long?.startsWith('--proxy-') && command.getOptionValueSource(option.attributeName()) === 'cli',
   );
-  if (options.proxyPort === undefined && ofProxy !== undefined)
+  if ((options.proxyPort ?? options.compose) === undefined && ofProxy !== undefined)
     command.error(`error: ${ofProxy.long} needs --proxy-port`);
   const control = controlEndpoint(command);
   return { ...options, ...(control && { control }) };
@@ -182,7 +190,8 @@ export function launchOptions(command: Command): LaunchOptions {
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */
 function refusalOf(argument: string): string {
-  const fileFlag = /\.(ya?ml|json)$/i.test(argument) ? '--contents' : '--properties';
+  const ofYaml = /compose[^/]*$/i.test(argument) ? '--compose' : '--contents';
+  const fileFlag = /\.(ya?ml|json)$/i.test(argument) ? ofYaml : '--properties';
   const option = `${/^\d+$/.test(argument) ? '--port' : fileFlag} ${argument}`;
   return `error: '${argument}' needs an option before it, such as ${option}; with npm: npm start -- ${option}`;
 }

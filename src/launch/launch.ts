@@ -1,5 +1,6 @@
 import { bootId, bootTimeMs, openFileLimit, systemClock, systemRandom } from '../base/index.ts';
 import { useLightHttpClasses } from '../adapters/http/index.ts';
+import { readComposePlan } from './compose-plan.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
@@ -37,7 +38,7 @@ export async function launch(
   try {
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
-    const plan = await readStartPlan(options, container, logger);
+    const plan = await (options.compose === undefined ? readStartPlan(options, container, logger) : readComposePlan(options.compose, options, logger));
     if (options.check === true) return;
     const environment = {
       fs: plan.fs,

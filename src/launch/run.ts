@@ -6,7 +6,7 @@ import { formatAddress } from '../adapters/http/index.ts';
 import { metricsConfigs } from '../services/metrics/index.ts';
 import { registryConfigs } from '../services/registry/index.ts';
 import { clientVariables } from './ending/client-variables.ts';
-import { clientAddresses } from './ending/ready-message.ts';
+import { clientAddresses, composeLines } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
 import { launch } from './launch.ts';
 import type { ControlEndpoint, LaunchOptions } from './plan/start-options.ts';
@@ -19,11 +19,14 @@ const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
 /** Starts the brokers, runs the command, stops the brokers, and exits with the code of the command. */
 export async function runWithBrokers(given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> {
   const inherited = { ...process.env };
-  for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
+  // A compose file may refer to them, and its brokers do not read them.
+  if (given.compose === undefined)
+    for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
   const options = withDefaults(given);
   await launch(options, testKit, [], (plan, running, stopping, readyMessage) => {
     // Standard output belongs to the command.
     if (isVerbose(options)) process.stderr.write(readyMessage);
+    else for (const line of composeLines(plan, running)) process.stderr.write(`ottla: ${line}\n`);
     const { host, token } = options.control;
     const { isSecured, ...addresses } = clientAddresses(plan, running);
     const variables = clientVariables(inherited, {
@@ -46,12 +49,12 @@ const isWildcard = (host: string): boolean => ['', '0.0.0.0', '::'].includes(hos
 
 /** Free ports, for this machine only, and no files that stay. A flag or config of the user takes precedence. */
 function withDefaults(options: LaunchOptions): LaunchOptions & { readonly control: ControlEndpoint } {
-  const { config = new Map(), dataDir, metricsPort, schemaRegistry, secure } = options;
+  const { compose, config = new Map(), dataDir, metricsPort, schemaRegistry, secure } = options;
   const hasFolder = dataDir !== undefined || config.has('log.dirs') || config.has('log.dir');
   return {
     ...(!hasFolder && { memory: true }),
-    ...(!config.has('listeners') && { host: 'localhost', port: 0 }),
-    ...(schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
+    ...(compose === undefined && !config.has('listeners') && { host: 'localhost', port: 0 }),
+    ...(compose === undefined && schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
     control: { host: '127.0.0.1', port: 0 },
     ...options,
     auditLog: options.auditLog !== false && isVerbose(options),

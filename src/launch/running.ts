@@ -46,6 +46,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   /** The rules of `--faults` that have changed nothing. */
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
+  /** A line for each further cluster of a compose file that runs. */
+  readonly alsoTaken?: readonly string[];
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
@@ -81,6 +83,8 @@ export interface ControlledPlan extends Plan {
    * @param previousSize the number of its brokers before this start
    */
   readonly prepare?: (controller: Controller, previousSize: number) => Promise<void>;
+  /** Adds to the contents to which a reset returns. */
+  readonly addContents?: ((target: ContentsTarget) => Promise<void>) | undefined;
 }
 
 /** A broker or cluster, with all rights. */

@@ -24,6 +24,7 @@ import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/se
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+import type { InitialContents } from './running.ts';
 
 export interface StartPlan extends Plan {
   /** The console, the control API and the contents are as the flags say. */
@@ -34,6 +35,13 @@ export interface StartPlan extends Plan {
   readonly cluster?: ClusterConfigs;
   /** Undefined unless this node is the program of a container. */
   readonly container?: ImageStart | undefined;
+  /** The further clusters of a compose file. */
+  readonly others?: readonly StartPlan[];
+  /** For the user: what this cluster has of a compose file, and what no cluster has. */
+  readonly taken?: string;
+  readonly leftOut?: readonly string[];
+  /** The topics and users of a compose file. */
+  readonly ofVariables?: InitialContents;
   readonly secure: SecureFolder | undefined;
   readonly fs: FileSystem;
   /** The absolute paths of the data. */

@@ -14,8 +14,10 @@ export {
   imitate,
   imitationConfigs,
   isImitationConfig,
+  LATEST_RELEASE,
   missingApis,
   readImitation,
+  RELEASES,
   type ImitationSettings,
 } from './imitation/index.ts';
 export type { ChangeReply, Interceptor, RunRequest } from './interceptor.ts';

@@ -92,8 +92,14 @@ const OF_JMX = /^(KAFKA_)?JMX_(PORT|OPTS)$/;
 /**
  * Warnings that name each variable without effect, unless it is harmless.
  * @param isOneNode false with `--brokers`
+ * @param metrics how the user gets metrics instead of JMX
  */
-export function variableNotes(variables: Variables, container: Container, isOneNode: boolean): string[] {
+export function variableNotes(
+  variables: Variables,
+  container: Container,
+  isOneNode: boolean,
+  metrics = 'are on port 9404',
+): string[] {
   const names = Object.keys(variables).filter((name) => valueOf(variables, name) !== undefined);
   const note = (some: readonly string[], text: string): string[] =>
     some.length === 0 ? [] : [`${text}: ${[...some].sort().join(', ')}`];
@@ -106,10 +112,7 @@ export function variableNotes(variables: Variables, container: Container, isOneN
     !isConfigVariable(name);
   const scripts = '/docker-entrypoint-initdb.d';
   return [
-    ...note(
-      ofJmx,
-      'there is no JMX and no Java agent; metrics are on port 9404 (docs/operating/metrics.md). Without effect',
-    ),
+    ...note(ofJmx, `there is no JMX and no Java agent; metrics ${metrics} (docs/operating/metrics.md). Without effect`),
     ...note(
       names.filter((name) => isUnknown(name) || name === 'CUSTOM_INIT_SCRIPT'),
       'these variables have no effect',

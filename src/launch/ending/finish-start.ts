@@ -77,7 +77,11 @@ export async function finishStart(
   }
   container?.started(settings, single);
   // Without a file or this config, the advertised host is localhost.
-  if (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
+  // A compose file also has addresses that are only for containers.
+  if (
+    plan.options.compose === undefined &&
+    (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
+  )
     void warnOfUnreachable(single, logger);
   return webConsole;
 }

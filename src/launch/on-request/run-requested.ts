@@ -60,6 +60,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   logFormat: true,
   auditLog: true,
   dataDir: false,
+  compose: false,
   secrets: false,
   image: false,
   writeProperties: false,

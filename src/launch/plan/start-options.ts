@@ -52,6 +52,8 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly from?: string;
   readonly remoteStorage?: string;
   readonly properties?: string;
+  /** Compose files, of which later ones override earlier ones. */
+  readonly compose?: readonly string[];
   readonly metricsPort?: number;
   /** False with `--no-metrics`. */
   readonly metrics: boolean;

@@ -1,3 +1,4 @@
+import { isError } from '../../base/index.ts';
 import { proxyEndpointOf } from '../ending/start-proxy.ts';
 import type { ControlEndpoint } from '../plan/start-options.ts';
 import type { ControlledPlan, Host, RunningBrokers } from '../running.ts';
@@ -6,25 +7,58 @@ import { updateMinIsr } from './cluster-controller.ts';
 
 /** Runs the nodes in the test kit of this process, where they share one clock and the faults. */
 export function runControlled(plan: StartPlan, control: ControlEndpoint, host: Host): Promise<RunningBrokers> {
+  const { turbulence } = plan.options;
+  if (turbulence !== undefined) host.logger.info(`turbulence has the seed ${turbulence}`);
+  const starting = startNodes(plan, control, host).then((running) => withOthers(running, plan.others ?? [], host));
+  // A signal during the start waits for it, so that the contents are complete. The failure of a node is part of the test.
+  host.stopping.started({ close: async () => (await starting).close() });
+  return starting;
+}
+
+function startNodes(plan: StartPlan, control: ControlEndpoint, host: Host): Promise<RunningBrokers> {
   const prepare: ControlledPlan['prepare'] = (controller, size) => updateMinIsr(controller, size, plan, host.logger);
   const { logger, logLevel } = host.environment;
-  const { turbulence: turbulenceSeed, faults: faultsFile } = plan.options;
-  if (turbulenceSeed !== undefined) host.logger.info(`turbulence has the seed ${turbulenceSeed}`);
-  const starting = host.testKit.startControlled(
+  const { options, settings, ofVariables } = plan;
+  return host.testKit.startControlled(
     {
       ...plan,
       logger,
       logLevel,
       prepare,
-      notes: plan.settings.notes,
-      turbulenceSeed,
-      faultsFile,
-      proxy: proxyEndpointOf(plan.options),
+      addContents: ofVariables && ((target) => host.testKit.loadContents(target, ofVariables, host.logger)),
+      notes: settings.notes,
+      turbulenceSeed: options.turbulence,
+      faultsFile: options.faults,
+      proxy: proxyEndpointOf(options),
     },
     control,
-    plan.options.contents ?? [],
+    options.contents ?? [],
   );
-  // A signal during the start waits for it, so that the contents are complete. The failure of a node is part of the test.
-  host.stopping.started({ close: async () => (await starting).close() });
-  return starting;
+}
+
+/** Starts the further clusters of a compose file. One that needs what Ottla lacks, such as Kerberos, is left out with a warning. */
+async function withOthers(first: RunningBrokers, plans: readonly StartPlan[], host: Host): Promise<RunningBrokers> {
+  if (plans.length === 0) return first;
+  const all = [first];
+  const alsoTaken: string[] = [];
+  const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close())));
+  for (const plan of plans)
+    try {
+      all.push(await startNodes(plan, { host: '127.0.0.1', port: 0 }, host));
+      alsoTaken.push(plan.taken ?? '');
+    } catch (error) {
+      if (!isError(error, 'UnusableConfigError')) await close().then(() => Promise.reject(error as Error));
+      else host.logger.warn(`the cluster on port ${plan.settings.listeners[0]?.port} does not run: ${error.message}`);
+    }
+  return {
+    ...first,
+    close,
+    alsoTaken,
+    hasHadClients: () => all.some((each) => each.hasHadClients?.()),
+    watchFindings(flags) {
+      const { findingsJunit: _, findingKindsFile: __, ...withoutFiles } = flags;
+      const reports = all.map((each) => each.watchFindings?.(each === first ? flags : withoutFiles));
+      return (code) => reports.reduce((last, report) => last.then(report), Promise.resolve(code));
+    },
+  };
 }

@@ -84,6 +84,7 @@ export class Kit {
       this.traffic.findings.noteOldRecords((this.#endsAtStart = logEnds(nodes)));
       this.earlierTransactions.note(this.#endsAtStart);
       if (saved === undefined) await nodes.prepare();
+      if (saved === undefined) await nodes.settings.addContents?.(nodes.current);
       for (const warning of await fill(nodes, contents)) warn(nodes.settings.logger, warning);
       warnOfIgnored(nodes.settings.logger, contents);
       await balance(nodes);

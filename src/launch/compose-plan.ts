@@ -1,0 +1,129 @@
+/** The plan of `--compose`. The test kit runs its nodes, so that they need none of the file's links between containers. */
+import { join, resolve } from 'node:path';
+import { diskFileSystem, isError, MemoryFileSystem, type Logger } from '../base/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
+import { listenerForHttp, readSettingsOfAnyNode, UnusableConfigError } from '../broker/index.ts';
+import { clusterProperties, listenerProtocol, mergeProperties, oneFolder, type Properties } from '../config/index.ts';
+import { metricsConfigs } from '../services/metrics/index.ts';
+import { registryConfigs } from '../services/registry/index.ts';
+import type { ComposeCluster } from './compose/read-compose.ts';
+import { refuse } from './container/variables.ts';
+import { brokersIn, isAccessible, isSingleNode, MEMORY_FOLDER, refuseFile } from './plan/folders.ts';
+import { singleNode, type PlannedNodes } from './plan/plan.ts';
+import type { LaunchOptions } from './plan/start-options.ts';
+import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+import type { StartPlan } from './start-plan.ts';
+
+/** Apache Kafka's defaults, which the file expects instead of those of `--brokers`. */
+const AS_IN_KAFKA: Properties = new Map([
+  ['default.replication.factor', '1'],
+  ['min.insync.replicas', '1'],
+]);
+
+/** Logs the warnings. Rejects with an error whose message is meant for the user. */
+export async function readComposePlan(
+  files: readonly string[],
+  options: LaunchOptions,
+  logger: Logger,
+): Promise<StartPlan> {
+  const { readCompose } = await import('./compose/read-compose.ts');
+  const { clusters, lines, warnings } = readCompose(files, options, process.env);
+  // Brokers would read the JAAS file that it names.
+  delete process.env['KAFKA_OPTS'];
+  if (options.dataDir !== undefined) refuseOtherData(options.dataDir);
+  const [first, ...others] = clusters;
+  const plan = planCluster(first, options);
+  // The flags for further ports and for contents apply to the first cluster.
+  const { host, dataDir, strict, logLevel } = options;
+  const ofOthers = { ...(host && { host }), ...(dataDir && { dataDir }), ...(strict && { strict }), logLevel };
+  const otherPlans = others.map((each) =>
+    planCluster(each, { ...ofOthers, metrics: false, schemaRegistry: options.schemaRegistry }),
+  );
+  const notes = [plan, ...otherPlans].flatMap((each) => [...each.settings.notes, ...proxyNotes(each)]);
+  for (const warning of new Set([...warnings, ...notes])) logger.warn(warning);
+  return { ...plan, others: otherPlans, leftOut: lines };
+}
+
+function proxyNotes({ options, settings: { config } }: StartPlan): string[] {
+  const listener = listenerForHttp(config);
+  const isOpen = options.proxyPort === undefined || listenerProtocol(config, listener) === 'PLAINTEXT';
+  return isOpen ? [] : [`the HTTP proxy has the TLS and the users of listener ${listener}`];
+}
+
+function refuseOtherData(folder: string): void {
+  refuseFile(diskFileSystem, folder);
+  if (isSingleNode(diskFileSystem, folder) || brokersIn(diskFileSystem, folder) > 0)
+    refuse(folder, 'holds the data of a start without --compose: choose another folder');
+}
+
+function planCluster(cluster: ComposeCluster, given: LaunchOptions): StartPlan {
+  const { dataDir, host = 'localhost', proxyPort = cluster.proxyPort } = given;
+  const options: LaunchOptions = {
+    control: { host: '127.0.0.1', port: 0 },
+    proxyHost: host,
+    ...given,
+    ...(proxyPort !== undefined && { proxyPort }),
+  };
+  const path = dataDir && resolve(dataDir);
+  try {
+    const nodes = planNodes(cluster, options, (name) => (path ? join(path, `${name}.data`) : MEMORY_FOLDER));
+    const [first] = nodes.brokers as readonly [PlannedNodes['brokers'][number]];
+    const { clusterId, topics, users } = cluster;
+    return {
+      ...nodes,
+      options,
+      settings: { ...first, schemaRegistry: nodes.schemaRegistry, clusterId, voter: undefined, candidate: undefined },
+      newClusterId: clusterId,
+      ofVariables: { files: [], topics, users, isOfCluster: false },
+      taken: cluster.line,
+      secure: undefined,
+      isInMemory: !path,
+      fs: path ? diskFileSystem : new MemoryFileSystem(),
+      folders: path ? [path] : [],
+      newFolders: path && !isAccessible(path) ? [path] : [],
+    };
+  } catch (error) {
+    if (!isError<UnusableConfigError>(error, 'UnusableConfigError')) throw error;
+    const services = cluster.brokers.map(({ service }) => service).join(', ');
+    throw new UnusableConfigError(
+      error.problems.map(({ name, message }) => ({ name, message: `${services}: ${message}` })),
+    );
+  }
+}
+
+function planNodes(
+  { brokers, registryPort }: ComposeCluster,
+  options: LaunchOptions,
+  folderOf: (name: string) => string,
+): PlannedNodes {
+  const { host = 'localhost', metricsPort, schemaRegistry, schemaRegistryPort = registryPort } = options;
+  const address = (port: number | undefined): string =>
+    port === undefined ? '' : `http://${formatAddress({ host, port })}`;
+  const each = brokers.map(({ service, nodeId, configs }, at) => {
+    const folder = folderOf(service);
+    // The containers of the registry and the proxy need no password of a broker.
+    const ofHttp = new Map([
+      [registryConfigs.listener, address(schemaRegistry ? schemaRegistryPort : undefined)],
+      [registryConfigs.authentication, 'none'],
+      [metricsConfigs.listener, address(metricsPort && metricsPort + at)],
+    ]);
+    if (brokers.length === 1) {
+      const own = new Map([
+        ['node.id', `${nodeId}`],
+        ['log.dirs', oneFolder(folder)],
+      ]);
+      return singleNode(
+        readSettingsOfAnyNode(mergeProperties(testDefaults(options), ofHttp, configs, own), {
+          wildcardHost: 'localhost',
+        }),
+      );
+    }
+    const folders = {
+      clusterId: undefined,
+      controller: folderOf(`${service}.controller`),
+      brokers: [{ nodeId, folder }],
+    };
+    return testClusterNodes(mergeProperties(clusterProperties(brokers.length), AS_IN_KAFKA, ofHttp, configs), folders);
+  });
+  return { ...(each[0] as PlannedNodes), brokers: each.flatMap((nodes) => nodes.brokers) };
+}

@@ -1,0 +1,131 @@
+/** `--compose`. src/launch/compose/read-compose.test.ts has the forms of the file. */
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { once } from 'node:events';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
+import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
+import { COMMAND, endAll, ottla, printed, SHELL, type Run } from '../kit/command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-compose-'));
+const file = join(folder, 'compose.yaml');
+afterEach(endAll);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function freePorts(length: number): Promise<number[]> {
+  const servers = Array.from({ length }, () => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(servers.map((server) => once(server, 'listening')));
+  const ports = servers.map((server) => (server.address() as AddressInfo).port);
+  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  return ports;
+}
+
+async function started(...flags: string[]): Promise<Run> {
+  const run = ottla(['start', '--compose', file, '--no-console', ...flags]);
+  await printed(run, /Taken: .*\n/);
+  return run;
+}
+
+async function topicsAt(
+  port: number | undefined,
+  config: Partial<KafkaConfig> = {},
+): Promise<Record<string, number[][]>> {
+  const settings = {
+    brokers: [`localhost:${port}`],
+    logLevel: logLevel.NOTHING,
+    connectionTimeout: 30_000,
+    retry: { retries: 0 },
+  };
+  const admin = new Kafka({ ...settings, ...config }).admin();
+  try {
+    await admin.connect();
+    const { topics } = await admin.fetchTopicMetadata();
+    return Object.fromEntries(
+      topics.map(({ name, partitions }) => [name, partitions.map(({ replicas }) => replicas.toSorted())]),
+    );
+  } finally {
+    await admin.disconnect();
+  }
+}
+
+const single = (port: number | undefined, topics: string): object => ({
+  image: 'wurstmeister/kafka',
+  ports: [`${port}:9092`],
+  environment: { KAFKA_ADVERTISED_HOST_NAME: 'localhost', KAFKA_CREATE_TOPICS: topics },
+});
+
+test('starts the brokers, users, topics and registry of a file, and runs none of its commands', async () => {
+  const [first, second, registry] = await freePorts(3);
+  const broker = (id: number, port: number | undefined): object => ({
+    image: 'confluentinc/cp-kafka:7.6.0',
+    ports: [`${port}:9092`],
+    volumes: ['./jaas.conf:/etc/kafka/jaas.conf'],
+    environment: {
+      KAFKA_BROKER_ID: id,
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_LISTENERS: 'INNER://:29092,OUTER://:9092',
+      KAFKA_ADVERTISED_LISTENERS: `INNER://kafka${id}:29092,OUTER://localhost:${port}`,
+      KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: 'INNER:PLAINTEXT,OUTER:SASL_PLAINTEXT',
+      KAFKA_INTER_BROKER_LISTENER_NAME: 'INNER',
+      KAFKA_SASL_ENABLED_MECHANISMS: 'PLAIN',
+      KAFKA_OPTS: '-Djava.security.auth.login.config=/etc/kafka/jaas.conf',
+      KAFKA_CREATE_TOPICS: 'orders:1:2',
+    },
+  });
+  const services = {
+    zookeeper: { image: 'zookeeper' },
+    kafka5: broker(5, first),
+    kafka7: broker(7, second),
+    registry: { image: 'confluentinc/cp-schema-registry', ports: [`${registry}:8081`] },
+    init: { image: 'confluentinc/cp-kafka', command: `touch ${folder}/ran` },
+  };
+  writeFileSync(file, JSON.stringify({ services }));
+  writeFileSync(
+    join(folder, 'jaas.conf'),
+    'KafkaServer { org.apache.kafka.common.security.plain.PlainLoginModule required user_ann="tea"; };',
+  );
+  const run = await started();
+  expect(run.output()).toContain(
+    `Taken: kafka5 (port ${first}), kafka7 (port ${second}) as Apache Kafka 3.6; the schema registry (port ${registry}); the topics orders\n` +
+      'Not needed: zookeeper\nLeft out: init\nNot run: the command of init: touch',
+  );
+  const withPassword = (password: string) => ({ sasl: { mechanism: 'plain', username: 'ann', password } as const });
+  expect(await topicsAt(second, withPassword('tea'))).toMatchObject({ orders: [[5, 7]] });
+  await expect(topicsAt(second, withPassword('milk'))).rejects.toThrow(/SASL PLAIN authentication failed/);
+  expect(await (await fetch(`http://localhost:${registry}/subjects`)).json()).toEqual([]);
+  expect(existsSync(join(folder, 'ran'))).toBe(false);
+});
+
+test('starts each cluster of a file, and keeps their data in a folder', async () => {
+  const [first, second] = await freePorts(2);
+  writeFileSync(
+    file,
+    JSON.stringify({ services: { east: single(first, 'orders:1:1'), west: single(second, 'stock:1:1') } }),
+  );
+  const run = await started('--data-dir', join(folder, 'data'));
+  run.process.kill('SIGTERM');
+  expect(await run.ended).toBe(0);
+  writeFileSync(file, JSON.stringify({ services: { east: single(first, ''), west: single(second, '') } }));
+  await started('--data-dir', join(folder, 'data'));
+  expect([await topicsAt(first), await topicsAt(second)]).toEqual([{ orders: [[1]] }, { stock: [[1]] }]);
+});
+
+(process.platform === 'win32' ? test.skip : test)(
+  'gives a command the addresses, and a reset keeps the topics of the file',
+  async () => {
+    const [port, proxy] = await freePorts(2);
+    const services = {
+      kafka: single(port, '${KAFKA_TOPIC}:1:1'),
+      rest: { image: 'confluentinc/cp-kafka-rest', ports: [`${proxy}:8082`] },
+    };
+    writeFileSync(file, JSON.stringify({ services }));
+    const reset = `fetch(process.env.OTTLA_CONTROL_URL + '/reset', { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{}' }).then((response) => console.log(response.ok))`;
+    const node = `"${process.execPath}"`;
+    const script = `echo $KAFKA_BROKERS $OTTLA_PROXY_URL; ${node} -e "${reset}"; ${node} "${COMMAND}" topics list`;
+    const run = ottla(['run', '--compose', file, '--', SHELL, '-c', script], { env: { KAFKA_TOPIC: 'orders' } });
+    expect(await run.ended).toBe(0);
+    expect(run.output()).toMatch(new RegExp(`\nlocalhost:${port} http://localhost:${proxy}\ntrue\n.*orders`, 's'));
+    expect(run.output()).toContain(`ottla: Taken: kafka (port ${port}) as Apache Kafka 2.8; the HTTP proxy`);
+  },
+);
