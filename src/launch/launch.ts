@@ -38,7 +38,9 @@ export async function launch(
   try {
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
-    const plan = await (options.compose === undefined ? readStartPlan(options, container, logger) : readComposePlan(options.compose, options, logger));
+    const plan = await (options.compose === undefined
+      ? readStartPlan(options, container, logger)
+      : readComposePlan(options.compose, options, logger));
     if (options.check === true) return;
     const environment = {
       fs: plan.fs,
