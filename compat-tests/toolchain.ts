@@ -199,6 +199,14 @@ export const platformaticKafka = once(() =>
   orMissing('@platformatic/kafka from npm', () => nodePackage('@platformatic/kafka', '1.35.0')),
 );
 
+/** The path of Bun's executable. */
+export const bunProgram = once(() =>
+  orMissing('Bun from npm', async () => {
+    const name = `@oven/bun-${process.platform}-${process.arch === 'arm64' ? 'aarch64' : process.arch}`;
+    return join((await nodePackage(name, '1.5.0')).folder, 'node_modules', name, 'bin/bun');
+  }),
+);
+
 /** Returns the path of the `node` executable of a version. */
 export function nodeBinary(version: string): Promise<string> {
   return orMissing(`Node ${version} from npm`, async () => {

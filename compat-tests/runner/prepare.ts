@@ -1,6 +1,7 @@
 /** Downloads and compiles what the suites need. Everything is cached, so a second run takes seconds. */
 import { join } from 'node:path';
 import { repository } from '../brokers.ts';
+import { APPLICATIONS } from '../first-test/applications.ts';
 import { install } from '../installed.ts';
 import * as toolchain from '../toolchain.ts';
 import { lightJava } from './light-java.ts';
@@ -17,6 +18,8 @@ const LANES: readonly Steps[] = [
     'the older Apache Kafka': toolchain.olderKafkaClassPath,
     'franz-go': () => toolchain.compiledGo(join(clients, 'go'), 'franz'),
     sarama: () => toolchain.compiledGo(join(clients, 'go'), 'sarama'),
+    'the applications of first-test': () =>
+      Promise.all(APPLICATIONS.filter(({ isWrapper }) => isWrapper !== true).map(({ command }) => command())),
     'the released Ottla': () => toolchain.releasedOttla(toolchain.RELEASED_COMMIT),
     'the artifacts': install,
   },
@@ -35,6 +38,7 @@ const LANES: readonly Steps[] = [
     '@confluentinc/schemaregistry': toolchain.confluentSchemaRegistry,
     '@platformatic/kafka': toolchain.platformaticKafka,
     'Node for Windows': toolchain.windowsNode,
+    Bun: toolchain.bunProgram,
     'Node for ARM64': toolchain.arm64Node,
   },
 ];

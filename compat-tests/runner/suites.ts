@@ -7,7 +7,18 @@ import type { Suite } from './run-suites.ts';
 const LONGEST = [
   ...['cluster', 'operations', 'behaviours-ottla', 'behaviours-apache', 'kafka-scripts', 'answers', 'streams'],
   ...['failover', 'apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console'],
-  ...['interchange', 'tiered', 'package', 'registry', 'robustness', 'clone', 'mirror-maker', 'debezium', 'connect'],
+  ...[
+    'interchange',
+    'tiered',
+    'package',
+    'first-test',
+    'registry',
+    'robustness',
+    'clone',
+    'mirror-maker',
+    'debezium',
+    'connect',
+  ],
   ...['security', 'kubernetes', 'monitoring', 'compaction', 'storage', 'between-tests', 'image', 'controller', 'crash'],
 ];
 
@@ -26,6 +37,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   examples: ['--long'],
   'kafka-scripts': ['--long'],
   failover: ['--long'],
+  'first-test': ['--long'],
   hunt: ['--long'],
   image: ['--long'],
   kubernetes: ['--long'],

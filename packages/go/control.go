@@ -50,7 +50,7 @@ func milliseconds(duration time.Duration) float64 {
 // A WaitOption changes a wait. A wait refuses the options of other waits.
 type WaitOption struct{ parameters object }
 
-// Timeout is the real time after which a wait fails. The default is 4 seconds.
+// Timeout is the real time after which a wait fails. The default is 10 seconds.
 func Timeout(limit time.Duration) WaitOption {
 	return WaitOption{object{"timeout": milliseconds(limit)}}
 }

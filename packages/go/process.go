@@ -62,7 +62,7 @@ type process struct {
 }
 
 func startProcess(ctx context.Context, flags []string) (*process, error) {
-	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"}
+	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=go"}
 	executable, err := findExecutable()
 	if err != nil {
 		return nil, err

@@ -8,6 +8,7 @@ package ottla
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 	"log"
 	"os"
@@ -29,6 +30,22 @@ type settings struct {
 
 // An Option changes the broker that [Start] or [Run] starts.
 type Option func(*settings)
+
+// WithTopics creates topics, to which [Broker.Reset] returns.
+func WithTopics(names ...string) Option {
+	return func(s *settings) {
+		for _, name := range names {
+			WithTopic(Topic{Name: name})(s)
+		}
+	}
+}
+
+// WithTopic is [WithTopics] for a topic with partitions or configs.
+func WithTopic(topic Topic) Option {
+	// Text and numbers always have a JSON form.
+	text, _ := json.Marshal(topic)
+	return WithFlags("--topics=" + string(text))
+}
 
 // WithBrokers starts a cluster of this size.
 func WithBrokers(count int) Option { return WithFlags("--brokers=" + strconv.Itoa(count)) }

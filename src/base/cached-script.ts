@@ -14,6 +14,7 @@ import {
 import { createRequire } from 'node:module';
 import { dirname } from 'node:path';
 import { Script, type Context } from 'node:vm';
+import { isBun } from './runtime.ts';
 
 /** The file name of V8's code cache for a script. A cache is valid for one version of Node and one kind of processor. */
 export const codeCacheName = (script: string): string => `${script}-${process.version}-${process.arch}.cache`;
@@ -89,11 +90,11 @@ export class CachedScript {
       // The build checks that the code has only ASCII characters. Latin-1 is the fastest decoding.
       return { source: toScript(readExactly(file, 0, size, memory).toString('latin1')), memory, modifiedMs };
     });
-    const cachedData = ignoringFileError(() => readCacheFile(cachePath, modifiedMs, memory));
+    const cachedData = isBun ? undefined : ignoringFileError(() => readCacheFile(cachePath, modifiedMs, memory));
     this.#script = new Script(source, { filename: path, ...(cachedData && { cachedData }) });
     this.#path = path;
     this.#cachePath = cachePath;
-    this.#isCacheSettled = this.#script.cachedDataRejected === false;
+    this.#isCacheSettled = isBun || this.#script.cachedDataRejected === false;
   }
 
   /** Whether `keepCache` has nothing to do. */

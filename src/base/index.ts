@@ -88,3 +88,4 @@ export { isoTime, localDate, parseTime, timeOfDay } from './time-text.ts';
 export { isSubnet, parseSubnet } from './subnet.ts';
 export { TurnLimit } from './turn-limit.ts';
 export { printable } from './printable.ts';
+export { isBun } from './runtime.ts';

@@ -10,6 +10,7 @@ import {
   loggingReceiver,
   Pipeline,
   readImitation,
+  TEST_PACE_MS,
   RequestQuotas,
   routes,
   TELEMETRY_LOG_REPORTER,
@@ -45,7 +46,7 @@ export interface ClientRequests {
 
 /** @param services the dependencies of the handlers, except those that this function creates */
 export async function clientRequests(
-  services: Omit<Services, 'isStrict' | 'autoTopics' | 'sessions' | 'telemetry' | 'authorization'>,
+  services: Omit<Services, 'isStrict' | 'maxEmptyWaitMs' | 'autoTopics' | 'sessions' | 'telemetry' | 'authorization'>,
   { staticConfig, clock, random, metrics, interceptor }: ClientRequestsOptions,
 ): Promise<ClientRequests> {
   const { cluster, forward, config, levels, clock: networkClock } = services;
@@ -93,6 +94,7 @@ export async function clientRequests(
       sessions,
       telemetry,
       isStrict: imitationSettings.isStrict,
+      maxEmptyWaitMs: imitationSettings.hasTestPace ? TEST_PACE_MS : undefined,
       authorization: authorization?.ofRoutes,
     }),
     {

@@ -9,6 +9,8 @@ import {
   isInternalTopic,
   type MembershipConfig,
   SHARE_STATE_TOPIC,
+  readImitation,
+  TEST_PACE_MS,
 } from '../server/index.ts';
 import { SCHEMAS_TOPIC } from '../services/registry/index.ts';
 import { REMOTE_METADATA_TOPIC } from '../replication/index.ts';
@@ -199,6 +201,12 @@ function consumerGroupsConfig(
     const properties = now.ofGroup(groupId);
     return properties.size === 0 ? undefined : groupConfig(config(), properties);
   };
+  const { hasTestPace } = readImitation(new Map(broker.layers.flatMap(({ properties }) => [...properties]))).settings;
+  /** The pace of a test replaces only a default, so that descriptions and limits of the configs stay those of Apache Kafka. */
+  const isPaced = (groupId: string, name: string): boolean =>
+    hasTestPace &&
+    !now.ofGroup(groupId).has(name) &&
+    !config().layers.some(({ properties }) => properties.has(`group.${name}`));
   return {
     assignors: broker.get('group.consumer.assignors').flatMap((name) => consumerAssignors.get(name) ?? []),
     maxSize: broker.get('group.consumer.max.size'),
@@ -210,9 +218,14 @@ function consumerGroupsConfig(
     sessionTimeoutMs: (groupId) =>
       own(groupId)?.get('consumer.session.timeout.ms') ?? config().get('group.consumer.session.timeout.ms'),
     heartbeatIntervalMs: (groupId) =>
-      own(groupId)?.get('consumer.heartbeat.interval.ms') ?? config().get('group.consumer.heartbeat.interval.ms'),
+      isPaced(groupId, 'consumer.heartbeat.interval.ms')
+        ? TEST_PACE_MS
+        : (own(groupId)?.get('consumer.heartbeat.interval.ms') ?? config().get('group.consumer.heartbeat.interval.ms')),
     assignmentIntervalMs: (groupId) =>
-      own(groupId)?.get('consumer.assignment.interval.ms') ?? config().get('group.consumer.assignment.interval.ms'),
+      isPaced(groupId, 'consumer.assignment.interval.ms')
+        ? 0
+        : (own(groupId)?.get('consumer.assignment.interval.ms') ??
+          config().get('group.consumer.assignment.interval.ms')),
   };
 }
 

@@ -1,17 +1,14 @@
 #!/usr/bin/env node
 /** The source of `dist/cli/main.js`. Kept small, because Node compiles it before the code cache is available. */
 import { createRequire } from 'node:module';
-import { setFlagsFromString } from 'node:v8';
-import { onHeavyReading, systemClock } from '../base/index.ts';
+import { setFlagsFromString as setV8Flag } from 'node:v8';
+import { isBun, onHeavyReading, systemClock } from '../base/index.ts';
 import { startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
 import { startScript } from './script-call.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
-if ('bun' in process.versions) {
-  console.error('ottla: Node 20 or newer is needed; Ottla does not run in Bun');
-  process.exit(1);
-}
+const setFlagsFromString = (flag: string): void => (isBun ? undefined : setV8Flag(flag));
 
 /** Duration of a start without log recovery. */
 const START_MS = 500;

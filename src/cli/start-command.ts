@@ -18,6 +18,7 @@ import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { proxyOptions } from './proxy-options.ts';
 import { shellWord } from './shell-word.ts';
+import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
@@ -104,6 +105,10 @@ export function startCommand(): Command {
     .option(
       '--contents <file...>',
       'YAML or JSON files with topics, schemas, records, groups, users and ACLs to create (docs/testing/contents.md)',
+    )
+    .addOption(topicsOption())
+    .addOption(
+      new Option('--started-by <package>', 'the language of advice').choices(['python', 'java', 'go']).hideHelp(),
     )
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
     .addOption(

@@ -74,7 +74,7 @@ function planCluster(cluster: ComposeCluster, given: LaunchOptions): StartPlan {
       options,
       settings: { ...first, schemaRegistry: nodes.schemaRegistry, clusterId, voter: undefined, candidate: undefined },
       newClusterId: clusterId,
-      ofVariables: { files: [], topics, users, isOfCluster: false },
+      ofVariables: { sources: [], topics, users, isOfCluster: false },
       taken: cluster.line,
       secure: undefined,
       isInMemory: !path,

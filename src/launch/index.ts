@@ -38,3 +38,4 @@ export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
 export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, TestKit } from './running.ts';
+export type { ContentsSource, TopicFlag } from './plan/start-options.ts';

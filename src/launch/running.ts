@@ -6,7 +6,13 @@ import type { ConsoleTarget } from '../tools/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../adapters/http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
-import type { ControlEndpoint, FindingFlags, ProxyEndpoint } from './plan/start-options.ts';
+import type {
+  ContentsSource,
+  ControlEndpoint,
+  FindingFlags,
+  ProxyEndpoint,
+  StartOptions,
+} from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
 
 /** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
@@ -55,10 +61,14 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly watchFindings?: (flags: FindingFlags) => (code: number) => Promise<number>;
 }
 
-/** The module `testing`, which is in a higher layer. Each function loads its code on the first call. */
+/** The modules `testing` and `contents`, which are in higher layers. Each function loads its code on the first call. */
 export interface TestKit {
-  /** Runs all nodes in this process, with the contents of the files, to which a reset returns. */
-  startControlled(plan: ControlledPlan, control: ControlEndpoint, files: readonly string[]): Promise<RunningBrokers>;
+  /** Runs all nodes in this process, with these contents, to which a reset returns. */
+  startControlled(
+    plan: ControlledPlan,
+    control: ControlEndpoint,
+    sources: readonly ContentsSource[],
+  ): Promise<RunningBrokers>;
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
   /** @param flags those with which `ottla apply` reaches the brokers */
@@ -75,6 +85,8 @@ export interface ControlledPlan extends Plan {
   readonly logLevel?: LoggerLevel | undefined;
   /** The warnings about the settings, which are already in the log. */
   readonly notes?: readonly string[];
+  /** Undefined for a broker in the test's own process. */
+  readonly startedBy?: StartOptions['startedBy'] | 'command';
   readonly turbulenceSeed?: number | undefined;
   readonly proxy?: ProxyEndpoint | undefined;
   readonly faultsFile?: string | undefined;
@@ -94,8 +106,8 @@ export interface ContentsTarget extends Pick<Broker, 'schemaRegistry'> {
 }
 
 export interface InitialContents {
-  /** Those of `--contents`. */
-  readonly files: readonly string[];
+  /** Those of `--contents` and `--topics`. */
+  readonly sources: readonly ContentsSource[];
   /** Those of a container's variables. */
   readonly topics: readonly NewTopic[];
   readonly users: readonly ScramUser[];

@@ -13,6 +13,7 @@ export {
   featureLimitsOf,
   imitate,
   imitationConfigs,
+  TEST_PACE_MS,
   isImitationConfig,
   LATEST_RELEASE,
   missingApis,

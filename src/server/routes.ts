@@ -135,6 +135,8 @@ export interface Services {
   readonly securityProblem: (changes: ReadonlyMap<string, string | null>) => Promise<string | undefined>;
   /** Whether the intended differences from Apache Kafka are off. */
   readonly isStrict: boolean;
+  /** Shortens the wait of a consumer's fetch that asks for no minimum of bytes. */
+  readonly maxEmptyWaitMs?: number | undefined;
   /** Undefined without an authorizer. */
   readonly authorization?: Authorization | undefined;
 }
@@ -185,6 +187,7 @@ export function routes(services: Services): Route[] {
         nodeId,
         image,
         maxBytes: () => config().get('fetch.max.bytes'),
+        maxEmptyWaitMs: services.maxEmptyWaitMs,
         selectsByRack: config().get('replica.selector.class') === RACK_AWARE_SELECTOR,
         throttle: leaderThrottle,
       },

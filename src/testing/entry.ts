@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { isContext, runInContext, runInThisContext, type Context } from 'node:vm';
-import { CachedScript, codeCacheName, moduleScript } from '../base/index.ts';
+import { CachedScript, codeCacheName, isBun, moduleScript } from '../base/index.ts';
 import type * as Testing from './index.ts';
 
 /** The size of `broker.cjs`, and a function that loads it without a cache; set by scripts/bundles.mjs. */
@@ -42,8 +42,7 @@ function compile(): CachedScript | undefined {
 
 const isMainRealm = runInThisContext('globalThis') === globalThis;
 const context = isMainRealm ? undefined : ownContext();
-const isV8 = !('bun' in process.versions);
-const script = isV8 && (isMainRealm || context !== undefined) ? compile() : undefined;
+const script = !isBun && (isMainRealm || context !== undefined) ? compile() : undefined;
 const broker = script === undefined ? requireBroker() : (script.runAsModule(context) as typeof Testing);
 
 /** After a start, the cache has the functions that the next one needs. */

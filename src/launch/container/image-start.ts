@@ -71,7 +71,7 @@ function addressForContainers({ config, listeners }: NodeSettings): string {
 }
 
 export class ImageStart {
-  readonly contents: Omit<InitialContents, 'files'>;
+  readonly contents: Omit<InitialContents, 'sources'>;
   readonly #options: StartOptions;
   readonly #variables: Variables;
   readonly #container: Container;

@@ -9,6 +9,7 @@ import { keepOutOfGit } from '../../storage/index.ts';
 import { followController, writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
+import { contentsSources } from '../plan/start-options.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
@@ -105,20 +106,20 @@ async function loadContents(
   running: RunningBrokers,
   { testKit, stopping, logger }: Host,
 ): Promise<void> {
-  // The test kit has loaded the files itself.
-  const files = options.control === undefined ? (options.contents ?? []) : [];
+  // The test kit has loaded them itself.
+  const sources = options.control === undefined ? contentsSources(options) : [];
   const { topics = [], users = [], isOfCluster = false } = container?.contents ?? {};
-  if (files.length + topics.length + users.length === 0) return;
+  if (sources.length + topics.length + users.length === 0) return;
   const loading = Promise.resolve(running.contentsTarget()).then(async (target) => {
-    if (files.length > 0 && comparesInternalLogs(target.image())) {
+    if (sources.length > 0 && comparesInternalLogs(target.image())) {
       const hasEnded = (): boolean => stopping.isRequested || !comparesInternalLogs(target.image());
       await untilKnown(systemClock, hasEnded, CRASHED_LEADER_WAIT_MS);
       if (stopping.isRequested) return;
     }
-    await testKit.loadContents(target, { files, topics, users, isOfCluster }, logger);
+    await testKit.loadContents(target, { sources, topics, users, isOfCluster }, logger);
   });
   // The next start would take half of a file's contents for complete.
-  if (files.length > 0) stopping.waitFor(loading);
+  if (sources.length > 0) stopping.waitFor(loading);
   await loading;
 }
 

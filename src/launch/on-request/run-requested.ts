@@ -51,6 +51,8 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   strict: true,
   stopWithStdin: true,
   contents: true,
+  topics: true,
+  startedBy: true,
   control: true,
   turbulence: true,
   faults: true,

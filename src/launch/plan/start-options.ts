@@ -17,6 +17,15 @@ export interface ControlEndpoint extends HttpAddress {
   readonly token?: string | undefined;
 }
 
+/** A topic of `--topics`, as in a contents file. */
+export interface TopicFlag {
+  readonly name: string;
+  readonly partitions?: number;
+}
+
+/** The path of a contents file, or the topics of the flags. */
+export type ContentsSource = string | { readonly topics: readonly TopicFlag[] };
+
 export interface ConsoleFlags {
   /** False with `--no-console`. */
   readonly console?: boolean;
@@ -78,6 +87,9 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly stopWithStdin?: true;
   /** YAML or JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
+  readonly topics?: readonly TopicFlag[];
+  /** The package that has started the broker. Advice is in its language. */
+  readonly startedBy?: 'python' | 'java' | 'go';
   /** Address of the control API for tests. */
   readonly control?: ControlEndpoint;
   /** The seed. Only with `control`, like `faults`. */
@@ -94,3 +106,6 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
 }
 
 export type LaunchOptions = StartOptions & LogOptions;
+
+export const contentsSources = ({ contents = [], topics }: StartOptions): readonly ContentsSource[] =>
+  topics === undefined ? contents : [...contents, { topics }];

@@ -96,8 +96,13 @@ export function readStartSettings(
     const message = '--control is for a single node: process.roles must be broker,controller';
     throw new UnusableConfigError([{ name: 'process.roles', message }]);
   }
-  if (options.contents !== undefined && !config.get('process.roles').includes('broker'))
-    throw new UnusableConfigError([{ name: 'process.roles', message: '--contents is for a broker, not a controller' }]);
+  if ((options.contents ?? options.topics) !== undefined && !config.get('process.roles').includes('broker'))
+    throw new UnusableConfigError([
+      {
+        name: 'process.roles',
+        message: `--${options.contents ? 'contents' : 'topics'} is for a broker, not a controller`,
+      },
+    ]);
   return {
     ...nodeSettings,
     schemaRegistry: nodeSettings.schemaRegistry && { ...nodeSettings.schemaRegistry, isOptional: isRegistryOptional },

@@ -2,7 +2,7 @@
 import type { CandidateSettings } from '../../broker/index.ts';
 import { clusterProperties, mergeProperties, testProperties, type Properties, type Voter } from '../../config/index.ts';
 import { principalText, THIS_BROKER } from '../../metadata/index.ts';
-import { readImitation } from '../../server/index.ts';
+import { imitationConfigs, readImitation } from '../../server/index.ts';
 import { CONTROLLER_ID, type ClusterFolders } from './folders.ts';
 import { clusterNodes, type PlannedNodes } from './plan.ts';
 
@@ -16,6 +16,8 @@ const SHORT_DELAYS: Properties = new Map([
   ['replica.fetch.backoff.ms', '20'],
   ['replica.fetch.wait.max.ms', '100'],
 ]);
+
+const TEST_PACE: Properties = new Map([[imitationConfigs.testPace, 'true']]);
 
 export const MAX_CONTROLLERS = 9;
 const VOTERS = 'controller.quorum.voters';
@@ -34,12 +36,12 @@ const DEFAULT_PROTOCOLS = 'PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAIN
 
 /** The defaults of a single node. */
 export const testDefaults = ({ strict }: { readonly strict?: boolean | undefined }): Properties =>
-  strict === true ? new Map() : testProperties;
+  strict === true ? new Map() : mergeProperties(testProperties, TEST_PACE);
 
 /** Like `clusterNodes`. Each broker has a schema registry, to which the address for clients leads. */
 export function testClusterNodes(given: Properties, folders: ClusterFolders, controllers = 1): PlannedNodes {
   const partitions = readImitation(given).settings.isStrict ? new Map() : FEW_PARTITIONS;
-  const common = mergeProperties(clusterProperties(folders.brokers.length), SHORT_DELAYS, partitions, given);
+  const common = mergeProperties(clusterProperties(folders.brokers.length), SHORT_DELAYS, TEST_PACE, partitions, given);
   const protocols = (common.get(PROTOCOLS) ?? DEFAULT_PROTOCOLS).split(',');
   const ofClients = protocols.filter((entry) => !entry.trim().startsWith(`${TEST_CONTROLLER.name}:`));
   common.set(PROTOCOLS, [...ofClients, `${TEST_CONTROLLER.name}:PLAINTEXT`].join());

@@ -158,7 +158,7 @@ export class Observation {
 
   clear(): void {
     for (const check of this.#checks) check.clear?.();
-    this.account.fetches.clear();
+    this.account.clear();
     this.#report.clear();
   }
 

@@ -3,6 +3,7 @@ import type { SeenRequest } from './clients.ts';
 import { Fetches, type FetchListener } from './fetches.ts';
 import { GroupMembers } from './group-members.ts';
 import { GroupOffsets, type OffsetListener } from './group-offsets.ts';
+import { MissingTopics } from './missing-topics.ts';
 import type { Outcome } from './outcome.ts';
 import type { StoredRecords } from './stored-records.ts';
 
@@ -19,8 +20,10 @@ export class Account {
   readonly members: GroupMembers;
   readonly fetches: Fetches;
   readonly offsets: GroupOffsets;
+  readonly missingTopics: MissingTopics;
 
   constructor(stored: StoredRecords, listener: AccountListener) {
+    this.missingTopics = new MissingTopics(stored);
     this.members = new GroupMembers(stored, (reason) => listener.overflowed('members', reason));
     this.fetches = new Fetches(stored, listener, (reason) => listener.overflowed('fetches', reason));
     this.offsets = new GroupOffsets({ stored, members: this.members, fetches: this.fetches }, listener, (reason) =>
@@ -33,7 +36,14 @@ export class Account {
     return (
       this.offsets.requested(exchange, request) ??
       this.fetches.requested(exchange, request) ??
-      this.members.requested(exchange, request)
+      this.members.requested(exchange, request) ??
+      this.missingTopics.requested(exchange, request)
     );
+  }
+
+  /** Forgets what belongs to the records that `clear` has deleted, and to their test. */
+  clear(): void {
+    this.fetches.clear();
+    this.missingTopics.clear();
   }
 }

@@ -1,4 +1,5 @@
 import { Socket } from 'node:net';
+import { isBun } from '../../base/index.ts';
 
 /** Receives a socket's bytes. */
 export interface Receiver {
@@ -18,12 +19,12 @@ interface Handled {
  * costs the broker 1.4 times the CPU (2.7 instead of 1.9 s/GB).
  *
  * Node documents this option (`onread`) only for outgoing sockets. Accepted connections therefore move to a new socket with the
- * same handle. Without a handle, 'data' chunks are copied into the buffers.
+ * same handle. Without Node's handle, 'data' chunks are copied into the buffers.
  */
 export function receiveInto(receiver: Receiver, accepted: Socket): Socket {
   const handle = (accepted as Socket & Handled)._handle;
   // The handle of a TLS socket belongs to Node's TLS code.
-  if (handle === undefined || handle === null || 'encrypted' in accepted) {
+  if (isBun || handle === undefined || handle === null || 'encrypted' in accepted) {
     accepted.on('data', (chunk: Buffer) => {
       for (let at = 0; at < chunk.length;) {
         const taken = chunk.copy(receiver.target(), 0, at);

@@ -98,6 +98,8 @@ export interface FetchServices {
   readonly pool: BufferPool;
   /** `fetch.max.bytes` */
   readonly maxBytes: () => number;
+  /** Shortens the wait of a consumer that asks for no minimum of bytes, ms. */
+  readonly maxEmptyWaitMs?: number | undefined;
   /** Whether `replica.selector.class` selects replicas by rack. */
   readonly selectsByRack: boolean;
   /** Limits the rate at which this broker sends records to followers (KIP-73). */

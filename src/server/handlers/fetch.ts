@@ -53,13 +53,14 @@ export function fetch(services: FetchServices, firstFetches?: FirstFetches): Rou
     const replicaId = replicaIdOf(request);
     if (replicaId === CONSUMER) firstFetches?.note(context.connection, context.clientId, targets);
     const maxBytes = Math.min(request.maxBytes, services.maxBytes());
+    const waitLimitMs = replicaId === CONSUMER && request.minBytes <= 1 ? services.maxEmptyWaitMs : undefined;
     const query: Query = {
       services: answerServices,
       session,
       context,
       // Never waits for more bytes than the response may have, which is none while many responses are unsent.
       minBytes: Math.min(request.minBytes, maxBytes, Math.max(context.maxReplyBytes, 1)),
-      maxWaitMs: request.maxWaitMs,
+      maxWaitMs: Math.min(request.maxWaitMs, waitLimitMs ?? Infinity),
       maxBytes: Math.min(maxBytes, context.maxReplyBytes),
       isolation: replicaId === CONSUMER ? (isolation ?? 'read uncommitted') : 'log end',
       follower:

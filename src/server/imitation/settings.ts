@@ -6,9 +6,18 @@ export interface ImitationSettings {
   readonly release: string | undefined;
   /** Whether the intended differences of docs/reference/differences.md are off. */
   readonly isStrict: boolean;
+  /** Whether empty fetches and the heartbeats of KIP-848 are short, as a test needs them. Never with `isStrict`. */
+  readonly hasTestPace: boolean;
 }
 
-export const imitationConfigs = { release: IMITATED_RELEASE, strict: 'ottla.strict' } as const;
+export const imitationConfigs = {
+  release: IMITATED_RELEASE,
+  strict: 'ottla.strict',
+  testPace: 'ottla.test.pace',
+} as const;
+
+/** The longest wait of an empty fetch, and the heartbeat interval of KIP-848, with `hasTestPace`. */
+export const TEST_PACE_MS = 100;
 
 /** The release whose message definitions Ottla has. */
 export const LATEST_RELEASE = '4.4';
@@ -28,20 +37,23 @@ export function readImitation(given: ReadonlyMap<string, string>): {
   readonly problems: { readonly name: string; readonly message: string }[];
 } {
   const release = given.get(imitationConfigs.release)?.trim() ?? '';
-  const strict = given.get(imitationConfigs.strict)?.trim().toLowerCase() ?? '';
   const problems: { name: string; message: string }[] = [];
   if (release !== '' && !RELEASES.includes(release)) {
     const message = `${imitationConfigs.release} is ${release}: it must be one of ${RELEASES.join(', ')}`;
     problems.push({ name: imitationConfigs.release, message });
   }
-  if (!['', 'true', 'false'].includes(strict)) {
-    const message = `${imitationConfigs.strict} is ${strict}: it must be true or false`;
-    problems.push({ name: imitationConfigs.strict, message });
-  }
+  const isOn = (name: string): boolean => {
+    const value = given.get(name)?.trim().toLowerCase() ?? '';
+    if (!['', 'true', 'false'].includes(value))
+      problems.push({ name, message: `${name} is ${value}: it must be true or false` });
+    return value === 'true';
+  };
+  const isStrict = isOn(imitationConfigs.strict);
   return {
     settings: {
       release: release === '' || release === LATEST_RELEASE ? undefined : release,
-      isStrict: strict === 'true',
+      isStrict,
+      hasTestPace: isOn(imitationConfigs.testPace) && !isStrict,
     },
     problems,
   };

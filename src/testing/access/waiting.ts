@@ -1,11 +1,9 @@
-import { isError, messageOf, milliseconds, systemClock } from '../../base/index.ts';
+import { isError, messageOf, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
 import { checkProperties, type PropertyTypes } from '../../tools/contents/index.ts';
-
-/** Less than the 5 s after which Jest and Vitest end a test, so that the error can describe what is missing. */
-const DEFAULT_TIMEOUT_MS = 4_000;
+import { exactTime, waitTime, type WaitTime } from './wait-time.ts';
 
 /** Maximum time between two checks, because some changes follow from timeouts instead of requests, ms. */
 const RECHECK_MS = 20;
@@ -15,11 +13,6 @@ const MIN_CHECK_MS = 500;
 
 /** The limits of `untilDone`, ms. `inOutage` is below `MIN_CHECK_MS`, so that the caller's check can still finish. */
 const WORK_MS = { healthy: 30_000, impaired: 2_000, inOutage: 200 } as const;
-
-/** The condition of a wait was checked, and was still false at the timeout. */
-export class WaitTimeoutError extends Error {
-  override name = 'WaitTimeoutError';
-}
 
 /** Refuses unknown options, because a wait without the intended one could pass. */
 export function checkWaitOptions(method: string, options: unknown, others: PropertyTypes = {}): void {
@@ -88,11 +81,12 @@ export class Activity {
    * Resolves to the first result of `check` that is not undefined. Rejects with WaitTimeoutError only after a complete check,
    * and with another error if the brokers could not answer.
    */
-  async until<T>(
-    check: () => Promise<T | undefined>,
-    { timeout = DEFAULT_TIMEOUT_MS, subject, missing }: UntilOptions,
-  ): Promise<T> {
-    const timeoutMs = milliseconds(timeout);
+  async until<T>(check: () => Promise<T | undefined>, options: UntilOptions): Promise<T> {
+    return this.#until(check, waitTime(options.timeout), options);
+  }
+
+  async #until<T>(check: () => Promise<T | undefined>, time: WaitTime, { subject, missing }: UntilOptions): Promise<T> {
+    const timeoutMs = time.ms;
     const end = systemClock.elapsed() + timeoutMs;
     const after = `after ${timeoutMs} ms`;
     const isSameTest = this.currentTest();
@@ -112,16 +106,18 @@ export class Activity {
     }
     const seed = this.#watched.turbulenceSeed();
     const under = seed === undefined ? '' : ` under turbulence with the seed ${seed}`;
-    throw new WaitTimeoutError(`${after}${under}: ${await this.#unlessStuck(missing(timeoutMs), end, after)}`);
+    throw time.failure(`${after}${under}: ${await this.#unlessStuck(missing(timeoutMs), end, after)}`);
   }
 
   /** Repeats `check` for this time, and once more at its end. Rejects like `until`, but never for the timeout. */
   async watch(check: () => Promise<unknown>, durationMs: number, subject: string): Promise<void> {
     const isSameTest = this.currentTest();
     const missing = (): string => '';
-    await this.until(() => check().then(() => undefined), { timeout: durationMs, missing }).catch((error: unknown) => {
-      if (!isError(error, 'WaitTimeoutError')) throw error;
-    });
+    await this.#until(() => check().then(() => undefined), exactTime(durationMs), { missing }).catch(
+      (error: unknown) => {
+        if (!isError(error, 'WaitTimeoutError')) throw error;
+      },
+    );
     await this.until(() => check().then(() => true), { timeout: 0, missing });
     if (!isSameTest()) this.#warnOfLate(subject);
   }

@@ -1,7 +1,7 @@
 export interface WaitOptions {
   /**
-   * Real time after which the promise rejects, such as `'10 s'` or milliseconds. The default is 4000, which is less than the
-   * default timeout of a test in Jest and Vitest.
+   * Real time after which the promise rejects, such as `'10 s'` or milliseconds. The default is 10 s. Under Jest, Vitest
+   * and Bun, the wait ends before its test does.
    */
   readonly timeout?: string | number;
 }

@@ -9,6 +9,7 @@ import type {
   RecordWaitOptions,
 } from '../api/index.ts';
 import { FindingsError } from '../../observing/index.ts';
+import { expectsNone } from '../records/expectations.ts';
 import { ControlClient } from './control-client.ts';
 import { Predicates, recordInJson, recordOfJson, type Question } from './remote-records.ts';
 
@@ -26,6 +27,8 @@ export async function attachedBroker(given: AttachOptions): Promise<AttachedBrok
   const control = new ControlClient(given, process.env);
   const run = async (operation: string, parameters?: object): Promise<void> =>
     void (await control.call(operation, parameters));
+  const wait: (...args: Parameters<ControlClient['wait']>) => Promise<void> = async (...args) =>
+    void (await control.wait(...args));
   /** Resolves to one property of the response. */
   const get = async <T>(name: string, operation: string, parameters?: object): Promise<T> =>
     (await control.call<Record<string, T>>(operation, parameters))[name] as T;
@@ -65,11 +68,13 @@ export async function attachedBroker(given: AttachOptions): Promise<AttachedBrok
     records: async (topic) => (await control.call<WaitStep>('records', { topic })).records.map(recordOfJson),
     waitForRecords: (topic, match = {}, options = {}) => waitForRecords(control, topic, match, options),
     checkReads: () => run('checkReads'),
-    waitForTopic: (topic, options) => run('waitForTopic', { topic, ...options }),
-    waitForGroup: (group, options) => get<GroupMember[]>('members', 'waitForGroup', { group, ...options }),
-    waitForZeroLag: (group, options) => run('waitForZeroLag', { group, ...options }),
-    waitForTransaction: (transactionalId, options) =>
-      get('result', 'waitForTransaction', { transactionalId, ...options }),
+    waitForTopic: (topic, options) => wait('waitForTopic', { topic, ...options }),
+    waitForGroup: async (group, options) =>
+      (await control.wait<{ members: GroupMember[] }>('waitForGroup', { group, ...options })).members,
+    waitForZeroLag: (group, options) => wait('waitForZeroLag', { group, ...options }),
+    waitForTransaction: async (transactionalId, options) =>
+      (await control.wait<{ result: 'committed' | 'aborted' }>('waitForTransaction', { transactionalId, ...options }))
+        .result,
 
     async addFault(rule) {
       // JSON would leave a function out, and the rule would then change every request.
@@ -79,7 +84,9 @@ export async function attachedBroker(given: AttachOptions): Promise<AttachedBrok
         );
       const fault = await get<string>('fault', 'addFault', rule);
       return {
-        wait: (count, options) => get('count', 'fault/wait', { fault, count, ...options }),
+        wait: async (count, options) =>
+          (await control[count === 0 ? 'call' : 'wait']<{ count: number }>('fault/wait', { fault, count, ...options }))
+            .count,
         remove: () => run('fault/remove', { fault }),
       };
     },
@@ -98,8 +105,8 @@ export async function attachedBroker(given: AttachOptions): Promise<AttachedBrok
     clearRequests: () => run('clearRequests'),
 
     brokers: nodes.map(nodeOf),
-    leader: async (topic, partition, options) => nodeOf(await control.call('leader', { topic, partition, ...options })),
-    waitForReplicas: (topic, options) => run('waitForReplicas', { topic, ...options }),
+    leader: async (topic, partition, options) => nodeOf(await control.wait('leader', { topic, partition, ...options })),
+    waitForReplicas: (topic, options) => wait('waitForReplicas', { topic, ...options }),
 
     stop: () => run('checkReads'),
     [Symbol.asyncDispose]: () => run('checkReads'),
@@ -115,7 +122,8 @@ async function waitForRecords(
   const predicates = new Predicates();
   const matches = [given].flat().map((each) => predicates.inJson(each, topic));
   const match = Array.isArray(given) ? matches : matches[0];
-  let step = await control.call<WaitStep>('waitForRecords', {
+  // A wait for no records takes its timeout as the time to watch.
+  let step = await control[expectsNone(given, options) ? 'call' : 'wait']<WaitStep>('waitForRecords', {
     topic,
     match,
     predicates: predicates.declared,

@@ -1,6 +1,7 @@
 import { plainHttpSender } from '../../adapters/http/index.ts';
-import { messageOf, milliseconds, silentLogger } from '../../base/index.ts';
+import { isError, messageOf, milliseconds, silentLogger } from '../../base/index.ts';
 import { exactJson, isPlainObject, parseExactJson } from '../../services/serde/index.ts';
+import { waitTime } from '../access/wait-time.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
 import { checkProperties, warn } from '../../tools/contents/index.ts';
@@ -28,6 +29,14 @@ export class ControlClient {
     if (!url) throw new Error(`there is no broker to attach to, because OTTLA_CONTROL_URL is not set: ${HOW_TO_START}`);
     this.#url = (url.includes('://') ? url : `http://${url}`).replace(/\/$/, '');
     this.#headers = { 'content-type': 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
+  }
+
+  /** Calls a wait. The other process does not know the limit of this test. */
+  async wait<T = unknown>(operation: string, parameters: Durations & Readonly<Record<string, unknown>>): Promise<T> {
+    const time = waitTime(parameters.timeout);
+    return this.call<T>(operation, { ...parameters, timeout: time.ms }).catch((error: unknown) => {
+      throw isError(error, 'WaitTimeoutError') ? time.failure(error.message) : error;
+    });
   }
 
   /** @param wait the parameters that say how long the operation waits */

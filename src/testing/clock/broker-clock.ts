@@ -1,4 +1,4 @@
-import { milliseconds } from '../../base/index.ts';
+import { milliseconds, nextTurn, systemClock } from '../../base/index.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
 import { ANY, checkSpelling } from '../../tools/contents/index.ts';
@@ -7,6 +7,9 @@ import type { Activity } from '../access/waiting.ts';
 import { scheduleCompaction } from '../nodes/logs.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { letReplicasCatchUp } from '../nodes/replication.ts';
+
+/** Turns of the event loop. */
+const CLOSING_TURNS = 6;
 
 /** The clock of all brokers of a test: real time plus all advances. */
 export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity): BrokerClock {
@@ -24,6 +27,7 @@ export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity):
         await traffic.findings.observation.inspect();
         // A write of a coordinator that waits for followers would time out.
         await letReplicasCatchUp(nodes);
+        await letConnectionsClose();
         const staying = traffic.account.members
           .connected()
           .filter(({ groupId }) => expire !== true && !expire.includes(groupId));
@@ -37,6 +41,11 @@ export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity):
       activity.changed();
     },
   };
+}
+
+/** The end of a process can be seen before that of its sockets, each of which has its last bytes, its end and its close to pass on. */
+async function letConnectionsClose(): Promise<void> {
+  for (let turn = 0; turn < CLOSING_TURNS; turn++) await nextTurn(systemClock);
 }
 
 /** Waits for the markers of the transactions that have timed out. */

@@ -1,8 +1,8 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
 import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
-import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
-import { ListenError } from '../../server/index.ts';
+import type { ContentsSource, ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
+import { imitationConfigs, ListenError } from '../../server/index.ts';
 import type { FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
 import { consoleTarget } from '../brokers/console.ts';
 import { keepWarnings, readAllContents } from '../../tools/contents/index.ts';
@@ -24,16 +24,16 @@ const SNAPSHOT_IDS = 1_000_000_000;
 
 /**
  * Rejects with the errors of `startBroker`.
- * @param files initial contents, to which `reset` returns
+ * @param sources initial contents, to which `reset` returns
  */
 export async function startControlled(
   settings: ControlledPlan,
   endpoint: ControlEndpoint,
-  files: readonly string[],
+  sources: readonly ContentsSource[],
 ): Promise<RunningBrokers> {
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
-  const kit = await Kit.start({ ...settings, initialFaults }, await readAllContents(files));
+  const kit = await Kit.start({ ...settings, initialFaults }, await readAllContents(sources));
   return withControl(kit, endpoint, pendingWarnings);
 }
 
@@ -43,7 +43,9 @@ export async function startHunted(
   initialFaults: readonly FaultRule[],
   hunter: Hunter,
 ): Promise<RunningBrokers & { readonly kit: Kit }> {
-  const { settings, contents } = await clusterSettings(options);
+  // A hunt looks for what happens at the pace of production.
+  const config = { [imitationConfigs.testPace]: false, ...options.config };
+  const { settings, contents } = await clusterSettings({ ...options, config });
   const kit = await Kit.start({ ...settings, initialFaults }, contents, hunter);
   return { ...(await withControl(kit, ANY_LOCAL_PORT, keepWarnings(settings.logger, []))), kit };
 }

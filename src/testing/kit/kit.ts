@@ -76,7 +76,6 @@ export class Kit {
   }
 
   async #start(contents: readonly Contents[], saved?: SavedNodes): Promise<this> {
-    if ('bun' in process.versions) throw new Error('Node 20 or newer is needed; Ottla does not run in Bun');
     const { nodes } = this;
     try {
       await nodes.start(saved);

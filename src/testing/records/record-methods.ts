@@ -18,6 +18,7 @@ import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../kit/kit.ts';
 import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
 import { checkWaitOptions } from '../access/waiting.ts';
+import { missingOutput, obstacles } from '../waits/obstacles.ts';
 import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
@@ -42,7 +43,8 @@ export interface InternalWaitOptions extends RecordWaitOptions {
 const hasOnlyUndefined = (match: unknown): boolean =>
   isPlainObject(match) && Object.keys(match).length > 0 && Object.values(match).every((each) => each === undefined);
 
-export function recordMethods({ nodes: target, activity, traffic, earlierTransactions }: Kit): RecordMethods {
+export function recordMethods(kit: Kit): RecordMethods {
+  const { nodes: target, activity, traffic, earlierTransactions } = kit;
   const [{ emptyReads }, { logger }] = [traffic, target.settings];
   const readerOf = (topic: string): TopicReader =>
     new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
@@ -104,7 +106,7 @@ export function recordMethods({ nodes: target, activity, traffic, earlierTransac
         const found = await activity.until(check, {
           timeout,
           subject,
-          missing: () => expected.missing(),
+          missing: async () => [await expected.missing(), ...missingOutput(kit, topic), ...obstacles(kit)].join('\n'),
         });
         if (watchMs > 0) await activity.watch(check, watchMs, subject);
         if (found.length === 0 && isUndecided()) throw new Error(`${topic}: ${UNDECODED}`);

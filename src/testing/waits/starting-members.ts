@@ -1,7 +1,8 @@
 import { isError, systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
-import { describeGroup, offsetsOfGroup } from '../../tools/contents/index.ts';
+import { describeGroup, offsetsOfGroup, warn } from '../../tools/contents/index.ts';
 import type { Kit } from '../kit/kit.ts';
+import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedPartitions } from './obstacles.ts';
 
 /** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
 const IDLE_MS = 2_000;
@@ -9,41 +10,71 @@ const IDLE_MS = 2_000;
 const UNACKNOWLEDGED_MS = 5_000 + IDLE_MS;
 const MAX_WAIT_MS = 15_000;
 
+type Member = GroupDescription['members'][number];
+
+/** A leader can assign nothing before it has the metadata of its topics, and a cooperative rebalance takes two rounds. */
+export const ownsAllPartitions = (kit: Kit, group: GroupDescription): boolean =>
+  !consumes(group) ||
+  (group.members.some(({ assignment }) => assignment.length > 0) && unownedPartitions(kit, group).length === 0);
+
 /**
  * Resolves when no member is still looking for its first offsets. With `auto.offset.reset=latest`, such a member would miss a record that
- * is produced now. It never rejects for a slow member, because a paused one looks the same.
+ * is produced now. It only warns of a member that takes no step, because a paused one looks the same.
  */
 export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promise<void> {
+  let unknown: readonly TopicPartition[] = [];
+  let missing: readonly string[] = [];
   const check = async (): Promise<true | undefined> => {
     const group = await describeGroup(kit.nodes, groupId);
-    const isStarted =
-      group === undefined ||
-      group.members.length === 0 ||
-      (group.state === 'Stable' && !(await hasStartingMember(kit, group)));
-    return isStarted || undefined;
+    unknown = [];
+    if (group === undefined || group.members.length === 0) return true;
+    if (group.state !== 'Stable' || !ownsAllPartitions(kit, group)) return undefined;
+    if (!consumes(group)) return true;
+    const starting = await startingMembers(kit, group);
+    unknown = starting.flatMap(({ assignment }) => assignment);
+    missing = missingSubscriptions(kit, group);
+    return starting.every((member) => isIdle(kit, groupId, member)) || undefined;
   };
-  await kit.activity.until(check, { timeout: MAX_WAIT_MS, missing: () => '' }).catch((error: unknown) => {
+  const { logger } = kit.nodes.settings;
+  const mayMiss = (what: string): void =>
+    warn(logger, `the group ${groupId} may miss the next records, because ${what}`);
+  const problem = (): string =>
+    unknown.length === 0 ? 'it is rebalancing again' : `no member has fetched ${listedPartitions(unknown)}`;
+  try {
+    await kit.activity.until(check, {
+      timeout: MAX_WAIT_MS,
+      missing: () => `group ${groupId} is not ready: ${problem()}`,
+    });
+  } catch (error) {
     if (!isError(error, 'WaitTimeoutError')) throw error;
-  });
+    return mayMiss(problem());
+  }
+  if (unknown.length > 0) mayMiss(problem());
+  if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
 }
 
-async function hasStartingMember({ nodes, traffic }: Kit, group: GroupDescription): Promise<boolean> {
-  const { groupId, type, protocolType, members } = group;
+function isIdle({ traffic }: Kit, groupId: string, { memberId }: Member): boolean {
+  const { members } = traffic.account;
+  const member = members.get(groupId, memberId);
+  const idleMs = systemClock.elapsed() - Math.max(members.assignedMs(groupId), member?.last.client.lookedUpMs ?? 0);
+  return idleMs >= (member?.isUnacknowledged === true ? UNACKNOWLEDGED_MS : IDLE_MS);
+}
+
+/** The members that have not shown where they begin, each with only these partitions. */
+async function startingMembers(
+  { nodes, traffic }: Kit,
+  { groupId, type, members }: GroupDescription,
+): Promise<Member[]> {
   const { account } = traffic;
   const assignedMs = account.members.assignedMs(groupId);
   const isShare = type === 'share';
-  if (!isShare && protocolType !== 'consumer') return false;
-  const active = members.filter(({ memberId }) => {
-    const member = account.members.get(groupId, memberId);
-    const idleMs = systemClock.elapsed() - Math.max(assignedMs, member?.last.client.lookedUpMs ?? 0);
-    return idleMs < (member?.isUnacknowledged === true ? UNACKNOWLEDGED_MS : IDLE_MS);
-  });
-  if (active.length === 0) return false;
   const stored = isShare ? await shareOffsets(nodes.client, groupId) : await offsetsOfGroup(nodes, groupId);
   const storedOf = byPartition(stored.filter(({ offset }) => offset >= 0));
-  return active.some(({ clientId, assignment }) => {
+  const connected = account.members.connected();
+  return members.flatMap((member) => {
+    const { clientId } = member;
     // Many clients have one default id, so the fetches of another group can look like those of this member.
-    const own = account.members.connected().filter(({ last }) => last.client.id === clientId);
+    const own = connected.filter(({ last }) => last.client.id === clientId);
     const others = [...new Set(own.map((each) => each.groupId))].filter((each) => each !== groupId);
     const isFetched = ({ topic: name, partition }: TopicPartition): boolean => {
       const topic = nodes.image().topics.byName(name);
@@ -55,8 +86,9 @@ async function hasStartingMember({ nodes, traffic }: Kit, group: GroupDescriptio
         found.some(({ link }) => (account.fetches.lastOf(link)?.arrivedMs ?? 0) >= assignedMs)
       );
     };
-    const isKnown = (partition: TopicPartition): boolean =>
-      storedOf(partition) !== undefined || (!isShare && isFetched(partition));
-    return !assignment.every(isKnown);
+    const assignment = member.assignment.filter(
+      (each) => storedOf(each) === undefined && (isShare || !isFetched(each)),
+    );
+    return assignment.length === 0 ? [] : { ...member, assignment };
   });
 }

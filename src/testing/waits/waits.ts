@@ -2,10 +2,12 @@
 import { milliseconds } from '../../base/index.ts';
 import { checkType, checkWholeNumber, describeGroup, spreadMetadata } from '../../tools/contents/index.ts';
 import { lastTransaction } from '../access/transactions.ts';
+import type { GroupDescription } from '../../client/index.ts';
 import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
 import type { Kit } from '../kit/kit.ts';
 import { withCheckedNames } from './misspelt-names.ts';
-import { untilMembersHaveStarted } from './starting-members.ts';
+import { obstacles } from './obstacles.ts';
+import { ownsAllPartitions, untilMembersHaveStarted } from './starting-members.ts';
 import { checkWaitOptions } from '../access/waiting.ts';
 import { waitForZeroLag } from './zero-lag.ts';
 
@@ -39,22 +41,29 @@ async function waitForGroup(
   if (members !== undefined) checkWholeNumber('members', members);
   const size = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;
   const wanted = members === 0 ? 'Empty' : `Stable with ${size}`;
-  let found = '';
+  let group: GroupDescription | undefined;
+  const isStable = (): boolean =>
+    group?.state === 'Stable' && group.members.length > 0 && group.members.length === (members ?? group.members.length);
+  const describeState = (): string => {
+    if (group !== undefined && isStable()) {
+      const hasNone = group.members.every(({ assignment }) => assignment.length === 0);
+      return `group ${groupId} is Stable, but ${hasNone ? 'no member has a partition' : 'not each partition has an owner'}`;
+    }
+    const found = group === undefined ? 'does not exist' : `is ${group.state} with ${group.members.length}`;
+    return `group ${groupId} ${found}, not ${wanted}`;
+  };
   const stable = await activity.until(
     async () => {
-      const group = await describeGroup(nodes, groupId);
-      found = group === undefined ? 'does not exist' : `is ${group.state} with ${group.members.length}`;
+      group = await describeGroup(nodes, groupId);
       // A deleted group has no members. One that never existed is more likely a wrong name.
       if (group === undefined) return members === 0 && traffic.history.explain(groupId).length > 0 ? [] : undefined;
-      const count = group.members.length;
-      const isWanted =
-        members === 0 ? count === 0 : group.state === 'Stable' && count > 0 && count === (members ?? count);
+      const isWanted = members === 0 ? group.members.length === 0 : isStable() && ownsAllPartitions(kit, group);
       return isWanted ? group.members.map(({ memberId, clientId }) => ({ memberId, clientId })) : undefined;
     },
     {
       timeout,
       subject: `group ${groupId}`,
-      missing: () => [`group ${groupId} ${found}, not ${wanted}`, ...traffic.history.explain(groupId)].join('\n'),
+      missing: () => [describeState(), ...obstacles(kit, group), ...traffic.history.explain(groupId)].join('\n'),
     },
   );
   // A timeout of 0 asks for one look at the group.

@@ -5,6 +5,7 @@ import type { WaitOptions } from '../api/index.ts';
 import type { Kit } from '../kit/kit.ts';
 import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
 import { withCheckedNames } from './misspelt-names.ts';
+import { obstacles } from './obstacles.ts';
 import { shareLag } from './share-lag.ts';
 import { checkWaitOptions } from '../access/waiting.ts';
 
@@ -45,7 +46,11 @@ export async function waitForZeroLag(
     {
       timeout,
       subject: `zero lag of group ${groupId}`,
-      missing: (timeoutMs) => progress.problem ?? describeLag(kit, groupId, progress, timeoutMs),
+      missing: async (timeoutMs) =>
+        [
+          progress.problem ?? (await describeLag(kit, groupId, progress, timeoutMs)),
+          ...obstacles(kit, progress.group),
+        ].join('\n'),
     },
   );
   await withCheckedNames(kit, { group: groupId, topics }, wait);
@@ -104,7 +109,7 @@ async function describeLag(
   const later = timeoutMs <= AUTO_COMMIT_MS ? ', which is later than this timeout' : '';
   return (
     `${lag}. Its consumers have fetched past these records, but have not committed them. An automatic commit comes after ` +
-    `auto.commit.interval.ms (by default ${AUTO_COMMIT_MS} ms${later}): lower that interval, or raise the timeout. ` +
+    `auto.commit.interval.ms (by default ${AUTO_COMMIT_MS} ms${later}). ` +
     'Records that a consumer skips with auto.offset.reset=latest may never be committed'
   );
 }

@@ -83,7 +83,7 @@ class Fault:
 
 
 class Broker(ModuleNames):
-    """A running broker or cluster. A wait raises `ConditionError` after its `timeout`, by default 4 seconds."""
+    """A running broker or cluster. A wait raises `ConditionError` after its `timeout`, by default 10 seconds."""
 
     def __init__(self, process: Process, control: Control) -> None:
         self._process = process
@@ -193,13 +193,7 @@ class Broker(ModuleNames):
         return Broker(self._process, replace(self._control, fork=fork["broker"]))
 
     def create_topics(self, *topics: str | Topic) -> None:
-        listed = [
-            topic
-            if isinstance(topic, str)
-            else without_none({"name": topic.name, "partitions": topic.partitions, "config": topic.config})
-            for topic in topics
-        ]
-        self._control.call("createTopics", {"topics": listed})
+        self._control.call("createTopics", {"topics": [topic_json(topic) for topic in topics]})
 
     def advance_clock(self, duration: Duration, *, expire: bool | Sequence[str] = False) -> BrokerTime:
         """Moves the broker's time forward. `expire` lets connected members of all groups, or of these, time out."""
@@ -497,3 +491,11 @@ class Broker(ModuleNames):
     def heal(self) -> None:
         """Ends all cuts."""
         self._control.call("heal")
+
+
+def topic_json(topic: str | Topic) -> dict[str, Any]:
+    if isinstance(topic, str):
+        return {"name": topic}
+    if not isinstance(topic, Topic):
+        raise TypeError(f"a topic must be a name or a Topic, not {topic!r}")
+    return without_none({"name": topic.name, "partitions": topic.partitions, "config": topic.config})

@@ -37,6 +37,7 @@ def _is_store(value: object) -> bool:
 
 
 OPTIONS: Mapping[str, tuple[str, Callable[[Any], bool]]] = {
+    "topics": ("a list of names or Topics", _is_list),
     "brokers": ("a number", lambda it: it is None or _is_count(it)),
     "controllers": ("a number", lambda it: it is None or _is_count(it)),
     "config": (

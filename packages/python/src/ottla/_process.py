@@ -76,7 +76,7 @@ class Process:
     """`ottla start` with a control API. It ends with its input, so also when this process is killed."""
 
     def __init__(self, flags: Sequence[str], *, is_secure: bool = False) -> None:
-        fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text"]
+        fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=python"]
         self.keys = mkdtemp(prefix="ottla-") if is_secure else None
         """The folder of --secure."""
         self._delete_keys = weakref.finalize(self, _delete, self.keys, os.getpid())

@@ -1,20 +1,22 @@
 """The options of a broker."""
 
+import json
 import os
 from collections.abc import Sequence
 from typing import Literal, TypeAlias
 
-from ._broker import Broker
+from ._broker import Broker, topic_json
 from ._control import Control
 from ._options import check_options
 from ._process import Process
-from ._values import Configs
+from ._values import Configs, Topic
 
 _Path: TypeAlias = str | os.PathLike[str]
 
 
 def start(
     *,
+    topics: Sequence[str | Topic] = (),
     brokers: int | None = None,
     controllers: int | None = None,
     config: Configs | None = None,
@@ -33,6 +35,7 @@ def start(
     """Starts a broker on a free port, with its data in memory. Use it in a `with` statement, or call `stop`.
 
     Args:
+        topics: names or `Topic`s to create, to which `reset` returns.
         brokers: starts a cluster of this size.
         controllers: starts a cluster with this number of controllers, and by default three brokers.
         config: broker configs of Apache Kafka.
@@ -52,6 +55,7 @@ def start(
         "--schema-registry-port=0" if schema_registry else "--no-schema-registry",
         *(f"--config={name}={_config_text(each)}" for name, each in config.items()),
         *(f"--contents={file}" for file in files_of(contents)),
+        *(f"--topics={json.dumps(topic_json(topic), default=dict)}" for topic in topics),
     ]
     if "listeners" not in config or port != 0:
         words += ["--host=localhost", f"--port={port}"]

@@ -24,9 +24,12 @@ _IS_MARKER_USED = pytest.StashKey[bool]()
 
 
 def _merged(options: Options, added: Options) -> Options:
-    """Configs, contents and flags add up; other options are replaced."""
+    """Topics, configs, contents and flags add up; other options are replaced."""
     check_options(added)
     result = {**options, **added}
+    if "topics" in added:
+        earlier = list(options.get("topics", ()))
+        result["topics"] = earlier + [topic for topic in added["topics"] if topic not in earlier]
     if "config" in result:
         result["config"] = {**(options.get("config") or {}), **(added.get("config") or {})}
     if "contents" in result:

@@ -2,6 +2,7 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { TaskLimits } from '../limits.ts';
+import { isBun } from '../../../base/index.ts';
 import { errors, RegistryError } from '../registry-error.ts';
 import type { TaskRequest, TaskResponse } from './protocol.ts';
 
@@ -38,7 +39,8 @@ export class SchemaProcess {
     } finally {
       this.#pending = undefined;
       child.unref();
-      child.channel?.unref();
+      // The channel of Bun has no such method.
+      if (!isBun) child.channel?.unref();
     }
   }
 

@@ -65,7 +65,8 @@ async function readJsonOrYaml(path: string): Promise<unknown> {
   return (await import('./yaml-text.ts')).parseYaml(path, readText(path, bytes));
 }
 
-export const readAllContents = (paths: readonly string[]): Promise<Contents[]> => Promise.all(paths.map(readContents));
+export const readAllContents = (sources: readonly (string | Contents)[]): Promise<Contents[]> =>
+  Promise.all(sources.map(async (source) => (typeof source === 'string' ? readContents(source) : source)));
 
 /** Reads a JSON or YAML file. Rejects with ContentsError, which has the path and the reason. */
 export async function readContents(path: string): Promise<Contents> {

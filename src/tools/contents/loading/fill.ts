@@ -11,7 +11,7 @@ import {
   setPasswords,
   type PartitionOffset,
 } from '../../../client/index.ts';
-import type { ContentsTarget } from '../../../launch/index.ts';
+import type { ContentsSource, ContentsTarget } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
@@ -65,9 +65,13 @@ export function warnOfIgnored(logger: Logger, all: readonly Contents[]): void {
   }
 }
 
-export const fillFromFiles = (running: ContentsTarget, files: readonly string[], logger: Logger): Promise<void> =>
+export const fillFromSources = (
+  running: ContentsTarget,
+  sources: readonly ContentsSource[],
+  logger: Logger,
+): Promise<void> =>
   withTargetOf(running, async (target) => {
-    for (const warning of await fill(target, await readAllContents(files))) logger.warn(warning);
+    for (const warning of await fill(target, await readAllContents(sources))) logger.warn(warning);
   });
 
 export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>

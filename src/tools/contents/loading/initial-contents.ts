@@ -11,9 +11,9 @@ const CLUSTER_TIMEOUT_MS = 60_000;
 
 /** Adds the initial contents to a running broker or cluster. Rejects with ContentsError for those of a file. */
 export async function loadContents(running: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void> {
-  const { files, topics, users } = contents;
+  const { sources, topics, users } = contents;
   // A further bundle, because the code for records and schemas would slow the start of a container.
-  if (files.length > 0) await (await import('./fill.ts')).fillFromFiles(running, files, logger);
+  if (sources.length > 0) await (await import('./fill.ts')).fillFromSources(running, sources, logger);
   if (topics.length + users.length > 0)
     await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
 }

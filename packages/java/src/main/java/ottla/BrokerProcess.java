@@ -24,7 +24,7 @@ final class BrokerProcess {
     private static final int START_SECONDS = 120;
     private static final int KEPT_LINES = 200;
     private static final List<String> FIXED_FLAGS =
-            List.of("--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text");
+            List.of("--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=java");
     private static final Pattern CONTROL = Pattern.compile("Control API: (http://[^/]+)");
     /** A shared process gives up a stop that takes too long, and goes on with its other brokers. */
     private static final Pattern NOT_STOPPED = Pattern.compile("(?m)^ottla: (the broker has not stopped .*)");

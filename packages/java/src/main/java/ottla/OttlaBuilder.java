@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The options of a broker. By default, it has a free port and keeps its data in memory. */
 public final class OttlaBuilder {
@@ -19,6 +20,18 @@ public final class OttlaBuilder {
     private Path dataDir;
 
     OttlaBuilder() {}
+
+    /** Creates topics, to which {@link Ottla#reset} returns. */
+    public OttlaBuilder topics(String... names) {
+        return flags(Stream.of(names).map(name -> "--topics=" + name).toArray(String[]::new));
+    }
+
+    public OttlaBuilder topics(Topic... topics) {
+        for (Topic topic : topics) {
+            flags("--topics=" + Values.text(new Values(other -> null).tree(topic.properties(), "topics")));
+        }
+        return this;
+    }
 
     /** Starts a cluster of this size. */
     public OttlaBuilder brokers(int count) {

@@ -11,7 +11,7 @@ public final class Wait {
         json = Json.of(name, value);
     }
 
-    /** The real time after which any wait fails. The default is 4 seconds. */
+    /** The real time after which any wait fails. The default is 10 seconds. */
     public static Wait timeout(Duration limit) {
         return new Wait("timeout", limit);
     }
