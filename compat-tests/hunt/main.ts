@@ -1,5 +1,5 @@
 /**
- * Runs `ottla hunt` on each program of subjects.ts. A bug must be found and explained within the default five minutes, and a correct
+ * Runs `ottla hunt` on each program of subjects.ts and databases.ts. A bug must be found and explained within the default five minutes, and a correct
  * program must stay clean. Those get one round of runs, and 100 runs with `--long`. An argument selects the programs with that text
  * in their name.
  */
@@ -12,6 +12,7 @@ import { Slots } from '../../src/base/index.ts';
 import { repository } from '../brokers.ts';
 import { Program } from '../program.ts';
 import { Tally } from '../tally.ts';
+import { DATABASE_SUBJECTS, stopDatabase } from './databases.ts';
 import { file, SUBJECTS, type Subject } from './subjects.ts';
 
 const { values: options, positionals } = parseArgs({
@@ -22,16 +23,19 @@ const { values: options, positionals } = parseArgs({
 /** A hunt mostly waits. */
 const HUNTS_AT_ONCE = options.long ? 9 : 4;
 /** Up to the long outage. The second round ends with an outage of minutes. */
-const RUNS_OF_ROUND = { service: 12, command: 6 };
+const RUNS_OF_ROUND = { dependency: 15, service: 13, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
-async function check({ name, explanation, words }: Subject): Promise<void> {
+async function check({ name, explanation, words, variables }: Subject): Promise<void> {
   const given = await words();
-  const runs = options.long ? 100 : given.includes('--app') ? RUNS_OF_ROUND.service : RUNS_OF_ROUND.command;
+  const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
+  const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
   const limits = explanation === undefined ? ['--runs', String(runs), '--time', '2h'] : [];
   const args = [join(repository, 'dist/cli/main.js'), 'hunt', '--contents', file('topics.json'), ...limits, ...given];
   const report: string[] = [];
-  const hunt = new Program(name, { command: process.execPath, args }, (line) => report.push(line));
+  const hunt = new Program(name, { command: process.execPath, args, env: { ...(await variables?.()) } }, (line) =>
+    report.push(line),
+  );
   const startMs = Date.now();
   hunt.start();
   const code = await hunt.ended(LIMIT_MS);
@@ -46,10 +50,13 @@ process.chdir(folder);
 const tally = new Tally('hunt');
 const slots = new Slots(HUNTS_AT_ONCE);
 await Promise.all(
-  SUBJECTS.filter(({ name }) => name.includes(positionals[0] ?? '')).map((subject) => {
-    const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;
-    return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));
-  }),
+  [...SUBJECTS, ...DATABASE_SUBJECTS]
+    .filter(({ name }) => name.includes(positionals[0] ?? ''))
+    .map((subject) => {
+      const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;
+      return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));
+    }),
 );
+await stopDatabase();
 rmSync(folder, { recursive: true });
 tally.close();

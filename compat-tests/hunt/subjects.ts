@@ -10,6 +10,7 @@ export interface Subject {
   readonly explanation?: RegExp;
   /** The arguments of `ottla hunt`. */
   readonly words: () => Promise<readonly string[]>;
+  readonly variables?: () => Promise<Record<string, string>>;
 }
 
 export const file = (name: string): string => fileURLToPath(new URL(name, import.meta.url));

@@ -6,7 +6,8 @@ import { shellWord } from './shell-word.ts';
 import { parseConfigs } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
 
-const SHELL_FLAGS = ['app', 'results', 'reset'] as const;
+const SHELL_FLAGS = ['app', 'results', 'reset', 'kill'] as const;
+const DEFAULT_WAIT_MS = 20_000;
 
 export function huntCommand(): Command {
   const command = new Command('hunt')
@@ -20,7 +21,18 @@ export function huntCommand(): Command {
     )
     .option('--results <command line>', 'prints the results outside Kafka, one in each line, such as a query with psql')
     .option('--reset <command line>', 'empties those results before each run')
+    .option(
+      '--dependency <variable...>',
+      'a server to take away: a variable with its URL or host:port, or a port for the relay, as in 5433=localhost:5432',
+    )
+    .option('--kill <command line>', 'kills a service that SIGKILL to --app does not reach, such as docker kill')
     .option('-p, --port <port>', 'port of the first broker; two more follow it (default any free ones)', parsePort)
+    .option('--schema-registry-port <port>', 'port for the schema registry (default any free one)', parsePort)
+    .addOption(
+      new Option('--wait <duration>', 'how long a result may be late before it counts as lost')
+        .argParser(parseDuration)
+        .default(DEFAULT_WAIT_MS, '20s'),
+    )
     .addOption(
       new Option('--time <duration>', 'the limit for the whole hunt; the search gets two thirds of it')
         .argParser(parseDuration)
@@ -29,6 +41,7 @@ export function huntCommand(): Command {
     .option('--runs <count>', 'end the search after this many runs (default no limit; 5 with --faults)', parseTimes)
     .option('--seed <seed>', 'the seed of the first run; a number or random', parseSeed, 1)
     .option('--fail-on-duplicates', 'fail also if a record is stored twice')
+    .option('--fail-on-stop', 'fail also if the service stops at a record that it cannot parse')
     .option('--allow-reordering', 'do not fail if a retry changes the order of the records of a key')
     .option('--save <file>', 'where to write the faults that were found', 'ottla-hunt.json')
     .option('--faults <file>', 'try the faults of this file instead of searching, as a regression test')
@@ -43,6 +56,9 @@ export function huntCommand(): Command {
       command.error('error: write -- before the command: ottla hunt -- npm test');
     if (flags.input !== undefined && flags.app === undefined)
       command.error("error: --input needs the service that reads it, such as --app 'node service.js'");
+    for (const name of ['dependency', 'kill'] as const)
+      if (flags[name] !== undefined && flags.app === undefined) command.error(`error: --${name} needs --app`);
+    if (flags.failOnStop && flags.input === undefined) command.error('error: --fail-on-stop needs --input');
     if (words.length === 0 && flags.input === undefined)
       command.error(
         "error: name a service and its input, or a command: ottla hunt --app 'node service.js' --input orders=orders.jsonl",
@@ -53,20 +69,32 @@ export function huntCommand(): Command {
         command.error(`error: --${name} needs the shell and the process groups of Linux or macOS; on Windows, use WSL`);
     }
     const { startHunted } = await import('../testing/index.ts');
-    const { hunt } = await import('../hunt/index.ts');
+    const { dependencyOf, hunt } = await import('../hunt/index.ts');
+    const dependencies = [...new Set(flags.dependency)].map((text) => {
+      try {
+        return dependencyOf(text, process.env);
+      } catch (error) {
+        return command.error(`error: --dependency: ${messageOf(error)}`);
+      }
+    });
     const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
       .map(shellWord)
       .join(' ');
-    process.exit(await holdProcess(hunt({ ...flags, words, replay, startCluster: startHunted })));
+    process.exit(await holdProcess(hunt({ ...flags, words, dependencies, replay, startCluster: startHunted })));
   });
 }
 
 function replayFlags(flags: HuntFlags): string[] {
   const { input, port, save, faults, failOnDuplicates, allowReordering, contents, config } = flags;
+  const { dependency, schemaRegistryPort, wait, failOnStop } = flags;
   return [
     ...SHELL_FLAGS.flatMap((name) => (flags[name] === undefined ? [] : [`--${name}`, flags[name]])),
     ...(input === undefined ? [] : ['--input', ...input]),
     ...(port === undefined ? [] : ['--port', String(port)]),
+    ...(dependency === undefined ? [] : ['--dependency', ...dependency]),
+    ...(schemaRegistryPort === undefined ? [] : ['--schema-registry-port', String(schemaRegistryPort)]),
+    ...(wait === DEFAULT_WAIT_MS ? [] : ['--wait', `${wait / 1_000}s`]),
+    ...(failOnStop ? ['--fail-on-stop'] : []),
     ...(failOnDuplicates ? ['--fail-on-duplicates'] : []),
     ...(allowReordering ? ['--allow-reordering'] : []),
     ...(contents === undefined ? [] : ['--contents', ...contents]),

@@ -1,18 +1,31 @@
 /** What the two runs without faults have shown. */
 import { counted } from '../base/index.ts';
+import { placeName } from '../observing/index.ts';
 import { expectedOf, type ExpectedTopic } from './comparing.ts';
 import { RESULTS } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import type { Calm, Run } from './run.ts';
+import { amountsIn, standstillIn } from './standstill.ts';
+import { named } from './wording.ts';
 
-export const calmOf = (first: Run, second: Run, startWaitMs: number): Calm => ({
-  expected: expectedOf(second.ledger, first.ledger),
-  first,
-  second,
-  hasCommitted: first.application.hasCommitted || second.application.hasCommitted,
-  pauseMs: Math.max(...[first, second].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
-  startWaitMs,
-});
+export function calmOf(first: Run, second: Run, startWaitMs: number, later: readonly Run[] = []): Calm {
+  const delays = [first, second].flatMap(({ ledger, commandStartMs, startMs, durationMs }) => {
+    const atMs =
+      ledger.commits.find(({ request }) => request.arrivedMs > commandStartMs)?.request.arrivedMs ?? Infinity;
+    // A commit after SIGTERM says nothing about the timer.
+    return atMs > startMs + durationMs ? [] : atMs - commandStartMs;
+  });
+  return {
+    expected: expectedOf([second, first, ...later]),
+    first,
+    second,
+    later,
+    commitMs: delays.at(-1),
+    hasCommitted: first.application.hasCommitted || second.application.hasCommitted,
+    pauseMs: Math.max(...[first, second].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
+    startWaitMs,
+  };
+}
 
 /** Whether `--app` has results that are compared. */
 export const comparesResults = ({ expected, second: run }: Calm): boolean =>
@@ -20,6 +33,9 @@ export const comparesResults = ({ expected, second: run }: Calm): boolean =>
 
 export const ADDRESS_ADVICE =
   'The address of the cluster is in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS. If a program has a fixed one, such as localhost:9092, add --port 9092.';
+
+export const RESULTS_ADVICE =
+  'If the results are outside Kafka, name a command that prints them and one that empties them: --results \'psql -Atc "select id from orders"\' --reset \'psql -c "truncate orders"\'';
 
 export const OWN_BROKERS = 'the command starts brokers of its own';
 
@@ -30,11 +46,13 @@ export const OWN_BROKERS_ADVICE =
 /** Why nothing can be learnt from a calm run, and what to do. */
 export function calmFailureOf(
   run: Run,
-  { results, words }: HuntOptions,
+  { app, results, words }: HuntOptions,
   hasOwnBrokers: boolean,
 ): readonly string[] | undefined {
   const { ending, exitCode, ledger, resultsFailure } = run;
   const ofAddress = run.hasClient ? [] : [ADDRESS_ADVICE];
+  const unreachable = run.dependencies.find(({ failure }) => failure !== undefined);
+  if (unreachable !== undefined) return [`the relay of ${unreachable.name} has no server: ${unreachable.failure}`];
   if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
   if (ending === 'deaf' && run.application.hasExited)
     return [
@@ -64,12 +82,38 @@ export function calmFailureOf(
     return [`the application has got no record of --input. It reads ${reads}`];
   }
   if (resultsFailure !== undefined) return [resultsFailure];
+  // The connections of an application that has exited no longer show how far it has fetched.
+  const reader = { ...run.application, hasFetched: run.application.hasFetched || run.application.hasExited };
+  const [stop, ...behind] = (run.plan.first === undefined && standstillIn(ledger, reader)) || [];
+  if (stop !== undefined)
+    return [
+      'the application does not reach the end of its input, even without faults',
+      `It stands still at offset ${stop.offset} of ${placeName(stop)}, which has ${named(stop)}. That partition has ${counted(behind.length, 'record')} behind it.`,
+      'If the application cannot process that record, correct or remove the record. If it waits for a full batch, send whole batches.',
+      'If it skips some records without a commit, end the input with a record that it processes.',
+    ];
+  if (
+    app !== undefined &&
+    results === undefined &&
+    words.length === 0 &&
+    amountsIn(ledger, run.application).results === 0
+  )
+    return [
+      'the application has written no record to Kafka',
+      `If it has failed, its output below may say why. ${RESULTS_ADVICE}`,
+    ];
   if (results !== undefined && ledger.lines.length === 0)
     return [
       '--results printed nothing after a calm run',
       'Check that it asks the database that the service uses, and that the service accepts the records.',
     ];
-  return undefined;
+  const unused = run.dependencies.find(({ times }) => times.length === 0);
+  if (unused === undefined) return undefined;
+  const where = /^\d/.test(unused.name) ? `localhost:${unused.name} as the address` : 'the address from that variable';
+  return [
+    `no request has passed the relay of --dependency ${unused.name} during the work`,
+    `The application must use ${where}.`,
+  ];
 }
 
 /** Such as `20 records of orders`. */
@@ -81,16 +125,18 @@ export function comparedOf({ expected, second: run }: Calm): string[] {
   const isInput = (name: string): boolean =>
     run.input.some(([topic]) => topic === name) && !run.application.writes.has(name);
   return expected.topics.flatMap((topic) => {
-    const { name, sameness, records } = topic;
+    const { name, sameness, hasUpdates } = topic;
     if (isInput(name)) return [];
-    if (sameness === 'records') return amountOf(topic);
+    const amount = `${amountOf(topic)}${hasUpdates ? ', the last one of each key' : ''}`;
+    if (sameness === 'records') return amount;
+    if (sameness === 'words') return `${amount}, without the words that vary`;
     if (name !== RESULTS)
       return sameness === 'keys'
-        ? `${amountOf(topic)}, by their numbers for each key, because the values vary`
-        : `${amountOf(topic)}, by their number, because the keys vary`;
-    return sameness === 'keys' && records.some(({ key }) => key !== null)
-      ? `${amountOf(topic)}, by their numbers for each input record, because they vary`
-      : `${amountOf(topic)}, by their number, because they vary. A duplicate can then hide a loss, so print only columns that stay the same`;
+        ? `${amount}, by their numbers for each key, because the values vary`
+        : `${amount}, by their number, because the keys vary`;
+    return sameness === 'keys'
+      ? `${amount}, by their numbers for each input record, because they vary`
+      : `${amount}, by their number, because they vary. A duplicate can then hide a loss, so print only columns that stay the same`;
   });
 }
 
@@ -104,7 +150,7 @@ export function limitsOf({ expected, second: run }: Calm): string[] {
   );
   const inputs = countOf(reads);
   const results = countOf(writes);
-  if (results > 0 && results < inputs)
+  if (results > 0 && results < inputs && !expected.topics.some(({ hasUpdates }) => hasUpdates))
     lines.push(
       `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
     );

@@ -175,6 +175,52 @@ export const CAUSES = {
     text: 'The application wrote the record again, as it does if it repeats a send or processes its input again.',
     fix: { other: 'Write results and offsets in one transaction, or let consumers drop repeated records.' },
   },
+  appliedTwice: {
+    text: 'The application got records again whose work it had done already, and applied them a second time.',
+    fix: {
+      other:
+        'Store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
+    },
+  },
+  retriedWrite: {
+    text: 'The application repeated its work after the dependency had failed, and so applied a record more than once.',
+    fix: {
+      other:
+        'A write can take effect although it fails. Store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
+    },
+  },
+  wentOn: {
+    text: 'The dependency failed, and the application went on without storing the result.',
+    fix: {
+      other:
+        'Repeat a failed write until it succeeds, or exit. Commit no offset behind a record whose write has failed.',
+    },
+  },
+  queuedInOutage: {
+    text: 'While the dependency was down, the application committed input whose results were only in its memory. The restart lost them.',
+    fix: { other: 'Commit an offset only after the dependency has stored the result, or keep the queue on a disk.' },
+  },
+  notRecovered: {
+    text: 'The application made no more progress after the dependency had failed, although the dependency worked again.',
+    fix: { other: 'Open a new connection and repeat the write, or exit so that the service is restarted.' },
+  },
+  staleWrite: {
+    text: 'The frozen instance woke up and wrote what it still held, although another instance had taken its partitions.',
+    fix: {
+      other:
+        'Store a version or the offset with each result, and let a write succeed only if it is newer. For results in Kafka, use transactions.',
+    },
+  },
+  droppedWithBadRecord: {
+    text: 'The application gave up good records together with the one that it could not parse.',
+    fix: {
+      other: 'Handle the error for each record, not for a whole batch. Skip or park only the record that has failed.',
+    },
+  },
+  stoppedAtBadRecord: {
+    text: 'The application does not get past a record that it cannot parse.',
+    fix: { other: 'Skip such a record, or write it to a topic for dead letters.' },
+  },
   failureAfterKill: {
     text: 'The application has lost or repeated work when it was killed or replaced, or a test does not allow for its restart.',
     fix: {

@@ -1,25 +1,20 @@
 /** The control: a run in which no consumer gets one record. If nothing notices that, no other loss would be noticed either. */
 import { systemClock } from '../base/index.ts';
-import { amountOf, comparesResults, limitsOf } from './calm.ts';
+import { amountOf, comparesResults, limitsOf, RESULTS_ADVICE } from './calm.ts';
 import { differences } from './comparing.ts';
 import { readRecords } from './ledger.ts';
-import type { HuntOptions } from './options.ts';
+import type { Session } from './options.ts';
 import { inconclusive, type Result } from './result.ts';
 import { Sources } from './sources.ts';
-import { named } from './story.ts';
 import type { Calm } from './run.ts';
 import { runTrial } from './trial.ts';
 import type { Withheld } from './withholding.ts';
+import { evidenceOf, named } from './wording.ts';
 
 const MARGIN_MS = 30_000;
 
 /** Resolves to a line for the report, or to the result of the hunt if the loss of a record goes unnoticed. */
-export async function control(
-  options: HuntOptions,
-  calm: Calm,
-  endMs: number,
-  say: (text: string) => void,
-): Promise<readonly string[] | Result> {
+export async function control({ options, endMs, say }: Session, calm: Calm): Promise<readonly string[] | Result> {
   const { app, results, words } = options;
   const candidates = words.length > 0 || comparesResults(calm) ? recordsToWithhold(calm) : [];
   // Without a consumer, no record can be withheld, and the hunt sees all that the producers write.
@@ -31,9 +26,13 @@ export async function control(
     const run = await runTrial(options, { name: 'control', rules: [], withheld }, calm, untilMs);
     const record = `the record of ${withheld.record.topicName} with ${named(withheld.record)}`;
     if (run.ending === 'late') return inconclusive('The time was too short for the control; raise --time.');
-    const lacking = differences(calm.expected, run.ledger).find(({ lost }) => lost > 0);
+    const lacking = differences(calm.expected, run.ledger).find(({ missing }) => missing.length > 0);
     const failure = run.exitCode === undefined ? 'the command did not end' : 'the command failed';
-    const sign = run.exitCode !== 0 ? failure : lacking && `${lacking.lost} of ${amountOf(lacking.topic)} went missing`;
+    const sign =
+      run.exitCode !== 0
+        ? failure
+        : lacking &&
+          `${lacking.missing.length} of ${amountOf(lacking.topic)} ${lacking.unexpected.length > 0 ? 'changed' : 'went missing'}`;
     const isValid = run.hasWithheld && run.resultsFailure === undefined;
     say(`control, without ${record}: ${isValid ? (sign ?? 'nothing noticed it') : 'not compared'}`);
     if (isValid && sign !== undefined) return [`Control: when no consumer got ${record}, ${sign}.`];
@@ -44,10 +43,11 @@ export async function control(
   return inconclusive(
     `The hunt cannot judge, because ${reason}.`,
     results === undefined
-      ? 'If the results are outside Kafka, name a command that prints them and one that empties them: --results \'psql -Atc "select id from orders"\' --reset \'psql -c "truncate orders"\''
-      : '--results must print a line for each record, not a count or a sum, and --reset must remove those lines.',
+      ? RESULTS_ADVICE
+      : '--results must print something that each record changes, and --reset must remove it.',
     ...(words.length > 0 ? ['Or let the command check each result, and fail if one is missing.'] : []),
     ...limitsOf(calm),
+    ...evidenceOf(calm.second),
   );
 }
 

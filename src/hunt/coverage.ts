@@ -1,7 +1,7 @@
 /** The kinds of fault that a search has tried, and what it would take to try the others. */
 import { groupBy, milliseconds } from '../base/index.ts';
 import type { HuntFlags } from './options.ts';
-import { KINDS, plansFrom, SEEDS_OF_ALL_KINDS, type SeededPlan } from './plans.ts';
+import { KINDS, plansFrom, RUNS_OF_ALL_KINDS, type SeededPlan } from './plans.ts';
 import type { Calm, Plan } from './run.ts';
 
 /** Of `--time`. The rest is for the replays or the control. */
@@ -10,7 +10,7 @@ export const SHARE_OF_SEARCH = 2 / 3;
 const MARGIN = 1.5;
 
 export const outageMs = ({ rules }: Plan): number =>
-  rules.reduce((sum, { outage }) => sum + milliseconds(outage ?? 0), 0);
+  rules.reduce((sum, rule) => sum + milliseconds(rule.outage ?? rule.for ?? 0), 0);
 
 export interface Effort {
   /** The time before the search. */
@@ -28,13 +28,15 @@ export function coverageOf(tried: ReadonlyMap<string, number>, calm: Calm, flags
   const open = new Map([...KINDS].filter(([kind]) => !tried.has(kind)));
   const plans = plansFrom(flags.seed, calm);
   let sumMs = 0;
-  for (let run = 1; run <= SEEDS_OF_ALL_KINDS; run++) {
+  let ofSeed: SeededPlan[] = [];
+  for (let run = 1; run <= RUNS_OF_ALL_KINDS; run++) {
     const plan = plans.next().value;
     sumMs += msOf(plan);
+    ofSeed = [...ofSeed.filter(({ seed }) => seed === plan.seed), plan];
     if (!open.delete(plan.kind)) continue;
     const length = outageMs(plan) > 0 ? ` (${outageMs(plan) / 1_000} s)` : '';
     const runs = run > (flags.runs ?? Infinity) ? ` --runs ${run}` : '';
-    const alone = `--seed ${plan.seed} --runs 1 ${minutes(msOf(plan))}`;
+    const alone = `--seed ${plan.seed} --runs ${ofSeed.length} ${minutes(ofSeed.reduce((sum, each) => sum + msOf(each), 0))}`;
     lines.push(`Not tried: ${plan.kind}${length}. It needs ${minutes(sumMs)}${runs}, or alone ${alone}.`);
   }
   for (const [needs, kinds] of groupBy(open, ([, needs]) => needs))

@@ -5,6 +5,8 @@ import { endingOf, type Moment, type Standing } from './ending.ts';
 const ALL = booksOf(['a', 'b', 'c']);
 const SOME = booksOf(['a']);
 const NONE = booksOf([]);
+const REPLAY = { name: 'a replay', rules: [], isReplay: true };
+const BAD_RECORD = { name: 'a bad record', rules: [{ topic: 'orders', badRecord: 2 }] };
 
 /** The ending of a run in which nothing happens after time 0, and the first whole second at which it is known. */
 function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
@@ -13,13 +15,14 @@ function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
     exitCode: undefined,
     isDeploying: false,
     isJoining: false,
-    hasFetched: true,
+    canCommit: false,
     hasOpenTransaction: false,
     ...standing,
   };
   for (let seconds = 0; ; seconds++) {
     const ending = endingOf({
       nowMs: seconds * 1_000 + 1,
+      flags: { wait: 20_000 },
       untilMs: 300_000,
       plan: { name: 'a run', rules: [] },
       calm: calmWith(ALL),
@@ -42,6 +45,7 @@ type Case = [string, Partial<Moment>, Partial<Standing>, string];
 test.each<Case>([
   ['with all results', {}, {}, 'ended at 3'],
   ['with all results and no commit', {}, { hasCommitted: false }, 'ended at 6'],
+  ['whose first commit is still to come', {}, { hasCommitted: false, canCommit: true }, 'ended at 65'],
   ['with fewer results than inputs', { ledger: SOME }, {}, 'ended at 12'],
   ['without a result or a commit', { ledger: NONE }, { hasCommitted: false }, 'ended at 35'],
   ['during a rebalance', {}, { isJoining: true }, 'ended at 20'],
@@ -56,10 +60,21 @@ test.each<Case>([
   ['with all results', {}, {}, 'ended at 1'],
   ['with all results, during an outage', { outageEndMs: 8_000 }, {}, 'ended at 9'],
   ['whose rule waits for a commit', { isRulePending: true }, { hasCommitted: false }, 'ended at 6'],
-  ['that lacks results of committed input', { ledger: SOME }, {}, 'ended at 5'],
+  ['that lacks results of committed input', { ledger: SOME }, {}, 'ended at 20'],
+  ['that lacks results, with a longer --wait', { ledger: SOME, flags: { wait: 90_000 } }, {}, 'ended at 90'],
+  ['that lacks results in a replay', { ledger: SOME, plan: REPLAY }, {}, 'ended at 5'],
+  ['that lacks results of a timer', { ledger: SOME, calm: calmWith({ ...ALL, workMs: 24_000 }) }, {}, 'ended at 32'],
+  ['with a wrong value', { ledger: booksOf(['a', 'b', 'c', 'd']) }, {}, 'ended at 20'],
+  ['that stops at a bad record', { ledger: SOME, plan: BAD_RECORD }, { hasFetched: false }, 'stuck at 12'],
+  [
+    'that must not stop at a bad record',
+    { ledger: SOME, plan: BAD_RECORD, flags: { wait: 0, failOnStop: true } },
+    { hasFetched: false },
+    'stuck at 70',
+  ],
   ['that lacks results of uncommitted input', { ledger: SOME }, { hasCommitted: false }, 'stuck at 70'],
   ['that lacks results in an open transaction', { ledger: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
-  ['whose command waits for lost results', { ledger: SOME, hasSent: false }, {}, 'waiting at 19'],
+  ['whose command waits for lost results', { ledger: SOME, hasSent: false }, {}, 'waiting at 20'],
   ['during a deployment', {}, { isDeploying: true }, 'late at 300'],
 ])('a run with faults %s', (_, moment, standing, expected) => {
   expect(endOf(moment, standing)).toBe(expected);

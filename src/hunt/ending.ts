@@ -1,8 +1,13 @@
 /** Decides when a run is over. */
-import { differences } from './comparing.ts';
+import { haveSameItems } from './columns.ts';
+import { differences, isRight } from './comparing.ts';
 import { RESULTS, type Application, type Books } from './ledger.ts';
+import type { HuntFlags } from './options.ts';
 import type { Calm, Ending, Plan } from './run.ts';
+import { amountsIn, standstillIn } from './standstill.ts';
 
+/** The time between two looks at a run. */
+export const TICK_MS = 100;
 /** In ms. */
 export const QUIET = {
   /** With all records there, only a duplicate can follow. */
@@ -18,6 +23,8 @@ export const QUIET = {
   committed: 5_000,
   /** A client may be in a backoff, or about to join its group again. */
   unsure: 20_000,
+  /** Input is not committed yet. Kafka Connect commits every 60 s. */
+  commit: 65_000,
   /** Above the default timeouts of sessions and transactions. */
   stuck: 70_000,
 } as const;
@@ -25,12 +32,13 @@ export const QUIET = {
 const TIMER_MARGIN_MS = 2_000;
 
 /** What the application has done with the topics that it reads. */
-export interface Standing extends Pick<Application, 'reads' | 'writes' | 'hasCommitted'> {
+export interface Standing extends Pick<Application, 'reads' | 'writes' | 'hasFetched' | 'hasCommitted'> {
   /** Undefined while it runs. */
   readonly exitCode: number | undefined;
   readonly isDeploying: boolean;
   readonly isJoining: boolean;
-  readonly hasFetched: boolean;
+  /** Whether it is in a group, and reads `--input`, so that its first commit sets the pace of that input. */
+  readonly canCommit: boolean;
   readonly hasOpenTransaction: boolean;
 }
 
@@ -39,13 +47,14 @@ export interface Moment {
   readonly nowMs: number;
   /** The end of the hunt's time. */
   readonly untilMs: number;
+  readonly flags: Pick<HuntFlags, 'wait' | 'failOnStop'>;
   readonly plan: Plan;
   /** Undefined for the calm runs themselves. */
   readonly calm: Calm | undefined;
   readonly ledger: Books;
   /** Whether the command and the input have ended. */
   readonly hasSent: boolean;
-  /** The last start of a program. */
+  /** The last start of a program, or the last step of the input. */
   readonly launchedMs: number;
   /** Can be in the future. -Infinity without an outage. */
   readonly outageEndMs: number;
@@ -69,13 +78,26 @@ export const isOverdue = (moment: Moment): boolean =>
 
 /** Undefined while the run goes on. */
 export function endingOf(moment: Moment): Ending | undefined {
-  const { nowMs, untilMs, plan, ledger, hasSent, app } = moment;
+  const { nowMs, untilMs, flags, plan, calm, ledger, hasSent, app } = moment;
   if (hasSent && (app === undefined || hasFinished(moment, app))) return 'ended';
   if (nowMs >= untilMs) return 'late';
+  const idleMs = nowMs - Math.max(resumedMs(moment), ledger.progressMs);
+  if (hasSent && idleMs > stopMs(moment)) return 'stuck';
+  if (calm === undefined) return hasSent && idleMs > 2 * Math.max(QUIET.stuck, flags.wait) ? 'ended' : undefined;
   if (!isOverdue(moment)) return undefined;
-  const stuckMs = plan.withheld === undefined ? QUIET.stuck : QUIET.committed;
-  if (nowMs - Math.max(resumedMs(moment), ledger.progressMs) > stuckMs) return 'stuck';
+  const stuckMs = Math.max(QUIET.stuck, lateMs(moment, calm) + QUIET.unsure);
+  if (idleMs > (plan.withheld === undefined ? stuckMs : settledMs(calm))) return 'stuck';
   return waitsForLostResults(moment) ? 'waiting' : undefined;
+}
+
+/** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */
+function stopMs({ flags, plan, calm, app }: Moment): number {
+  if (calm === undefined || app === undefined || flags.failOnStop) return Infinity;
+  if (!plan.rules.some(({ badRecord }) => badRecord !== undefined)) return Infinity;
+  // Error handlers repeat a record for some seconds before they skip it.
+  const retriesMs = Math.max(settledMs(calm), QUIET.partial);
+  if (!app.hasFetched || app.exitCode !== undefined) return retriesMs;
+  return calm.hasCommitted && !app.hasCommitted ? retriesMs + (calm.commitMs ?? 0) : Infinity;
 }
 
 /** Whether the application has nothing left to do. */
@@ -92,7 +114,7 @@ function hasFinished(moment: Moment, app: Standing): boolean {
 function waitsForLostResults(moment: Moment): boolean {
   const { calm, app, ledger } = moment;
   if (calm === undefined || app === undefined || !hasFinished(moment, app)) return false;
-  const lacking = differences(calm.expected, ledger).filter(({ lost }) => lost > 0);
+  const lacking = differences(calm.expected, ledger).filter(({ missing }) => missing.length > 0);
   // The lines of `--results` are read only after the command.
   const ofKafka = lacking.filter(({ topic }) => topic.name !== RESULTS);
   return ofKafka.length > 0 && ofKafka.every(({ topic }) => calm.second.application.writes.has(topic.name));
@@ -101,34 +123,57 @@ function waitsForLostResults(moment: Moment): boolean {
 /** After this time, an application that has committed its input writes no further result. */
 const settledMs = ({ pauseMs }: Calm): number => Math.max(QUIET.committed, pauseMs + TIMER_MARGIN_MS);
 
-function calmQuietMs({ ledger: { stored, lines }, plan, needsResults }: Moment, app: Standing): number {
-  const { reads, writes, hasCommitted, exitCode } = app;
+/** After this time, a missing result counts as lost. */
+function lateMs({ flags, plan }: Moment, calm: Calm): number {
+  const { ledger, startMs } = calm.second;
+  // A restart also restarts the timers of the application. None is longer than the time until the last result of a calm run.
+  const timerMs = calm.pauseMs > TIMER_MARGIN_MS ? ledger.workMs - startMs + TIMER_MARGIN_MS : 0;
+  return Math.max(settledMs(calm), timerMs, plan.isReplay ? 0 : flags.wait);
+}
+
+function calmQuietMs({ flags, ledger, plan: { first }, needsResults }: Moment, app: Standing): number {
+  const { hasCommitted, exitCode } = app;
   if (app.isJoining || app.hasOpenTransaction || !app.hasFetched) return QUIET.unsure;
-  const results = lines.length + stored.filter(({ topicName }) => writes.has(topicName)).length;
-  const inputs = stored.filter(({ topicName }) => reads.has(topicName)).length;
-  const first = plan.first?.ledger;
-  if (results > 0 && first?.stored.length === stored.length && first.lines.length === lines.length)
-    return QUIET.complete;
-  if (results === 0 && needsResults && stored.length > 0) return hasCommitted ? QUIET.partial : QUIET.empty;
-  if (results > 0 && results < inputs) return QUIET.partial;
+  const { stored, lines, commits } = ledger;
+  const { inputs, results } = amountsIn(ledger, app);
+  if (first !== undefined) {
+    const contents = [ledger, first.ledger].map((each) =>
+      [...each.stored, ...each.lines].map(({ content }) => content),
+    );
+    if (results > 0 && haveSameItems(contents)) return QUIET.complete;
+    const pauseMs = first.ledger.workMs - first.commandEndMs + TIMER_MARGIN_MS;
+    const hasAsMany = first.ledger.stored.length === stored.length && first.ledger.lines.length === lines.length;
+    if (results > 0 && hasAsMany) return Math.max(pauseMs, QUIET.calm);
+  } else if (app.canCommit && !hasCommitted && (commits.length === 0 || standstillIn(ledger, app) !== undefined))
+    return QUIET.commit;
+  if (results === 0 && needsResults && stored.length > 0) return Math.max(flags.wait, QUIET.empty);
+  if (results > 0 && results < inputs)
+    return hasCommitted || !first?.application.hasCommitted ? QUIET.partial : QUIET.commit;
   const isDone = inputs > 0 ? hasCommitted : stored.length === 0 || exitCode === 0;
   return isDone ? QUIET.calm : QUIET.timers;
 }
 
 /** Infinity while the application still has work. */
-function faultQuietMs({ ledger, isRulePending, outageEndMs }: Moment, app: Standing, calm: Calm): number {
+function faultQuietMs(moment: Moment, app: Standing, calm: Calm): number {
+  const { plan, ledger, isRulePending } = moment;
+  const hasBadRecord = plan.rules.some(({ badRecord }) => badRecord !== undefined);
   const { exitCode, hasCommitted } = app;
   const hasFetched = exitCode === undefined ? app.hasFetched : exitCode === 0 && calm.second.application.hasExited;
   const isIdle = hasFetched && !app.isJoining;
   const awaitsCommit = calm.hasCommitted && !hasCommitted;
   const hasSkipped = ledger.jumps.length > 0;
-  if (differences(calm.expected, ledger).every(({ lost }) => lost === 0)) {
+  if (
+    differences(calm.expected, ledger).every((each) => isRight(each) || (hasBadRecord && each.missing.length === 0))
+  ) {
     if (!isIdle) return QUIET.unsure;
     // The commit that a rule waits for can come after the last result.
-    return isRulePending && awaitsCommit ? QUIET.timers : QUIET.complete;
+    return isRulePending && awaitsCommit
+      ? Math.max(QUIET.timers, (calm.commitMs ?? 0) + TIMER_MARGIN_MS)
+      : QUIET.complete;
   }
   // Input that is fetched but not committed may wait behind a blocked call, and a restart would read it again.
   if (!isIdle || app.hasOpenTransaction || (awaitsCommit && !hasSkipped)) return Infinity;
-  const isSure = (hasCommitted || hasSkipped) && outageEndMs === -Infinity && ledger.aborted.length === 0;
-  return Math.max(settledMs(calm), isSure ? 0 : QUIET.unsure);
+  const hasOutage = plan.rules.some(({ outage }) => outage !== undefined);
+  const isSure = (hasCommitted || hasSkipped) && !hasOutage && ledger.aborted.length === 0;
+  return Math.max(lateMs(moment, calm), isSure ? 0 : QUIET.unsure);
 }

@@ -1,39 +1,26 @@
 /** `ottla hunt`: learns what a command writes, searches for faults under which it loses a record, shrinks them, and explains. */
 import { counted, messageOf, printable, systemClock } from '../base/index.ts';
 import { readFaults } from '../testing/index.ts';
-import {
-  ADDRESS_ADVICE,
-  limitsOf,
-  calmFailureOf,
-  calmOf,
-  comparedOf,
-  comparesResults,
-  OWN_BROKERS,
-  OWN_BROKERS_ADVICE,
-} from './calm.ts';
+import { calmOf, comparedOf, comparesResults, limitsOf } from './calm.ts';
 import { control } from './control.ts';
 import { coverageOf, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
-import { RESULTS } from './ledger.ts';
-import type { HuntOptions } from './options.ts';
-import { watchOwnBrokers } from './own-brokers.ts';
+import { learn } from './learning.ts';
+import type { HuntOptions, Session } from './options.ts';
 import { plansFrom } from './plans.ts';
-import { EXIT_CODES, inconclusive, junitOf, textOf, writeFile, type Result } from './result.ts';
+import { EXIT_CODES, found, inconclusive, junitOf, textOf, writeFile, type Result } from './result.ts';
 import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
-import { shrink } from './shrinking.ts';
-import { outputOf, tell } from './story.ts';
 import type { Calm, Plan, Run } from './run.ts';
-import { FIRST_START_MS, runTrial, Trial } from './trial.ts';
-import { findingIn, judge, type Problem, type Verdict } from './verdict.ts';
+import { shrink } from './shrinking.ts';
+import { tell } from './story.ts';
+import { runTrial } from './trial.ts';
+import { isOfValues, judge, type Problem, type Verdict } from './verdict.ts';
+import { outputOf } from './wording.ts';
 
+export { dependencyOf } from './dependencies.ts';
 export type { HuntFlags } from './options.ts';
 
 const RUNS_OF_FILE = 5;
 const GIVEN = 'the given faults';
-/** When the hunt says that no client has come. */
-const HINT_MS = 10_000;
-/** What an application without a fetch gets for its start, besides twice the time until its last output. */
-const START_MARGIN_MS = 3_000;
-const CALM: Plan = { name: 'calm', rules: [] };
 
 const now = (): number => systemClock.elapsed();
 
@@ -52,7 +39,7 @@ export async function hunt(options: HuntOptions): Promise<number> {
     return EXIT_CODES.inconclusive;
   }
   try {
-    result = await new Hunt(options).run();
+    result = await huntWith(options, startMs);
   } catch (error) {
     result = inconclusive(`The hunt failed: ${messageOf(error)}`);
   }
@@ -61,194 +48,195 @@ export async function hunt(options: HuntOptions): Promise<number> {
   return EXIT_CODES[result.outcome];
 }
 
+async function huntWith(options: HuntOptions, startMs: number): Promise<Result> {
+  const { faults, app, dependencies } = options;
+  const given: readonly HuntRule[] | undefined = faults === undefined ? undefined : readFaults(faults, checkHuntRule);
+  if (app === undefined && given?.some(endsApplication))
+    return inconclusive(`${faults} has a rule that kills, replaces or freezes the service, which needs --app.`);
+  const unknown = given?.find((rule) => rule.dependency && !dependencies.some(({ name }) => name === rule.dependency));
+  if (unknown !== undefined)
+    return inconclusive(`${faults} has a rule for the dependency ${unknown.dependency}, which no --dependency names.`);
+  const say = (text: string): void => {
+    const seconds = String(Math.round((now() - startMs) / 1_000));
+    process.stderr.write(`ottla: ${seconds.padStart(3)} s  ${printable(text)}\n`);
+  };
+  const session = { options, endMs: startMs + options.time, say };
+  const calm = await learn(session);
+  return 'outcome' in calm ? calm : new Hunt(session, calm, given).run();
+}
+
+const survivalOf = ({ events }: Run): Result =>
+  inconclusive(
+    'The hunt cannot judge, because the service has outlived the end of --app: its connections to the brokers stayed open.',
+    ...events.map(({ text }) => `  ${text}`),
+    'That service may still run, so stop it. A launcher such as docker run or a build daemon does not pass SIGKILL on.',
+    "Let --app start the process itself, as in --app 'java -jar service.jar'.",
+    "Or name a command that kills it: --app 'docker run --rm --name service …' --kill 'docker kill service'",
+  );
+
 class Hunt {
+  readonly #session: Session;
   readonly #options: HuntOptions;
-  readonly #startMs = now();
-  readonly #endMs: number;
+  readonly #given: readonly HuntRule[] | undefined;
+  /** A further calm run can show that a value varies. */
+  #calm: Calm;
   /** Of the runs of the search. */
   readonly #tally = { runs: 0, runsMs: 0, compared: 0, duplicates: 0, uncompared: [] as string[] };
+  /** By the kind of fault. */
+  readonly #notes = new Map<string, string>();
   /** The number of compared runs of each kind. */
   readonly #tried = new Map<string, number>();
   #learningMs = 0;
   readonly #usedRules = new Set<HuntRule>();
 
-  constructor(options: HuntOptions) {
-    this.#options = options;
-    this.#endMs = this.#startMs + options.time;
+  constructor(session: Session, calm: Calm, given: readonly HuntRule[] | undefined) {
+    this.#session = session;
+    this.#options = session.options;
+    this.#calm = calm;
+    this.#given = given;
+  }
+
+  get #startMs(): number {
+    return this.#session.endMs - this.#options.time;
   }
 
   async run(): Promise<Result> {
     const { faults, app, results, reset } = this.#options;
-    const given: readonly HuntRule[] | undefined = faults === undefined ? undefined : readFaults(faults, checkHuntRule);
-    if (app === undefined && given?.some(endsApplication))
-      return inconclusive(`${faults} has a rule with kill or deploy, which needs --app.`);
-    const calm = await this.#learn();
-    if ('outcome' in calm) return calm;
     // The control only matters for a pass, so it comes last, unless it is likely to fail.
-    const mayBeCountOrStale = results !== undefined && (reset === undefined || calm.second.ledger.lines.length === 1);
-    const isDoubtful = app !== undefined && (!comparesResults(calm) || mayBeCountOrStale);
-    let checked = isDoubtful ? await this.#control(calm) : undefined;
+    const isDoubtful =
+      app !== undefined && (!comparesResults(this.#calm) || (results !== undefined && reset === undefined));
+    let checked = isDoubtful ? await control(this.#session, this.#calm) : undefined;
     if (checked !== undefined && 'outcome' in checked) return checked;
     this.#learningMs = now() - this.#startMs;
-    const found = await this.#search(calm, given);
-    if (found?.problem === undefined) {
-      checked ??= this.#tally.compared === 0 ? [] : await this.#control(calm);
-      return 'outcome' in checked ? checked : this.#summary(calm, given, checked);
+    const verdict = await this.#search();
+    if (verdict !== undefined && 'outcome' in verdict) return verdict;
+    if (verdict?.problem === undefined) {
+      if (checked === undefined || this.#calm.later.length > 0)
+        checked = this.#tally.compared === 0 ? [] : await control(this.#session, this.#calm);
+      return 'outcome' in checked ? checked : this.#summary(checked);
     }
-    if (given === undefined) return this.#explain(found, calm);
-    return resultOf(found.problem, [...tell(found.problem, found.run, calm), '', `The faults are those of ${faults}.`]);
+    if (this.#given === undefined) return this.#explain(verdict);
+    const { problem, run } = verdict;
+    return found(problem.headline, [...tell(problem, run, this.#calm), '', `The faults are those of ${faults}.`]);
   }
 
-  #say(text: string): void {
-    process.stderr.write(
-      `ottla: ${String(Math.round((now() - this.#startMs) / 1_000)).padStart(3)} s  ${printable(text)}\n`,
-    );
-  }
-
-  async #learn(): Promise<Calm | Result> {
-    const first = await this.#calmRun('calm run 1 of 2', CALM);
-    if ('outcome' in first) return first;
-    const { readyMs, printedMs } = first.application;
-    // Nothing shows when a service without a consumer is ready, so the second run tries a short wait.
-    const shortMs = Math.min(2 * printedMs + START_MARGIN_MS, FIRST_START_MS);
-    let startWaitMs = this.#options.app !== undefined && readyMs === undefined ? shortMs : FIRST_START_MS;
-    let second = await this.#calmRun('calm run 2 of 2', { ...CALM, first, startWaitMs });
-    if (
-      startWaitMs < FIRST_START_MS &&
-      ('outcome' in second || second.ledger.stored.length < first.ledger.stored.length)
-    ) {
-      startWaitMs = FIRST_START_MS;
-      second = await this.#calmRun('calm run 2 again, with more time for the start', { ...CALM, first });
-    }
-    if ('outcome' in second) return second;
-    const calm = calmOf(first, second, startWaitMs);
-    if (calm.expected.varying.includes(RESULTS))
-      return inconclusive(
-        `Nothing was compared, because --results printed ${counted(first.ledger.lines.length, 'line')} after one calm run, and ${second.ledger.lines.length} after the other.`,
-        '--reset must empty the results before each run, and the same input must give the same number of lines.',
-      );
-    if (calm.expected.topics.length === 0) return inconclusive('Nothing can be compared.', ...limitsOf(calm));
-    const { reads, callers } = second.application;
-    if (this.#options.app !== undefined && reads.size + callers.length === 0)
-      return inconclusive(
-        'The application was not tested. It had no connection that reads or writes when a calm run ended.',
-        ADDRESS_ADVICE,
-      );
-    for (const text of comparedOf(calm)) this.#say(`comparing ${text}`);
-    for (const line of limitsOf(calm)) this.#say(line);
-    return calm;
-  }
-
-  async #calmRun(label: string, plan: Plan): Promise<Run | Result> {
-    this.#say(label);
-    const trial = new Trial(this.#options, plan, undefined, this.#endMs);
-    const hint = systemClock.after(HINT_MS, () => {
-      const { awaited } = trial;
-      if (plan.first !== undefined || awaited === undefined) return;
-      const hasCommand = awaited === 'record';
-      this.#say(`no client has ${hasCommand ? 'written a record' : 'asked for records'} yet. ${ADDRESS_ADVICE}`);
-      if (hasCommand) this.#say(OWN_BROKERS_ADVICE);
-    });
-    let hasOwnBrokers = false;
-    const onOwnBrokers = (): void => {
-      hasOwnBrokers = true;
-      hint.cancel();
-      if (plan.first === undefined) this.#say(`${OWN_BROKERS}. ${OWN_BROKERS_ADVICE}`);
-    };
-    const run = await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
-    const [failure, ...advice] = calmFailureOf(run, this.#options, hasOwnBrokers) ?? [];
-    const output = [...outputOf('The command', run.commandLines), ...outputOf('The application', run.appLines)];
-    if (failure !== undefined) return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...output);
-    const problem = findingIn(run, undefined);
-    if (problem === undefined) return run;
-    return resultOf(problem, [...tell(problem, run, calmOf(run, run, 0)), '', 'This needs no fault.']);
-  }
-
-  #control(calm: Calm): ReturnType<typeof control> {
-    return control(this.#options, calm, this.#endMs, (text) => this.#say(text));
-  }
-
-  async #try(plan: Plan, calm: Calm, label: string): Promise<Verdict> {
-    const verdict = judge(await runTrial(this.#options, plan, calm, this.#endMs), calm, this.#options);
-    const { problem, uncompared, duplicates, run } = verdict;
-    const clean = `nothing lost${duplicates > 0 ? `, ${counted(duplicates, 'duplicate')}` : ''}`;
+  async #try(plan: Plan, label: string): Promise<Verdict> {
+    const run = await runTrial(this.#options, plan, this.#calm, this.#session.endMs);
+    const verdict = judge(run, this.#calm, this.#options);
+    const { problem, uncompared, note, duplicates } = verdict;
+    const clean = note ?? `nothing lost${duplicates > 0 ? `, ${counted(duplicates, 'duplicate')}` : ''}`;
     const outcome = problem?.headline ?? (uncompared === undefined ? clean : `not compared, because ${uncompared}`);
-    this.#say(`${label}${plan === CALM ? '' : ` (${counted(run.rules.length, 'fault')})`}: ${outcome}`);
+    this.#session.say(`${label}${plan.pacedFor ? '' : ` (${counted(run.rules.length, 'fault')})`}: ${outcome}`);
     return verdict;
   }
 
   /** A command that merely fails is reported only if no run shows what happens to a record. */
-  async #search(calm: Calm, given: readonly HuntRule[] | undefined): Promise<Verdict | undefined> {
+  async #search(): Promise<Verdict | Result | undefined> {
+    const given = this.#given;
     const { seed, time, runs = given === undefined ? Infinity : RUNS_OF_FILE } = this.#options;
-    const untilMs = given === undefined ? this.#startMs + time * SHARE_OF_SEARCH : this.#endMs;
-    const plans = plansFrom(seed, calm);
-    const tally = this.#tally;
+    const untilMs = given === undefined ? this.#startMs + time * SHARE_OF_SEARCH : this.#session.endMs;
+    const plans = plansFrom(seed, this.#calm);
     let failure: Verdict | undefined;
     for (let number = 1; number <= runs && now() < untilMs;) {
       const plan = given === undefined ? plans.next().value : { name: GIVEN, kind: GIVEN, rules: given };
       if (given === undefined && outageMs(plan) > 0 && now() + outageMs(plan) > untilMs) continue;
       const startMs = now();
-      const verdict = await this.#try(plan, calm, `run ${number++}, ${plan.name}`);
-      tally.runs++;
-      tally.runsMs += Math.max(now() - startMs - outageMs(plan), calm.second.durationMs);
-      const { problem, uncompared, duplicates, run } = verdict;
-      if (problem !== undefined && (problem.kind !== 'failure' || given !== undefined)) return verdict;
-      if (problem !== undefined) failure ??= verdict;
-      for (const rule of run.rules) if (given !== undefined) this.#usedRules.add(rule);
-      const isEmpty = run.rules.length === 0;
-      const reason =
-        uncompared ?? (isEmpty && given === undefined ? 'the requests that it aims at did not come' : undefined);
-      if (reason !== undefined) tally.uncompared.push(`${plan.name}: ${reason}`);
-      const counts = Number(reason === undefined && !isEmpty);
-      tally.compared += counts;
-      if (run.ending !== 'late') this.#tried.set(plan.kind, (this.#tried.get(plan.kind) ?? 0) + counts);
-      tally.duplicates += duplicates;
+      const first = await this.#try(plan, `run ${number++}, ${plan.name}`);
+      if (first.run.ending === 'survived') return survivalOf(first.run);
+      this.#tally.runs++;
+      this.#tally.runsMs += Math.max(now() - startMs - outageMs(plan), this.#calm.second.durationMs);
+      const kind = first.problem?.kind;
+      const needsCheck = given === undefined ? kind !== undefined && kind !== 'failure' : kind === 'changed';
+      const verdict = needsCheck ? await this.#check(first) : first;
+      if ('outcome' in verdict || (verdict.problem && (verdict.problem.kind !== 'failure' || given))) return verdict;
+      if (verdict.problem !== undefined) failure ??= verdict;
+      this.#count(verdict, plan.kind);
     }
-    return failure;
+    return failure && this.#check(failure);
   }
 
-  async #explain(found: Verdict, calm: Calm): Promise<Result> {
-    const { save, replay } = this.#options;
-    const hasTimeFor = (runs: number, { run }: Verdict): boolean => now() + runs * run.durationMs < this.#endMs;
-    const again = await this.#try(CALM, calm, 'calm run for comparison');
-    if (again.problem?.kind === found.problem?.kind || found.run.rules.length === 0)
-      return inconclusive(
-        `The results vary without any fault: ${(again.problem ?? found.problem)?.headline}.`,
-        'A hunt needs the same number of results in each calm run, and a command that passes each time.',
-        ...outputOf('The command', again.run.commandLines),
-      );
+  #count({ uncompared, note, duplicates, run }: Verdict, kind: string): void {
+    const tally = this.#tally;
+    for (const rule of run.rules) if (this.#given !== undefined) this.#usedRules.add(rule);
+    const isEmpty = run.rules.length === 0;
+    const reason = uncompared ?? (isEmpty && !this.#given ? 'the requests that it aims at did not come' : undefined);
+    if (reason !== undefined) tally.uncompared.push(`${run.plan.name}: ${reason}`);
+    if (note !== undefined) this.#notes.set(kind, `In the run with ${run.plan.name}, ${note}.`);
+    const counts = Number(reason === undefined && !isEmpty);
+    tally.compared += counts;
+    if (run.ending !== 'late') this.#tried.set(kind, (this.#tried.get(kind) ?? 0) + counts);
+    tally.duplicates += duplicates;
+  }
+
+  /** Runs without faults once more. If a value differs there too, as a time of day can, it is no longer compared. */
+  async #check(verdict: Verdict): Promise<Verdict | Result> {
+    const { run, problem } = verdict;
+    const plan = { name: 'calm', rules: [], pacedFor: run.rules };
+    const again = await this.#try(plan, 'calm run for comparison');
+    if (isOfValues(again.problem) && isOfValues(problem)) {
+      const { first, second, startWaitMs, later, expected } = this.#calm;
+      const calm = calmOf(first, second, startWaitMs, [...later, again.run]);
+      if (calm.expected.topics.length === expected.topics.length) {
+        this.#calm = calm;
+        for (const text of comparedOf(calm)) this.#session.say(`now comparing ${text}`);
+        return judge(run, calm, this.#options);
+      }
+    } else if (again.problem?.kind !== problem?.kind && run.rules.length > 0) return verdict;
+    return inconclusive(
+      `The results vary without any fault: ${(again.problem ?? problem)?.headline}.`,
+      'A hunt needs the same number of results in each calm run, and a command that passes each time.',
+      ...outputOf('The command', again.run.commandLines),
+    );
+  }
+
+  async #explain(first: Verdict): Promise<Result> {
+    const { save, replay, wait } = this.#options;
+    const hasTimeFor = (runs: number, { run }: Verdict): boolean => {
+      const waitedMs = run.plan.isReplay || run.ending !== 'ended' ? 0 : Math.min(wait, run.durationMs / 2);
+      return now() + runs * (run.durationMs - waitedMs) < this.#session.endMs;
+    };
     const run = async (rules: readonly HuntRule[]): Promise<Verdict | undefined> => {
-      const verdict = await this.#try({ name: 'replay', rules }, calm, `replay of ${counted(rules.length, 'rule')}`);
+      const verdict = await this.#try(
+        { name: 'replay', rules, isReplay: true },
+        `replay of ${counted(rules.length, 'rule')}`,
+      );
       return verdict.run.ending === 'late' ? undefined : verdict;
     };
-    const { verdict, rules, isSmallest, runs, failures } = await shrink(found, { run, hasTimeFor });
+    const { verdict, rules, isSmallest, runs, failures } = await shrink(first, { run, hasTimeFor });
     const problem = verdict.problem as Problem;
     const json = `[\n${rules.map((rule) => `  ${JSON.stringify(rule)}`).join(',\n')}\n]\n`;
     const replays =
       runs === 0
         ? 'No time was left to replay them.'
         : `They reproduce it in ${failures} of ${counted(runs, 'replay')}.`;
-    const all = found.run.rules.length;
+    const all = first.run.rules.length;
     const needed = rules.length === all ? `${all}` : `${rules.length} of the ${all}`;
     const lines = [
-      ...tell(problem, verdict.run, calm),
+      ...tell(problem, verdict.run, this.#calm),
       '',
-      `Faults: ${needed} in the run with ${found.run.plan.name}. ${replays}`,
+      `Faults: ${needed} in the run with ${first.run.plan.name}. ${replays}`,
       ...(isSmallest ? [] : ['Fewer may be enough; a longer --time would tell.']),
     ];
     try {
       writeFile(save, json);
-      return resultOf(problem, [...lines, `They are saved in ${save}. As a regression test:`, `  ${replay}`]);
+      const offer =
+        failures > 0
+          ? [`They are saved in ${save}. As a regression test:`, `  ${replay}`]
+          : [`They are saved in ${save}. No replay has shown the problem again, so they are no regression test.`];
+      return found(problem.headline, [...lines, ...offer]);
     } catch (error) {
-      return resultOf(problem, [...lines, `${save} cannot be written: ${messageOf(error)}`, ...json.split('\n')]);
+      return found(problem.headline, [...lines, `${save} cannot be written: ${messageOf(error)}`, ...json.split('\n')]);
     }
   }
 
-  #summary(calm: Calm, given: readonly HuntRule[] | undefined, controlLines: readonly string[]): Result {
+  #summary(controlLines: readonly string[]): Result {
+    const calm = this.#calm;
+    const given = this.#given;
     const { runs, runsMs, compared, duplicates, uncompared } = this.#tally;
     const unused = (given ?? []).filter((rule) => !this.#usedRules.has(rule));
     const effort = { learningMs: this.#learningMs, runMs: runs === 0 ? calm.second.durationMs : runsMs / runs };
     const lines = [
+      ...this.#notes.values(),
       ...controlLines,
       ...limitsOf(calm),
       ...(given === undefined
@@ -268,8 +256,4 @@ class Hunt {
       lines: [`No record was lost in ${counted(compared, 'run')} with faults.`, ...lines],
     };
   }
-}
-
-function resultOf({ headline }: Problem, lines: readonly string[]): Result {
-  return { outcome: 'found', headline: `FOUND: ${headline}.`, lines };
 }

@@ -10,7 +10,11 @@ import {
   type RecordToAppend,
   type Target,
 } from '../tools/contents/index.ts';
+import type { HuntRule } from './rules.ts';
 
+/** No JSON, Avro, Protobuf, XML or number. */
+export const BAD_VALUE = '{unparsable';
+const POLL_MS = 20;
 /** Longer than the 5 s after which most clients commit, so that work remains after the first commit. */
 const SPAN_MS = 6_000;
 const MAX_STEPS = 30;
@@ -60,21 +64,55 @@ async function ofTopic(target: Target, topic: string, given: Parameters<typeof r
   return [topic, await recordsOf(target, topic, given)];
 }
 
-/**
- * Sends the records in steps, so that faults fall between them. No fault affects these requests.
- * @param pace is asked before each step
- */
-export async function sendInput(target: Target, input: Input, pace: () => 'send' | 'wait' | 'end'): Promise<void> {
-  const most = Math.max(...input.map(([, records]) => records.length));
-  const steps = Math.min(Math.ceil(most / RECORDS_PER_STEP), MAX_STEPS);
+const stepsOf = (input: Input): number =>
+  Math.min(Math.ceil(Math.max(0, ...input.map(([, records]) => records.length)) / RECORDS_PER_STEP), MAX_STEPS);
+
+const pauseOf = (steps: number): number => Math.min(SPAN_MS / steps, MAX_PAUSE_MS);
+
+/** The pause after the first step that puts a commit at this time into the middle of the other steps. */
+export function leadFor(input: Input, commitMs: number): number {
+  const steps = stepsOf(input);
+  return Math.max(commitMs - (steps * pauseOf(steps) * 2) / 3, 0);
+}
+
+export interface Pace {
+  /** A further pause after the first step. */
+  readonly leadMs: number;
+  /** Is asked before each further step. */
+  readonly next: (isLast: boolean) => 'send' | 'wait' | 'end';
+  /** The rules with `badRecord`. */
+  readonly rules: readonly HuntRule[];
+  readonly onBadRecord: (rule: HuntRule, place: string) => void;
+}
+
+/** Sends the records in steps, so that faults fall between them. No fault affects these requests. */
+export async function sendInput(target: Target, input: Input, pace: Pace): Promise<void> {
+  const steps = stepsOf(input);
   for (let step = 0; step < steps; step++) {
-    if (step > 0)
-      do await sleep(systemClock, Math.min(SPAN_MS / steps, MAX_PAUSE_MS));
-      while (pace() === 'wait');
-    if (pace() === 'end') return;
+    const dueMs = systemClock.elapsed() + (step === 0 ? 0 : pauseOf(steps)) + (step === 1 ? pace.leadMs : 0);
+    for (let next = pace.next(false); step > 0 && (next !== 'send' || systemClock.elapsed() < dueMs);) {
+      if (next === 'end') return;
+      await sleep(systemClock, POLL_MS);
+      next = pace.next(step === steps - 1);
+    }
     for (const [topic, records] of input) {
       const endOf = (count: number): number => Math.ceil((records.length * count) / steps);
-      await appendRecords(target, topic, records.slice(endOf(step), endOf(step + 1)));
+      const from = endOf(step);
+      const batch = records.slice(from, endOf(step + 1)).flatMap((record, at) => {
+        const rule = pace.rules.find((each) => each.topic === topic && each.badRecord === from + at + 1);
+        // With the key of the next record, it goes to the same partition, and that record replaces it in a table.
+        return [
+          ...(rule ? [{ rule, record: { ...record, value: Buffer.from(BAD_VALUE) } }] : []),
+          { rule: undefined, record },
+        ];
+      });
+      const places = await appendRecords(
+        target,
+        topic,
+        batch.map(({ record }) => record),
+      );
+      for (const [at, { rule }] of batch.entries())
+        if (rule) pace.onBadRecord(rule, `offset ${places[at]?.offset} of ${topic}-${places[at]?.partition}`);
     }
   }
 }

@@ -63,7 +63,8 @@ export interface Application {
   readonly reads: ReadonlySet<string>;
   readonly writes: ReadonlySet<string>;
   readonly callers: readonly Caller[];
-  /** Whether all records of `reads` are committed. */
+  /** Whether all records of `reads` are fetched, and whether all are committed. */
+  readonly hasFetched: boolean;
   readonly hasCommitted: boolean;
   /** From its start to its first fetch; undefined if that did not come before the command. */
   readonly readyMs: number | undefined;
@@ -80,7 +81,9 @@ export class Ledger {
   readonly aborted: StoredRecord[] = [];
   /** What `--results` has printed last. */
   lines: readonly StoredRecord[] = [];
-  /** What it had printed when an instance of the application had ended, and before the next one started. */
+  /** What it had printed before the application started. */
+  linesAtStart: readonly StoredRecord[] = [];
+  /** What it had printed before an instance of the application started again, or woke up. */
   linesBeforeRestart: readonly StoredRecord[] = [];
   /** By `idOf`, in the order of arrival. */
   readonly offers = new Map<string, { readonly record: Written; readonly attempts: Offer[] }>();
@@ -88,7 +91,7 @@ export class Ledger {
   /** A consumer has begun at the end of a partition, behind the offset of its group or behind the first fetch of the run. */
   readonly jumps: (Move & { readonly had: 'offset' | 'no offset' | 'no group' })[] = [];
   /** When an instance of the application got a signal, or was found to have exited. */
-  readonly interruptions: { readonly how: 'kill' | 'deployment' | 'exit'; readonly atMs: number }[] = [];
+  readonly interruptions: { readonly how: 'kill' | 'deployment' | 'freeze' | 'exit'; readonly atMs: number }[] = [];
   readonly commits: Commit[] = [];
   readonly callers = new Map<string, Caller>();
   /** The connections that have written to each topic, by its stable name. */

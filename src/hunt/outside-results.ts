@@ -2,12 +2,16 @@
 import { execFile } from 'node:child_process';
 import { decodeTextFile, systemClock } from '../base/index.ts';
 import { contentOf } from '../observing/index.ts';
+import { columnsOf, haveSameItems, isTime } from './columns.ts';
+import { BAD_VALUE } from './input.ts';
 import { KEPT_BYTES, RESULTS, type Ledger, type StoredRecord } from './ledger.ts';
 import { Sources } from './sources.ts';
 
 const TIMEOUT_MS = 60_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 const SHOWN_CHARACTERS = 500;
+/** A query can print a value that changes by itself, such as an age. So changes count as progress only this often. */
+const MAX_CHANGES = 30;
 
 /** Resolves to its standard output. Rejects with an error that has the flag and the end of its error output. */
 export function runShell(flag: string, line: string, env: NodeJS.ProcessEnv): Promise<string> {
@@ -25,11 +29,17 @@ export function runShell(flag: string, line: string, env: NodeJS.ProcessEnv): Pr
   });
 }
 
+const withoutTimes = (line: StoredRecord): string =>
+  columnsOf(line)
+    .filter((word) => !isTime(word))
+    .join(' ');
+
 export class OutsideResults {
   /** Of the last attempt to read. A table can be missing or locked while the service works. */
   failure: Error | undefined;
   /** When the last attempt ended. */
   readMs = -Infinity;
+  #changes = 0;
   readonly #line: string;
   readonly #variables: NodeJS.ProcessEnv;
   readonly #ledger: Ledger;
@@ -38,6 +48,11 @@ export class OutsideResults {
     this.#line = line;
     this.#variables = variables;
     this.#ledger = ledger;
+  }
+
+  /** The table may not exist before the application has started. */
+  async readAtStart(): Promise<void> {
+    this.#ledger.linesAtStart = await this.#lines().catch(() => []);
   }
 
   async read(): Promise<void> {
@@ -57,7 +72,9 @@ export class OutsideResults {
 
   #keep(lines: readonly StoredRecord[]): void {
     const ledger = this.#ledger;
-    if (lines.length > ledger.lines.length) ledger.progressMs = ledger.workMs = systemClock.elapsed();
+    const hasChanged = (): boolean => !haveSameItems([lines, ledger.lines].map((each) => each.map(withoutTimes)));
+    const isProgress = lines.length > ledger.lines.length || (hasChanged() && this.#changes++ < MAX_CHANGES);
+    if (isProgress) ledger.progressMs = ledger.workMs = systemClock.elapsed();
     ledger.lines = lines;
     this.failure = undefined;
   }
@@ -65,7 +82,7 @@ export class OutsideResults {
   /** The key of a line is a word of its input. So lines with times and serial numbers can still be compared one by one. */
   async #lines(): Promise<StoredRecord[]> {
     const output = await runShell('--results', this.#line, this.#variables);
-    const sources = new Sources(this.#ledger.stored);
+    const sources = new Sources(this.#ledger.stored.filter(({ value }) => value?.includes(BAD_VALUE) !== true));
     // The padding of a table depends on its other rows.
     const texts = output.split(/\r\n?|\n/).map((text) => text.trim().replace(/ +/g, ' '));
     return texts.filter(Boolean).map((text, offset) => {

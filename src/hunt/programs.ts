@@ -33,6 +33,10 @@ export class Program {
     this.#command.signal('SIGKILL');
   }
 
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#command.signal(signal);
+  }
+
   /** Resolves to false if SIGTERM was not enough. */
   stop(graceMs = STOP_MS): Promise<boolean> {
     return (this.#stopped ??= this.#stop(graceMs));
@@ -40,6 +44,8 @@ export class Program {
 
   async #stop(graceMs: number): Promise<boolean> {
     if (this.exitCode === undefined) this.#command.signal('SIGTERM');
+    // A frozen process handles SIGTERM only after this.
+    if (this.exitCode === undefined && process.platform !== 'win32') this.signal('SIGCONT');
     const isInTime = (await within(systemClock, graceMs, this.#command.closed, false)) !== false;
     this.#command.signal('SIGKILL');
     await this.ended;

@@ -17,6 +17,12 @@ export const inconclusive = (headline: string, ...lines: string[]): Result => ({
   lines,
 });
 
+export const found = (headline: string, lines: readonly string[]): Result => ({
+  outcome: 'found',
+  headline: `FOUND: ${headline}.`,
+  lines,
+});
+
 export function writeFile(path: string, text: string): void {
   diskFileSystem.makeDirectory(dirname(resolve(path)));
   diskFileSystem.replaceFile(resolve(path), text);

@@ -1,4 +1,4 @@
-/** The rules of a hunt: fault rules, and three effects that only a hunt has. */
+/** The rules of a hunt: fault rules, and the effects that only a hunt has. */
 import { milliseconds } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import {
@@ -19,11 +19,29 @@ export interface HuntRule extends FaultRule {
   readonly deploy?: 'restart' | 'rolling';
   /** From this request on, and for this time, its first partition has no leader. With `close`, all connections close instead. */
   readonly outage?: string;
+  /**
+   * Stops the application until a second instance has done the rest of the work. With Fetch, that happens at the next response with
+   * records. Any other request is not handled, and one to a dependency arrives only afterwards.
+   */
+  readonly freeze?: true;
+  /** The name of a `--dependency`. `call` counts the requests to it, from the start of the input. */
+  readonly dependency?: string;
+  /** `cut` closes the connection instead of passing on the response. The other two last for the time in `for`. */
+  readonly fail?: 'refuse' | 'cut' | 'stall';
+  readonly for?: string;
+  /** The signal that the application gets during the failure of the dependency. */
+  readonly restart?: 'SIGKILL' | 'SIGTERM';
+  /** Sends a record that cannot be parsed, just before the record of `--input` with this number in `topic`, from 1. */
+  readonly badRecord?: number;
 }
 
-export const endsApplication = ({ kill, deploy }: HuntRule): boolean => (kill ?? deploy) !== undefined;
+export const COMMITS = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'ShareAcknowledge'];
 
-export const isOwnRule = (rule: HuntRule): boolean => endsApplication(rule) || rule.outage !== undefined;
+export const endsApplication = ({ kill, deploy, freeze, restart }: HuntRule): boolean =>
+  (kill ?? deploy ?? freeze ?? restart) !== undefined;
+
+export const isOwnRule = (rule: HuntRule): boolean =>
+  endsApplication(rule) || (rule.outage ?? rule.dependency ?? rule.badRecord) !== undefined;
 
 /** Whether a client must do something about the rule. */
 export const isFailure = (rule: HuntRule): boolean =>
@@ -32,9 +50,16 @@ export const isFailure = (rule: HuntRule): boolean =>
 export function checkHuntRule(rule: HuntRule): void {
   if (typeof rule !== 'object' || rule === null || !isOwnRule(rule)) return checkRule(rule);
   const text = ['string'] as const;
-  const ending = rule.kill === undefined ? { deploy: text } : { kill: text };
+  if (rule.badRecord !== undefined) {
+    checkProperties('a bad record', rule, { topic: text, badRecord: ['number'] });
+    if (rule.topic === undefined || !rule.badRecord) throw new Error('badRecord needs a number from 1, and topic');
+    return checkWholeNumber('badRecord', rule.badRecord);
+  }
+  if (rule.dependency !== undefined) return checkDependencyRule(rule);
+  const replacing = rule.kill === undefined ? { deploy: text } : { kill: text };
+  const ending = rule.freeze === undefined ? replacing : { freeze: ['boolean'] as const };
   const effects = endsApplication(rule) ? ending : { outage: text, close: text };
-  const name = 'a kill, a deployment or an outage';
+  const name = 'a kill, a deployment, a freeze or an outage';
   checkProperties(name, rule, { api: text, clientId: text, call: ['number'], ...effects });
   if (rule.api === undefined || !rule.call) throw new Error(`${name} needs api, and a call from 1`);
   apiCalled(String(rule.api));
@@ -43,11 +68,27 @@ export function checkHuntRule(rule: HuntRule): void {
   if (!['before', 'after'].includes(rule.kill ?? 'after')) throw new Error('kill must be before or after');
   if (!['restart', 'rolling'].includes(rule.deploy ?? 'restart')) throw new Error('deploy must be restart or rolling');
   if ((rule.close ?? 'before') !== 'before') throw new Error('close must be before in an outage');
+  if (![undefined, true].includes(rule.freeze)) throw new Error('freeze must be true');
+}
+
+function checkDependencyRule(rule: HuntRule): void {
+  const text = ['string'] as const;
+  const name = 'the failure of a dependency';
+  const effects = rule.freeze === true ? { freeze: ['boolean'] as const } : { fail: text };
+  const lasting = rule.fail === 'cut' || rule.freeze === true ? {} : { for: text, restart: text };
+  checkProperties(name, rule, { dependency: text, call: ['number'], ...effects, ...lasting });
+  if (!rule.call) throw new Error(`${name} needs a call from 1`);
+  checkWholeNumber('call', rule.call);
+  if (rule.freeze === true) return;
+  if (!['refuse', 'cut', 'stall'].includes(rule.fail ?? '')) throw new Error('fail must be refuse, cut or stall');
+  if (rule.fail !== 'cut' && milliseconds(rule.for ?? 0) === 0) throw new Error(`${rule.fail} needs a time in for`);
+  if (!['SIGKILL', 'SIGTERM'].includes(rule.restart ?? 'SIGKILL'))
+    throw new Error('restart must be SIGKILL or SIGTERM');
 }
 
 const OF_LEADERS = ['Produce', 'Fetch', 'ListOffsets'];
 
-/** Applies the rules with `kill`, `deploy` or `outage`. */
+/** Applies the rules with `kill`, `deploy`, `freeze` or `outage`. */
 export class OwnRules {
   /** Real time; in the past if there is no outage. */
   outageEndMs = -Infinity;
@@ -58,7 +99,7 @@ export class OwnRules {
   #leaderless: FaultRequest['partitions'][number] | undefined;
 
   constructor(rules: readonly HuntRule[], now: () => number, onBegun: (rule: HuntRule, request: FaultRequest) => void) {
-    this.#counts = new Map(rules.filter(isOwnRule).map((rule) => [rule, 0]));
+    this.#counts = new Map(rules.filter((rule) => isOwnRule(rule) && rule.api !== undefined).map((rule) => [rule, 0]));
     this.#now = now;
     this.#onBegun = onBegun;
   }
@@ -75,7 +116,7 @@ export class OwnRules {
         continue;
       this.#counts.set(rule, count + 1);
       if (count + 1 !== rule.call) continue;
-      isDropped ||= rule.kill === 'before';
+      isDropped ||= rule.kill === 'before' || (rule.freeze === true && rule.api !== 'Fetch');
       if (rule.outage !== undefined) {
         this.outageEndMs = this.#now() + milliseconds(rule.outage);
         this.#leaderless = rule.close === undefined ? request.partitions[0] : undefined;
@@ -101,10 +142,20 @@ const EVENTS = {
   memberExpires: 'the member is removed from its group',
 };
 
+/** What a rule does to a dependency, in words. */
+export function describeFailure({ dependency, fail, call, for: time }: HuntRule): string {
+  if (fail === undefined) return `the application freezes just before a request to the dependency ${dependency}`;
+  if (fail === 'cut') return `the dependency ${dependency} handles request ${call}, but its response is lost`;
+  const effect = fail === 'stall' ? 'stalls' : 'closes its connections and refuses new ones';
+  return `the dependency ${dependency} ${effect} for ${time}, from request ${call} on`;
+}
+
 /** What a rule does to a request, in words. */
 export function describeEffect(rule: HuntRule, { api, clientId, partitions: [first] }: FaultRequest): string {
   const request = `${api}${rule.call === undefined ? '' : ` ${rule.call}`} of ${JSON.stringify(clientId ?? '')}`;
   if (rule.kill !== undefined) return `the application is killed just ${rule.kill} ${request}`;
+  if (rule.freeze)
+    return `the application freezes ${api === 'Fetch' ? 'as it gets records after' : 'before it has sent'} ${request}`;
   if (rule.deploy === 'restart') return `the application gets SIGTERM at ${request}`;
   if (rule.deploy === 'rolling') return `a second instance of the application starts at ${request}`;
   if (rule.outage !== undefined)

@@ -3,6 +3,7 @@ import type { Finding } from '../testing/index.ts';
 import type { Expected } from './comparing.ts';
 import type { Input } from './input.ts';
 import type { Application, Books } from './ledger.ts';
+import type { Relayed } from './relay.ts';
 import type { HuntRule } from './rules.ts';
 import type { Withheld } from './withholding.ts';
 
@@ -10,6 +11,10 @@ export interface Plan {
   readonly name: string;
   readonly rules: readonly HuntRule[];
   readonly turbulenceSeed?: number;
+  /** The rules whose pace of input a calm run imitates. */
+  readonly pacedFor?: readonly HuntRule[];
+  /** Whether an earlier run has shown that the missing results do not come late. */
+  readonly isReplay?: boolean;
   /** For a control. */
   readonly withheld?: Withheld;
   /** For the second calm run, which can end when it has as many results as the first. */
@@ -22,13 +27,15 @@ export interface Event {
   readonly atMs: number;
   readonly text: string;
   readonly rule?: HuntRule;
+  /** Whether the event is the end of a dependency's outage. Other events without a rule are those of instances. */
+  readonly isOfRelay?: boolean;
 }
 
 /**
  * `waiting`: the command still waited when the application had finished. `late`: the time of the hunt was over. `deaf`: the
- * application has not asked for the records of `--input`.
+ * application has not asked for the records of `--input`. `survived`: its connections have outlived its process.
  */
-export type Ending = 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf';
+export type Ending = 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf' | 'survived';
 
 /** All that the hunt knows of a run that is over. */
 export interface Run {
@@ -50,10 +57,16 @@ export interface Run {
   readonly application: Application;
   /** The records of `--input`. */
   readonly input: Input;
+  /** The stable names of the compacted topics. */
+  readonly compacted: ReadonlySet<string>;
+  readonly dependencies: readonly Relayed[];
+  /** Why a fault has not happened as planned. */
+  readonly missed: string | undefined;
   /** Whether a consumer has asked for the record of `plan.withheld`. */
   readonly hasWithheld: boolean;
   readonly startMs: number;
-  /** When the command and the input had ended. */
+  /** When the command and the input began, and when both had ended. */
+  readonly commandStartMs: number;
   readonly commandEndMs: number;
   readonly durationMs: number;
 }
@@ -64,6 +77,10 @@ export interface Calm {
   readonly first: Run;
   /** The first run may have compiled the application, so this one says more about its pace. */
   readonly second: Run;
+  /** The calm runs that have checked a finding. */
+  readonly later: readonly Run[];
+  /** From the start of the input to the first commit; undefined without one. */
+  readonly commitMs: number | undefined;
   /** Whether the application commits all its input. */
   readonly hasCommitted: boolean;
   /** From the end of the command to the last result. */

@@ -1,10 +1,24 @@
 /** The processes of `--app` in one run. Like an orchestrator, it replaces an instance that has ended. */
-import { sleep, systemClock } from '../base/index.ts';
+import { messageOf, sleep, systemClock } from '../base/index.ts';
+import { runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
 
 const RESTART_MS = 500;
 /** The time between SIGTERM and SIGKILL in a deployment, as in Docker. */
 const GRACE_MS = 10_000;
+
+export interface ServiceCommands {
+  readonly app: string;
+  /** Kills a service that a signal to `app` does not reach. */
+  readonly kill: string | undefined;
+}
+
+/** The steps while an instance is frozen. */
+export interface Takeover {
+  readonly evict: () => Promise<void>;
+  readonly hasJoined: (next: Program) => Promise<boolean>;
+  readonly hasWorked: () => Promise<void>;
+}
 
 export interface ServiceHooks {
   readonly note: (text: string) => void;
@@ -13,20 +27,23 @@ export interface ServiceHooks {
 }
 
 export class Service {
-  /** `starting`: a second instance is on its way. `stopping`: an instance has got SIGTERM. */
+  /** `starting`: a second instance is on its way. `stopping`: an instance has got SIGTERM, or waits to be woken up. */
   deployment: 'starting' | 'stopping' | undefined;
   readonly #words: readonly string[];
+  readonly #killLine: string | undefined;
   readonly #variables: NodeJS.ProcessEnv;
   readonly #hooks: ServiceHooks;
   readonly #instances: Program[] = [];
   /** The instance that is replaced if it ends. */
   #current: Program | undefined;
-  #isKilled = false;
+  /** Resolves when the kill of the current instance is complete. */
+  #killed: Promise<void> | undefined;
   #isStopped = false;
 
-  constructor(line: string, variables: NodeJS.ProcessEnv, hooks: ServiceHooks) {
+  constructor({ app: line, kill }: ServiceCommands, variables: NodeJS.ProcessEnv, hooks: ServiceHooks) {
     // With the trap, the shell outlasts SIGTERM until the service has ended. Otherwise the service would get a second SIGTERM.
     this.#words = ['/bin/sh', '-c', `trap 'exit 143' TERM\n${line}`];
+    this.#killLine = kill;
     this.#variables = variables;
     this.#hooks = hooks;
   }
@@ -46,8 +63,35 @@ export class Service {
   }
 
   kill(): void {
-    this.#isKilled = true;
-    this.#current?.kill();
+    const instance = this.#current;
+    // Between two instances, there is nothing to kill.
+    if (instance === undefined || instance.exitCode !== undefined) return;
+    instance.kill();
+    this.#killed = this.#runKill();
+  }
+
+  /** Stops the instance with SIGSTOP, lets a second one take over, and wakes the first up. Both then run. */
+  async freeze({ evict, hasJoined, hasWorked }: Takeover): Promise<void> {
+    const old = this.#current;
+    if (old === undefined || old.exitCode !== undefined || this.#isStopped) return;
+    old.signal('SIGSTOP');
+    this.deployment = 'starting';
+    await evict();
+    if (this.#isStopped) return;
+    const next = this.#launch();
+    const isUp = await hasJoined(next);
+    this.deployment = 'stopping';
+    if (isUp) {
+      this.#supervise(next);
+      this.#hooks.note('a second instance has taken the partitions');
+      await hasWorked();
+    } else {
+      next.kill();
+      this.#instances.push(...this.#instances.splice(this.#instances.indexOf(old), 1));
+    }
+    this.#hooks.note('the frozen instance wakes up');
+    old.signal('SIGCONT');
+    this.deployment = undefined;
   }
 
   /**
@@ -70,6 +114,7 @@ export class Service {
     }
     this.deployment = 'stopping';
     const isInTime = await old.stop(GRACE_MS);
+    if (!isInTime) await this.#runKill();
     this.#hooks.note(isInTime ? 'the instance has stopped' : `the instance gets SIGKILL after ${GRACE_MS / 1_000} s`);
     if (!this.#isStopped && (await this.#hooks.ended('stopped'))) {
       if (next === undefined) this.start();
@@ -80,7 +125,13 @@ export class Service {
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await Promise.all(this.#instances.map((instance) => instance.stop()));
+    const inTime = await Promise.all(this.#instances.map((instance) => instance.stop()));
+    if (inTime.includes(false)) await this.#runKill();
+  }
+
+  async #runKill(): Promise<void> {
+    if (this.#killLine === undefined) return;
+    await runShell('--kill', this.#killLine, this.#variables).catch((error) => this.#hooks.note(messageOf(error)));
   }
 
   #launch(): Program {
@@ -92,8 +143,9 @@ export class Service {
     this.#current = instance;
     void instance.ended.then(async (code) => {
       if (this.#current !== instance || this.#isStopped) return;
-      const how = this.#isKilled ? 'killed' : code;
-      this.#isKilled = false;
+      const how = this.#killed === undefined ? code : 'killed';
+      await this.#killed;
+      this.#killed = undefined;
       if (code !== 0) instance.kill();
       await sleep(systemClock, RESTART_MS);
       if (!this.#isStopped && (await this.#hooks.ended(how))) this.start();

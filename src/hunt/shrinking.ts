@@ -1,6 +1,6 @@
 /** Finds few rules that still cause a problem. */
 import { isFailure, type HuntRule } from './rules.ts';
-import type { Verdict } from './verdict.ts';
+import { isOfValues, type Verdict } from './verdict.ts';
 
 /** Timing varies, so rules count as harmless only after this many runs without the problem. */
 const ATTEMPTS = 2;
@@ -29,7 +29,8 @@ export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> 
   let verdict = found;
   let rules: readonly HuntRule[] = found.run.rules;
   let [runs, failures, isSmallest] = [0, 0, true];
-  const hasProblem = (each: Verdict): boolean => each.problem?.kind === found.problem?.kind;
+  const hasProblem = (each: Verdict): boolean =>
+    each.problem?.kind === found.problem?.kind || (isOfValues(each.problem) && isOfValues(found.problem));
 
   const reduceTo = async (fewer: readonly HuntRule[]): Promise<boolean> => {
     for (let attempt = 1; attempt <= ATTEMPTS && fewer.length > 0 && fewer.length < rules.length; attempt++) {

@@ -2,15 +2,18 @@
 import { counted } from '../base/index.ts';
 import { describeFinding, placeKey, placeName, type Client, type Place } from '../observing/index.ts';
 import { CAUSES, explain, IDEMPOTENCE_ALONE, STOPPING_BUGS, type Cause } from './causes.ts';
-import { idOf, RESULTS, type Offer, type StoredRecord, type Written } from './ledger.ts';
+import { haveSameItems } from './columns.ts';
+import type { Change } from './changes.ts';
+import { lastOfKeys } from './comparing.ts';
+import { idOf, KEPT_BYTES, RESULTS, type Move, type Offer, type StoredRecord, type Written } from './ledger.ts';
 import { endsApplication, isFailure, isOwnRule } from './rules.ts';
 import { Sources } from './sources.ts';
 import type { Calm, Event, Run } from './run.ts';
 import type { Problem } from './verdict.ts';
+import { named, outputOf } from './wording.ts';
 
 const SHOWN_FAULTS = 4;
 const SHOWN_ATTEMPTS = 4;
-const SHOWN_CHARACTERS = 60;
 const SEQUENCE_GAP = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 
 interface Story {
@@ -26,14 +29,16 @@ export function tell(problem: Problem, run: Run, calm: Calm): string[] {
   const { opening, events, closing = [], cause, clients = [] } = storyOf(problem, run, calm);
   const lastMs = events.length === 0 ? Infinity : Math.max(...events.map(({ atMs }) => atMs));
   const before = run.events.filter(({ atMs }) => atMs <= lastMs);
-  const ownAndRestarts = run.events
-    .filter(({ rule }) => rule === undefined || isOwnRule(rule))
-    .slice(0, SHOWN_FAULTS + 1);
+  const ownAndRestarts = run.events.filter(({ rule }) => rule === undefined || isOwnRule(rule));
+  // A service that fails at each start has many events, which must not hide the end of an outage.
+  const ofOutage = ownAndRestarts.filter(
+    (event, at) => at <= SHOWN_FAULTS || event.isOfRelay === true || event.rule !== undefined,
+  );
   const lastOfRules = new Map(before.map((event) => [event.rule, event]));
   const others = [...lastOfRules.values()].filter(({ rule }) => rule !== undefined && !isOwnRule(rule));
   const failures = others.filter(({ rule = {} }) => isFailure(rule));
   const faults = (others.length <= SHOWN_FAULTS || failures.length === 0 ? others : failures).slice(-SHOWN_FAULTS);
-  const timeline = [...events, ...ownAndRestarts, ...faults]
+  const timeline = [...events, ...ofOutage, ...faults]
     .sort((one, other) => one.atMs - other.atMs)
     .map(
       ({ atMs, text, rule }) =>
@@ -46,7 +51,16 @@ export function tell(problem: Problem, run: Run, calm: Calm): string[] {
 function storyOf(problem: Problem, run: Run, calm: Calm): Story {
   switch (problem.kind) {
     case 'lost':
-      return lossOf(problem.record, problem.isExact, run, calm);
+      return withHintOfUpdates(lossOf(problem.record, problem.isExact, run, calm), problem.record, run, calm);
+    case 'changed':
+      return withHintOfUpdates(changeOf(problem.actual, problem.change, run, calm), problem.actual, run, calm);
+    case 'stopped':
+      return {
+        opening: [],
+        events: [],
+        closing: outputOf('The application', run.appLines),
+        cause: CAUSES.stoppedAtBadRecord,
+      };
     case 'duplicated':
       return duplicateOf(problem.record, run);
     case 'reordered':
@@ -57,18 +71,6 @@ function storyOf(problem: Problem, run: Run, calm: Calm): Story {
       return failureOf(run);
   }
 }
-
-function quoted(bytes: Buffer): string {
-  const text = bytes.toString();
-  const readable = /^\{"[^\n]*$/.test(text) ? text : JSON.stringify(text);
-  const shown = /[\0-\b\ufffd]/.test(text.slice(0, -3)) ? `0x${bytes.toString('hex')}` : readable;
-  return shown.length > SHOWN_CHARACTERS ? `${shown.slice(0, SHOWN_CHARACTERS)}...` : shown;
-}
-
-export const named = ({ topicName, key, value }: Written): string =>
-  topicName === RESULTS && value !== null
-    ? `the text ${quoted(value)}`
-    : `${key === null ? '' : `key ${quoted(Buffer.from(key, 'latin1'))}, `}${value === null ? 'no value' : `value ${quoted(value)}`}`;
 
 const positionOf = (record: StoredRecord): string => `offset ${record.offset} of ${placeName(record)}`;
 const attemptsOf = (record: Written, { ledger }: Run): readonly Offer[] =>
@@ -90,6 +92,79 @@ function attemptEvents(attempts: readonly Offer[], what = 'it'): Event[] {
     const sends = `${request.client.name} sends ${what} to ${placeName(offer)}${number}${sequence ?? ''}`;
     return { atMs: offer.endedMs ?? request.arrivedMs, text: `${sends}: ${outcomeOf(offer)}` };
   });
+}
+
+/** Nothing tells a topic of updates from one of events if the calm runs agree in each record. */
+function withHintOfUpdates(story: Story, { topicName }: Written, run: Run, { second }: Calm): Story {
+  const [expected = [], actual = []] = [second, run].map(({ ledger }) =>
+    lastOfKeys(ledger.stored.filter((each) => each.topicName === topicName && each.key !== null)).map(idOf),
+  );
+  if (expected.length === 0 || !second.application.writes.has(topicName) || !haveSameItems([expected, actual]))
+    return story;
+  const hint = `The last value of each key is right. If only that counts, give ${topicName} cleanup.policy=compact with --contents.`;
+  return { ...story, closing: [...(story.closing ?? []), hint] };
+}
+
+/** The first delivery that repeats records, after the one that it repeats. */
+function redeliveryIn({ ledger }: Run): Move[] {
+  const furthest = new Map<string, Move>();
+  for (const delivery of ledger.deliveries) {
+    const before = furthest.get(placeKey(delivery));
+    if (before !== undefined && delivery.from < before.to) return [before, delivery];
+    furthest.set(placeKey(delivery), delivery);
+  }
+  return [];
+}
+
+function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, calm: Calm): Story {
+  const { rules, ledger } = run;
+  const values = [
+    `Expected: ${change ? named(change.expected, KEPT_BYTES) : 'nothing'}`,
+    `Actual:   ${named(actual, KEPT_BYTES)}`,
+  ];
+  const redelivery = redeliveryIn(run);
+  const hasDependency = rules.some(({ fail }) => fail !== undefined);
+  const isMore = change === undefined || (change.isBeyond && !change.isOlder);
+  const wakeMs = rules.some(({ freeze }) => freeze)
+    ? run.events.findLast(({ rule }) => rule === undefined)?.atMs
+    : undefined;
+  const isStale =
+    wakeMs !== undefined &&
+    (actual.topicName === RESULTS
+      ? !ledger.linesBeforeRestart.some(({ content }) => content === actual.content)
+      : attemptsOf(actual, run).some(({ request }) => request.arrivedMs > wakeMs));
+  if (isStale) {
+    const effect = isMore ? 'A record was applied twice.' : 'An older value has replaced a newer one.';
+    return { opening: [...values, effect], events: [], cause: CAUSES.staleWrite };
+  }
+  if (isMore && (redelivery.length > 0 || hasDependency)) {
+    const events = redelivery.map(({ atMs, request, from, to, ...place }, at) => ({
+      atMs,
+      text: `${request.client.name} fetches offsets ${from} to ${to - 1} of ${placeName(place)}${at > 0 ? ', with records that were fetched before' : ''}`,
+    }));
+    const cause = hasDependency ? CAUSES.retriedWrite : CAUSES.appliedTwice;
+    return change === undefined && actual.key === null
+      ? { opening: values, events, cause: 'unsure' }
+      : { opening: [...values, 'A record was applied twice.'], events, cause };
+  }
+  if (change === undefined) return { opening: values, events: [], cause: 'unsure' };
+  // Several inputs make up one value, so none of them stands for the lost one.
+  const { events, cause, client } = inputOf(change.expected, run, calm, false);
+  const known = causeOfOwnFault(run) ?? cause;
+  return {
+    opening: [...values, ...(known ? ['A record was lost.'] : [])],
+    events,
+    cause: known ?? 'unsure',
+    clients: [client],
+  };
+}
+
+/** The cause of a loss after the failure of a dependency, or after a bad record. */
+function causeOfOwnFault({ rules }: Run): Cause | undefined {
+  const failures = rules.filter(isFailure);
+  if (failures.some(({ fail, badRecord }) => (fail ?? badRecord) === undefined)) return undefined;
+  if (failures.some(({ restart }) => restart !== undefined)) return CAUSES.queuedInOutage;
+  return failures[0] && (failures[0].badRecord === undefined ? CAUSES.wentOn : CAUSES.droppedWithBadRecord);
 }
 
 function lossOf(record: Written, isExact: boolean, run: Run, calm: Calm): Story {
@@ -116,6 +191,11 @@ function lossOf(record: Written, isExact: boolean, run: Run, calm: Calm): Story 
     clients: [input.client],
   });
   const { lines, linesBeforeRestart, interruptions } = run.ledger;
+  const ofOwnFault =
+    last === undefined && input.cause !== CAUSES.noOffset && input.cause !== CAUSES.noGroup
+      ? causeOfOwnFault(run)
+      : undefined;
+  if (ofOwnFault !== undefined) return ofConsumer(ofOwnFault);
   if (record.topicName === RESULTS) {
     const isSame = ({ content, key }: Written): boolean =>
       content === record.content || (key !== null && key === record.key);
@@ -187,11 +267,16 @@ function sourceOf(result: Written, { ledger }: Run, calm: Calm): StoredRecord | 
  * What the consumer did with the input of a result, and the cause if that explains the loss. Without a known input, the last commit
  * before a restart stands for it.
  */
-function inputOf(result: Written, run: Run, calm: Calm): { events: Event[]; cause?: Cause; client?: Client } {
+function inputOf(
+  result: Written,
+  run: Run,
+  calm: Calm,
+  hasOneSource = true,
+): { events: Event[]; cause?: Cause; client?: Client } {
   const { deliveries, commits, jumps, interruptions } = run.ledger;
   const { writes } = calm.second.application;
   if (writes.size > 0 && !writes.has(result.topicName)) return { events: [] };
-  const source = sourceOf(result, run, calm);
+  const source = hasOneSource ? sourceOf(result, run, calm) : undefined;
   const covers = (each: Place & { from: number; to: number }): boolean =>
     source !== undefined &&
     placeKey(each) === placeKey(source) &&
@@ -217,7 +302,9 @@ function inputOf(result: Written, run: Run, calm: Calm): { events: Event[]; caus
     return { events: [...events, { atMs, text }], cause, client: request.client };
   }
   // After these events, a consumer goes on from the committed offsets.
-  const handovers = run.events.filter(({ rule }) => rule === undefined || rule.event === 'memberExpires');
+  const handovers = run.events.filter(
+    ({ rule, isOfRelay }) => (rule === undefined && !isOfRelay) || rule?.event === 'memberExpires',
+  );
   const handoverMs = handovers.at(-1)?.atMs ?? -Infinity;
   const commit =
     source === undefined
@@ -245,7 +332,7 @@ function duplicateOf(record: Written | undefined, run: Run): Story {
   const attempts = attemptsOf(record, run);
   const [first, last] = [attempts[0], attempts.at(-1)];
   const copies = run.ledger.stored.filter((each) => idOf(each) === idOf(record));
-  const isRestarted = run.events.some(({ rule }) => rule === undefined);
+  const isRestarted = run.ledger.interruptions.length > 0;
   const isSameSession = first?.producer?.id === last?.producer?.id && first?.producer?.epoch === last?.producer?.epoch;
   const isRetry = !isRestarted && attempts.slice(0, -1).every(({ isAcknowledged }) => !isAcknowledged);
   return {
@@ -290,6 +377,8 @@ function failureOf(run: Run): Story {
       cause: CAUSES.sequenceGap,
       clients: [last.request.client],
     };
+  if (ending === 'stuck' && rules.every(({ fail }) => fail !== undefined))
+    return { opening: [], events: [], closing, cause: CAUSES.notRecovered };
   if (ending === 'ended' && rules.some(endsApplication))
     return { opening: [], events: [], closing, cause: CAUSES.failureAfterKill };
   const closes = (api: string): boolean =>
@@ -303,6 +392,3 @@ function failureOf(run: Run): Story {
   const clients = [...ledger.callers.values()].map(({ link }) => link.client);
   return { opening: [], events: [], closing, cause: { ...cause, bugs }, clients };
 }
-
-export const outputOf = (who: string, lines: readonly string[]): string[] =>
-  lines.length === 0 ? [] : [`${who} printed at the end:`, ...lines.map((line) => `  | ${line}`)];

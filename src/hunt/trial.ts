@@ -1,26 +1,31 @@
 /** One run of the command, on a new cluster. */
-import { silentLogger, sleep, systemClock } from '../base/index.ts';
+import { messageOf, milliseconds, silentLogger, sleep, systemClock } from '../base/index.ts';
 import { clientVariables } from '../launch/index.ts';
-import { LeaveGroup } from '../wire/messages/index.ts';
-import { untilMarkersAreWritten, type FaultRequest, type Kit } from '../testing/index.ts';
+import type { Input as Message } from '../wire/index.ts';
+import type { Fetch } from '../wire/messages/index.ts';
+import { stableName, untilMarkersAreWritten, type Kit } from '../testing/index.ts';
 import { Report, type Archive, type StoredRecords } from '../observing/index.ts';
 import { Bookkeeper } from './bookkeeper.ts';
-import { endingOf, isOverdue, QUIET, type Moment, type Standing } from './ending.ts';
-import { prepareInput, sendInput, type Input } from './input.ts';
+import { variableOf } from './dependencies.ts';
+import { endingOf, isOverdue, QUIET, TICK_MS, type Moment, type Standing } from './ending.ts';
+import { BAD_VALUE, leadFor, prepareInput, sendInput, type Input, type Pace } from './input.ts';
 import { Ledger, RESULTS, type Application, type Caller } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { OutsideResults, runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
-import { describeEffect, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
+import { Relay } from './relay.ts';
+import { COMMITS, describeEffect, describeFailure, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
 import type { Calm, Ending, Event, Plan, Run } from './run.ts';
-import { Service } from './service.ts';
+import type { Service } from './service.ts';
+import { Supervisor } from './supervisor.ts';
 import { Withholding } from './withholding.ts';
 
-const TICK_MS = 100;
 /** The pause between two calls of `--results`. */
 const POLL_MS = 1_000;
 /** The longest wait for the first fetch of an application that may never fetch, ms. */
 export const FIRST_START_MS = 20_000;
+/** Most clients commit every 5 s, so a commit comes before this. */
+const RESTART_IN_OUTAGE_MS = 6_000;
 const CLUSTER_CONFIG = {
   // On a busy machine, the short session of a test cluster would fence brokers.
   'broker.session.timeout.ms': 120_000,
@@ -44,6 +49,7 @@ export class Trial {
   #ending: Ending | undefined;
   #exitCode: number | undefined;
   #input: Input = [];
+  #commandStartMs = Infinity;
   #commandEndMs = Infinity;
   readonly #withholding: Withholding | undefined;
   readonly #options: HuntOptions;
@@ -53,7 +59,10 @@ export class Trial {
   readonly #ofTurbulence: HuntRule[] = [];
   #stored: StoredRecords | undefined;
   #bookkeeper: Bookkeeper | undefined;
-  #app: Service | undefined;
+  readonly #relays: Relay[] = [];
+  #isFreezeDue = false;
+  #thawed: Promise<void> | undefined;
+  #app: Supervisor | undefined;
   #command: Program | undefined;
   #results: OutsideResults | undefined;
   #isClosing = false;
@@ -67,7 +76,7 @@ export class Trial {
     this.#options = options;
     this.#calm = calm;
     this.#untilMs = untilMs;
-    this.#ownRules = new OwnRules(plan.rules, now, (rule, request) => this.#note(rule, request));
+    this.#ownRules = new OwnRules(plan.rules, now, (rule, request) => this.#note(rule, describeEffect(rule, request)));
   }
 
   /** What the run still waits for, if no client has come: a record of the command, or a request of the application. */
@@ -104,7 +113,7 @@ export class Trial {
     );
     const stop = async (): Promise<void> => {
       this.#isClosing = true;
-      await Promise.all([this.#command?.stop(), this.#app?.stop()]);
+      await Promise.all([this.#command?.stop(), this.#app?.service.stop()]);
     };
     try {
       // The first look at the logs creates the bookkeeper.
@@ -112,11 +121,9 @@ export class Trial {
       this.#input = await prepareInput(kit.nodes, input);
       if (reset !== undefined) await runShell('--reset', reset, variables);
       if (results !== undefined) this.#results = new OutsideResults(results, variables, this.#ledger);
-      if (app !== undefined)
-        this.#app = new Service(app, variables, {
-          note: (text) => this.#events.push({ atMs: now(), text }),
-          ended: (how) => this.#afterInstance(kit, how),
-        });
+      await this.#results?.readAtStart();
+      const relayed = await this.#openRelays();
+      if (app !== undefined) this.#app = this.#supervisorOf(app, kit, { ...variables, ...relayed });
       const watched = await this.#watch(kit, variables);
       kit.traffic.faults.end();
       await this.#results?.read();
@@ -134,29 +141,34 @@ export class Trial {
         rules: this.#usedRules(),
         exitCode: this.#exitCode,
         commandLines: Program.lastLinesOf(this.#command === undefined ? [] : [this.#command]),
-        appLines: this.#app?.lastLines ?? [],
+        appLines: this.#app?.service.lastLines ?? [],
         findings: archive.report.findings,
         resultsFailure: this.#results?.failure?.message,
         input: this.#input,
+        compacted: new Set(this.#stored?.compactedTopics().map(({ name }) => stableName(name))),
+        dependencies: this.#relays.map(({ relayed }) => relayed),
+        missed: this.#isFreezeDue ? 'the application got no further records' : this.#app?.missed,
+        commandStartMs: this.#commandStartMs,
         hasWithheld: this.#withholding?.hasWithheld === true,
         commandEndMs: this.#commandEndMs,
       };
     } finally {
       await stop();
+      for (const relay of this.#relays) relay.close();
       await running.close();
     }
   }
 
   #startCluster(): ReturnType<HuntOptions['startCluster']> {
-    const { startCluster, config = [], contents: files = [], port = 0 } = this.#options;
+    const { startCluster, config = [], contents: files = [], port = 0, schemaRegistryPort = 0 } = this.#options;
     const { rules, turbulenceSeed: seed } = this.#plan;
     const withholding = this.#withholding;
     return startCluster(
       {
         config: { ...CLUSTER_CONFIG, ...Object.fromEntries(config) },
+        schemaRegistryPort,
         files,
         port,
-        schemaRegistry: true,
         logger: { ...silentLogger },
         ...(seed !== undefined && { turbulence: { seed } }),
       },
@@ -169,12 +181,13 @@ export class Trial {
             : this.#ownRules.decide(request),
         replyOf: (api, reply) => {
           if (api === 'Metadata') return this.#ownRules.metadataOf(reply);
+          if (api === 'Fetch') this.#freezeIfDue(reply);
           const stored = api === 'Fetch' || api === 'ShareFetch' ? this.#stored : undefined;
           return (stored && withholding?.change(reply, stored)) ?? reply;
         },
         onChange: (rule, request, isOfTurbulence) => {
           if (isOfTurbulence) this.#ofTurbulence.push(rule);
-          if (isOfTurbulence || rules.includes(rule)) this.#note(rule, request);
+          if (isOfTurbulence || rules.includes(rule)) this.#note(rule, describeEffect(rule, request));
         },
         checkOf: (context) => {
           this.#stored = context.stored;
@@ -187,18 +200,17 @@ export class Trial {
   /** Starts the application, and then the command and the input. Resolves when the run is over. */
   async #watch(kit: Kit, variables: NodeJS.ProcessEnv): Promise<Watched> {
     const { words } = this.#options;
-    const app = this.#app;
+    const app = this.#app?.service;
     const startMs = (this.#launchedMs = now());
     const readyMs = app && (await this.#startApplication(kit, app));
     const printedMs = (app?.latest.printedMs ?? now()) - startMs;
     if (this.#ending === undefined && this.#input.length > 0 && readyMs === undefined) this.#ending = 'deaf';
-    this.#launchedMs = now();
+    this.#commandStartMs = this.#launchedMs = now();
     let failure: Error | undefined;
     if (this.#ending === undefined) {
       if (words.length > 0) this.#command = new Program(words, variables);
-      // The input waits for a second instance, so that work remains when the first one leaves.
-      const pace = () => (this.#isClosing ? 'end' : app?.deployment === 'starting' ? 'wait' : 'send');
-      Promise.all([this.#command?.ended ?? 0, sendInput(kit.nodes, this.#input, pace)]).then(
+      for (const relay of this.#relays) relay.beginCounting();
+      Promise.all([this.#command?.ended ?? 0, sendInput(kit.nodes, this.#input, this.#pace())]).then(
         ([code]) => {
           if (this.#isClosing) return;
           this.#exitCode = code;
@@ -228,31 +240,85 @@ export class Trial {
     };
   }
 
-  #note(rule: HuntRule, request: FaultRequest): void {
-    const ledger = this.#ledger;
-    this.#events.push({ atMs: now(), rule, text: describeEffect(rule, request) });
-    if (isFailure(rule)) ledger.unrestMs = now();
-    if (rule.kill !== undefined) {
-      ledger.interruptions.push({ how: 'kill', atMs: now() });
-      this.#app?.kill();
-    }
-    const terminates = (): void => void ledger.interruptions.push({ how: 'deployment', atMs: now() });
-    if (rule.deploy === 'rolling') void this.#app?.deploy((next) => this.#hasJoined(next).finally(terminates));
-    if (rule.deploy !== 'restart') return;
-    terminates();
-    void this.#app?.deploy();
+  #note(rule: HuntRule, text: string): void {
+    this.#events.push({ atMs: now(), rule, text });
+    if (isFailure(rule)) this.#ledger.unrestMs = now();
+    if (rule.kill !== undefined) this.#app?.kill();
+    if (rule.deploy !== undefined) this.#app?.deploy(rule.deploy);
+    if (rule.freeze && rule.api === 'Fetch') this.#isFreezeDue = true;
+    else if (rule.freeze) this.#thawed = this.#app?.freeze();
+    if (rule.restart === undefined) return;
+    systemClock.after(Math.min(RESTART_IN_OUTAGE_MS, 0.75 * milliseconds(rule.for ?? 0)), () => {
+      if (this.#isClosing) return;
+      this.#events.push({ atMs: now(), rule, text: `the application gets ${rule.restart}` });
+      if (rule.restart === 'SIGKILL') this.#app?.kill();
+      else this.#app?.deploy('restart');
+    });
   }
 
-  /** Waits until a new member joins a group, and then for the rebalance. */
-  async #hasJoined(next: Program): Promise<boolean> {
-    const { joining } = this.#ledger;
-    const known = new Set(this.#bookkeeper?.members());
-    const hasNewMember = (): boolean => this.#bookkeeper?.members().some((member) => !known.has(member)) === true;
-    const untilMs = now() + 2 * (this.#calm?.second.application.readyMs ?? 0) + QUIET.committed;
-    const isRunning = (): boolean => next.exitCode === undefined && !this.#isClosing;
-    const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
-    while (isRunning() && (isRebalancing() || (!hasNewMember() && now() < untilMs))) await sleep(systemClock, TICK_MS);
-    return isRunning() && hasNewMember();
+  /** Freezes the application just before a response reaches it, so that it holds records when it wakes up. */
+  #freezeIfDue(reply: unknown): void {
+    const hasRecords = ({ responses = [] }: Message<typeof Fetch.response>): boolean =>
+      responses.some(({ partitions = [] }) => partitions.some(({ records }) => (records?.length ?? 0) > 0));
+    if (!this.#isFreezeDue || !hasRecords(reply as Message<typeof Fetch.response>)) return;
+    this.#isFreezeDue = false;
+    void this.#app?.freeze();
+  }
+
+  /** Resolves to the variables that lead the application to the relays. */
+  async #openRelays(): Promise<NodeJS.ProcessEnv> {
+    const variables: NodeJS.ProcessEnv = {};
+    for (const dependency of this.#options.dependencies) {
+      const relay = new Relay(dependency, this.#plan.rules, systemClock, {
+        note: (text) => this.#events.push({ atMs: now(), text, isOfRelay: true }),
+        onBegun: (rule) => this.#note(rule, describeFailure(rule)),
+        thawed: () => this.#thawed,
+      });
+      this.#relays.push(relay);
+      const port = await relay.open().catch((cause) => {
+        throw new Error(`the relay of --dependency ${dependency.name} cannot listen: ${messageOf(cause)}`, { cause });
+      });
+      Object.assign(variables, variableOf(dependency, port));
+    }
+    return variables;
+  }
+
+  #supervisorOf(app: string, { nodes }: Kit, variables: NodeJS.ProcessEnv): Supervisor {
+    const calm = this.#calm;
+    return new Supervisor({ app, kill: this.#options.kill }, variables, {
+      nodes,
+      calm,
+      ledger: this.#ledger,
+      results: this.#results,
+      members: () => this.#bookkeeper?.members() ?? [],
+      note: (text) => this.#events.push({ atMs: now(), text }),
+      isOwn: ({ openedMs }) => this.#command === undefined || openedMs < this.#commandStartMs,
+      isOver: () => this.#isClosing,
+      hasFetchedAll: () =>
+        this.#exitCode !== undefined &&
+        this.#bookkeeper?.isFetched(calm?.second.application.reads ?? new Set()) === true,
+      end: (ending) => (this.#ending ??= ending),
+    });
+  }
+
+  /** The input waits for a late commit, a second instance and the end of a dependency's outage, so that work remains after them. */
+  #pace(): Pace {
+    const { rules, pacedFor = rules } = this.#plan;
+    const aimsAtCommit = pacedFor.some((rule) => isOwnRule(rule) && COMMITS.includes(String(rule.api)));
+    const commitMs = aimsAtCommit ? (this.#calm?.commitMs ?? 0) : 0;
+    const awaitsCommit = (): boolean =>
+      aimsAtCommit && this.#ownRules.isPending && now() < this.#commandStartMs + commitMs + QUIET.committed;
+    return {
+      leadMs: leadFor(this.#input, commitMs),
+      next: (isLast) => {
+        if (this.#isClosing) return 'end';
+        this.#launchedMs = now();
+        const holdsLast = (): boolean => awaitsCommit() || this.#relays.some(({ outageEndMs }) => now() < outageEndMs);
+        return this.#app?.service.deployment === 'starting' || (isLast && holdsLast()) ? 'wait' : 'send';
+      },
+      rules,
+      onBadRecord: (rule, place) => this.#note(rule, `a record with the value ${BAD_VALUE} is written to ${place}`),
+    };
   }
 
   /** Waits for its first fetch, because a consumer that begins at the end would miss the first records of the command. */
@@ -262,7 +328,8 @@ export class Trial {
     const mustFetch = this.#input.length > 0 || this.#calm?.second.application.readyMs !== undefined;
     const limitMs = mustFetch ? QUIET.stuck : (this.#calm?.startWaitMs ?? this.#plan.startWaitMs ?? FIRST_START_MS);
     const { callers, joining } = this.#ledger;
-    const isOpen = (): boolean => this.#ending === undefined && (app.latest.exitCode !== 0 || this.#replacesEachExit);
+    const isOpen = (): boolean =>
+      this.#ending === undefined && (app.latest.exitCode !== 0 || this.#app?.replacesEachExit === true);
     while (now() - startMs < limitMs && isOpen()) {
       await sleep(systemClock, TICK_MS);
       if ([...callers.values()].some(({ api }) => api === 'Fetch' || api === 'ShareFetch')) {
@@ -277,37 +344,6 @@ export class Trial {
     return undefined;
   }
 
-  /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
-  get #replacesEachExit(): boolean {
-    return this.#calm?.second.application.hasExited === false;
-  }
-
-  /** Removes the members of the dead process at once. Their session timeouts would do the same, but tests do not wait that long. */
-  async #afterInstance({ nodes }: Kit, how: 'killed' | 'stopped' | number): Promise<boolean> {
-    const ledger = this.#ledger;
-    if (how === 0 && !this.#replacesEachExit) return false;
-    if (this.#calm === undefined) this.#ending = 'crashed';
-    if (this.#calm === undefined) return false;
-    if (typeof how === 'number') ledger.interruptions.push({ how: 'exit', atMs: now() });
-    for (const { groupId, memberId, last } of this.#bookkeeper?.members() ?? []) {
-      if (!last.link.context.isClosed) continue;
-      // If this fails, the session of the member times out.
-      await nodes.client
-        .toCoordinator('group', groupId, LeaveGroup, { groupId, members: [{ memberId }] })
-        .catch(() => {});
-    }
-    if (ledger.linesBeforeRestart.length === 0) {
-      await this.#results?.read();
-      ledger.linesBeforeRestart = ledger.lines;
-    }
-    const text = typeof how === 'number' ? `has exited with ${how}, and starts again` : 'starts again';
-    if (this.#app?.latest.exitCode !== undefined) this.#events.push({ atMs: now(), text: `the application ${text}` });
-    // An application that fails at each start makes no progress.
-    if (typeof how !== 'number') this.#launchedMs = now();
-    ledger.unrestMs = now();
-    return true;
-  }
-
   #moment(): Moment {
     const results = this.#results;
     const hasSent = this.#exitCode !== undefined;
@@ -315,16 +351,17 @@ export class Trial {
     return {
       nowMs: now(),
       untilMs: this.#untilMs,
+      flags: this.#options,
       plan: this.#plan,
       calm: this.#calm,
       ledger: this.#ledger,
       hasSent,
-      launchedMs: this.#launchedMs,
-      outageEndMs: this.#ownRules.outageEndMs,
+      launchedMs: Math.max(this.#launchedMs, this.#app?.resumedMs ?? -Infinity),
+      outageEndMs: Math.max(...[this.#ownRules, ...this.#relays].map(({ outageEndMs }) => outageEndMs)),
       isRulePending: this.#ownRules.isPending,
       hasUnreadResults: results !== undefined && hasSent && results.readMs < this.#commandEndMs,
       needsResults: results === undefined ? this.#command === undefined : results.failure === undefined,
-      app: this.#app && this.#standingOf(this.#app),
+      app: this.#app && this.#standingOf(this.#app.service),
     };
   }
 
@@ -337,23 +374,28 @@ export class Trial {
       exitCode: app.latest.exitCode,
       isDeploying: app.deployment !== undefined,
       isJoining: [...this.#ledger.joining].some(({ link }) => !link.context.isClosed),
+      canCommit: this.#input.length > 0 && this.#ledger.hasMembers,
       hasFetched: bookkeeper.isFetched(reads),
       hasCommitted: bookkeeper.isCommitted(reads),
       hasOpenTransaction: bookkeeper.hasOpenTransaction,
     };
   }
 
-  #observedApplication(): Pick<Application, 'reads' | 'writes' | 'callers' | 'hasCommitted'> {
+  #observedApplication(): Pick<Application, 'reads' | 'writes' | 'callers' | 'hasFetched' | 'hasCommitted'> {
     const { writers, callers } = this.#ledger;
     const isOwn = ({ context }: Caller['link']): boolean =>
       this.#app !== undefined && (this.#command === undefined || !context.isClosed);
     const fetched = this.#bookkeeper?.fetchedTopics(
       this.#command === undefined ? 'any connection' : 'open connections',
     );
-    const reads = new Set(this.#app === undefined ? [] : fetched);
+    // Kafka Streams reads a changelog only to restore a store, so it never fetches or commits all of it.
+    const reads = new Set(
+      this.#app === undefined ? [] : [...(fetched ?? [])].filter((name) => !name.endsWith('-changelog')),
+    );
     const written = [...writers].filter(([, links]) => [...links].some(isOwn)).map(([name]) => name);
     return {
       reads,
+      hasFetched: this.#bookkeeper?.isFetched(reads) === true,
       hasCommitted: this.#bookkeeper?.isCommitted(reads) === true,
       writes: new Set(this.#app !== undefined && this.#results !== undefined ? [...written, RESULTS] : written),
       callers: [...callers.values()].filter(({ link }) => isOwn(link)),

@@ -26,7 +26,7 @@ const program = saved(
   `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
   const fs = require('node:fs');
   const { setTimeout: sleep } = require('node:timers/promises');
-  const [mode, table, address = process.env.KAFKA_BROKERS] = process.argv.slice(2);
+  const [mode, table, address = process.env.KAFKA_BROKERS, registry] = process.argv.slice(2);
   const kafka = new Kafka({ clientId: 'billing', brokers: [address], logLevel: 0, connectionTimeout: 30000, retry: { retries: 20 } });
   const producer = kafka.producer({ idempotent: true });
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, heartbeatInterval: 200, maxBytesPerPartition: 1 });
@@ -42,6 +42,7 @@ const program = saved(
     process.exit();
   });
   async function consume() {
+    if (registry) await fetch(registry + '/subjects');
     if (mode === 'wiping') fs.writeFileSync(table, '');
     if (mode === 'alone') await new Promise((done, fail) => require('node:net').createServer().on('error', fail).listen('\\0' + table, done));
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
@@ -121,14 +122,14 @@ const withKit = (code: string): string[] => [
 ];
 
 async function hunt(...flags: string[]): Promise<[number | null, string]> {
-  const run = ottla(['hunt', '--save', saved('found.json', ''), ...flags]);
+  const run = ottla(['hunt', '--wait', '1s', '--save', saved('found.json', ''), ...flags]);
   return [await run.ended, run.output()];
 }
 
-/** Three ports in a row that were free, below those that the system hands out. */
+/** Four ports in a row that were free, below those that the system hands out. */
 async function freePorts(): Promise<number> {
-  for (let first = 23_500 + (process.pid % 100) * 3; ; first += 3) {
-    const servers = [0, 1, 2].map((at) => createServer().listen(first + at, '127.0.0.1'));
+  for (let first = 23_500 + (process.pid % 100) * 4; ; first += 4) {
+    const servers = [0, 1, 2, 3].map((at) => createServer().listen(first + at, '127.0.0.1'));
     const results = await Promise.allSettled(servers.map((server) => once(server, 'listening')));
     const port = (servers[0]?.address() as AddressInfo | null)?.port;
     await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
@@ -144,7 +145,7 @@ const LIMIT_MS = 300_000;
     'finds a line that is lost after the first commit in its first run, and prints how to repeat that',
     async () => {
       const story =
-        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after OffsetCommit 1[^]*committed before its result[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --faults \S+\n$/;
+        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after OffsetCommit 1[^]*committed before its result[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
       expect(await hunt(...withTable('early'), ...input)).toEqual([3, expect.stringMatching(story)]);
     },
     LIMIT_MS,
@@ -155,9 +156,11 @@ const LIMIT_MS = 300_000;
     async () => {
       const port = await freePorts();
       const flags = [
-        ...withTable('correct', `localhost:${port}`),
+        ...withTable('correct', `localhost:${port}`, `http://127.0.0.1:${port + 3}`),
         '--port',
         String(port),
+        '--schema-registry-port',
+        String(port + 3),
         '--seed',
         '5',
         '--runs',
@@ -191,7 +194,13 @@ const LIMIT_MS = 300_000;
       0,
       /No record was lost/,
     ],
-    ['tells lines with a time apart by their input', withTable('stamping'), KILL, 3, /each input record[^]*order-1"/],
+    [
+      'tells lines with a time apart by their other words',
+      withTable('stamping'),
+      KILL,
+      3,
+      /without the words that vary[^]*order-1"/,
+    ],
     ['blames a start that removes results', withTable('wiping'), KILL, 3, /Cause: The result was there before/],
     [
       'does not blame the producer of a consumer without a group',
@@ -205,14 +214,14 @@ const LIMIT_MS = 300_000;
       app('correct', saved('table', '')),
       KILL,
       1,
-      /cannot judge, because no results of the application are compared[^]*--results/,
+      /calm run 1 of 2\n\nNothing was compared, because the application has written no record to Kafka[^]*--results/,
     ],
     [
       'cannot judge if the results stay the same without a record',
       [...app('correct', saved('table', '')), '--results', 'seq 6'],
       KILL,
       1,
-      /cannot judge, because nothing noticed[^]*must print a line for each record/,
+      /cannot judge, because nothing noticed[^]*must print something that each record changes/,
     ],
   ])(
     '%s',
@@ -265,19 +274,11 @@ const LIMIT_MS = 300_000;
     LIMIT_MS,
   );
 
-  test.concurrent.each([
-    ['a count', 'wc -l <', true],
-    ['rows that nothing removes', 'sort -u', false],
-  ])(
-    'says before any search that it cannot judge %s',
-    async (_, query, resets) => {
+  test.concurrent(
+    'says before any search that it cannot judge rows that nothing removes',
+    async () => {
       const table = saved('table', '');
-      const flags = [
-        ...app('correct', table),
-        '--results',
-        `${query} ${table}`,
-        ...(resets ? ['--reset', `: > ${table}`] : []),
-      ];
+      const flags = [...app('correct', table), '--results', `sort -u ${table}`];
       const [code, output] = await hunt(...flags, ...input);
       expect([code, output]).toEqual([1, expect.stringContaining('cannot judge, because nothing noticed')]);
       expect(output).not.toContain('seed 1');

@@ -61,7 +61,18 @@ const program = saved(
 );
 
 async function hunt(flags: readonly string[], ...words: string[]): Promise<[number | null, string]> {
-  const run = ottla(['hunt', '--contents', contents, '--save', join(folder, 'found.json'), ...flags, '--', ...words]);
+  const run = ottla([
+    'hunt',
+    '--wait',
+    '1s',
+    '--contents',
+    contents,
+    '--save',
+    join(folder, 'found.json'),
+    ...flags,
+    '--',
+    ...words,
+  ]);
   return [await run.ended, run.output()];
 }
 
@@ -136,7 +147,7 @@ const LIMIT_MS = 300_000;
 
   test.each([
     ['does not pass if the application never connects', 'careful', ['--app', 'true'], REFUSAL, 1, /was not tested/],
-    ['compares numbers by key if values vary', 'stamping', [], REFUSAL, 3, /numbers for each key[^]*"order 1 at /],
+    ['leaves out the words that vary', 'stamping', [], REFUSAL, 3, /without the words that vary[^]*"order 1 at /],
     ['fails if a retry changes the order of a key', 'postponing', [], REFUSAL, 3, /orders are out of order/],
     ['sees no order in records without a key', 'keyless', [], REFUSAL, 0, /No record was lost/],
     ['counts a duplicate', 'careful', [], { api: 'Produce', call: 2, close: 'after' }, 0, /had 1 duplicate/],

@@ -71,7 +71,7 @@ const BUILTINS: Readonly<Record<string, readonly string[]>> = {
   'node:fs/promises': ['base'],
   'node:timers': ['base'],
   'node:timers/promises': ['base'],
-  'node:net': ['authentication', 'base', 'http', 'managed-etcd', 'network', 'server'],
+  'node:net': ['authentication', 'base', 'http', 'hunt', 'managed-etcd', 'network', 'server'],
   'node:tls': ['authentication'],
   'node:http': ['base', 'http', 'quorum-store'],
 };

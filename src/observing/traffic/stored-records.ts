@@ -1,6 +1,6 @@
 /** The checks read records from the logs when findings are asked for, so that producing costs nearly nothing. */
 import { messageOf } from '../../base/index.ts';
-import type { Topic } from '../../metadata/index.ts';
+import { ConfigResourceType, type Topic } from '../../metadata/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { MAX_DECOMPRESSED_BYTES, openRecords, type RecordBatch, type RecordCursor } from '../../wire/records/index.ts';
 import type { FindingKind } from '../api/index.ts';
@@ -57,6 +57,13 @@ export class StoredRecords {
 
   topics(): Topic[] {
     return [...(this.#brokers.image()?.topics ?? [])].filter(({ name }) => isApplicationTopic({ topic: name }));
+  }
+
+  compactedTopics(): Topic[] {
+    const configs = this.#brokers.image()?.configs;
+    return this.topics().filter(({ name }) =>
+      configs?.of(ConfigResourceType.topic, name).get('cleanup.policy')?.includes('compact'),
+    );
   }
 
   isDeleted({ topic }: Place): boolean {

@@ -3,6 +3,7 @@ import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
 import type { ContentsSource, ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { imitationConfigs, ListenError } from '../../server/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import type { FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
 import { consoleTarget } from '../brokers/console.ts';
 import { keepWarnings, readAllContents } from '../../tools/contents/index.ts';
@@ -39,12 +40,16 @@ export async function startControlled(
 
 /** The cluster for one run of `ottla hunt`, with a control API on a free port. */
 export async function startHunted(
-  options: TestClusterOptions,
+  { schemaRegistryPort, ...options }: TestClusterOptions & { readonly schemaRegistryPort: number },
   initialFaults: readonly FaultRule[],
   hunter: Hunter,
 ): Promise<RunningBrokers & { readonly kit: Kit }> {
   // A hunt looks for what happens at the pace of production.
-  const config = { [imitationConfigs.testPace]: false, ...options.config };
+  const config = {
+    [imitationConfigs.testPace]: false,
+    ...options.config,
+    [registryConfigs.listener]: `127.0.0.1:${schemaRegistryPort}`,
+  };
   const { settings, contents } = await clusterSettings({ ...options, config });
   const kit = await Kit.start({ ...settings, initialFaults }, contents, hunter);
   return { ...(await withControl(kit, ANY_LOCAL_PORT, keepWarnings(settings.logger, []))), kit };
