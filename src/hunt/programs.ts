@@ -2,8 +2,11 @@
 import { systemClock, within } from '../base/index.ts';
 import { UserCommand } from '../launch/index.ts';
 
-const KEPT_CHARACTERS = 4_000;
+const KEPT_CHARACTERS = 64_000;
 const SHOWN_LINES = 15;
+const SHOWN_CHARACTERS = 500;
+/** The frames of a stack trace would push its message out of the lines that are shown. */
+const FRAME = /^\s+at \S/;
 /** The time between SIGTERM and SIGKILL at the end of a run. */
 const STOP_MS = 5_000;
 
@@ -26,7 +29,10 @@ export class Program {
   }
 
   static lastLinesOf(programs: readonly Program[]): string[] {
-    return programs.flatMap((program) => program.#output.split(/\r?\n/).filter(Boolean)).slice(-SHOWN_LINES);
+    return programs
+      .flatMap((program) => program.#output.split(/\r?\n/).filter((line) => line !== '' && !FRAME.test(line)))
+      .slice(-SHOWN_LINES)
+      .map((line) => line.slice(0, SHOWN_CHARACTERS));
   }
 
   kill(): void {

@@ -188,6 +188,7 @@ const LIMIT_MS = 300_000;
     [[], 'true', 1, 'no client has read or written'],
     [[], 'false', 1, 'exited with 1 on a calm cluster'],
     [['--app', 'echo no database; exit 7'], 'true', 1, '| no database'],
+    [['--app', 'echo the cause; yes "  at a frame" | head -500; exit 7'], 'true', 1, '| the cause'],
     [['--time', 'soon'], 'true', 2, 'soon is not a duration'],
   ])(
     'with %j and the command %s compares nothing',
