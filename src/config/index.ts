@@ -37,6 +37,7 @@ export {
 export {
   convertsDown,
   IMITATED_RELEASE,
+  imitatesBeforeKafka4,
   isBeforeKafka4,
   removedTopicConfigs,
   TIMESTAMP_DIFFERENCE,

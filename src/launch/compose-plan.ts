@@ -9,7 +9,7 @@ import { registryConfigs } from '../services/registry/index.ts';
 import type { ComposeCluster } from './compose/read-compose.ts';
 import { refuse } from './container/variables.ts';
 import { brokersIn, isAccessible, isSingleNode, MEMORY_FOLDER, refuseFile } from './plan/folders.ts';
-import { singleNode, type PlannedNodes } from './plan/plan.ts';
+import { CONFIGS_OF_ONE_NODE, singleNode, type PlannedNodes } from './plan/plan.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
 import type { StartPlan } from './start-plan.ts';
@@ -26,6 +26,11 @@ export async function readComposePlan(
   options: LaunchOptions,
   logger: Logger,
 ): Promise<StartPlan> {
+  const fixed = Object.values(CONFIGS_OF_ONE_NODE)
+    .flat()
+    .find((name) => options.config?.has(name));
+  if (fixed !== undefined)
+    refuse(`--config ${fixed}`, 'cannot be used with --compose: the file names the nodes, and --data-dir their folder');
   const { readCompose } = await import('./compose/read-compose.ts');
   const { clusters, lines, warnings } = readCompose(files, options, process.env);
   // Brokers would read the JAAS file that it names.

@@ -2,7 +2,7 @@ import { definitionOf, type BrokerConfigName } from '../definitions/brokers.ts';
 import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigProblem, Properties } from '../definitions/definition.ts';
 import { groupConfigs, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
-import { hasRemovedConfigs, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
+import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
 import { wholeNumber } from '../definitions/text.ts';
 import { topicConfigs } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig } from '../effective/broker-config.ts';
@@ -28,7 +28,7 @@ export function validateTopicConfigs(
 ): AlterationProblem[] {
   // A topic keeps the removed configs that it got from an older release.
   const kept = [...removedTopicConfigs].filter(
-    ([name]) => hasRemovedConfigs(broker) || existing.get(name) === overrides.get(name),
+    ([name]) => imitatesBeforeKafka4(broker) || existing.get(name) === overrides.get(name),
   );
   const problems = badValues('Unknown topic config name', new Map([...topicConfigs, ...kept]), overrides);
   return as('INVALID_CONFIG', problems.length > 0 ? problems : brokenTopicRules(overrides, broker, existing));

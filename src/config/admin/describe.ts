@@ -3,7 +3,7 @@ import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigType, Properties } from '../definitions/definition.ts';
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withCommas } from '../definitions/text.ts';
-import { hasRemovedConfigs, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
+import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
 import { streamsAssignorNames } from '../effective/group-config.ts';
@@ -64,7 +64,7 @@ export function describeClusterDefaults(clusterDefaults: Properties): DescribedC
 /** All configs of a topic, including those inherited from the broker. Sorted by name. */
 export function describeTopic(config: BrokerConfig, overrides: Properties): DescribedConfig[] {
   const entries: DescribedConfig[] = [];
-  const definitions = hasRemovedConfigs(config)
+  const definitions = imitatesBeforeKafka4(config)
     ? [...topicConfigs.values(), ...removedTopicConfigs.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
     : topicConfigs.values();
   for (const definition of definitions) {

@@ -7,7 +7,7 @@ export const IMITATED_RELEASE = 'ottla.as';
 
 export const isBeforeKafka4 = (release: string | undefined): boolean => /^\s*[23]\./.test(release ?? '');
 
-export const hasRemovedConfigs = ({
+export const imitatesBeforeKafka4 = ({
   layers,
 }: {
   readonly layers: readonly { readonly properties: Properties }[];

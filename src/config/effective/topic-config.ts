@@ -1,5 +1,5 @@
 import type { ConfigValue, Properties } from '../definitions/definition.ts';
-import { hasRemovedConfigs, TIMESTAMP_DIFFERENCE } from '../definitions/removed-topic-configs.ts';
+import { imitatesBeforeKafka4, TIMESTAMP_DIFFERENCE } from '../definitions/removed-topic-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from '../definitions/topics.ts';
 import type { BrokerConfig } from './broker-config.ts';
 import { resourceValue } from './resource-value.ts';
@@ -11,7 +11,7 @@ export interface TopicConfig {
 
 /** Returns the configs of a topic; those it does not set come from the broker. */
 export function topicConfig(broker: BrokerConfig, own: Properties): TopicConfig {
-  const difference = hasRemovedConfigs(broker) ? own.get(TIMESTAMP_DIFFERENCE) : undefined;
+  const difference = imitatesBeforeKafka4(broker) ? own.get(TIMESTAMP_DIFFERENCE) : undefined;
   const overrides =
     difference === undefined
       ? own

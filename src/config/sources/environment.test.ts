@@ -20,6 +20,11 @@ describe('environment variables', () => {
     });
   });
 
+  test('may continue the lines of a JAAS config with a backslash', () => {
+    const environment = { KAFKA_SASL_JAAS_CONFIG: 'Module required \\\n  a="x\\y" \\ b="z";' };
+    expect(properties(environment)).toEqual({ 'sasl.jaas.config': 'Module required  a="x\\y"  b="z";' });
+  });
+
   test("set configs as in Bitnami's image, with precedence over the others", () => {
     const environment = { KAFKA_CFG_NUM_PARTITIONS: '3', KAFKA_NUM_PARTITIONS: '2', KAFKA_BROKER_ID: '7' };
     expect(properties(environment)).toEqual({ 'num.partitions': '3', 'broker.id': '7' });

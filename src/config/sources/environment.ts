@@ -38,6 +38,9 @@ const IMAGE_VARIABLES = new RegExp(
 const WITHOUT_DEFINITION =
   /^(super\.users|allow\.everyone\.if\.no\.acl\.found|(config\.providers|rsm\.config|rlmm\.config)\..+|zookeeper\.connect)$/;
 
+/** The images write variables to a properties file, where a backslash continues a line. YAML may have folded the line end to a space. */
+const CONTINUATION = /(?<=\s)\\\s+/g;
+
 const isBitnami = (variable: string): boolean => variable.startsWith(BITNAMI_PREFIX);
 
 /**
@@ -50,7 +53,9 @@ export function readEnvironment(environment: Readonly<Record<string, string | un
   const notes: string[] = [];
   const variables = Object.keys(environment).filter((variable) => variable.startsWith(PREFIX));
   for (const variable of [...variables.filter((each) => !isBitnami(each)), ...variables.filter(isBitnami)]) {
-    const value = environment[variable];
+    const value = variable.endsWith('_JAAS_CONFIG')
+      ? environment[variable]?.replace(CONTINUATION, ' ')
+      : environment[variable];
     if (value === undefined || IMAGE_VARIABLES.test(variable) || isServiceVariable(variable, value)) continue;
     const name = configOf(variable);
     const definition = definitionOf(name);

@@ -142,6 +142,7 @@ function readDocument(file: string): Document {
   } catch (error) {
     refuse(file, `is not YAML: ${messageOf(error).replace(/:?\n.*/s, '')}`);
   }
+  if (typeof content !== 'object' || content === null) refuse(file, 'is not a compose file: it has no services');
   const document = checked(FILE, content, file, 'the file');
   // Files of the first format have their services at the top.
   const atTop = Object.entries(document).filter(([, each]) => v.is(v.object({ image: v.string() }), each));

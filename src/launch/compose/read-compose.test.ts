@@ -136,6 +136,7 @@ services:
   });
 
   test.each<[string, string | object]>([
+    ['it has no services', ''],
     ['is not YAML', 'services: ['],
     ['ports of the service kafka has a form', { kafka: kafka({}, { ports: 9092 }) }],
     ['uses the tag !reset', 'services: { kafka: { ports: !reset [] } }'],

@@ -205,8 +205,8 @@ function readCluster(
   for (const [id, same] of groupBy(brokers, ({ nodeId }) => nodeId))
     if (same.length > 1) refuse(same.map(({ service }) => service).join(' and '), `have the same id, ${id}`);
   const topics = nodes.flatMap((each) => each.topics);
-  const ports = ({ listeners }: Node): number[] =>
-    listeners.filter(({ obstacle }) => obstacle === undefined).map(({ port }) => port);
+  const ports = ({ listeners }: Node): (number | string)[] =>
+    listeners.filter(({ obstacle }) => obstacle === undefined).map(({ port }) => port || 'any free one');
   const parts = [
     `${nodes.map((each) => `${each.service.name} (port ${ports(each).join(', ') || 'none'})`).join(', ')} as Apache Kafka ${release}`,
     ...(registryPort === undefined ? [] : [`the schema registry (port ${registryPort})`]),

@@ -1,4 +1,4 @@
-import type { BrokerConfig } from '../../../config/index.ts';
+import { imitatesBeforeKafka4, type BrokerConfig } from '../../../config/index.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
 import type { SaslMechanism, SaslMechanisms, SaslSettings } from './exchange.ts';
 import { readJaas, type JaasModule } from './jaas.ts';
@@ -13,8 +13,8 @@ type Reader = (config: MechanismConfig, environment: SaslEnvironment) => SaslMec
 
 const scramReader =
   (name: ScramName): Reader =>
-  (_, { credentialsFor, random }) =>
-    scram(name, { credentials: credentialsFor(name), random });
+  ({ config }, { credentialsFor, random }) =>
+    scram(name, { credentials: credentialsFor(name), random, takesLongerNonce: imitatesBeforeKafka4(config) });
 
 const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 const BEARER_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';

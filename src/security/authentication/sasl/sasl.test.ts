@@ -21,9 +21,18 @@ const alice = credential('wonderland');
 const token = { ...credential('the hmac'), owner: 'carol', expiresAtMs: 99 };
 
 /** Starts an exchange with a mechanism. `own` has its configs without the listener's prefix. */
-function exchange(mechanism: string, own: Readonly<Record<string, string>>): SaslExchange {
+function exchange(
+  mechanism: string,
+  own: Readonly<Record<string, string>>,
+  ofBroker: Record<string, string> = {},
+): SaslExchange {
   const prefixed = Object.entries(own).map(([name, value]): [string, string] => [`listener.name.x.${name}`, value]);
-  const given = new Map([...standaloneProperties, ['sasl.enabled.mechanisms', mechanism], ...prefixed]);
+  const given = new Map([
+    ...standaloneProperties,
+    ['sasl.enabled.mechanisms', mechanism],
+    ...prefixed,
+    ...Object.entries(ofBroker),
+  ]);
   return readSaslSettings(BrokerConfig.from(given).config, 'X', {
     files,
     clock,
@@ -39,10 +48,14 @@ function exchange(mechanism: string, own: Readonly<Record<string, string>>): Sas
 const textOf = (step: SaslStep): string => ('answer' in step ? step.answer.toString() : step.reason);
 
 describe('SCRAM', () => {
-  const begin = (): SaslExchange =>
-    exchange('SCRAM-SHA-256', {
-      'scram-sha-256.sasl.jaas.config': 'org.apache.kafka.common.security.scram.ScramLoginModule required;',
-    });
+  const begin = (ofBroker?: Record<string, string>): SaslExchange =>
+    exchange(
+      'SCRAM-SHA-256',
+      {
+        'scram-sha-256.sasl.jaas.config': 'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+      },
+      ofBroker,
+    );
 
   async function signIn(saslName: string, password: string, extensions = ''): Promise<SaslStep> {
     const server = begin();
@@ -86,6 +99,17 @@ describe('SCRAM', () => {
       kind: 'refused',
       reason: expect.stringContaining('librdkafka before 2.6.1'),
     });
+  });
+
+  test('a broker that imitates Kafka 3 takes a repeated client nonce, but not that of another exchange', async () => {
+    const finish = async (nonceOf: (given: string) => string): Promise<SaslStep> => {
+      const server = begin({ 'ottla.as': '3.9' });
+      const first = await server.next(Buffer.from('n,,n=token-1,r=abc,tokenauth=true'));
+      const [, nonce = ''] = /^r=(.*),s=/.exec(first.kind === 'continue' ? first.answer.toString() : '') ?? [];
+      return server.next(Buffer.from(`c=biws,r=${nonceOf(nonce)},p=AAAA`));
+    };
+    expect(await finish((nonce) => `abc${nonce}`)).toMatchObject({ reason: 'the password is wrong' });
+    expect(await finish(() => 'abcabcdef')).toMatchObject({ reason: expect.stringContaining('wrong nonce') });
   });
 
   test('a proof without a challenge is refused', async () => {

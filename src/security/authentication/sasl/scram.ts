@@ -37,11 +37,15 @@ const FINAL = new RegExp(`^(c=${BASE64},r=(${PRINTABLE})${EXTENSIONS}),p=(${BASE
 const nameOf = (saslName: string): string => saslName.replaceAll('=2C', ',').replaceAll('=3D', '=');
 
 /** SCRAM (RFC 5802): the client proves that it knows the password without sending it. */
-export function scram(
-  mechanism: ScramName,
-  { credentials, random }: { readonly credentials: ScramCredentialSource; readonly random: Random },
-): SaslMechanism {
-  return () => new ScramExchange(SCRAM_HASHES[mechanism], credentials, random);
+export function scram(mechanism: ScramName, options: ScramOptions): SaslMechanism {
+  return () => new ScramExchange(SCRAM_HASHES[mechanism], options);
+}
+
+interface ScramOptions {
+  readonly credentials: ScramCredentialSource;
+  readonly random: Random;
+  /** Whether the client may send text before the server's nonce, as Apache Kafka 3.9.1 allows for old versions of librdkafka. */
+  readonly takesLongerNonce?: boolean;
 }
 
 interface Challenge {
@@ -57,9 +61,11 @@ class ScramExchange implements SaslExchange {
   readonly #hash: string;
   readonly #credentials: ScramCredentialSource;
   readonly #random: Random;
+  readonly #takesLongerNonce: boolean;
   #challenge: Challenge | undefined;
 
-  constructor(hash: string, credentials: ScramCredentialSource, random: Random) {
+  constructor(hash: string, { credentials, random, takesLongerNonce = false }: ScramOptions) {
+    this.#takesLongerNonce = takesLongerNonce;
     this.#hash = hash;
     this.#credentials = credentials;
     this.#random = random;
@@ -96,7 +102,8 @@ class ScramExchange implements SaslExchange {
     const [, withoutProof = '', repeatedNonce, proof = ''] = FINAL.exec(text) ?? [];
     if (repeatedNonce === undefined) return refused('the last SCRAM message is malformed', { user });
     // As in Apache Kafka 4 (RFC 5802, CVE-2024-56128).
-    if (repeatedNonce !== nonce) return refused(WRONG_NONCE, { user });
+    if (this.#takesLongerNonce ? !repeatedNonce.endsWith(nonce) : repeatedNonce !== nonce)
+      return refused(WRONG_NONCE, { user });
     const message = `${signed},${withoutProof}`;
     const sign = (key: Buffer): Buffer => createHmac(this.#hash, key).update(message).digest();
     const clientSignature = sign(secret.storedKey);
