@@ -2,6 +2,7 @@
 import { groupBy, milliseconds } from '../base/index.ts';
 import type { HuntFlags } from './options.ts';
 import { KINDS, plansFrom, RUNS_OF_ALL_KINDS, type SeededPlan } from './plans.ts';
+import { aimsAtCommit } from './rules.ts';
 import type { Calm, Plan } from './run.ts';
 
 /** Of `--time`. The rest is for the replays or the control. */
@@ -12,10 +13,14 @@ const MARGIN = 1.5;
 export const outageMs = ({ rules }: Plan): number =>
   rules.reduce((sum, rule) => sum + milliseconds(rule.outage ?? rule.for ?? 0), 0);
 
+/** The time that a run spends in its outage, and waiting for a commit. */
+export const idleMs = (plan: Plan, { commitMs = 0 }: Calm): number =>
+  outageMs(plan) + (plan.rules.some(aimsAtCommit) ? commitMs : 0);
+
 export interface Effort {
   /** The time before the search. */
   readonly learningMs: number;
-  /** The average time of a run, without its outage. */
+  /** The average time of a run, without its `idleMs`. */
   readonly runMs: number;
 }
 
@@ -24,7 +29,7 @@ export function coverageOf(tried: ReadonlyMap<string, number>, calm: Calm, flags
   const compared = [...tried].filter(([, runs]) => runs > 0);
   const lines = [`Tried: ${compared.map(([kind, runs]) => (runs > 1 ? `${kind} (${runs})` : kind)).join(', ')}.`];
   const minutes = (ms: number): string => `--time ${Math.ceil((effort.learningMs + ms) / SHARE_OF_SEARCH / 60_000)}m`;
-  const msOf = (plan: SeededPlan): number => MARGIN * effort.runMs + outageMs(plan);
+  const msOf = (plan: SeededPlan): number => MARGIN * effort.runMs + idleMs(plan, calm);
   const open = new Map([...KINDS].filter(([kind]) => !tried.has(kind)));
   const plans = plansFrom(flags.seed, calm);
   let sumMs = 0;

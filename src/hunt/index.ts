@@ -3,7 +3,7 @@ import { counted, messageOf, printable, systemClock } from '../base/index.ts';
 import { readFaults } from '../testing/index.ts';
 import { calmOf, comparedOf, comparesResults, limitsOf } from './calm.ts';
 import { control } from './control.ts';
-import { coverageOf, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
+import { coverageOf, idleMs, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
 import { learn } from './learning.ts';
 import type { HuntOptions, Session } from './options.ts';
 import { plansFrom } from './plans.ts';
@@ -144,7 +144,7 @@ class Hunt {
       const first = await this.#try(plan, `run ${number++}, ${plan.name}`);
       if (first.run.ending === 'survived') return survivalOf(first.run);
       this.#tally.runs++;
-      this.#tally.runsMs += Math.max(now() - startMs - outageMs(plan), this.#calm.second.durationMs);
+      this.#tally.runsMs += Math.max(now() - startMs - idleMs(plan, this.#calm), this.#calm.second.durationMs);
       const kind = first.problem?.kind;
       const needsCheck = given === undefined ? kind !== undefined && kind !== 'failure' : kind === 'changed';
       const verdict = needsCheck ? await this.#check(first) : first;

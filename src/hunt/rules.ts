@@ -43,6 +43,8 @@ export const endsApplication = ({ kill, deploy, freeze, restart }: HuntRule): bo
 export const isOwnRule = (rule: HuntRule): boolean =>
   endsApplication(rule) || (rule.outage ?? rule.dependency ?? rule.badRecord) !== undefined;
 
+export const aimsAtCommit = (rule: HuntRule): boolean => isOwnRule(rule) && COMMITS.includes(String(rule.api));
+
 /** Whether a client must do something about the rule. */
 export const isFailure = (rule: HuntRule): boolean =>
   isOwnRule(rule) || (rule.error ?? rule.close ?? rule.event ?? rule.truncate ?? rule.answer) !== undefined;

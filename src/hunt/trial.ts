@@ -14,7 +14,15 @@ import type { HuntOptions } from './options.ts';
 import { OutsideResults, runShell } from './outside-results.ts';
 import { Program } from './programs.ts';
 import { Relay } from './relay.ts';
-import { COMMITS, describeEffect, describeFailure, isFailure, isOwnRule, OwnRules, type HuntRule } from './rules.ts';
+import {
+  aimsAtCommit,
+  describeEffect,
+  describeFailure,
+  isFailure,
+  isOwnRule,
+  OwnRules,
+  type HuntRule,
+} from './rules.ts';
 import type { Calm, Ending, Event, Plan, Run } from './run.ts';
 import type { Service } from './service.ts';
 import { Supervisor } from './supervisor.ts';
@@ -304,10 +312,10 @@ export class Trial {
   /** The input waits for a late commit, a second instance and the end of a dependency's outage, so that work remains after them. */
   #pace(): Pace {
     const { rules, pacedFor = rules } = this.#plan;
-    const aimsAtCommit = pacedFor.some((rule) => isOwnRule(rule) && COMMITS.includes(String(rule.api)));
-    const commitMs = aimsAtCommit ? (this.#calm?.commitMs ?? 0) : 0;
+    const isPaced = pacedFor.some(aimsAtCommit);
+    const commitMs = isPaced ? (this.#calm?.commitMs ?? 0) : 0;
     const awaitsCommit = (): boolean =>
-      aimsAtCommit && this.#ownRules.isPending && now() < this.#commandStartMs + commitMs + QUIET.committed;
+      isPaced && this.#ownRules.isPending && now() < this.#commandStartMs + commitMs + QUIET.committed;
     return {
       leadMs: leadFor(this.#input, commitMs),
       next: (isLast) => {

@@ -115,6 +115,13 @@ const LIMIT_MS = 300_000;
       3,
       /lost[^]*STOCK_URL closes its connections[^]*works again[^]*went on without storing/,
     ],
+    [
+      'finds a write that is repeated after a lost response',
+      'adding',
+      failing({ fail: 'cut' }),
+      3,
+      /"tea 9"[^]*its response is lost[^]*repeated its work/,
+    ],
     ['passes a service that repeats its writes', 'careful', failing({ ...OUTAGE, restart: 'SIGKILL' }), 0, /No record/],
     [
       'finds the old value that a frozen instance writes',
@@ -142,6 +149,22 @@ const LIMIT_MS = 300_000;
     '%s',
     async (_, mode, flags, code, text) => {
       expect(await hunt(stock(mode), flags)).toEqual([code, expect.stringMatching(text)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'raises no alarm for a value that only the first two calm runs share',
+    async () => {
+      const runs = saved('runs', '');
+      const { url, flags } = await database();
+      const [, results, , reset] = flags;
+      const stamped = `${results} | sed "s/$/ hour$(($(wc -l < ${runs}) > 2))/"`;
+      const ofResults = ['--results', stamped, '--reset', `${reset}; echo >> ${runs}`];
+      expect(await hunt(`STOCK_URL=${url} ${stock('careful')}`, [...ofResults, ...faults(KILL)])).toEqual([
+        0,
+        expect.stringMatching(/are wrong[^]*now comparing 8 lines of the results, without the words that vary/),
+      ]);
     },
     LIMIT_MS,
   );
