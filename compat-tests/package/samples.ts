@@ -322,6 +322,23 @@ export const samples: readonly Sample[] = [
     failure: '2 == 1',
   },
   {
+    name: 'a wait after a slow step fails before its test, Vitest',
+    short: 'newest',
+    failure: 'Vitest ends a test after 5000 ms, so the wait has ended early',
+    files: {
+      'package.json': esModules,
+      'orders.test.js': `${esModuleImports}
+import { test } from 'vitest';
+test('waits', async () => {
+  const broker = await startBroker({ topics: ['orders'] });
+  await new Promise((done) => setTimeout(done, 1_500));
+  await broker.waitForRecords('orders', 'tea').finally(() => broker.stop());
+});`,
+    },
+    command: ['../node_modules/vitest/vitest.mjs', 'run'],
+    isForNewestNode: true,
+  },
+  {
     ...unstopped,
     name: 'an unstopped broker, at the exit',
     short: 'newest',

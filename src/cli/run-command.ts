@@ -37,6 +37,7 @@ export function runCommand(): Command {
       '--fail-on-findings',
       'exit with 3 if the command succeeds, but its clients have findings (docs/testing/findings.md)',
     )
+    .option('--all-findings', 'print each finding, instead of one example of each kind')
     .addOption(allowOption('--allow-findings'))
     .option('--findings-junit <file>', 'write the findings as JUnit XML')
     .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())

@@ -15,7 +15,7 @@ beforeAll(async () => {
     transport: Transport.KAFKA,
     options: {
       client: { brokers: [broker.bootstrapServers] },
-      consumer: { groupId: 'kitchen', maxWaitTimeInMs: 100 }, // close() waits for the last fetch, 5 s by default
+      consumer: { groupId: 'kitchen' },
       subscribe: { fromBeginning: true },
     },
   });

@@ -24,7 +24,7 @@ const written = await broker.records('orders');
 console.log('written:', written.map(({ value }) => value).join(', '));
 
 const read: string[] = [];
-const consumer = kafka.consumer({ groupId: 'kitchen', maxWaitTimeInMs: 100 });
+const consumer = kafka.consumer({ groupId: 'kitchen' });
 await consumer.connect();
 await consumer.subscribe({ topic: 'orders', fromBeginning: true });
 await consumer.run({ eachMessage: async ({ message }) => void read.push(String(message.value)) });

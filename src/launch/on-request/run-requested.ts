@@ -68,6 +68,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   writeProperties: false,
   check: false,
   failOnFindings: false,
+  allFindings: false,
   allowFindings: false,
   findingsJunit: false,
   findingKindsFile: false,

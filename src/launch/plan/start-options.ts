@@ -45,6 +45,8 @@ export interface ProxyEndpoint extends HttpAddress {
 /** Only `ottla run` has these. */
 export interface FindingFlags {
   readonly failOnFindings?: true;
+  /** Prints each finding instead of one for each kind. */
+  readonly allFindings?: true;
   readonly allowFindings?: readonly string[];
   /** The path of a file. */
   /** Gets the kinds that were found, for `--repeat`. */

@@ -14,6 +14,7 @@ export type FindingKind =
   | 'connection-churn'
   | 'wrong-encoding'
   | 'needs-older-kafka'
+  | 'fails-on-kafka'
   | 'incomplete';
 
 export interface FindingClient {

@@ -90,6 +90,10 @@ export const FIXES = {
     other:
       'Correct the name, or create the topic. With auto.create.topics.enable=false in the broker, a wrong name is an error.',
   },
+  createTopic: {
+    other:
+      'Create the topic before the client starts, in production and in the test. With strict, the test fails as it would there.',
+  },
   oneProducer: {
     kafkajs: 'Connect one producer at the start, and use it for all records.',
     other: 'Create one producer at the start, and use it for all records.',

@@ -5,12 +5,14 @@ import { FINDING_KINDS, withoutAllowed } from './kinds.ts';
 
 export const escaped = (text: string): string => text.replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
 
+/** A check of the number of test cases must pass for a run without these kinds, as it does with earlier releases. */
+const LATER_KINDS: readonly FindingKind[] = ['lost-write', 'fails-on-kafka'];
+
 /** An allowed kind is a skipped test case. */
 export function junitXml(findings: readonly Finding[], allow: readonly FindingKind[]): string {
   const failed = withoutAllowed(findings, allow);
-  // A check of the number of test cases must pass for a run without this kind, as it does with earlier releases.
-  const hasLostWrite = allow.includes('lost-write') || failed.some(({ kind }) => kind === 'lost-write');
-  const cases = FINDING_KINDS.filter((kind) => kind !== 'lost-write' || hasLostWrite).map((kind) => {
+  const isNamed = (kind: FindingKind): boolean => allow.includes(kind) || failed.some((each) => each.kind === kind);
+  const cases = FINDING_KINDS.filter((kind) => !LATER_KINDS.includes(kind) || isNamed(kind)).map((kind) => {
     const start = `    <testcase classname="ottla.findings" name="${kind}"`;
     if (allow.includes(kind)) return `${start}><skipped message="allowed"/></testcase>`;
     const ofKind = failed.filter((finding) => finding.kind === kind);

@@ -16,6 +16,7 @@ export const FINDING_KINDS: readonly FindingKind[] = [
   'connection-churn',
   'wrong-encoding',
   'needs-older-kafka',
+  'fails-on-kafka',
   'incomplete',
 ];
 

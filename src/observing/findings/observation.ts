@@ -23,6 +23,7 @@ import { Retries } from './retries.ts';
 import { Skips } from './skips.ts';
 import { StoredRecords } from '../traffic/stored-records.ts';
 import { Transactions } from './transactions.ts';
+import { UnknownTopics } from './unknown-topics.ts';
 import { Writes } from './writes.ts';
 
 /** The longest wait for the markers of transactions. */
@@ -77,6 +78,7 @@ export class Observation {
         context,
         () => new Set([...account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]),
       ),
+      new UnknownTopics(context),
       ...(extra === undefined ? [] : [extra(context)]),
     ];
     for (const check of this.#checks)

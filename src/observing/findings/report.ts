@@ -3,7 +3,7 @@ import type { Finding, FindingEvidence, FindingKind } from '../api/index.ts';
 import type { Client, SeenRequest } from '../traffic/clients.ts';
 import type { Fix } from './fixes.ts';
 
-const MAX_FINDINGS_OF_KIND = 100;
+const MAX_FINDINGS_OF_KIND = 1_000;
 
 /** A finding as a check reports it. */
 export interface Observed extends Omit<Partial<FindingEvidence>, 'requests' | 'kind'> {

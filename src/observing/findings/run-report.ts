@@ -3,13 +3,14 @@ import { dirname, resolve } from 'node:path';
 import { diskFileSystem } from '../../base/index.ts';
 import type { FindingFlags } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
-import { describeFindings } from './describing.ts';
+import { listFindings, summariseFindings } from './describing.ts';
 import type { Archive, Findings } from './findings.ts';
 import { junitXml } from './junit.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Report } from './report.ts';
 
 const EXIT_FINDINGS = 3;
+const HOW_TO_SEE_ALL = 'To see each finding, add --all-findings. To accept a kind, add --allow-findings KIND.';
 
 const NO_CLIENT: Finding = {
   kind: 'incomplete',
@@ -40,8 +41,8 @@ export function watchFindings(findings: Findings, flags: FindingFlags): (code: n
     for (const source of archive.sources) await source.end();
     if (!archive.hasSeenRequests && (path || flags.failOnFindings === true)) archive.report.merge(NO_CLIENT);
     const found = withoutAllowed(archive.report.findings, allow);
-    if (found.length > 0)
-      await new Promise((written) => process.stderr.write(`ottla: ${describeFindings(found)}\n`, written));
+    const text = flags.allFindings === true ? listFindings(found) : summariseFindings(found, HOW_TO_SEE_ALL);
+    if (found.length > 0) await new Promise((written) => process.stderr.write(`ottla: ${text}\n`, written));
     if (flags.findingKindsFile !== undefined)
       diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
     if (path) diskFileSystem.replaceFile(path, junitXml(archive.report.findings, allow));

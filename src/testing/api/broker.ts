@@ -200,7 +200,8 @@ export interface TestBroker extends RecordMethods, WaitMethods, FindingMethods, 
    */
   requests(last?: number): readonly RecordedRequest[];
   /**
-   * The same as text, for the output of a failed test. It ends with what turbulence has done.
+   * The same as text, for the output of a failed test. Of a connection's empty fetches and heartbeats it has only the last. It ends with
+   * what turbulence has done.
    * @example
    * console.log(broker.transcript(20));
    */

@@ -9,7 +9,7 @@ import { brokerClock } from '../clock/broker-clock.ts';
 import type { BrokerNode } from '../nodes/broker-node.ts';
 import type { SavedNodes } from '../nodes/nodes.ts';
 import { decoded } from '../recording/recorder.ts';
-import { saveRecording, transcript } from '../recording/recording-files.ts';
+import { saveRecording, transcript, withoutRepetitions } from '../recording/recording-files.ts';
 import { recordMethods } from '../records/record-methods.ts';
 import { turbulenceMethods, withTurbulence } from './turbulence-methods.ts';
 import { withKnownGroups } from '../clock/known-groups.ts';
@@ -74,7 +74,7 @@ export function testBroker(kit: Kit): TestBroker {
       return history.explain(group).join('\n') || (doubt === undefined ? nothing : `${nothing}. ${doubt.text}`);
     },
     requests: (last = Infinity) => recorder.last(last).flatMap((frames) => decoded(frames) ?? []),
-    transcript: (last = 20) => withTurbulence(transcript(recorder.last(last)), kit),
+    transcript: (last = 20) => withTurbulence(transcript(withoutRepetitions(recorder.frames, last)), kit),
     clearRequests: () => recorder.clear(),
     saveRequests: (path) => saveRecording(path, recorder.frames),
     openConsole: (port = 0) => openTestConsole(kit, { clock }, port),

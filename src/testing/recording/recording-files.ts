@@ -32,6 +32,25 @@ export function readRecording(path: string): RecordedFrames[] {
   });
 }
 
+/** The last requests, without the empty fetches and plain heartbeats that their connection has repeated later. */
+export function withoutRepetitions(frames: readonly RecordedFrames[], count: number): RecordedFrames[] {
+  const kept: RecordedFrames[] = [];
+  const repeated = new Set<string>();
+  for (const each of frames.toReversed()) {
+    if (kept.length >= count) break;
+    const request = decoded(each);
+    const key = request && isIdle(request) ? `${request.nodeId} ${request.connection} ${request.api}` : undefined;
+    if (key === undefined || !repeated.has(key)) kept.push(each);
+    if (key !== undefined) repeated.add(key);
+  }
+  return kept.reverse();
+}
+
+function isIdle({ api, answer }: RecordedRequest): boolean {
+  if (answer === undefined || !/^Fetch$|Heartbeat$/.test(api)) return false;
+  return !/"errorCode":(?!0\b)|"assignment":\{|"records":(?!null|"")/.test(JSON.stringify(answer));
+}
+
 /** One line for a request and one for its answer. */
 export function transcript(frames: readonly RecordedFrames[]): string {
   return frames

@@ -398,7 +398,7 @@ describe('accidental-topic', () => {
       await send(await new Clients(started).producer(), written, 'coffee');
       await cook(started, { topic: read });
       await fetched(started);
-      expect(await started.findings()).toMatchObject(expected);
+      expect(await started.findings({ allow: ['fails-on-kafka'] })).toMatchObject(expected);
     },
   );
 

@@ -58,14 +58,22 @@ test.each(['clear', 'reset'] as const)('%s forgets the findings, and asking does
   expect(await started.findings()).toMatchObject([{ count: 1 }]);
 });
 
-test('keeps 100 findings of a kind, and says that there are more', async () => {
-  const started = await broker({ topics: ['orders'] });
-  await writeUnsafely(started, ...Array.from({ length: 120 }, (_, at) => `shop ${at}`));
+test('keeps 1,000 findings of a kind, says that there are more, and fails a test with one example', async () => {
+  const started = await broker();
+  const topicMessages = Array.from({ length: 1_020 }, (_, at) => ({
+    topic: `orders-${at}`,
+    messages: [{ value: 'tea' }],
+  }));
+  await started.createTopics(...topicMessages.map(({ topic }) => topic));
+  await (await new Clients(started).producer()).sendBatch({ acks: 1, topicMessages });
   const findings = await started.findings();
   expect([findings.length, findings.at(-1)]).toMatchObject([
-    101,
+    1_001,
     { kind: 'incomplete', count: 20, evidence: { kind: 'unsafe-acks' } },
   ]);
+  const text = await started.assertNoFindings().then(() => '', String);
+  expect(text).toContain('This is one of 1000 findings of this kind, for 1 client, 1000 topics.');
+  expect(text.split('\n').length).toBeLessThan(20);
 });
 
 test('a stopped broker refuses, instead of reporting nothing', async () => {
@@ -103,6 +111,34 @@ test('the console shows the findings', async () => {
     expect(xml).toMatch(/tests="14" failures="1" errors="0" skipped="1"/);
     expect(xml).toMatch(/name="unsafe-acks"><failure type="warning".*&#60;shop&#62;/);
   }, 120_000);
+
+  test.each([
+    { flags: [], kinds: ['fails-on-kafka', 'unsafe-acks'], ending: 'To see each finding, add --all-findings' },
+    {
+      flags: ['--all-findings'],
+      kinds: ['unsafe-acks', 'unsafe-acks', 'unsafe-acks', 'fails-on-kafka'],
+      ending: 'Request:',
+    },
+  ])(
+    'with the flags $flags, prints $kinds',
+    async ({ flags, kinds, ending }) => {
+      const suite = `
+      const kafka = new (require('kafkajs').Kafka)({ brokers: [process.env.KAFKA_BROKERS], logLevel: 0 });
+      const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'kitchen' })];
+      (async () => {
+        await producer.connect();
+        for (const topic of ['a', 'b', 'c']) await producer.send({ topic, acks: 1, messages: [{ value: 'tea' }] });
+        for (const topic of ['declared', 'missing']) await consumer.subscribe({ topic });
+        process.exit();
+      })()`;
+      const run = ottla(['run', '--topics', 'declared:2', ...flags, ...node(suite)]);
+      expect(await run.ended).toBe(0);
+      expect(run.output().match(/(?<=^warning )[a-z-]+/gm)).toEqual(kinds);
+      expect(run.output().trimEnd().split('\n').at(-1)).toContain(ending);
+      expect(run.output()).not.toContain('declared');
+    },
+    120_000,
+  );
 
   test('fails if no client has connected', async () => {
     const run = ottla(['run', '--fail-on-findings', ...node('0')]);

@@ -1,0 +1,125 @@
+/**
+ * `fails-on-kafka`. Apache Kafka answers the request that creates a topic with UNKNOWN_TOPIC_OR_PARTITION, and Ottla with the topic. Most
+ * clients ask again. These are the calls that were seen to fail on Apache Kafka 4.4.
+ */
+import { ErrorCode, type Input } from '../../wire/index.ts';
+import { ApiVersions, JoinGroup, Metadata, Produce } from '../../wire/messages/index.ts';
+import { BoundedMap } from '../traffic/bounded-map.ts';
+import type { Link, SeenRequest } from '../traffic/clients.ts';
+import type { Exchange } from '../traffic/exchange.ts';
+import { subscribedIn } from '../traffic/member-requests.ts';
+import type { Outcome } from '../traffic/outcome.ts';
+import type { Check, CheckContext } from './check.ts';
+import { FIXES } from './fixes.ts';
+import type { Observed, Report } from './report.ts';
+
+const MAX_TOPICS = 10_000;
+
+/** kafka-go sends no name. Its Reader joins and then asks for the partitions on one connection; its Writer has a newer Metadata. */
+const KAFKA_GO = { apiVersions: 0, maxJoinGroup: 2, readerMetadata: 6, writerMetadata: 8 } as const;
+
+const FAILURES = {
+  subscribe: 'subscribe() of kafkajs throws UNKNOWN_TOPIC_OR_PARTITION',
+  reader: 'a Reader of kafka-go gets no partition of it, and keeps waiting',
+  writer: 'WriteMessages of kafka-go returns UnknownTopicOrPartition',
+} as const;
+
+/** A topic that kafkajs has created. A producer of kafkajs retries, and a consumer does not; their requests for it are equal. */
+interface Created {
+  readonly request: SeenRequest;
+  /** Whether another connection has asked for it before the first write, as a producer does after a consumer. */
+  hasOtherAsker: boolean;
+  isWritten: boolean;
+}
+
+export class UnknownTopics implements Check {
+  readonly apis = [ApiVersions, JoinGroup, Metadata, Produce];
+  readonly #context: CheckContext;
+  readonly #ofKafkaGo = new WeakMap<Link, 'connected' | 'joined'>();
+  /** By name, until the client has shown what it is. */
+  readonly #created: BoundedMap<string, Created>;
+
+  constructor(context: CheckContext) {
+    this.#context = context;
+    this.#created = new BoundedMap(MAX_TOPICS, (limit) =>
+      context.report.blind('fails-on-kafka', `only ${limit} automatically created topics are kept`),
+    );
+  }
+
+  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    const { api, version, link } = request;
+    if (api === 'Metadata') return this.#asks(exchange, request);
+    if (api === 'ApiVersions' && version === KAFKA_GO.apiVersions) this.#ofKafkaGo.set(link, 'connected');
+    if (api === 'JoinGroup' && version <= KAFKA_GO.maxJoinGroup && this.#ofKafkaGo.has(link))
+      this.#ofKafkaGo.set(link, 'joined');
+    if (this.#created.size > 0) this.#uses(exchange, request);
+    return undefined;
+  }
+
+  /** A producer would have written. */
+  standing(report: Report): void {
+    for (const [topic, { request, isWritten }] of this.#created)
+      if (!isWritten) report.add(findingOf(topic, 'subscribe', request));
+  }
+
+  clear(): void {
+    this.#created.clear();
+  }
+
+  #asks(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    const { stored, report } = this.#context;
+    const metadata = exchange.bodyOf(Metadata.request);
+    const call = this.#callOf(request);
+    if (call === undefined || metadata?.allowAutoTopicCreation !== true || !stored.hasMetadata) return undefined;
+    const names = (metadata.topics ?? []).flatMap(({ name }) => name ?? []);
+    for (const created of names.flatMap((name) => this.#created.get(name) ?? []))
+      created.hasOtherAsker ||= created.request.link !== request.link;
+    let missing: readonly string[] = [];
+    return {
+      handled: () => void (missing = names.filter((name) => stored.anyTopicOf({ name }) === undefined)),
+      answered: (result) => {
+        for (const { name, errorCode = ErrorCode.NONE } of (result as Input<typeof Metadata.response>).topics ?? []) {
+          if (!name || errorCode !== ErrorCode.NONE || !missing.includes(name)) continue;
+          if (call !== 'subscribe') report.add(findingOf(name, call, request));
+          else this.#created.ensure(name, () => ({ request, hasOtherAsker: false, isWritten: false }));
+        }
+      },
+    };
+  }
+
+  #callOf({ client, link, version }: SeenRequest): keyof typeof FAILURES | undefined {
+    if (client.library === 'kafkajs') return 'subscribe';
+    const state = this.#ofKafkaGo.get(link);
+    if (state === 'joined' && version === KAFKA_GO.readerMetadata) return 'reader';
+    return state === 'connected' && version === KAFKA_GO.writerMetadata && client.software === ''
+      ? 'writer'
+      : undefined;
+  }
+
+  #uses(exchange: Exchange, { client }: SeenRequest): void {
+    for (const { name } of exchange.bodyOf(Produce.request)?.topicData ?? []) {
+      const created = this.#created.get(name);
+      if (created?.request.client !== client) continue;
+      if (created.hasOtherAsker) created.isWritten = true;
+      else this.#created.delete(name);
+    }
+    for (const topic of subscribedIn(exchange, () => undefined)) {
+      const created = this.#created.get(topic);
+      if (created?.request.client !== client) continue;
+      this.#created.delete(topic);
+      this.#context.report.add(findingOf(topic, 'subscribe', created.request));
+    }
+  }
+}
+
+const findingOf = (topic: string, call: keyof typeof FAILURES, request: SeenRequest): Observed => ({
+  kind: 'fails-on-kafka',
+  severity: 'warning',
+  client: request.client,
+  message:
+    `This passes here, and fails on Apache Kafka with KRaft: the client's request has created the topic ${topic}. Apache Kafka ` +
+    `reports such a topic as unknown at first, and ${FAILURES[call]}.`,
+  fix: FIXES.createTopic,
+  topic,
+  requests: [request],
+});
