@@ -24,7 +24,7 @@ def test_the_topics_of_markers_add_up(ottla: Broker) -> None:
 
 def test_a_failed_wait_has_the_line_to_add(ottla: Broker) -> None:
     with pytest.raises(ConditionError, match=r"""start\(topics=\["bills"\]\)"""):
-        ottla.wait_for_records("bills", timeout=0)
+        ottla.wait_for_records("bills", timeout="0 s")
 
 
 def test_one_name_is_no_list_of_topics() -> None:

@@ -1,7 +1,6 @@
 import { systemClock } from '../../base/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-import { ConsumerGroupHeartbeat } from '../../wire/messages/index.ts';
 import { BoundedMap } from './bounded-map.ts';
 import type { SeenRequest } from './clients.ts';
 import type { Exchange } from './exchange.ts';
@@ -30,15 +29,13 @@ export interface Member {
   isServed: boolean;
   /** Whether its last request has no response yet. */
   isWaiting: boolean;
-  /** Whether a member of the consumer protocol has not yet confirmed its last assignment. */
-  isUnacknowledged: boolean;
 }
 
 /** Includes what members that have left have shown. */
 interface Group {
   readonly clientIds: Set<string>;
   readonly topics: Set<string>;
-  /** When a member last got or confirmed an assignment, by `systemClock.elapsed`. */
+  /** When a member last got an assignment, by `systemClock.elapsed`. */
   assignedMs: number;
 }
 
@@ -95,7 +92,7 @@ export class GroupMembers {
     for (const topic of subscribedIn(exchange, (topicId) => this.#stored.anyTopicOf({ topicId })?.name))
       this.#groupOf(groupId).topics.add(topic);
     let member = memberId ? (this.get(groupId, memberId) ?? this.#add(groupId, memberId, request)) : undefined;
-    if (member !== undefined) this.#continues(member, exchange, request);
+    if (member !== undefined) this.#continues(member, request);
     const joining = joiningOf(exchange);
     let errorCode: number | undefined;
     return {
@@ -109,7 +106,6 @@ export class GroupMembers {
           member = this.#add(groupId, given, request, joining);
         if (!assignment || request.api === 'StreamsGroupHeartbeat') return;
         this.#groupOf(groupId).assignedMs = systemClock.elapsed();
-        if (member !== undefined) member.isUnacknowledged = request.api === 'ConsumerGroupHeartbeat';
       },
       ended: (isDelivered) => {
         if (member?.last !== request) return;
@@ -133,19 +129,15 @@ export class GroupMembers {
       last: request,
       isServed: false,
       isWaiting: true,
-      isUnacknowledged: false,
     };
     this.#members.set(memberKey(groupId, memberId), member);
     return member;
   }
 
-  #continues(member: Member, exchange: Exchange, request: SeenRequest): void {
+  #continues(member: Member, request: SeenRequest): void {
     member.last = request;
     member.isWaiting = true;
     if (followsRebalance(request)) member.isServed = false;
-    if (!member.isUnacknowledged || !exchange.bodyOf(ConsumerGroupHeartbeat.request)?.topicPartitions?.length) return;
-    member.isUnacknowledged = false;
-    this.#groupOf(member.groupId).assignedMs = systemClock.elapsed();
   }
 
   #noteClient(groupId: string, clientId: string): boolean {

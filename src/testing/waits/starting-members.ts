@@ -6,8 +6,8 @@ import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedP
 
 /** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
 const IDLE_MS = 2_000;
-/** The Java client can take over an assignment of the consumer protocol as late as its next heartbeat, by default after 5 s. */
-const UNACKNOWLEDGED_MS = 5_000 + IDLE_MS;
+/** With the consumer protocol, a long poll of the Java client 3.9 sleeps up to 5 s before it asks for the offsets of its assignment. */
+const ASLEEP_MS = 5_000 + IDLE_MS;
 const MAX_WAIT_MS = 15_000;
 
 type Member = GroupDescription['members'][number];
@@ -56,8 +56,10 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
 function isIdle({ traffic }: Kit, groupId: string, { memberId }: Member): boolean {
   const { members } = traffic.account;
   const member = members.get(groupId, memberId);
-  const idleMs = systemClock.elapsed() - Math.max(members.assignedMs(groupId), member?.last.client.lookedUpMs ?? 0);
-  return idleMs >= (member?.isUnacknowledged === true ? UNACKNOWLEDGED_MS : IDLE_MS);
+  const assignedMs = members.assignedMs(groupId);
+  const lookedUpMs = member?.last.client.lookedUpMs ?? 0;
+  const mayBeAsleep = member?.last.api === 'ConsumerGroupHeartbeat' && lookedUpMs < assignedMs;
+  return systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= (mayBeAsleep ? ASLEEP_MS : IDLE_MS);
 }
 
 /** The members that have not shown where they begin, each with only these partitions. */

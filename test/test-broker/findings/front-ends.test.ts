@@ -8,6 +8,7 @@ import { matchers, type FindingOptions, type TestBroker } from '../../../src/tes
 import { Produce } from '../../../src/wire/messages/index.ts';
 import { batchOf, client } from '../../kit/broker.ts';
 import { COMMAND, endAll, ottla, SHELL } from '../../kit/command.ts';
+import { Clients } from '../../kit/kafkajs-clients.ts';
 import { broker, kindsOf } from './stage.ts';
 
 afterEach(endAll);
