@@ -3,9 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { topicConfigs } from '../src/config/index.ts';
 import { AclOperation } from '../src/metadata/index.ts';
-import { TOPIC_PROPERTIES } from '../src/tools/contents/access/topics.ts';
 import { ACL_PROPERTIES } from '../src/tools/contents/files/acls.ts';
-import { FILE_PROPERTIES, RECORD_FILE_PROPERTIES } from '../src/tools/contents/files/contents-input.ts';
+import {
+  DECLARED_TOPIC_PROPERTIES,
+  FILE_PROPERTIES,
+  RECORD_FILE_PROPERTIES,
+} from '../src/tools/contents/files/contents-document.ts';
 import { REFERENCE_PROPERTIES, SCHEMA_PROPERTIES } from '../src/tools/contents/files/schemas.ts';
 import { ANY, type PropertyTypes } from '../src/tools/contents/input/checks.ts';
 import { RECORD_PROPERTIES } from '../src/tools/contents/records/record-input.ts';
@@ -25,7 +28,13 @@ function objectOf(
     const type = types === ANY ? {} : { type: types.length === 1 ? types[0] : types };
     return [name, { ...type, ...(typeof more === 'string' ? { description: more } : more) }];
   });
-  return { type: 'object', properties: Object.fromEntries(properties), required, additionalProperties: false };
+  return {
+    type: 'object',
+    properties: Object.fromEntries(properties),
+    patternProperties: { '^x-': {} },
+    required,
+    additionalProperties: false,
+  };
 }
 
 const text = { type: 'string' };
@@ -34,13 +43,14 @@ const mapOf = (description: string, ...anyOf: Schema[]): Schema => ({ descriptio
 
 const configValue = { type: ['string', 'number', 'boolean'] };
 const topic = objectOf(
-  { ...TOPIC_PROPERTIES, replicationFactor: ['number'] },
+  DECLARED_TOPIC_PROPERTIES,
   {
     partitions: 'By default, num.partitions of the broker',
-    replicationFactor: 'For ottla apply; at most the number of brokers applies',
+    replicationFactor: 'A cluster with fewer brokers keeps fewer replicas',
     config: {
+      type: ['object', 'null'],
       description: 'Topic configs of Apache Kafka',
-      properties: Object.fromEntries(Object.keys(topicConfigs).map((name) => [name, configValue])),
+      properties: Object.fromEntries([...topicConfigs.keys()].map((name) => [name, configValue])),
       additionalProperties: configValue,
     },
   },
@@ -92,7 +102,7 @@ const contents = objectOf(FILE_PROPERTIES, {
     type: 'object',
     additionalProperties: { anyOf: [offset, listOf(offset)] },
   }),
-  users: mapOf('Passwords by name', text),
+  users: mapOf('Passwords by name; ${NAME} stands for an environment variable', text),
   acls: { items: acl },
 });
 

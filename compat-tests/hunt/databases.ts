@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { shellWord } from '../../src/cli/shell-word.ts';
+import { shellWord } from '../../src/base/index.ts';
 import { Postgres } from '../debezium/postgres.ts';
 import { confluentPython, postgresPrograms, pythonWith } from '../toolchain.ts';
 import { file, type Subject } from './subjects.ts';

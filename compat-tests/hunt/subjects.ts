@@ -1,6 +1,6 @@
 /** Small programs on released libraries: those with a publicly reported bug, and correct ones. */
 import { fileURLToPath } from 'node:url';
-import { shellWord } from '../../src/cli/shell-word.ts';
+import { shellWord } from '../../src/base/index.ts';
 import { javaCommand } from '../program.ts';
 import { compiledGo, compiledJava, mavenJars, pythonWith } from '../toolchain.ts';
 

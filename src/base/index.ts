@@ -5,6 +5,7 @@ export { CachedScript, codeCacheName, moduleScript } from './cached-script.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';
+export { shellWord } from './shell-word.ts';
 export { withinCpuTime } from './cpu-time.ts';
 export {
   OrderedSteps,

@@ -7,8 +7,7 @@ export function applyCommand({ defineOn }: typeof Commands, terminal: Commands.T
   const command = new Command('apply')
     .description('preview or create the topics, configs, schemas, users and ACLs of a file; delete nothing')
     .argument('<file...>', 'contents in JSON or YAML (docs/testing/contents.md)')
-    .option('--execute', 'make the changes; otherwise only show them, and exit with 3 if there are any');
-  return defineOn(terminal)(command, async (session, files: string[], { execute }: { readonly execute?: boolean }) => {
-    await applyFiles(session, files, execute === true);
-  });
+    .option('--execute', 'make the changes; otherwise only show them, and exit with 3 if there are any')
+    .option('--reset-passwords', 'also set the passwords of existing users to those of the file');
+  return defineOn(terminal)(command, applyFiles);
 }

@@ -1,8 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { holdProcess, messageOf, milliseconds } from '../base/index.ts';
+import { holdProcess, messageOf, milliseconds, shellWord } from '../base/index.ts';
 import type { HuntFlags } from '../hunt/index.ts';
 import { parsePort } from './console-options.ts';
-import { shellWord } from './shell-word.ts';
 import { parseConfigs } from './start-command.ts';
 import { parseSeed, parseTimes } from './turbulence-options.ts';
 

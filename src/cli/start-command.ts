@@ -1,4 +1,5 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { shellWord } from '../base/index.ts';
 import {
   DEFAULT_DATA_DIR,
   DEFAULT_METRICS_PORT,
@@ -17,7 +18,6 @@ import { loadContents, warnOfDifferences } from '../tools/contents/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { proxyOptions } from './proxy-options.ts';
-import { shellWord } from './shell-word.ts';
 import { topicsOption } from './topics-option.ts';
 import { faultsOption, turbulenceOption } from './turbulence-options.ts';
 import { unknownVariables } from './unknown-variables.ts';
@@ -190,7 +190,14 @@ export function launchOptions(command: Command): LaunchOptions {
   if ((options.proxyPort ?? options.compose) === undefined && ofProxy !== undefined)
     command.error(`error: ${ofProxy.long} needs --proxy-port`);
   const control = controlEndpoint(command);
-  return { ...options, ...(control && { control }) };
+  // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
+  const mayNeedRegistry =
+    options.startedBy !== undefined &&
+    options.contents !== undefined &&
+    !options.schemaRegistry &&
+    options.schemaRegistryPort === undefined;
+  const registry = mayNeedRegistry && { schemaRegistry: true, schemaRegistryPort: 0, isRegistryForSchemas: true };
+  return { ...options, ...registry, ...(control && { control }) };
 }
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */

@@ -47,6 +47,7 @@ const HINTS: readonly Hint[] = [
   [/^schemas/, /^(create|add)$/, 'Use: ottla schemas register SUBJECT FILE'],
   [/^apply$/, /^(-f|--file|--filename|--contents)$/, 'Write the file without a flag: ottla apply kafka.yaml'],
   [/^apply$/, /^(-y|--yes|--force)$/, 'Use --execute.'],
+  [/^$/, /^(create|list|describe|delete)$/, 'Write the kind before the verb, as in: ottla topics $word'],
   [/^$/, /^consumer-groups?$/, 'Use: ottla groups'],
   [/^$/, /^(status|health|info)$/, 'Use: ottla cluster health'],
   [/^$/, /^(stop|down)$/, 'Ottla runs in the foreground; stop it with Ctrl-C or SIGTERM.'],

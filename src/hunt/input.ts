@@ -1,11 +1,11 @@
 /** `--input`: the records that the hunt sends itself. */
 import { basename } from 'node:path';
-import { messageOf, sleep, systemClock } from '../base/index.ts';
+import { messageOf, printable, sleep, systemClock } from '../base/index.ts';
 import {
   appendRecords,
   ensureTopic,
   fill,
-  readContents,
+  readAllContents,
   recordsOf,
   type RecordToAppend,
   type Target,
@@ -43,25 +43,37 @@ export async function prepareInput(target: Target, files: readonly string[]): Pr
   return all;
 }
 
+const warnings = new Set<string>();
+
+/** Each run reads the files again. */
+function warnOnce(text: string): void {
+  if (!warnings.has(text)) process.stderr.write(`ottla: warning: ${printable(text)}\n`);
+  warnings.add(text);
+}
+
 async function fromContents(target: Target, path: string): Promise<Input> {
-  let contents;
+  let all;
   try {
-    contents = await readContents(path);
+    all = await readAllContents([path]);
   } catch (cause) {
     const advice = `For a file with one record in each line, name the topic: --input TOPIC=${basename(path)}`;
     throw new Error(`${messageOf(cause)}. ${advice}`, { cause });
   }
-  const { records = {}, groups = {}, ...rest } = contents;
-  await fill(target, [rest]);
+  const withoutInput = all.map((contents) => ({ ...contents, records: {}, groups: {} }));
+  (await fill(target, withoutInput)).forEach(warnOnce);
   const input: Input[number][] = [];
-  for (const [topic, given] of Object.entries(records)) input.push(await ofTopic(target, topic, given));
-  await fill(target, [{ groups }]);
+  for (const [topic, given] of all.flatMap(({ records = {} }) => Object.entries(records)))
+    input.push(await ofTopic(target, topic, given));
+  await fill(
+    target,
+    all.map(({ groups = {} }) => ({ groups })),
+  );
   return input;
 }
 
 async function ofTopic(target: Target, topic: string, given: Parameters<typeof recordsOf>[2]): Promise<Input[number]> {
   await ensureTopic(target, topic);
-  return [topic, await recordsOf(target, topic, given)];
+  return [topic, await recordsOf(target, topic, given, warnOnce)];
 }
 
 const stepsOf = (input: Input): number =>

@@ -87,6 +87,7 @@ export interface ControlledPlan extends Plan {
   readonly notes?: readonly string[];
   /** Undefined for a broker in the test's own process. */
   readonly startedBy?: StartOptions['startedBy'] | 'command';
+  readonly isRegistryForSchemas?: boolean | undefined;
   readonly turbulenceSeed?: number | undefined;
   readonly proxy?: ProxyEndpoint | undefined;
   readonly faultsFile?: string | undefined;

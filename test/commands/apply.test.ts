@@ -85,7 +85,7 @@ describe('a contents file', () => {
   test.each([
     ['kafka.yml', 'topics:\n  - a\ntopics: []\n', /kafka.yml is not YAML: .*unique at line 3/],
     ['kafka.yaml', 'records: { orders: { file: gone.txt } }', /gone.txt cannot be read: ENOENT/],
-    ['kafka.yaml', 'records: { orders: { path: a.txt } }', /records.orders has no path, only file/],
+    ['kafka.yaml', 'records: { orders: { path: a.txt } }', /line 1: records.orders has no path: write file/],
   ])('%s with %j is refused with the reason', async (name, text, reason) => {
     await expect(started({ files: [saved(name, text)] })).rejects.toThrow(reason);
   });
@@ -126,8 +126,8 @@ describe('ottla apply', () => {
     expect([preview.code, preview.out.match(/^\+ .*/gm)]).toEqual([
       3,
       [
-        '+ topic orders: create with partitions=2, cleanup.policy=compact, delete, min.cleanable.dirty.ratio=0.5',
         '+ topic payments: create',
+        '+ topic orders: create with partitions=2, cleanup.policy=compact, delete, min.cleanable.dirty.ratio=0.5',
         '+ subject orders-value: register',
         '+ user alice: create',
         '+ ACL of User:alice: allow Read on Topic audit',
@@ -137,7 +137,7 @@ describe('ottla apply', () => {
     expect((await apply(broker, file, '--execute')).code).toBe(0);
     expect(await apply(broker, file)).toEqual({
       code: 0,
-      out: 'The cluster has everything that the file asks for.\n',
+      out: "Nothing needs to change. The file's records and passwords are not compared.\n",
       err: '',
     });
   });
@@ -174,7 +174,7 @@ describe('ottla apply', () => {
     expect([code, out.match(/^! .*/gm)]).toEqual([1, impossible]);
     expect(out.match(/^[+ ] .*/gm)).toEqual([
       '+ topic orders: grow from 1 to 2 partitions, which moves keys to other partitions',
-      '+ topic orders: set retention.ms=1000000 (now 604800000; the brokers may then delete records)',
+      '+ topic orders: set retention.ms=1000000 (now the default 604800000; the brokers may then delete records)',
       '  topic orders: keeps segment.ms=60000, which the file does not have',
       '+ subject a-value: register a new version',
     ]);
@@ -202,7 +202,9 @@ describe('ottla apply', () => {
     const cluster = await startCluster({ brokers: 2, config: { 'default.replication.factor': 1 } });
     brokers.push(cluster);
     const file = saved('kafka.json', { topics: [{ name: 'orders', replicationFactor: 3 }] });
-    expect((await apply(cluster, file, '--execute')).out).toContain('create with replicationFactor=2');
+    expect((await apply(cluster, file, '--execute')).out).toContain(
+      'create with replicationFactor=2 (the file asks for 3 replicas, but the cluster has only 2 brokers)',
+    );
     expect((await apply(cluster, file)).code).toBe(0);
   });
 
@@ -250,8 +252,11 @@ describe.each([[[]], [['--brokers', '2']]])('a start with %j', (flags: string[])
   });
 });
 
-test('a start without an authorizer says what the ACLs of its file need', async () => {
+test('a start without an authorizer skips the ACLs of its file, and says what they need', async () => {
   const file = saved('kafka.yaml', 'acls: [{ principal: alice, operations: [Read], topic: orders }]');
   const run = ottla(['run', '--contents', file, '--', 'true']);
-  expect([await run.ended, run.output()]).toEqual([1, expect.stringContaining('with `--secure --acls`')]);
+  expect([await run.ended, run.output()]).toEqual([
+    0,
+    expect.stringMatching(/ACLs of the contents are skipped.*`--secure --acls`/),
+  ]);
 });

@@ -91,10 +91,7 @@ describe('ottla start', () => {
       ]),
     );
     for (const [text, message] of [
-      [
-        '{"topcis": []}',
-        /^ottla: .*broken\.json has no topcis, only topics, records, users, groups, schemas, acls, \$schema\n$/,
-      ],
+      ['{"topcis": []}', /^ottla: .*broken\.json, line 1: a contents file has no topcis: write topics\n$/],
       ['topics:\n- orders\n', /^ottla: .*broken\.json is not JSON: .*\n$/],
     ] as const) {
       writeFileSync(broken, text);

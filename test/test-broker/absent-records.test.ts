@@ -334,7 +334,7 @@ test('an unknown property of a record or topic gets a warning', async () => {
   const started = await broker({ logger, records: { o: [record] } });
   await started.produce('o', record);
   await started.createTopics(topic);
-  for (const text of ['drink is ignored in the records for o', 'produce ignores drink', 'ignores replicationFactor'])
+  for (const text of ['a record for o has no drink', 'produce ignores drink', 'ignores replicationFactor'])
     expect(JSON.stringify(logger)).toContain(text);
 });
 

@@ -155,7 +155,7 @@ export class Connection {
       }
       this.#closeIfRetired();
     } catch (cause) {
-      this.close('closed', `${this.#name} sent a malformed response: ${String(cause)}`, cause);
+      this.close('closed', `${this.#name} sent a malformed response: ${messageOf(cause)}`, cause);
     }
   }
 

@@ -1,5 +1,7 @@
 /** Limit of a response, bytes. A larger size means that the peer does not speak Kafka's protocol. */
 const MAX_FRAME_BYTES = 1024 * 1024 * 1024;
+/** The first bytes of a response of the console or the schema registry. */
+const HTTP = Buffer.from('HTTP').readInt32BE();
 
 const SHARED_BYTES = 64 * 1024;
 /** Shared by all connections, because received bytes are copied out of it at once. */
@@ -39,6 +41,7 @@ export class Frames {
         if (this.#sizeBytes < 4) return;
         this.#sizeBytes = 0;
         const size = this.#size.readInt32BE();
+        if (size === HTTP) throw new RangeError("it is HTTP, so this is not a broker's port for Kafka clients");
         if (size < 4 || size > MAX_FRAME_BYTES) throw new RangeError(`the size of a response is ${size} bytes`);
         this.#frame = this.#allocate(size);
         this.#filled = 0;

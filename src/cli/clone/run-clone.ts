@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { counted, isError, messageOf } from '../../base/index.ts';
+import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
 import {
   CloneFolder,
   executeClone,
@@ -22,7 +22,6 @@ import {
 import type * as Commands from '../../tools/commands/index.ts';
 import { CONTROLLER_ID, DEFAULT_DATA_DIR, newClusterFolders, refuseFile, voterFolder } from '../../launch/index.ts';
 import type { NewFolders } from '../../remote/new-cluster/index.ts';
-import { shellWord } from '../shell-word.ts';
 
 export interface CloneOptions {
   readonly dataDir?: string;

@@ -5,6 +5,7 @@ import {
   makeDurableDirectory,
   systemClock as clock,
   systemRandom as random,
+  shellWord,
 } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import { readRemoteStorage, resolveVariables, type Properties } from '../../config/index.ts';
@@ -30,7 +31,6 @@ import {
   type StartOptions,
 } from '../../launch/index.ts';
 import { diskNameProblem, EMPTY_FOLDER_NAMES, keepOutOfGit, UNFINISHED_RESTORE } from '../../storage/index.ts';
-import { shellWord } from '../shell-word.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 

@@ -34,6 +34,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   metricsPort: true,
   schemaRegistry: true,
   schemaRegistryPort: true,
+  isRegistryForSchemas: true,
   console: true,
   consolePort: true,
   consoleHost: true,

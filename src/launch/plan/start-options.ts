@@ -90,6 +90,8 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   /** YAML or JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
   readonly topics?: readonly TopicFlag[];
+  /** Whether the registry starts only if the contents have schemas. Only with `control`. */
+  readonly isRegistryForSchemas?: boolean;
   /** The package that has started the broker. Advice is in its language. */
   readonly startedBy?: 'python' | 'java' | 'go';
   /** Address of the control API for tests. */

@@ -27,6 +27,7 @@ function startNodes(plan: StartPlan, control: ControlEndpoint, host: Host): Prom
       prepare,
       addContents: ofVariables && ((target) => host.testKit.loadContents(target, ofVariables, host.logger)),
       notes: settings.notes,
+      isRegistryForSchemas: options.isRegistryForSchemas,
       startedBy: options.startedBy ?? 'command',
       turbulenceSeed: options.turbulence,
       faultsFile: options.faults,

@@ -20,6 +20,19 @@ export function parseExactJson(text: string): unknown {
   return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
 }
 
+/** Each number becomes its text. Unlike those of `JSON.parse`, errors have a position and quote at most a few characters. */
+export const parseJsonWithNumbersAsText = (
+  text: string,
+  onRepeated?: (name: string, position: number) => void,
+): unknown =>
+  parse(text, null, {
+    parseNumber: String,
+    onDuplicateKey({ key, position, newValue }) {
+      onRepeated?.(key, position);
+      return newValue;
+    },
+  });
+
 /** Like `JSON.stringify`, also for the numbers of `parseExactJson`. Throws for a value without JSON, such as a function. */
 export function exactJson(value: unknown, indent?: number): string {
   const text = stringify(value, undefined, indent);

@@ -1,7 +1,15 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
 export { checkerOf } from './checker.ts';
 export { isUndecided, type Checker, type SchemaSource, type SchemaType } from './codec.ts';
-export { compareNumbers, exactJson, isPlainObject, isSameNumber, numberText, parseExactJson } from './exact-json.ts';
+export {
+  compareNumbers,
+  exactJson,
+  isPlainObject,
+  isSameNumber,
+  numberText,
+  parseExactJson,
+  parseJsonWithNumbersAsText,
+} from './exact-json.ts';
 export { compactJson, membersOf } from './json-text.ts';
 export {
   DEFAULT_SCHEMAS_TOPIC,

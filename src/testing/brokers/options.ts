@@ -124,7 +124,7 @@ async function settingsOf(
   const { config, port = 0, dataDir, files = [], logger = silentLogger } = options;
   checkValues('files', files, ['string']);
   checkContents(options);
-  const contents: Contents[] = [...(await readAllContents(files)), options];
+  const contents: Contents[] = await readAllContents([...files, options]);
   warnOfReplaced(options, [controllerStoreConfigs.store], 'use startCluster with the option controllers');
   const given = propertiesOf(config);
   const security = options.security === true ? await secure(given, { port, users: usersOf(contents) }) : undefined;

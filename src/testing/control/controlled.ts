@@ -34,7 +34,13 @@ export async function startControlled(
 ): Promise<RunningBrokers> {
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
-  const kit = await Kit.start({ ...settings, initialFaults }, await readAllContents(sources));
+  const contents = await readAllContents(sources);
+  const withoutRegistry = settings.isRegistryForSchemas === true &&
+    contents.every(({ schemas }) => schemas === undefined) && {
+      schemaRegistry: undefined,
+      brokers: settings.brokers.map((broker) => ({ ...broker, schemaRegistry: undefined })),
+    };
+  const kit = await Kit.start({ ...settings, ...withoutRegistry, initialFaults }, contents);
   return withControl(kit, endpoint, pendingWarnings);
 }
 

@@ -4,7 +4,7 @@ import { startProxy } from '../../launch/index.ts';
 import { isApplicationTopic } from '../../observing/index.ts';
 import type { OpenProxy } from '../../tools/proxy/index.ts';
 import { missingApis } from '../../server/index.ts';
-import { ContentsError, fill, settle, warn, warnOfIgnored } from '../../tools/contents/index.ts';
+import { ContentsError, fill, settle, warn } from '../../tools/contents/index.ts';
 import { letDeadLettersEnd } from '../access/dead-letters.ts';
 import { ENDING, lastTransaction, transactionalIdsIn } from '../access/transactions.ts';
 import type { Contents, Fault, FaultRule } from '../api/index.ts';
@@ -85,7 +85,6 @@ export class Kit {
       if (saved === undefined) await nodes.prepare();
       if (saved === undefined) await nodes.settings.addContents?.(nodes.current);
       for (const warning of await fill(nodes, contents)) warn(nodes.settings.logger, warning);
-      warnOfIgnored(nodes.settings.logger, contents);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();

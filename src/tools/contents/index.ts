@@ -7,14 +7,9 @@ export { hasRegistry, NO_REGISTRY, registryOf } from './access/registry-access.t
 export { brokerBehind, inTime, settle, spreadMetadata } from './access/settling.ts';
 export { helperClient, type Target } from './access/target.ts';
 export { createTopics, ensureTopic, TOPIC_PROPERTIES } from './access/topics.ts';
-export {
-  checkContents,
-  ContentsError,
-  contentsProperties,
-  readAllContents,
-  readContents,
-  readFile,
-} from './files/contents-input.ts';
+export { checkContents, ContentsError, readAllContents } from './files/contents-input.ts';
+export { contentsProperties } from './files/contents-document.ts';
+export { usersOf } from './files/wanted.ts';
 export { recordsOf } from './files/record-file.ts';
 export {
   ANY,
@@ -28,9 +23,9 @@ export {
 } from './input/checks.ts';
 export { check, JSON_TYPES } from './input/json-types.ts';
 export { propertiesOf } from './input/properties.ts';
-export { MAX_JSON_BYTES, readJson } from './input/saved-json.ts';
+export { MAX_JSON_BYTES, readFile, readJson } from './input/saved-json.ts';
 export { keepWarnings, warn, warnOfUnknown } from './input/warnings.ts';
-export { fill, usersOf, warnOfIgnored } from './loading/fill.ts';
+export { fill } from './loading/fill.ts';
 export { checkData, encodeRecords } from './records/producing.ts';
 export {
   bytesOrNull,

@@ -21,7 +21,7 @@ type Fields = Readonly<Record<string, unknown>>;
 type JsonOf = (name: string) => Buffer;
 
 const fieldsOfPart = (part: Part): string[] => [part, `${part}Base64`, `${part}SchemaId`];
-const RECORD_FIELDS = [
+export const RECORD_FIELDS = [
   'topic',
   'partition',
   'offset',

@@ -158,6 +158,13 @@ async function create(session: Session, names: readonly string[], options: Creat
     replicationFactor,
     configs: Object.fromEntries(config),
   }));
+  const isNumber = (name: string): boolean => /^\d+$/.test(name);
+  const [first = '', ...others] = names;
+  const count = partitions === undefined && !isNumber(first) ? others.find(isNumber) : undefined;
+  if (count !== undefined)
+    throw new UsageError(
+      `for ${count} partitions, write: ottla topics create ${first} --partitions ${count}; to create a topic named ${count}, name it first`,
+    );
   const client = await session.client();
   const results = await createTopics(client, topics);
   const created = session.output.isJson ? undefined : results.find(({ error }) => error === undefined);

@@ -2,7 +2,7 @@ import { resolve } from 'node:path';
 import { Command, Option } from 'commander';
 import { isError } from '../../../base/index.ts';
 import { describeConfigs, describeTopics, Producer, producerOptions, type Client } from '../../../client/index.ts';
-import { ENCODINGS } from '../../readable-records/index.ts';
+import { ENCODINGS, formOf } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { COMPRESSION_TYPES, type CompressionType } from '../../../wire/records/index.ts';
 import { counted } from '../output/text.ts';
@@ -18,6 +18,9 @@ import { SchemaWarning } from './schema-warning.ts';
 interface ProduceOptions extends ParserOptions {
   readonly compression?: CompressionType;
 }
+
+/** The number of lines in which a forgotten `--json` is looked for, so that large inputs are not parsed. */
+const JUDGED_LINES = 1_000;
 
 const NOT_LINES = ['json', 'jsonValues', 'whole'];
 
@@ -149,10 +152,17 @@ async function writeRecords(
   if (isTyped) session.output.note('Type one record in each line, and end with Ctrl-D.');
   const input = new Input(session, path, stop);
   let line: number | undefined;
+  let toJudge = (options.json ?? options.whole) === true ? 0 : JUDGED_LINES;
   try {
     for await (const items of input.items(framingOf(options), options.encoding)) {
       for (const item of items) {
         line = item.line;
+        if (toJudge-- > 0 && item.bytes.includes('"') && formOf(item.bytes) === 'record') {
+          toJudge = 0;
+          session.output.note(
+            `Warning: line ${line} looks like a record, but is sent as one value. --json reads its key, value and headers.`,
+          );
+        }
         const parsed = parse(item.bytes, partitions);
         const record = 'then' in parsed ? await parsed : parsed;
         warning.check(record);

@@ -1,6 +1,9 @@
 import type { RecordSchema, RecordToProduce } from './records.ts';
 import type { TopicToCreate } from './topics.ts';
 
+/** A topic of contents. If a cluster has fewer brokers than `replicationFactor`, the topic starts with the default number of replicas. */
+export type DeclaredTopic = string | (Exclude<TopicToCreate, string> & { readonly replicationFactor?: number });
+
 /** Committed offsets by topic: a list with the offset of each partition, or one offset for all partitions. */
 export type OffsetsToCommit = Readonly<Record<string, number | readonly number[]>>;
 
@@ -46,7 +49,7 @@ export interface AclToCreate {
  * changed.
  */
 export interface Contents {
-  readonly topics?: readonly TopicToCreate[];
+  readonly topics?: readonly DeclaredTopic[];
   /** The schema of each subject, or its versions. They turn on the schema registry of a test broker. */
   readonly schemas?: Readonly<Record<string, SchemaToRegister | readonly SchemaToRegister[]>>;
   /** Records by topic. Topics that do not exist are created. */

@@ -3,11 +3,11 @@ import { messageOf, type Logger } from '../../../base/index.ts';
 import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Session } from '../../commands/index.ts';
 import { withTargetOf } from '../access/target.ts';
-import type { Contents } from '../api/index.ts';
-import { readAllContents } from '../files/contents-input.ts';
+import { ContentsError, readAllContents } from '../files/contents-input.ts';
+import { wantedBy, type Wanted } from '../files/wanted.ts';
 import { registryOf } from '../access/registry-access.ts';
 import type { Cluster, Difference } from './difference.ts';
-import { aclDifferences, userDifferences } from './rights-differences.ts';
+import { aclDifferences, NO_AUTHORIZER, userDifferences } from './rights-differences.ts';
 import { schemaDifferences } from './schema-differences.ts';
 import { topicDifferences } from './topic-differences.ts';
 
@@ -19,20 +19,40 @@ const MARKS = { change: '+', impossible: '!', kept: ' ' } as const;
 const lineOf = ({ resource, text }: Difference): string => `${resource}: ${text}`;
 
 /** In the order in which the changes are made. */
-async function differencesOf(cluster: Cluster, all: readonly Contents[]): Promise<Difference[]> {
+async function differencesOf(cluster: Cluster, wanted: Wanted, resetsPasswords = false): Promise<Difference[]> {
   return [
-    ...(await topicDifferences(cluster.client, all)),
-    ...(await schemaDifferences(cluster, all)),
-    ...(await userDifferences(cluster.client, all)),
-    ...(await aclDifferences(cluster.client, all)),
+    ...(await topicDifferences(cluster, wanted.topics)),
+    ...(await schemaDifferences(cluster, wanted.subjects)),
+    ...(await userDifferences(cluster, wanted.users, resetsPasswords)),
+    ...(await aclDifferences(cluster, wanted)),
   ];
 }
 
+export interface ApplyOptions {
+  readonly execute?: boolean;
+  readonly resetPasswords?: boolean;
+}
+
 /** `ottla apply`. A change that fails does not stop the others. */
-export async function applyFiles(session: Session, files: readonly string[], isExecuted: boolean): Promise<void> {
+export async function applyFiles(session: Session, files: readonly string[], options: ApplyOptions): Promise<void> {
   const { output, terminal } = session;
-  const all = await readAllContents(files);
-  const differences = await differencesOf({ client: await session.client(), registry: () => session.registry() }, all);
+  const { execute: isExecuted = false, resetPasswords } = options;
+  const all = await readAllContents(files, terminal.env);
+  const wanted = wantedBy(all);
+  if (wanted.mistakes.length > 0) throw new ContentsError(wanted.mistakes.join('\n'));
+  const note = (text: string): void => output.note(text);
+  for (const warning of wanted.warnings) note(`Warning: ${warning}`);
+  const cluster = { client: await session.client(), registry: () => session.registry(), note };
+  const differences = await differencesOf(cluster, wanted, resetPasswords);
+  const uncompared = Object.entries({
+    records: all.some(({ records = {} }) => Object.keys(records).length > 0),
+    groups: wanted.groups.size > 0,
+    passwords: Object.keys(wanted.users).length > 0,
+  }).flatMap(([name, isStated]) => (isStated ? name : []));
+  const verdict =
+    uncompared.length === 0
+      ? 'The cluster has everything that the file asks for.'
+      : `Nothing needs to change. The file's ${uncompared.join(', ').replace(/, (?=\w+$)/, ' and ')} are not compared.`;
   const shown: Difference[] = [];
   for (const difference of differences)
     try {
@@ -45,7 +65,7 @@ export async function applyFiles(session: Session, files: readonly string[], isE
   await output.result(
     { executed: isExecuted, differences: shown.map(({ kind, resource, text }) => ({ kind, resource, text })) },
     shown.map((each) => `${MARKS[each.kind]} ${lineOf(each)}`).join('\n'),
-    has('change') || has('impossible') ? '' : 'The cluster has everything that the file asks for.',
+    has('change') || has('impossible') ? '' : verdict,
     has('change') && isExecuted ? 'The changes with + are applied.' : '',
     has('change') && !isExecuted ? 'This is a preview. Add --execute to apply the changes with +.' : '',
   );
@@ -67,8 +87,10 @@ export function warnOfDifferences(
 ): Promise<void> {
   const names = files.join(', ');
   return withTargetOf(running, async (target) => {
-    const cluster = { client: target.client, registry: async () => registryOf(target) };
-    const differences = await differencesOf(cluster, await readAllContents(files));
+    const cluster = { client: target.client, registry: async () => registryOf(target), note: () => {} };
+    const wanted = wantedBy(await readAllContents(files));
+    // The start has said already that it skips the ACLs.
+    const differences = (await differencesOf(cluster, wanted)).filter((each) => each !== NO_AUTHORIZER);
     for (const each of differences) logger.warn(`the data differ from ${names}: ${lineOf(each)}`);
     if (differences.some(({ kind }) => kind === 'change')) logger.warn(`to apply ${names}, run: ${command}`);
   }).catch((error: unknown) => logger.warn(`whether the data differ from ${names} is unknown: ${messageOf(error)}`));

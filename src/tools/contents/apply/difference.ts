@@ -6,6 +6,8 @@ export interface Cluster {
   readonly client: Client;
   /** Called only for contents with schemas. */
   readonly registry: () => Promise<RegistryClient>;
+  /** Takes what the user should know, and is no difference. */
+  readonly note: (text: string) => void;
 }
 
 /** How a cluster differs from contents. */

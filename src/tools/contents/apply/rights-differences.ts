@@ -1,4 +1,4 @@
-import { systemRandom } from '../../../base/index.ts';
+import { counted, shellWord, systemRandom } from '../../../base/index.ts';
 import {
   allSucceeded,
   createAcls,
@@ -6,55 +6,112 @@ import {
   describeUsers,
   HOW_TO_ENABLE_ACLS,
   isKafkaError,
+  SCRAM_MECHANISMS,
   setPasswords,
-  type Client,
+  unlimitedRightsWarning,
 } from '../../../client/index.ts';
 import { aclKey, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
-import { aclsOf } from '../files/acls.ts';
-import type { Contents } from '../api/index.ts';
-import { usersOf } from '../loading/fill.ts';
-import type { Difference } from './difference.ts';
+import type { Wanted } from '../files/wanted.ts';
+import type { Cluster, Difference } from './difference.ts';
 
-/** Existing users keep their passwords, which no API can compare. */
-export async function userDifferences(client: Client, all: readonly Contents[]): Promise<Difference[]> {
-  const users = Object.entries(usersOf(all));
-  if (users.length === 0) return [];
-  const existing = new Set(allSucceeded(await describeUsers(client)).map(({ user }) => user));
-  return users
-    .filter(([user]) => !existing.has(user))
-    .map(([user, password]) => ({
-      resource: `user ${user}`,
-      kind: 'change',
-      text: 'create',
-      apply: () => setPasswords(client, { [user]: password }, systemRandom),
-    }));
+/** No API can compare passwords. Each mechanism needs its own request, so an interrupted run leaves a user with only one. */
+export async function userDifferences(
+  { client, note }: Cluster,
+  users: Wanted['users'],
+  resetsPasswords: boolean,
+): Promise<Difference[]> {
+  if (Object.keys(users).length === 0) return [];
+  const existing = new Map(allSucceeded(await describeUsers(client)).map((each) => [each.user, each.credentials]));
+  return Object.entries(users).flatMap(([user, password]): Difference[] => {
+    const kept = resetsPasswords ? [] : (existing.get(user) ?? []);
+    const mechanisms = SCRAM_MECHANISMS.filter((name) => !kept.some(({ mechanism }) => mechanism === name));
+    if (mechanisms.length === 0) return [];
+    const change = resetsPasswords ? 'set the password again' : `add the missing password for ${mechanisms.join()}`;
+    const apply = async (): Promise<void> => {
+      await setPasswords(client, { [user]: password }, systemRandom, { mechanisms });
+      const warning = await unlimitedRightsWarning(client, user);
+      if (warning !== undefined) note(warning);
+    };
+    return [{ resource: `user ${user}`, kind: 'change', text: existing.has(user) ? change : 'create', apply }];
+  });
 }
 
 const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>
   Object.keys(codes).find((name) => codes[name] === code) ?? String(code);
 
 function aclText({ permissionType, operation, resourceType, resourceName, patternType, host }: Acl): string {
-  const resource = `${nameOf(AclResource, resourceType)} ${resourceName}${patternType === AclPattern.prefixed ? '*' : ''}`;
+  const resource = `${nameOf(AclResource, resourceType)} ${patternType === AclPattern.prefixed ? 'with the prefix ' : ''}${resourceName}`;
   return `${nameOf(AclPermission, permissionType)} ${nameOf(AclOperation, operation)} on ${resource}${host === '*' ? '' : ` from ${host}`}`;
 }
 
-export async function aclDifferences(client: Client, all: readonly Contents[]): Promise<Difference[]> {
-  const wanted = new Map(all.flatMap(({ acls = [] }) => acls.flatMap(aclsOf)).map((acl) => [aclKey(acl), acl]));
-  if (wanted.size === 0) return [];
+const RESOURCE_FLAGS: Readonly<Record<number, string>> = {
+  [AclResource.Topic]: '--topic',
+  [AclResource.Group]: '--group',
+  [AclResource.TransactionalId]: '--transactional-id',
+  [AclResource.Cluster]: '--cluster',
+};
+
+function keptAcl(acl: Acl): Difference {
+  const flag = RESOURCE_FLAGS[acl.resourceType];
+  const words = [
+    ...['-u', acl.principal, '-o', nameOf(AclOperation, acl.operation), flag ?? ''],
+    ...(acl.resourceType === AclResource.Cluster ? [] : [acl.resourceName]),
+    ...(acl.patternType === AclPattern.prefixed ? ['--prefixed'] : []),
+    ...['--host', acl.host, `--${nameOf(AclPermission, acl.permissionType)}`, '--execute'],
+  ];
+  const advice = flag === undefined ? '' : `; to delete it, run: ottla acls delete ${words.map(shellWord).join(' ')}`;
+  const text = `keeps ${aclText(acl)}, which the file does not have${advice}`;
+  return { resource: `ACL of ${acl.principal}`, kind: 'kept', text };
+}
+
+/** Teams share a cluster, so a file answers only for the ACLs of its principals and resources. */
+function concernOf({ acls = [], users, topics }: Wanted): (acl: Acl) => boolean {
+  const principals = new Set([
+    ...acls.map((acl) => acl.principal),
+    ...Object.keys(users).map((user) => `User:${user}`),
+  ]);
+  const resourceOf = (acl: Acl): string => `${acl.resourceType} ${acl.patternType} ${acl.resourceName}`;
+  const resources = new Set(acls.map(resourceOf));
+  const coversTopic = ({ resourceName, patternType }: Acl): boolean =>
+    topics.some(({ name }) =>
+      patternType === AclPattern.prefixed ? name.startsWith(resourceName) : name === resourceName,
+    );
+  return (acl) =>
+    principals.has(acl.principal) ||
+    resources.has(resourceOf(acl)) ||
+    (acl.resourceType === AclResource.Topic && coversTopic(acl));
+}
+
+export const NO_AUTHORIZER: Difference = {
+  resource: 'ACLs',
+  kind: 'impossible',
+  text: `the brokers have no authorizer; ${HOW_TO_ENABLE_ACLS}`,
+};
+
+export async function aclDifferences({ client, note }: Cluster, wanted: Wanted): Promise<Difference[]> {
+  if (wanted.acls === undefined && Object.keys(wanted.users).length === 0) return [];
+  const open = new Map(wanted.acls?.map((acl) => [aclKey(acl), acl]));
+  let others: Acl[];
   try {
-    for (const acl of await describeAcls(client)) wanted.delete(aclKey(acl));
+    others = (await describeAcls(client)).filter((acl) => !open.delete(aclKey(acl)));
   } catch (error) {
     if (!isKafkaError(error) || error.code !== ErrorCode.SECURITY_DISABLED) throw error;
-    return [{ resource: 'ACLs', kind: 'impossible', text: `the brokers have no authorizer; ${HOW_TO_ENABLE_ACLS}` }];
+    return open.size === 0 ? [] : [NO_AUTHORIZER];
   }
-  const missing = [...wanted.values()];
+  const kept = others.filter(concernOf(wanted));
+  if (others.length > kept.length)
+    note(
+      `The cluster also has ${counted(others.length - kept.length, 'ACL')} for other principals and resources; \`ottla acls list\` shows all.`,
+    );
+  const missing = [...open.values()];
   // One request, because the first ACL of the cluster can take away the right to create the others.
   let creating: ReturnType<typeof createAcls> | undefined;
-  return missing.map((acl, at) => ({
+  const changes = missing.map((acl, at): Difference => ({
     resource: `ACL of ${acl.principal}`,
     kind: 'change',
     text: aclText(acl),
     apply: async () => allSucceeded((await (creating ??= createAcls(client, missing))).slice(at, at + 1)),
   }));
+  return [...changes, ...kept.map(keptAcl)];
 }

@@ -1,12 +1,17 @@
 import { isError } from '../../../base/index.ts';
 import { subjectPath, type RegistryClient, type RegistryRequestError } from '../../../services/serde/index.ts';
-import type { Contents } from '../api/index.ts';
-import { LATEST, subjectsOf, type Registration } from '../files/schemas.ts';
+import { LATEST, type Registration } from '../files/schemas.ts';
+import type { Wanted } from '../files/wanted.ts';
 import type { Cluster, Difference } from './difference.ts';
 
 /** The registry's codes for a missing subject, version or schema. Any other 404 is from a wrong address. */
 const NOT_FOUND = [40401, 40402, 40403];
 const INVALID_SCHEMA = 422;
+
+interface Compatibility {
+  readonly is_compatible: boolean;
+  readonly messages?: readonly string[];
+}
 
 function unlessMissing(error: unknown): undefined {
   if (isError(error, 'RegistryRequestError') && NOT_FOUND.includes((error as RegistryRequestError).code))
@@ -14,9 +19,8 @@ function unlessMissing(error: unknown): undefined {
   throw error;
 }
 
-export async function schemaDifferences(cluster: Cluster, all: readonly Contents[]): Promise<Difference[]> {
+export async function schemaDifferences(cluster: Cluster, subjects: Wanted['subjects']): Promise<Difference[]> {
   const differences = new Map<string, Difference>();
-  const subjects = subjectsOf(all);
   if (subjects.size === 0) return [];
   const registry = await cluster.registry();
   for (const [subject, versions] of subjects) {
@@ -56,15 +60,20 @@ async function differenceOf(
     (await registry.request<{ version: number }>(method, at, body).catch(unlessMissing))?.version;
   if (versions.length === 0) return undefined;
   const latest = await versionOf('GET', `${path}/versions/latest`);
-  if (latest === undefined) return registration(versions, 'register');
+  const pending: string[] = [];
   for (const { subject: other, version = LATEST } of changedFirst)
     if (version === LATEST || (await versionOf('GET', `${subjectPath(other)}/versions/${version}`)) === undefined)
-      return registration(versions.slice(-1), `register a new version, with the new version of ${other}`);
+      pending.push(other);
+  if (pending[0] !== undefined) {
+    const text = `with the new version of ${pending[0]}, without which the registry cannot check it`;
+    if (latest === undefined) return registration(versions, `register, ${text}`);
+    return registration(versions.slice(-1), `register a new version, ${text}`);
+  }
   // Versions before the last registered one are left out, because each would become the latest.
   const open: Registration[] = [];
   let found: number | undefined;
   for (const each of versions.toReversed()) {
-    found = await versionOf('POST', path, each);
+    found = latest === undefined ? undefined : await versionOf('POST', path, each);
     if (found !== undefined) break;
     open.unshift(each);
   }
@@ -72,15 +81,16 @@ async function differenceOf(
     const text = `the file has version ${found}, and the registry keeps the newer version ${latest}`;
     return found === latest ? undefined : { resource, kind: 'impossible', text };
   }
-  const { is_compatible: isCompatible, messages = [] } = await registry.request<{
-    is_compatible: boolean;
-    messages?: string[];
-  }>('POST', `/compatibility${path}/versions?verbose=true`, open[0]);
-  if (isCompatible)
-    return registration(open, open.length === 1 ? 'register a new version' : `register ${open.length} new versions`);
-  return {
-    resource,
-    kind: 'impossible',
-    text: `the schema is incompatible with version ${latest}: ${messages[0] ?? ''}`,
-  };
+  for (const each of open) {
+    const isFirst = each === open[0];
+    // Later versions follow one that is not registered yet. Without `verbose`, an invalid one is an error.
+    const answer = await registry
+      .request<Compatibility>('POST', `/compatibility${path}/versions?verbose=${isFirst}`, each)
+      .catch((error: unknown) => (latest === undefined ? unlessMissing(error) : Promise.reject(error as Error)));
+    if (!isFirst || answer?.is_compatible !== false) continue;
+    const problem = latest === undefined ? 'invalid' : `incompatible with version ${latest}`;
+    return { resource, kind: 'impossible', text: `the schema is ${problem}: ${answer.messages?.[0] ?? ''}` };
+  }
+  if (latest === undefined) return registration(open, 'register');
+  return registration(open, open.length === 1 ? 'register a new version' : `register ${open.length} new versions`);
 }

@@ -50,7 +50,9 @@ export function aclsOf(given: AclToCreate): Acl[] {
   };
   const acls = resources.flatMap(([resourceType, resourceName]) => {
     if (resourceName === undefined) return [];
-    const patternType = prefixed && resourceType !== AclResource.Cluster ? AclPattern.prefixed : AclPattern.literal;
+    // As a prefix, the wildcard would match only names that begin with a star.
+    const isPrefix = prefixed && resourceType !== AclResource.Cluster && resourceName !== ACL_WILDCARD;
+    const patternType = isPrefix ? AclPattern.prefixed : AclPattern.literal;
     return operations.map((name) => ({
       ...shared,
       resourceType,

@@ -1,31 +1,27 @@
 /** Reads contents files, and checks the form of contents. */
 import { dirname, resolve } from 'node:path';
-import { diskFileSystem, type FileError } from '../../../base/index.ts';
-import { checkedTime, isPlainObject } from '../../../services/serde/index.ts';
+import { isPlainObject, checkedTime, parseJsonWithNumbersAsText } from '../../../services/serde/index.ts';
 import type { Contents, RecordFile } from '../api/index.ts';
-import { checkProperties, checkType, checkValues, type PropertyTypes } from '../input/checks.ts';
-import { MAX_JSON_BYTES, readJson, readText } from '../input/saved-json.ts';
-
-export const contentsProperties: PropertyTypes<keyof Contents> = {
-  topics: ['array'],
-  records: ['object'],
-  users: ['object'],
-  groups: ['object'],
-  schemas: ['object'],
-  acls: ['array'],
-};
-
-/** Editors find the JSON Schema of a file by `$schema`. */
-export const FILE_PROPERTIES: PropertyTypes = { ...contentsProperties, $schema: ['string'] };
-
-export const RECORD_FILE_PROPERTIES: PropertyTypes<keyof RecordFile> = {
-  file: ['string'],
-  schema: ['boolean', 'string', 'number', 'object'],
-  keySchema: ['boolean', 'string', 'number', 'object'],
-};
+import { checkProperties, checkType, checkValues } from '../input/checks.ts';
+import { readFile, readJson, readText, repeatedProperty } from '../input/saved-json.ts';
+import {
+  FILE_PROPERTIES,
+  mistakesIn,
+  RECORD_FILE_PROPERTIES,
+  type ContentsDocument,
+  type Mistake,
+} from './contents-document.ts';
+import { withPasswords, type Variables } from './passwords.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
 const MAX_YAML_BYTES = 8 * 1024 * 1024;
+/** Repeated properties and the lines of mistakes need further, slower parsers. A larger JSON file consists of records. */
+const MAX_EXAMINED_JSON_BYTES = 1024 * 1024;
+
+export interface ReadContents extends Contents {
+  /** What the contents state in vain, with file and line. `ottla apply` refuses it, and a start warns of it. */
+  readonly mistakes?: readonly string[];
+}
 
 export const isRecordFile = (records: readonly unknown[] | RecordFile): records is RecordFile =>
   !Array.isArray(records);
@@ -42,49 +38,110 @@ export function checkContents({ topics = [], records = {}, users = {}, groups = 
     checkProperties(`records.${topic}`, each, RECORD_FILE_PROPERTIES);
     checkType(`records.${topic}.file`, (each as RecordFile).file, ['string']);
   }
-  checkValues('users', users, ['string']);
+  // Without a space after the colon, YAML takes the password for a part of the name.
+  for (const [user, password] of Object.entries(users))
+    checkType(`users.${user.replace(/:.*/s, ':…')}`, password, ['string']);
   checkValues('groups', groups, ['object']);
   checkValues('schemas', schemas, ['object', 'array']);
   if (Object.hasOwn(users, '')) throw new Error('a user has an empty name');
 }
 
-export function readFile(path: string): Buffer {
-  try {
-    if ((diskFileSystem.info(path)?.size ?? 0) <= MAX_JSON_BYTES) return diskFileSystem.readFile(path);
-  } catch (cause) {
-    throw new Error(`${path} cannot be read: ${(cause as FileError).code}`, { cause });
-  }
-  throw new Error(`${path} has more than ${MAX_JSON_BYTES} bytes; divide it into several files`);
-}
+const yamlOf = async (path: string, bytes: Buffer): Promise<ContentsDocument[]> =>
+  (await import('./yaml-text.ts')).parseYaml(path, readText(path, bytes));
 
-async function readJsonOrYaml(path: string): Promise<unknown> {
-  const bytes = readFile(path);
-  if (!/\.ya?ml$/i.test(path)) return readJson(path, bytes);
+async function documentsOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> {
+  if (!/\.ya?ml$/i.test(path))
+    return [
+      { value: readJson(path, bytes), withNumbersAsText: () => parseJsonWithNumbersAsText(readText(path, bytes)) },
+    ];
   if (bytes.length > MAX_YAML_BYTES)
     throw new Error(`${path} has more than ${MAX_YAML_BYTES} bytes; move its records into a file of records`);
-  return (await import('./yaml-text.ts')).parseYaml(path, readText(path, bytes));
+  return yamlOf(path, bytes);
 }
 
-export const readAllContents = (sources: readonly (string | Contents)[]): Promise<Contents[]> =>
-  Promise.all(sources.map(async (source) => (typeof source === 'string' ? readContents(source) : source)));
-
-/** Reads a JSON or YAML file. Rejects with ContentsError, which has the path and the reason. */
-export async function readContents(path: string): Promise<Contents> {
-  let place = '';
+/**
+ * Reads JSON or YAML files, with one result for each document. Rejects with ContentsError, which has the path and the reason.
+ * @param sources paths, or contents that need no reading
+ */
+export async function readAllContents(
+  sources: readonly (string | Contents)[],
+  variables: Variables = process.env,
+): Promise<ReadContents[]> {
+  const all: ReadContents[] = [];
   try {
-    const contents = (await readJsonOrYaml(path)) as Contents;
-    checkProperties(path, contents, FILE_PROPERTIES);
-    place = `${path}: `;
+    for (const source of sources)
+      if (typeof source !== 'string') all.push({ ...source, mistakes: toleratedIn(source) });
+      else {
+        const bytes = readFile(source);
+        const documents = await documentsOf(source, bytes);
+        if (documents.length === 0) all.push({ mistakes: [`${source} is empty`] });
+        for (const each of documents) all.push(await contentsOf(source, bytes, each, variables));
+      }
+  } catch (cause) {
+    throw new ContentsError((cause as Error).message, { cause });
+  }
+  return all;
+}
+
+/** The other mistakes of options are refused where the options are used. */
+const toleratedIn = (options: Contents): string[] =>
+  mistakesIn(options, false).flatMap(({ text, isTolerated }) => (isTolerated ? text : []));
+
+async function contentsOf(
+  path: string,
+  bytes: Buffer,
+  document: ContentsDocument,
+  variables: Variables,
+): Promise<ReadContents> {
+  checkType(path, document.value, ['object']);
+  const contents = document.value as Contents;
+  const found = mistakesIn(contents, true);
+  const users = withPasswords(contents.users, variables, (mistake) => found.push(mistake));
+  const isSmallJson = document.lineOf === undefined && bytes.length <= MAX_EXAMINED_JSON_BYTES;
+  const needsLines = found.length > 0 && isSmallJson;
+  const { lineOf } = (needsLines ? (await yamlOf(path, bytes).catch(() => []))[0] : undefined) ?? document;
+  const textOf = ({ path: place, text }: Mistake): string =>
+    `${path}${lineOf ? `, line ${lineOf(place)}` : ''}: ${text}`;
+  if (found.some(({ isTolerated }) => !isTolerated)) throw new Error(found.map(textOf).join('\n'));
+  try {
+    checkProperties('a contents file', contents, FILE_PROPERTIES);
     checkContents(contents);
     const { records = {}, schemas = {} } = contents;
     for (const [topic, given] of Object.entries(records)) if (!isRecordFile(given)) checkTimes(topic, given);
+    keepWrittenNumbers(records, document);
     for (const part of [...Object.values<unknown>(schemas).flat(), ...Object.values(records)])
       if (isPlainObject(part) && typeof part['file'] === 'string')
         Object.assign(part, { file: resolve(dirname(path), part['file']) });
-    return contents;
   } catch (cause) {
-    throw new ContentsError(place + (cause as Error).message, { cause });
+    throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }
+  const repeated = isSmallJson ? repeatedProperty(path, readText(path, bytes)) : [];
+  return { ...contents, ...(users && { users }), mistakes: [...found.map(textOf), ...repeated] };
+}
+
+/** A key, value or header without a schema is stored as text, and `1.10` is another text than `1.1`. */
+function keepWrittenNumbers(records: NonNullable<Contents['records']>, document: ContentsDocument): void {
+  let written: unknown;
+  const keep = (parent: object, path: readonly string[], name: string, levels: number): void => {
+    const value: unknown = Reflect.get(parent, name);
+    if (typeof value === 'number') {
+      written ??= document.withNumbersAsText();
+      Reflect.set(
+        parent,
+        name,
+        [...path, name].reduce((part, step): unknown => Reflect.get(part as object, step), written),
+      );
+    } else if (levels > 0 && typeof value === 'object' && value !== null)
+      for (const inner of Object.keys(value)) keep(value, [...path, name], inner, levels - 1);
+  };
+  for (const [topic, given] of Object.entries(records))
+    for (const [at, record] of isRecordFile(given) ? [] : given.entries()) {
+      if (!isPlainObject(record)) continue;
+      const path = ['records', topic, String(at)];
+      if (record.keySchema === undefined) keep(record, path, 'key', 0);
+      if (record.schema === undefined) keep(record, path, 'value', 0);
+      keep(record, path, 'headers', Array.isArray(record.headers) ? 2 : 1);
+    }
 }
 
 /** A file must mean the same on every machine, so its times need a zone. */

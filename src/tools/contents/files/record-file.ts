@@ -1,36 +1,29 @@
-import { messageOf } from '../../../base/index.ts';
-import { compactJson, isPlainObject, type Part } from '../../../services/serde/index.ts';
-import {
-  jsonIn,
-  JsonSplitter,
-  readJsonRecord,
-  Schemas,
-  type Item,
-  type PartSchema,
-} from '../../readable-records/index.ts';
+import { counted, messageOf } from '../../../base/index.ts';
+import { compactJson, type Part } from '../../../services/serde/index.ts';
+import { itemsOfFile, jsonIn, readJsonRecord, Schemas, type PartSchema } from '../../readable-records/index.ts';
 import type { RecordToAppend } from '../access/appending.ts';
 import type { Target } from '../access/target.ts';
 import type { RecordFile, RecordSchema, RecordToProduce } from '../api/index.ts';
-import { readText } from '../input/saved-json.ts';
+import { readFile, readText } from '../input/saved-json.ts';
 import { encodeRecords } from '../records/producing.ts';
 import { schemaChoice } from '../records/record-input.ts';
 import { registryOf } from '../access/registry-access.ts';
-import { isRecordFile, readFile } from './contents-input.ts';
-
-const RECORD_FIELD = /^(topic|partition|offset|timestamp|headers|(key|value)(Base64|SchemaId)?)$/i;
+import { isRecordFile } from './contents-input.ts';
 
 /** Converts the records that contents have for a topic to bytes. Rejects with an error that has the place of an invalid one. */
 export const recordsOf = (
   target: Target,
   topic: string,
   given: readonly RecordToProduce[] | RecordFile,
+  onWarning: (text: string) => void,
 ): Promise<RecordToAppend[]> =>
-  isRecordFile(given) ? readRecordFile(target, topic, given) : encodeRecords(target, topic, given);
+  isRecordFile(given) ? readRecordFile(target, topic, given, onWarning) : encodeRecords(target, topic, given);
 
 async function readRecordFile(
   target: Target,
   topic: string,
   { file, schema, keySchema }: RecordFile,
+  onWarning: (text: string) => void,
 ): Promise<RecordToAppend[]> {
   const text = readText(file, readFile(file));
   const schemas = new Schemas(
@@ -41,22 +34,26 @@ async function readRecordFile(
     encode: given === undefined ? undefined : await schemas.encoder(schemaChoice(given, topic, part)),
     message: undefined,
   });
-  const isJson = /\.json$/i.test(file);
-  const splitter = new JsonSplitter();
   const records: RecordToAppend[] = [];
   let line: number | undefined;
   try {
     const parts = { key: await partOf(keySchema, 'key'), value: await partOf(schema, 'value') };
-    const valueOf = (bytes: Buffer): Buffer =>
-      parts.value.encode?.(jsonIn(bytes), bytes) ?? (isJson ? compactJson(bytes) : bytes);
-    const items = isJson ? [...splitter.add(Buffer.from(text)), ...splitter.end()] : linesOf(text);
-    const hasRecords = items[0] !== undefined && isRecord(items[0].bytes);
-    for (const { bytes, line: itsLine } of items) {
+    const valueOf = (bytes: Buffer, kind: string): Buffer =>
+      kind === 'malformed'
+        ? bytes
+        : (parts.value.encode?.(jsonIn(bytes), bytes) ?? (kind === 'json' ? compactJson(bytes) : bytes));
+    const items = await itemsOfFile(file, text);
+    if (items.length === 0) onWarning(`${file} has no records`);
+    const [first, ...others] = items.filter(({ kind }) => kind === 'malformed');
+    const more = others.length > 0 ? `, like ${counted(others.length, 'later line')}` : '';
+    if (first !== undefined)
+      onWarning(`${file}, line ${first.line} is not JSON, and is sent as a value as it is${more}`);
+    for (const { bytes, line: itsLine, kind } of items) {
       line = itsLine;
-      if (isJson) jsonIn(bytes);
-      const { key, value, headers, partition, timestampMs, isCopy } = hasRecords
-        ? await readJsonRecord(bytes, schemas, parts)
-        : { key: null, value: valueOf(bytes), isCopy: false };
+      const { key, value, headers, partition, timestampMs, isCopy } =
+        kind === 'record'
+          ? await readJsonRecord(bytes, schemas, parts)
+          : { key: null, value: valueOf(bytes, kind), isCopy: false };
       records.push({
         key: key ?? null,
         value,
@@ -67,22 +64,7 @@ async function readRecordFile(
       });
     }
   } catch (cause) {
-    throw new Error(`${file}, line ${line ?? splitter.line}: ${messageOf(cause)}`, { cause });
+    throw new Error(`${file}${line === undefined ? '' : `, line ${line}`}: ${messageOf(cause)}`, { cause });
   }
   return records;
-}
-
-const linesOf = (text: string): Item[] =>
-  text.split(/\r\n?|\n/).flatMap((each, at) => (each.trim() === '' ? [] : { bytes: Buffer.from(each), line: at + 1 }));
-
-/** The form of `ottla produce --json`. `{"timestamp": 1, "value": 7}` is more likely a value. */
-function isRecord(bytes: Buffer): boolean {
-  try {
-    const json = jsonIn(bytes);
-    const names = isPlainObject(json) ? Object.keys(json) : [];
-    const has = (pattern: RegExp): boolean => names.some((name) => pattern.test(name));
-    return names.every((name) => RECORD_FIELD.test(name)) && has(/^value/i) && has(/^(key|headers|offset)/i);
-  } catch {
-    return false;
-  }
 }

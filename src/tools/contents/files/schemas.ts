@@ -2,9 +2,8 @@ import { exactJson, subjectPath } from '../../../services/serde/index.ts';
 import type { Target } from '../access/target.ts';
 import type { Contents, SchemaToRegister } from '../api/index.ts';
 import { checkProperties, type PropertyTypes } from '../input/checks.ts';
-import { readText } from '../input/saved-json.ts';
+import { readFile, readText } from '../input/saved-json.ts';
 import { registryOf } from '../access/registry-access.ts';
-import { readFile } from './contents-input.ts';
 
 /** Steps that take back the changes so far, in the order of the changes. */
 export type Undo = (() => Promise<unknown>)[];
@@ -43,11 +42,10 @@ function registrationOf(subject: string, given: SchemaToRegister): Registration 
 /** The versions of each subject. A subject comes after those that it refers to. */
 export function subjectsOf(all: readonly Contents[]): Map<string, readonly Registration[]> {
   const open = new Map<string, readonly Registration[]>();
-  for (const [subject, versions] of all.flatMap(({ schemas = {} }) => Object.entries(schemas)))
-    open.set(subject, [
-      ...(open.get(subject) ?? []),
-      ...[versions].flat().map((each) => registrationOf(subject, each)),
-    ]);
+  for (const [subject, versions] of all.flatMap(({ schemas = {} }) => Object.entries(schemas))) {
+    const stated = [...(open.get(subject) ?? []), ...[versions].flat().map((each) => registrationOf(subject, each))];
+    open.set(subject, [...new Map(stated.map((each) => [JSON.stringify(each), each])).values()]);
+  }
   const ordered = new Map<string, readonly Registration[]>();
   const add = (subject: string): void => {
     const versions = open.get(subject);
@@ -61,8 +59,12 @@ export function subjectsOf(all: readonly Contents[]): Map<string, readonly Regis
 }
 
 /** Registers the subjects that do not exist. */
-export async function addSchemas(target: Target, all: readonly Contents[], undo: Undo): Promise<void> {
-  const subjects = subjectsOf(all);
+export async function addSchemas(
+  target: Target,
+  wanted: ReadonlyMap<string, readonly Registration[]>,
+  undo: Undo,
+): Promise<void> {
+  const subjects = new Map(wanted);
   if (subjects.size === 0) return;
   const registry = registryOf(target);
   for (const existing of await registry.request<string[]>('GET', '/subjects?subjectPrefix=:*:&deleted=true'))

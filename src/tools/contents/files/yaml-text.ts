@@ -1,20 +1,80 @@
 /** Reads contents in YAML. The build puts this file and its library into a bundle of their own. */
-import { parseDocument, visit } from 'yaml';
+import {
+  isAlias,
+  isCollection,
+  isMap,
+  isNode,
+  isPair,
+  isScalar,
+  LineCounter,
+  parseAllDocuments,
+  type Scalar,
+} from 'yaml';
 import { parseExactJson } from '../../../services/serde/index.ts';
+import type { ContentsDocument, Path } from './contents-document.ts';
 
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+/** The limit of what aliases add to a document. A value counts with its text and about the memory of its place. */
+const MAX_EXPANSION_MIB = 64;
+const BYTES_OF_VALUE = 16;
 
-/** Numbers mean what they mean in JSON, so `007` is text, and a long id keeps its digits. Throws an error with the line of a mistake. */
-export function parseYaml(name: string, text: string): unknown {
-  const document = parseDocument(text.replace(/\r(?!\n)/g, '\n'), { merge: true });
-  const [problem] = [...document.errors, ...document.warnings];
-  if (problem !== undefined) throw new Error(`${name} is not YAML: ${problem.message.replace(/:?\n.*/s, '')}`);
-  visit(document, {
-    Scalar(place, node) {
-      const { value, source = '' } = node;
-      if (typeof value === 'number')
-        node.value = place !== 'key' && JSON_NUMBER.test(source) ? parseExactJson(source) : source;
-    },
+/**
+ * Numbers mean what they mean in JSON, so `007` is text, and a long id keeps its digits. Throws an error with the line of a mistake,
+ * and without its text, which can be a password.
+ */
+export function parseYaml(name: string, text: string): ContentsDocument[] {
+  const lineCounter = new LineCounter();
+  const refuse = (reason: string, offset = 0): never => {
+    throw new Error(`${name} is not YAML: ${reason} at line ${lineCounter.linePos(offset).line}`);
+  };
+  const options = { merge: true, prettyErrors: false, lineCounter };
+  return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).map((document) => {
+    const [problem] = [...document.errors, ...document.warnings];
+    if (problem !== undefined) refuse(problem.message.replace(/(: | \S*["\\!]).*/s, ''), problem.pos[0]);
+    const numbers = expandAliases(document.contents, refuse);
+    const valueWith = (numberOf: (source: string) => unknown): unknown => {
+      for (const each of numbers) each.value = numberOf(each.source ?? '');
+      return document.toJS() ?? {};
+    };
+    return {
+      value: valueWith(parseExactJson),
+      withNumbersAsText: () => valueWith(String),
+      lineOf: (path) => lineCounter.linePos(offsetOf(document.contents, path)).line,
+    };
   });
-  return document.toJS() ?? {};
+}
+
+/** Replaces each alias by the node of its anchor, because the library limits only their number. Returns the nodes of numbers. */
+function expandAliases(root: unknown, refuse: (reason: string, offset?: number) => never): Scalar[] {
+  const anchors = new Map<string, { readonly node: unknown; readonly bytes: number }>();
+  const numbers: Scalar[] = [];
+  let [bytes, addedBytes] = [0, 0];
+  const expand = (node: unknown, isKey = false): unknown => {
+    if (isAlias(node)) {
+      const known = anchors.get(node.source) ?? refuse('a * has no anchor before it', node.range?.[0]);
+      bytes += known.bytes;
+      if ((addedBytes += known.bytes) > MAX_EXPANSION_MIB * 1024 * 1024)
+        refuse(`its aliases expand to more than ${MAX_EXPANSION_MIB} MiB`, node.range?.[0]);
+      return known.node;
+    }
+    const before = bytes;
+    if (isPair(node)) [node.key, node.value] = [expand(node.key, true), expand(node.value)];
+    else bytes += BYTES_OF_VALUE + (isScalar(node) ? (node.source?.length ?? 0) : 0);
+    if (isCollection(node)) node.items = node.items.map((each) => expand(each));
+    if (isScalar(node) && typeof node.value === 'number')
+      if (!isKey && JSON_NUMBER.test(node.source ?? '')) numbers.push(node);
+      else node.value = node.source;
+    if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, { node, bytes: bytes - before });
+    return node;
+  };
+  expand(root);
+  return numbers;
+}
+
+/** Where a property starts; for one that `<<` has merged, where its object starts. */
+function offsetOf(node: unknown, [step, ...rest]: Path, offset = 0): number {
+  if (step === undefined || !isCollection(node)) return offset;
+  const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step) : undefined;
+  const [start, next] = isMap(node) ? [pair?.key, pair?.value] : [node.get(step, true), node.get(step, true)];
+  return offsetOf(next, rest, (isNode(start) ? start : node).range?.[0]);
 }

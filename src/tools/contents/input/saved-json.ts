@@ -1,9 +1,18 @@
 /** Reads text and JSON as editors and shells save them. */
-import { decodeTextFile } from '../../../base/index.ts';
-import { parseExactJson } from '../../../services/serde/index.ts';
+import { decodeTextFile, diskFileSystem, type FileError } from '../../../base/index.ts';
+import { parseExactJson, parseJsonWithNumbersAsText } from '../../../services/serde/index.ts';
 
 /** Half of the longest string of V8. */
 export const MAX_JSON_BYTES = 256 * 1024 * 1024;
+
+export function readFile(path: string): Buffer {
+  try {
+    if ((diskFileSystem.info(path)?.size ?? 0) <= MAX_JSON_BYTES) return diskFileSystem.readFile(path);
+  } catch (cause) {
+    throw new Error(`${path} cannot be read: ${(cause as FileError).code}`, { cause });
+  }
+  throw new Error(`${path} has more than ${MAX_JSON_BYTES} bytes; divide it into several files`);
+}
 
 /** Accepts UTF-8, UTF-16, Latin-1 and Windows-1252, with or without a byte-order mark. */
 export function readText(name: string, bytes: Buffer): string {
@@ -12,16 +21,39 @@ export function readText(name: string, bytes: Buffer): string {
   return text;
 }
 
+const lineAt = (text: string, position: number): number => text.slice(0, position).split(/\r\n?|\n/).length;
+
+/** Names the first property that an object has twice with different values, of which JSON keeps only the last. */
+export function repeatedProperty(name: string, text: string): string[] {
+  const found: string[] = [];
+  parseJsonWithNumbersAsText(text, (property, position) => {
+    found[0] ??= `${name}, line ${lineAt(text, position)}: ${property} is there twice, and only the last one counts`;
+  });
+  return found;
+}
+
 /** Keeps all digits of numbers. Throws an error with the name and the place of a mistake. */
 export function readJson(name: string, bytes: Buffer): unknown {
   const text = readText(name, bytes);
   try {
     return parseExactJson(text);
   } catch (cause) {
-    const lineOf = (position: string): number => text.slice(0, Number(position)).split(/\r\n?|\n/).length;
-    const reason = (cause as Error).message
-      .replace(/(?: in JSON)? at position (\d+).*/, (_, position: string) => ` in line ${lineOf(position)}`)
+    const reason = withoutQuote(cause as Error, text)
+      .replace(
+        /(?: in JSON)? at position (\d+).*/,
+        (_, position: string) => ` in line ${lineAt(text, Number(position))}`,
+      )
       .replace(/[\s\p{Cc}]+/gu, ' ');
     throw new Error(`${name} is not JSON: ${reason}`, { cause });
+  }
+}
+
+/** Some errors of `JSON.parse` quote the text around a mistake, which can have a password. */
+function withoutQuote({ message }: Error, text: string): string {
+  try {
+    if (message.endsWith('is not valid JSON')) parseJsonWithNumbersAsText(text);
+    return message;
+  } catch (error) {
+    return (error as Error).message;
   }
 }

@@ -9,6 +9,7 @@ import {
   HOW_TO_ENABLE_ACLS,
   isKafkaError,
   setPasswords,
+  type NewTopic,
   type PartitionOffset,
 } from '../../../client/index.ts';
 import type { ContentsSource, ContentsTarget } from '../../../launch/index.ts';
@@ -18,32 +19,31 @@ import { ErrorCode } from '../../../wire/index.ts';
 import { appendRecords, type RecordToAppend } from '../access/appending.ts';
 import { offsetsOfGroup } from '../access/groups.ts';
 import { withTargetOf, type Target } from '../access/target.ts';
-import { createMissingTopics, newTopic, TOPIC_PROPERTIES } from '../access/topics.ts';
-import type { Contents, OffsetsToCommit, TopicToCreate } from '../api/index.ts';
+import { createMissingTopics } from '../access/topics.ts';
+import type { Contents, OffsetsToCommit } from '../api/index.ts';
 import { checkValues, checkWholeNumber } from '../input/checks.ts';
-import { warnOfUnknown } from '../input/warnings.ts';
-import { RECORD_PROPERTIES } from '../records/record-input.ts';
 import { schemaWarnings, unencodedParts } from '../records/unencoded.ts';
-import { aclsOf } from '../files/acls.ts';
-import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
+import { ContentsError, isRecordFile, readAllContents, type ReadContents } from '../files/contents-input.ts';
 import { recordsOf } from '../files/record-file.ts';
 import { addSchemas, type Undo } from '../files/schemas.ts';
+import { wantedBy } from '../files/wanted.ts';
 
 /**
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
  * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
  */
-export async function fill(target: Target, all: readonly Contents[]): Promise<string[]> {
+export async function fill(target: Target, all: readonly ReadContents[]): Promise<string[]> {
   const undo: Undo = [];
   try {
-    const acls = all.flatMap((contents) => contents.acls ?? []).flatMap(aclsOf);
-    await addSchemas(target, all, undo);
-    const warnings = await addTopics(target, all, undo);
-    for (const [groupId, offsets] of all.flatMap(({ groups = {} }) => Object.entries(groups)))
-      await addGroup(target, groupId, offsets, undo);
-    await addAcls(target, acls, undo);
+    const wanted = wantedBy(all);
+    const warnings = [...wanted.mistakes, ...wanted.warnings];
+    const onWarning = (text: string): void => void warnings.push(text);
+    await addSchemas(target, wanted.subjects, undo);
+    await addTopics(target, wanted.topics, all, undo, onWarning);
+    for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
+    await addAcls(target, wanted.acls ?? [], undo, onWarning);
     // Last, because a replaced password cannot be restored.
-    await setPasswords(target.client, usersOf(all), systemRandom);
+    await setPasswords(target.client, wanted.users, systemRandom);
     return warnings;
   } catch (cause) {
     const reasons = [(cause as Error).message];
@@ -52,16 +52,6 @@ export async function fill(target: Target, all: readonly Contents[]): Promise<st
         reasons.push(`a part of the contents remains in the data: ${(error as Error).message}`),
       );
     throw new ContentsError(reasons.join('\n'), { cause });
-  }
-}
-
-/** Names the properties of topics and records that `fill` does not use. */
-export function warnOfIgnored(logger: Logger, all: readonly Contents[]): void {
-  for (const { topics = [], records = {} } of all) {
-    warnOfUnknown(logger, topics, TOPIC_PROPERTIES, (name) => `${name} is ignored in the topics of the contents`);
-    for (const [topic, list] of Object.entries(records))
-      if (!isRecordFile(list))
-        warnOfUnknown(logger, list, RECORD_PROPERTIES, (name) => `${name} is ignored in the records for ${topic}`);
   }
 }
 
@@ -74,32 +64,36 @@ export const fillFromSources = (
     for (const warning of await fill(target, await readAllContents(sources))) logger.warn(warning);
   });
 
-export const usersOf = (all: readonly Contents[]): Readonly<Record<string, string>> =>
-  Object.fromEntries(all.flatMap(({ users = {} }) => Object.entries(users)));
-
-const nameOf = (topic: TopicToCreate): string => (typeof topic === 'string' ? topic : topic.name);
-
-/** Resolves to warnings. */
-async function addTopics(target: Target, all: readonly Contents[], undo: Undo): Promise<string[]> {
-  const exists = (name: unknown): boolean =>
-    typeof name === 'string' && target.image().topics.byName(name) !== undefined;
-  const declared = all.flatMap(({ topics = [] }) => topics).filter((topic) => !exists(nameOf(topic)));
+async function addTopics(
+  target: Target,
+  topics: readonly NewTopic[],
+  all: readonly Contents[],
+  undo: Undo,
+  onWarning: (text: string) => void,
+): Promise<void> {
+  const exists = (name: string): boolean => target.image().topics.byName(name) !== undefined;
+  // Not one replica on each broker, because the other brokers of a new cluster may be about to join.
+  const brokers = target.image().brokers.size;
+  const missing = topics
+    .filter(({ name }) => !exists(name))
+    .map((topic) => ((topic.replicationFactor ?? 0) > brokers ? { ...topic, replicationFactor: undefined } : topic));
   const encoded: { readonly topic: string; readonly records: readonly RecordToAppend[]; readonly parts: Part[] }[] = [];
   for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
     if (exists(topic)) continue;
-    const records = await recordsOf(target, topic, given);
+    const records = await recordsOf(target, topic, given, onWarning);
     const parts = isRecordFile(given) ? partsWithoutSchemaId(records) : unencodedParts(given);
     encoded.push({ topic, records, parts });
   }
   undo.push(async () => {
-    const created = [...declared.map(nameOf), ...encoded.map(({ topic }) => topic)].filter(exists);
+    const created = missing.map(({ name }) => name).filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
   });
   const problems: string[] = [];
-  await createMissingTopics(target, declared.map(newTopic), ({ message }) => problems.push(message));
+  await createMissingTopics(target, missing, ({ message }) => problems.push(message));
   if (problems.length > 0) throw new Error(problems.join('\n'));
   for (const { topic, records } of encoded) await appendRecords(target, topic, records);
-  return (await Promise.all(encoded.map(({ topic, parts }) => schemaWarnings(target, topic, parts)))).flat();
+  const warnings = await Promise.all(encoded.map(({ topic, parts }) => schemaWarnings(target, topic, parts)));
+  warnings.flat().forEach(onWarning);
 }
 
 const partsWithoutSchemaId = (records: readonly RecordToAppend[]): Part[] =>
@@ -133,12 +127,18 @@ async function addGroup(target: Target, groupId: string, given: OffsetsToCommit,
   allSucceeded(results);
 }
 
-async function addAcls(target: Target, acls: readonly Acl[], undo: Undo): Promise<void> {
+async function addAcls(
+  target: Target,
+  acls: readonly Acl[],
+  undo: Undo,
+  onWarning: (text: string) => void,
+): Promise<void> {
   const missing = acls.filter((acl) => !target.image().acls.has(acl));
   if (missing.length === 0) return;
   const results = await createAcls(target.client, missing).catch((cause: unknown) => {
     if (!isKafkaError(cause) || cause.code !== ErrorCode.SECURITY_DISABLED) throw cause;
-    throw new Error(`the ACLs of the contents need an authorizer: ${HOW_TO_ENABLE_ACLS}`, { cause });
+    onWarning(`the ACLs of the contents are skipped, because there is no authorizer: ${HOW_TO_ENABLE_ACLS}`);
+    return [];
   });
   const created = results.filter(({ error }) => error === undefined);
   if (created.length > 0) undo.push(async () => allSucceeded(await deleteAcls(target.client, created)));
