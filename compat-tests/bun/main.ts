@@ -63,7 +63,7 @@ await tally.check('the registry, the metrics and the console respond', async () 
     body: JSON.stringify({ schema: '"int"' }),
   });
   assert.match(await registered.text(), /"id":1\b/);
-  assert.match(await (await fetch(new URL('/metrics', urlOf(broker, /metrics/)))).text(), /^kafka_/m);
+  assert.match(await (await fetch(new URL('/metrics', urlOf(broker, /metrics/)))).text(), /^ottla_/m);
   assert.match(await (await fetch(urlOf(broker, /console/))).text(), /<title>/);
 });
 await tally.check('after a kill, it stops cleanly, and Node finds no damage in its folder', async () => {

@@ -85,11 +85,27 @@ test('a member that has paused its partitions gets a warning', async () => {
   const consumer = kafka.consumer({ groupId: 'billing' });
   consumers.push(consumer);
   await consumer.subscribe({ topic: 'orders' });
-  await Promise.all([consumer.run({ eachMessage: async () => {} }), consumer.pause([{ topic: 'orders' }])]);
+  const running = consumer.run({ eachMessage: async () => {} });
+  consumer.pause([{ topic: 'orders' }]);
+  await running;
   await started.waitForGroup('billing', PATIENT);
   expect(logger.lines.map(({ message }) => message)).toContain(
     'the group billing may miss the next records, because no member has fetched orders-0, orders-1',
   );
+});
+
+test('a member with committed offsets is ready when it fetches, because it may ignore them', async () => {
+  const started = await broker({ topics, groups: { billing: { orders: 0 } } });
+  const kafka = new Kafka({ brokers: started.addresses, logLevel: logLevel.NOTHING, connectionTimeout: 20_000 });
+  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
+  consumers.push(consumer);
+  await consumer.subscribe({ topic: 'orders' });
+  const running = consumer.run({ eachMessage: async () => {} });
+  consumer.pause([{ topic: 'orders' }]);
+  await running;
+  setTimeout(() => consumer.resume([{ topic: 'orders' }]), 200);
+  await started.waitForGroup('billing', PATIENT);
+  expect(consumer.paused()).toEqual([]);
 });
 
 test('each failed wait names the topic for which a client keeps asking', async () => {

@@ -10,7 +10,11 @@ const IDLE_MS = 2_000;
 const ASLEEP_MS = 5_000 + IDLE_MS;
 const MAX_WAIT_MS = 15_000;
 
-type Member = GroupDescription['members'][number];
+interface StartingMember {
+  readonly memberId: string;
+  /** The partitions that it has not fetched, and that have no committed offset to begin at. */
+  readonly unknown: readonly TopicPartition[];
+}
 
 /** A leader can assign nothing before it has the metadata of its topics, and a cooperative rebalance takes two rounds. */
 export const ownsAllPartitions = (kit: Kit, group: GroupDescription): boolean =>
@@ -31,7 +35,7 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
     if (group.state !== 'Stable' || !ownsAllPartitions(kit, group)) return undefined;
     if (!consumes(group)) return true;
     const starting = await startingMembers(kit, group);
-    unknown = starting.flatMap(({ assignment }) => assignment);
+    unknown = starting.flatMap((member) => member.unknown);
     missing = missingSubscriptions(kit, group);
     return starting.every((member) => isIdle(kit, groupId, member)) || undefined;
   };
@@ -53,28 +57,27 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
   if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
 }
 
-function isIdle({ traffic }: Kit, groupId: string, { memberId }: Member): boolean {
+function isIdle({ traffic }: Kit, groupId: string, { memberId, unknown }: StartingMember): boolean {
   const { members } = traffic.account;
   const member = members.get(groupId, memberId);
   const assignedMs = members.assignedMs(groupId);
   const lookedUpMs = member?.last.client.lookedUpMs ?? 0;
-  const mayBeAsleep = member?.last.api === 'ConsumerGroupHeartbeat' && lookedUpMs < assignedMs;
+  const mayBeAsleep = unknown.length > 0 && member?.last.api === 'ConsumerGroupHeartbeat' && lookedUpMs < assignedMs;
   return systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= (mayBeAsleep ? ASLEEP_MS : IDLE_MS);
 }
 
-/** The members that have not shown where they begin, each with only these partitions. */
+/** The members that have not shown where they begin. A committed offset does not show it: by default, Platformatic's client ignores it. */
 async function startingMembers(
   { nodes, traffic }: Kit,
   { groupId, type, members }: GroupDescription,
-): Promise<Member[]> {
+): Promise<StartingMember[]> {
   const { account } = traffic;
   const assignedMs = account.members.assignedMs(groupId);
   const isShare = type === 'share';
   const stored = isShare ? await shareOffsets(nodes.client, groupId) : await offsetsOfGroup(nodes, groupId);
   const storedOf = byPartition(stored.filter(({ offset }) => offset >= 0));
   const connected = account.members.connected();
-  return members.flatMap((member) => {
-    const { clientId } = member;
+  return members.flatMap(({ memberId, clientId, assignment }) => {
     // Many clients have one default id, so the fetches of another group can look like those of this member.
     const own = connected.filter(({ last }) => last.client.id === clientId);
     const others = [...new Set(own.map((each) => each.groupId))].filter((each) => each !== groupId);
@@ -88,9 +91,8 @@ async function startingMembers(
         found.some(({ link }) => (account.fetches.lastOf(link)?.arrivedMs ?? 0) >= assignedMs)
       );
     };
-    const assignment = member.assignment.filter(
-      (each) => storedOf(each) === undefined && (isShare || !isFetched(each)),
-    );
-    return assignment.length === 0 ? [] : { ...member, assignment };
+    const hasNoOffset = (each: TopicPartition): boolean => storedOf(each) === undefined;
+    const waiting = assignment.filter((each) => (isShare ? hasNoOffset(each) : !isFetched(each)));
+    return waiting.length === 0 ? [] : { memberId, unknown: waiting.filter(hasNoOffset) };
   });
 }
