@@ -118,6 +118,7 @@ const STRAY_FOLDERS: JsonField = {
     { name: 'Name', type: 'string', versions: '0+' },
     { name: 'SizeBytes', type: 'int64', versions: '0+' },
     { name: 'MarksLoss', type: 'bool', versions: '0+' },
+    { name: 'Lost', type: 'string', versions: '2+', taggedVersions: '2+', tag: 0, ignorable: true },
   ],
 };
 

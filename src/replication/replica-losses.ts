@@ -203,7 +203,8 @@ export class ReplicaLosses {
  */
 function lostOffsets({ segmentSizes, logEndOffset }: PartitionLog, lostFrom: number, formerEnd = -1): string {
   const [next] = segmentSizes.find(([baseOffset]) => baseOffset > lostFrom) ?? [];
-  const gap = next === undefined ? [] : [`a first gap within the offsets ${lostFrom} to ${next - 1}`];
+  const gap =
+    next === undefined ? [] : [`some or all of the offsets ${lostFrom} to ${next - 1} (later gaps are not listed)`];
   if (formerEnd > logEndOffset) return [...gap, `the offsets ${logEndOffset} to at least ${formerEnd - 1}`].join('; ');
   return gap[0] ?? (lostFrom === Infinity ? '' : `records at or after offset ${lostFrom}`);
 }

@@ -47,7 +47,7 @@ test('for a deleted segment, the first choice loses nothing, and one command acc
   const { code, out } = await second.run('cluster damage');
   expect(code).toBe(1);
   expect(out).toMatch(
-    /Lost: a first gap within the offsets 2 to 3[^]*1\. .*only those files[^]*2\. .*resend[^]*3\. Accept[^]*4\. .*whole data folder/,
+    /Found missing: some or all of the offsets 2 to 3[^]*1\. .*only those files[^]*2\. .*resend[^]*3\. Accept[^]*4\. .*whole data folder/,
   );
   await second.stop();
   writeFileSync(segmentOf('orders'), backup);
@@ -68,7 +68,7 @@ test('for a deleted segment, the first choice loses nothing, and one command acc
   expect([(await run('cluster health')).code, (await run('cluster damage')).code]).toEqual([0, 0]);
 }, 60_000);
 
-test('a loss on another machine is not accepted, and its broker is named', async () => {
+test('a loss on another machine is not accepted, and its broker and offsets are named', async () => {
   const fs = new MemoryFileSystem();
   const first = await startBrokerIn({ fs, clock: systemClock }, {});
   const wire = await WireClient.connect(first.port);
@@ -84,7 +84,8 @@ test('a loss on another machine is not accepted, and its broker is named', async
   await broker.close();
   expect(accepted).toMatchObject({ code: 1, out: expect.stringContaining('on the machine of broker 1') });
   expect(damage).toMatchObject({ code: 1, out: expect.stringContaining('1. The log is empty. If its disk') });
-  expect(damage.out).toContain('After a power cut, no backup has the lost records');
+  expect(damage.out).toContain('Found missing: the offsets 0 to at least 0.');
+  expect(damage.out).toContain('If a power cut caused the loss, no backup has these records');
 });
 
 test('a disk that is missing at the start gets the choice that loses nothing', async () => {

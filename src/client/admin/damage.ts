@@ -16,6 +16,8 @@ export interface StrayFolder {
   readonly sizeBytes: number;
   /** Whether it has the file `loss`, with which its partition counts as damaged. */
   readonly marksLoss: boolean;
+  /** What that file tells of the lost offsets; empty if they are unknown. */
+  readonly lost: string;
 }
 
 interface ReplicaState {
@@ -201,7 +203,7 @@ function lossChoices(partition: TopicPartition, replicas: readonly ReplicaState[
       );
   }
   choices.push({
-    action: `Accept the loss: run \`ottla cluster accept-loss ${partition.topic}\` on the machine of ${brokers}.${isOnlyCopy ? ' After a power cut, no backup has the lost records.' : ''}`,
+    action: `Accept the loss: run \`ottla cluster accept-loss ${partition.topic}\` on the machine of ${brokers}.${isOnlyCopy ? ' If a power cut caused the loss, no backup has these records.' : ''}`,
     loses: 'the records that are still missing; no record is deleted',
   });
   if (isOnlyCopy && saved.length === 0)

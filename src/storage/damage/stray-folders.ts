@@ -4,6 +4,8 @@ import { fileIn, formerName, strayDirectoryName, type PartitionName } from '../s
 
 /** A file in a stray folder, with a line of text about the lost offsets if they are known. Its partition counts as damaged until the operator removes it. */
 const LOSS_MARKER = 'loss';
+/** Each further loss adds a line to the file, and a string of the protocol has a limit. */
+const MAX_NOTE_LENGTH = 4096;
 const COPY_BYTES = 4 * 1024 * 1024;
 
 interface Replica extends PartitionName {
@@ -14,6 +16,8 @@ export interface StrayFolder {
   readonly name: string;
   readonly sizeBytes: number;
   readonly marksLoss: boolean;
+  /** What the mark tells of the lost offsets; empty if they are unknown. */
+  readonly lost: string;
 }
 
 /**
@@ -98,6 +102,7 @@ export class StrayFolders {
         .filter((file) => file !== LOSS_MARKER)
         .reduce((bytes, file) => bytes + (fs.info(fileIn(folder, file))?.size ?? 0), 0),
       marksLoss: hasLossMarker(fs, folder),
+      lost: unlessUnreadable(() => lossMarkIn(fs, folder))?.note.slice(0, MAX_NOTE_LENGTH) ?? '',
     }));
   }
 }

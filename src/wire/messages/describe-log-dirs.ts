@@ -43,6 +43,7 @@ export const DescribeLogDirsResponse = message(
         name: string(),
         sizeBytes: int64(),
         marksLoss: bool(),
+        lost: string().tagged(0).ignorable(),
       })
         .since(2)
         .tagged(15000)

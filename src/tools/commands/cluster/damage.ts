@@ -1,5 +1,6 @@
 import { canBeHidden, examineDamage, partitionName, type DamagedPartition } from '../../../client/index.ts';
 import { lossMarkIn } from '../../../storage/index.ts';
+import { bytesText } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import type { Session } from '../session/session.ts';
 
@@ -15,19 +16,18 @@ async function examine(session: Session): Promise<DamagedPartition[]> {
   return damaged;
 }
 
-/** The marks of a partition's losses. Only those on this machine have a `file`, which tells the lost offsets. */
+/** The marks of a partition's losses. Only those on this machine have a `file`. */
 const marksOf = ({ environment: { fs } }: Session, { topic, partition, replicas }: DamagedPartition) =>
   replicas.flatMap(({ marks }) =>
     marks.map((mark) => ({ topic, partition, ...mark, file: lossMarkIn(fs, mark.path) })),
   );
 
-/** What the marks on this machine tell. */
-const lostIn = (session: Session, damaged: DamagedPartition): string[] => [
-  ...new Set(marksOf(session, damaged).flatMap(({ file }) => file?.note || [])),
+const lostIn = ({ replicas }: DamagedPartition): string[] => [
+  ...new Set(replicas.flatMap(({ marks }) => marks.flatMap(({ lost }) => lost || []))),
 ];
 
 export async function damage(session: Session): Promise<void> {
-  const damaged = (await examine(session)).map((each) => ({ ...each, lost: lostIn(session, each) }));
+  const damaged = (await examine(session)).map((each) => ({ ...each, lost: lostIn(each) }));
   if (damaged.length > 0) session.terminal.exitCode = 1;
   const hidden = damaged.length - SHOWN_PARTITIONS;
   const hasMarks = damaged.some(({ replicas }) => replicas.some(({ marks }) => marks.length > 0));
@@ -35,9 +35,7 @@ export async function damage(session: Session): Promise<void> {
     damaged,
     ...damaged.slice(0, SHOWN_PARTITIONS).flatMap(sectionsOf),
     hidden > 0 ? `--json lists ${hidden} more.` : '',
-    hasMarks
-      ? "On a broker's machine, `ottla cluster accept-loss` lists all its losses, with the offsets that it knows."
-      : '',
+    hasMarks ? "On a broker's machine, `ottla cluster accept-loss` lists all its losses." : '',
     damaged.length === 0
       ? 'No broker that answers reports damage. `ottla log verify` reads all files of a stopped broker.'
       : '',
@@ -76,7 +74,7 @@ export async function acceptLoss(
     losses.map(({ lost, savedBytes, ...each }) => ({
       partition: partitionName(each),
       lost: lost ?? 'unknown',
-      savedBytes,
+      saved: bytesText(savedBytes),
     })),
     losses.some(({ savedBytes }) => savedBytes > 0)
       ? 'Saved records stay in their folders, and `ottla cluster resend` can send them.'
@@ -92,7 +90,7 @@ export async function acceptLoss(
 function sectionsOf(damaged: DamagedPartition & { readonly lost: readonly string[] }) {
   const { leader, replicas, choices, lost } = damaged;
   return [
-    `${partitionName(damaged)} is damaged, and ${leader < 0 ? 'has no leader' : `broker ${leader} leads it`}.${lost.length > 0 ? ` Lost: ${lost.join('; ')}.` : ''}`,
+    `${partitionName(damaged)} is damaged, and ${leader < 0 ? 'has no leader' : `broker ${leader} leads it`}.${lost.length > 0 ? ` Found missing: ${lost.join('; ')}.` : ''}`,
     replicas.map(({ broker, state, endOffset }) => ({ broker, state, end: endOffset })),
     choices.map(({ action, loses }, at) => `${at + 1}. ${action}\n   Loses ${loses}.`).join('\n'),
   ];
