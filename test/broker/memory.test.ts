@@ -5,6 +5,7 @@ import kafkajs from 'kafkajs';
 import type { Calls } from '../../src/tools/console/api.ts';
 import { endAll, ottla, printed, ready } from '../kit/command.ts';
 import { callsTo } from '../kit/console.ts';
+import { callProxy, callRegistry, controlAt, succeed } from '../kit/http-calls.ts';
 import { proxyAt } from '../kit/proxy.ts';
 
 const PROBE = fileURLToPath(new URL('../kit/heap-probe.cjs', import.meta.url));
@@ -14,24 +15,36 @@ const CONFIGS = '-c log.segment.delete.delay.ms=0';
 const ROUNDS = 15;
 /** Timers and bounded histories need up to 9,000 at first. A round whose fetches leave their connections behind needs more. */
 const MAX_BYTES_PER_ROUND = 12_000;
+/** Less than the 7,000 that one connection needs, for rounds that create no topic and no group. */
+const MAX_BYTES_PER_PLAIN_ROUND = 6_000;
+/** A round restarts four nodes, so a node that stays behind needs far more. */
+const MAX_BYTES_PER_RESTARTS = 50_000;
 const MAX_WINDOWS = 24;
 const TIMEOUT_MS = 240_000;
 
+const WITHOUT_PARAMETERS = [
+  ...['startTurbulence', 'stopTurbulence', 'clearFaults', 'requests', 'transcript', 'clearRequests', 'findings'],
+  ...['warnings', 'checkReads', 'clear', 'reset'],
+];
+const OF_NODES = /^\/(broker|controller|activeController|cut|heal|leader|waitForReplicas)/;
+
 afterEach(endAll);
 
-async function started(flags: string) {
+function started(flags: string) {
   const env = { NODE_OPTIONS: `--require ${JSON.stringify(PROBE)}` };
   const run = ottla(['start', ...`${FLAGS} ${CONFIGS} ${flags}`.split(' ')], { env, stdin: 'pipe' });
-  const port = await ready(run);
   let [probes, rounds] = [0, 0];
   async function heap(): Promise<number> {
     run.process.stdin?.write(String(++probes));
     return Number((await printed(run, new RegExp(`heap ${probes}: (\\d+)\n`)))[1]);
   }
   /** Caches and bounded lists stop growing, but a leak shows in every window. So the smallest growth counts. */
-  async function bytesPerRound(round: (name: string) => Promise<unknown>): Promise<number> {
+  async function bytesPerRound(
+    round: (name: string) => Promise<unknown>,
+    limit = MAX_BYTES_PER_ROUND,
+  ): Promise<number> {
     let [least, before] = [Infinity, -Infinity];
-    for (let window = 0; window < MAX_WINDOWS && least >= MAX_BYTES_PER_ROUND; window++) {
+    for (let window = 0; window < MAX_WINDOWS && least >= limit; window++) {
       for (let count = 0; count < ROUNDS; count++) await round(`name-${++rounds}`);
       const after = await heap();
       [least, before] = [Math.min(least, (after - before) / ROUNDS), after];
@@ -40,14 +53,7 @@ async function started(flags: string) {
   }
   const urlOf = async (line: string): Promise<string> =>
     (await printed(run, new RegExp(`${line}.* (http://[^/\\s]+)`)))[1] ?? '';
-  return { port, urlOf, bytesPerRound };
-}
-
-/** Rejects unless the request succeeds. @param line such as `GET /subjects` */
-async function succeed(url: string, line: string, body?: object): Promise<Record<string, unknown>> {
-  const answer = await proxyAt(url).send(line, body, { 'content-type': 'application/json' });
-  if (answer.status >= 300) throw new Error(`${line}: ${answer.text}`);
-  return answer.body as Record<string, unknown>;
+  return { run, urlOf, bytesPerRound };
 }
 
 /** Every call of the console, in an order in which they undo their changes. */
@@ -92,7 +98,7 @@ const REFUSED =
 test(
   'the calls of the console, with new names',
   async () => {
-    const { urlOf, bytesPerRound } = await started(
+    const { urlOf, bytesPerRound } = started(
       '-c authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer -c super.users=User:ANONYMOUS',
     );
     const { post } = callsTo(await urlOf('The console'));
@@ -110,11 +116,11 @@ test(
 );
 
 test(
-  'the calls of the proxy, the registry and the metrics, and short-lived clients with new names',
+  'short-lived clients with new names, and a lasting consumer of the proxy',
   async () => {
-    const { port, urlOf, bytesPerRound } = await started('--proxy-port 0');
-    const [proxyUrl, registry] = [await urlOf('The HTTP proxy'), await urlOf('The schema registry')];
-    const [proxy, metrics] = [proxyAt(proxyUrl), await urlOf('Metrics')];
+    const { run, urlOf, bytesPerRound } = started('--proxy-port 0');
+    const port = await ready(run);
+    const proxy = proxyAt(await urlOf('The HTTP proxy'));
     const kafkaOf = (clientId: string): kafkajs.Kafka =>
       new kafkajs.Kafka({ clientId, brokers: [`127.0.0.1:${port}`], logLevel: kafkajs.logLevel.NOTHING });
     async function useClients(name: string): Promise<void> {
@@ -139,22 +145,13 @@ test(
     await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 24 }] });
     await admin.disconnect();
     const lasting = await proxy.instance('billing', ['orders']);
-    const schema = { schema: '"string"' };
     const growth = await bytesPerRound(async (name) => {
       await useClients(name);
       for (let poll = 0; poll < 3; poll++) {
         await proxy.produceValues('orders', name);
         expect(await lasting.values()).toEqual([name]);
       }
-      for (const line of ['POST /offsets', 'GET /subscription', 'GET /assignments']) await lasting.call(line);
-      for (const path of ['topics', 'topics/orders', 'topics/orders/partitions/0/offsets', 'brokers', 'v3/clusters'])
-        await succeed(proxyUrl, `GET /${path}`);
-      for (const path of ['subjects/a/versions', 'subjects/a', 'compatibility/subjects/a/versions/latest'])
-        await succeed(registry, `POST /${path}`, schema);
-      for (const path of ['subjects', 'subjects/a/versions/1', 'schemas', 'schemas/ids/1', 'config', 'mode'])
-        await succeed(registry, `GET /${path}`);
-      await proxyAt(registry).send(`GET /subjects/${name}/versions`);
-      for (const path of ['metrics', 'health', 'ready']) await succeed(metrics, `GET /${path}`);
+      await lasting.call('POST /offsets');
     });
     expect(growth).toBeLessThan(MAX_BYTES_PER_ROUND);
   },
@@ -162,24 +159,73 @@ test(
 );
 
 test(
+  'the calls of the proxy, the registry and the metrics, with new names',
+  async () => {
+    const { urlOf, bytesPerRound } = started('--proxy-port 0 --topics orders');
+    const [proxy, registry] = [await urlOf('The HTTP proxy'), await urlOf('The schema registry')];
+    const metrics = await urlOf('Metrics');
+    const growth = await bytesPerRound(async (name) => {
+      await callProxy(proxy, name);
+      await callRegistry(registry, name);
+      for (const path of ['', 'metrics', 'health', 'ready', 'live']) await succeed(metrics, `GET /${path}`);
+    }, MAX_BYTES_PER_PLAIN_ROUND);
+    expect(growth).toBeLessThan(MAX_BYTES_PER_PLAIN_ROUND);
+  },
+  TIMEOUT_MS,
+);
+
+test(
   'the calls of the control API, with new names',
   async () => {
-    const { urlOf, bytesPerRound } = await started('--control 127.0.0.1:0');
-    const url = await urlOf('Control API');
-    const call = (operation: string, body: object = {}) => succeed(url, `POST /${operation}`, body);
+    const { urlOf, bytesPerRound } = started('--control 127.0.0.1:0');
+    const { call, timesOut, uncalled } = controlAt(await urlOf('Control API'));
     const growth = await bytesPerRound(async (topic) => {
       await call('createTopics', { topics: [topic] });
       await call('produce', { topic, records: [{ value: 'a' }] });
       for (const operation of ['waitForTopic', 'records', 'waitForRecords']) await call(operation, { topic });
+      const { wait } = await call('records', {
+        topic,
+        match: { value: 'p' },
+        predicates: { p: { kind: 'value', description: 'any' } },
+      });
+      await call('wait/answer', { wait, answers: [true] });
+      for (const operation of ['waitForGroup', 'waitForZeroLag']) await timesOut(operation, { group: topic });
+      await timesOut('waitForTransaction', { transactionalId: topic });
+      await call('explain', { group: topic });
       const { snapshot } = await call('snapshot');
       await call('stop', { broker: (await call('fork'))['broker'] });
       for (const operation of ['restore', 'snapshot/remove']) await call(operation, { snapshot });
-      await call('addFault', { api: 'Produce', topic, error: 'NOT_LEADER_OR_FOLLOWER' });
+      const { fault } = await call('addFault', { api: 'Produce', topic, error: 'NOT_LEADER_OR_FOLLOWER' });
+      await timesOut('fault/wait', { fault });
+      await call('fault/remove', { fault });
       await call('clock/advance', { duration: '1 s' });
-      for (const operation of 'clearFaults requests clearRequests findings warnings checkReads clear reset'.split(' '))
-        await call(operation);
+      for (const operation of WITHOUT_PARAMETERS) await call(operation);
     });
     expect(growth).toBeLessThan(MAX_BYTES_PER_ROUND);
+    expect((await uncalled()).filter((path) => !OF_NODES.test(path))).toEqual([]);
+  },
+  TIMEOUT_MS,
+);
+
+test(
+  'the calls of the control API for the nodes of a cluster',
+  async () => {
+    const { urlOf, bytesPerRound } = started('--control 127.0.0.1:0 --brokers 2 --topics orders');
+    const { call, uncalled } = controlAt(await urlOf('Control API'));
+    const controller = (await call('activeController'))['nodeId'];
+    const growth = await bytesPerRound(async () => {
+      for (const [kind, nodeId] of [
+        ['broker', 2],
+        ['controller', controller],
+      ] as const)
+        for (const action of ['pause', 'resume', 'stop', 'restart', 'kill', 'restart'])
+          await call(`${kind}/${action}`, { nodeId });
+      await call('cut', { nodes: [2] });
+      for (const operation of ['heal', 'brokers', 'controllers', 'activeController']) await call(operation);
+      for (const operation of ['waitForReplicas', 'leader']) await call(operation, { topic: 'orders' });
+    }, MAX_BYTES_PER_RESTARTS);
+    expect(growth).toBeLessThan(MAX_BYTES_PER_RESTARTS);
+    expect((await uncalled()).filter((path) => OF_NODES.test(path))).toEqual([]);
   },
   TIMEOUT_MS,
 );
