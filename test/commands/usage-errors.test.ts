@@ -32,6 +32,12 @@ test('an unknown subcommand gets the known ones, not the usage of one of them', 
   expect(run.output()).toMatch(/^ottla: unknown command 'ls'; topics has list, .*\n$/);
 });
 
+test('a word after a named subcommand is not called a command', async () => {
+  const run = ottla(['cluster', 'health', '--wait', '15s']);
+  await run.ended;
+  expect(run.output()).toMatch(/^ottla: unexpected argument '15s'; cluster health takes none\n/);
+});
+
 test('the help lists everyday commands before those for recovery', async () => {
   const run = ottla(['--help']);
   await run.ended;

@@ -48,8 +48,13 @@ export function defaultCommand(parent: Command, name: string): Command {
     .allowExcessArguments()
     .hook('preAction', (command) => {
       const names = parent.commands.map((each) => each.name()).join(', ');
-      if (command.args.length > 0)
-        command.error(`error: unknown command '${command.args[0]}'; ${parent.name()} has ${names}`);
+      const [word] = command.args;
+      if (word === undefined) return;
+      command.error(
+        parent.args[0] === name
+          ? `error: unexpected argument '${word}'; ${parent.name()} ${name} takes none`
+          : `error: unknown command '${word}'; ${parent.name()} has ${names}`,
+      );
     });
 }
 
