@@ -52,7 +52,7 @@ export function configsPage(): string {
     'A single node starts with [a few other defaults](../operating/configuration.md).',
     '',
     '- `sasl.jaas.config` and `sasl.server.callback.handler.class` work with the prefix of a listener and a mechanism. A Java class that',
-    '  would decide who may connect stops the start instead of being ignored. [Security](../operating/security.md#signing-in) describes both.',
+    '  would decide who may connect stops the start instead of being ignored. [TLS and SASL in detail](security.md#sasl-mechanisms) describes both.',
     '- Ottla also has [configs of its own](../operating/configuration.md#configs-that-apache-kafka-does-not-have), and those of',
     '  [remote storage](../operating/remote-storage.md).',
     '',

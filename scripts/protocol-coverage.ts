@@ -39,13 +39,13 @@ Generated from the routes and the message definitions by \`npm run docs\`. ApiVe
 versions that are served, with one exception: Produce is advertised from version 0 and served from version 3, as in Apache
 Kafka, because librdkafka needs that. The last column has the rights that an authorizer checks for a typical request. A right on the cluster
 replaces the same right on single topics and groups
-([Security](../operating/security.md#rights)).
+([Security](../operating/security.md#acls)).
 
 ${served.size} of ${rows.length} APIs of the broker's listeners get a response, but these cannot do their work:
 
 | API | result |
 | --- | --- |
-| AddRaftVoter, RemoveRaftVoter | An Ottla controller refuses them with UNSUPPORTED_VERSION, because its configs determine the [voters](../operating/cluster.md#several-voters). An Ottla broker forwards them to controllers of Apache Kafka |
+| AddRaftVoter, RemoveRaftVoter | An Ottla controller refuses them with UNSUPPORTED_VERSION, because its configs determine the [voters](../operating/controllers.md). An Ottla broker forwards them to controllers of Apache Kafka |
 | StreamsGroupTopologyDescriptionUpdate | refused, as by Apache Kafka without a plug-in for it |
 
 InitProducerId lacks version 6, so there is no two-phase commit (KIP-939).

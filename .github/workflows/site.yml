@@ -1,4 +1,5 @@
-# Publishes the manual. Once, a maintainer chooses "GitHub Actions" as the source of the repository's pages, and sets the variable.
+# Publishes the manual. Once, a maintainer chooses "GitHub Actions" as the source of the repository's pages, and sets the variable
+# PUBLISH_SITE to true. With a custom domain, also set the variable SITE_DOMAIN to it: the site is then at the top, not below /REPOSITORY.
 name: Site
 on:
   push:
@@ -17,7 +18,9 @@ jobs:
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
           node-version: 24
-      - run: SITE_BASE=/${GITHUB_REPOSITORY#*/} npm run site
+      - run: npm run site
+        env:
+          SITE_BASE: ${{ !vars.SITE_DOMAIN && format('/{0}', github.event.repository.name) || '' }}
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:
           path: site/dist

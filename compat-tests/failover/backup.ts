@@ -1,4 +1,4 @@
-/** "Back up and restore" in docs/operating/operations.md, for each kind of store. */
+/** "Backup and restore" in docs/operating/operations.md, for each kind of store. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

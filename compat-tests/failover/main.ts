@@ -26,10 +26,14 @@ const managed =
 const YEAR = 'an ordinary year';
 const SHORT: Readonly<Record<string, Part>> = {
   'the client': checkEtcdClient,
-  'the manual': (tally, scratch) =>
-    tally
-      .check('the three nodes of controllers.md survive a node', () => threeNodesOfManual(scratch), 180_000)
-      .then(() => {}),
+  async 'the manual'(tally, scratch) {
+    for (const protocol of ['PLAINTEXT', 'SASL_SSL'] as const)
+      await tally.check(
+        `the three nodes of cluster.md survive a node, with ${protocol}`,
+        () => threeNodesOfManual(scratch, protocol),
+        180_000,
+      );
+  },
   'some accidents': managed(someAccidents),
 };
 const LONG: Readonly<Record<string, Part>> = {

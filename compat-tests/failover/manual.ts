@@ -1,7 +1,10 @@
-/** Runs the file of docs/operating/controllers.md on three nodes. Only addresses, folders and the place of etcd differ. */
+/**
+ * Runs the file of docs/operating/cluster.md on three nodes. Only addresses and folders differ.
+ * The lines of security.md can be added.
+ */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '../../test/kit/until.ts';
 import { freePort, repository } from '../brokers.ts';
@@ -9,11 +12,34 @@ import { OTTLA } from '../cluster/cluster.ts';
 import { ottla } from '../operations/operator.ts';
 import { Program } from '../program.ts';
 
-const page = readFileSync(join(repository, 'docs/operating/controllers.md'), 'utf8');
-const properties = /```properties\n([^]*?)```/.exec(page)?.[1] ?? assert.fail('the page has no properties');
 const RECORDS = 30;
 
-export async function threeNodesOfManual(folder: string): Promise<void> {
+/** The blocks of properties from a heading on. */
+function propertiesOf(page: string, heading: string): string[] {
+  const [, text = ''] = readFileSync(join(repository, 'docs/operating', page), 'utf8').split(`\n## ${heading}\n`);
+  return text.match(/(?<=```properties\n)[^]*?(?=```)/g) ?? assert.fail(`${page} has no properties in "${heading}"`);
+}
+
+/** Writes the files that the page expects in /etc/ottla. Returns the further lines of a node, and the flags of its administrator. */
+function secure(folder: string): { lines: string; flags: string[] } {
+  const [lines = '', admin = ''] = propertiesOf('security.md', 'A cluster').map((text) =>
+    text.replaceAll('/etc/ottla', folder),
+  );
+  const request =
+    'req -x509 -newkey rsa:2048 -nodes -subj /CN=kafka -addext subjectAltName=IP:127.0.0.1 -keyout key.pem -out ca.pem';
+  execFileSync('openssl', request.split(' '), { cwd: folder, stdio: 'pipe' });
+  writeFileSync(
+    join(folder, 'broker.pem'),
+    Buffer.concat(['key.pem', 'ca.pem'].map((name) => readFileSync(join(folder, name)))),
+  );
+  writeFileSync(join(folder, 'admin.properties'), admin);
+  return { lines, flags: ['-F', join(folder, 'admin.properties')] };
+}
+
+export async function threeNodesOfManual(scratch: string, protocol: 'PLAINTEXT' | 'SASL_SSL'): Promise<void> {
+  const folder = mkdtempSync(join(scratch, 'manual-'));
+  const [properties = ''] = propertiesOf('cluster.md', 'Start three nodes');
+  const { lines, flags } = protocol === 'SASL_SSL' ? secure(folder) : { lines: '', flags: [] };
   const ports = await Promise.all(
     [1, 2, 3].map(async (id) => ({ id, broker: await freePort(), voter: await freePort() })),
   );
@@ -22,16 +48,15 @@ export async function threeNodesOfManual(folder: string): Promise<void> {
     const ofMachine = [
       `node.id=${id}`,
       `controller.quorum.voters=${ports.map((each) => `${each.id}@127.0.0.1:${each.voter}`).join()}`,
-      'ottla.controller.store=managed',
-      `listeners=PLAINTEXT://127.0.0.1:${broker},CONTROLLER://127.0.0.1:${voter}`,
-      `advertised.listeners=PLAINTEXT://127.0.0.1:${broker}`,
+      `listeners=${protocol}://127.0.0.1:${broker},CONTROLLER://127.0.0.1:${voter}`,
+      `advertised.listeners=${protocol}://127.0.0.1:${broker}`,
       `log.dirs=${join(folder, `manual${id}`)}`,
     ];
-    writeFileSync(file, properties + ofMachine.join('\n'));
+    writeFileSync(file, properties + lines + ofMachine.join('\n'));
     const args = [OTTLA, 'start', '--properties', file, '--no-schema-registry', '--no-metrics', '--no-console'];
     return new Program(`node ${id}`, { command: process.execPath, args });
   });
-  const brokers = ['-b', ports.map(({ broker }) => `127.0.0.1:${broker}`).join()];
+  const brokers = ['-b', ports.map(({ broker }) => `127.0.0.1:${broker}`).join(), ...flags];
   function produce(word: string): void {
     const input = Array.from({ length: RECORDS }, (_, at) => `${at}:${word}`).join('\n');
     const args = [OTTLA, 'produce', 'orders', '--key-separator', ':', '--timeout', '1m', ...brokers];
@@ -50,6 +75,15 @@ export async function threeNodesOfManual(folder: string): Promise<void> {
     const read = await ottla(['consume', 'orders', '--timeout', '1m', ...brokers]);
     assert.deepEqual([read.match(/before/g)?.length, read.match(/after/g)?.length], [RECORDS, RECORDS]);
     await ottla(['topics', 'create', 'later', ...brokers]);
+    if (protocol === 'PLAINTEXT') return;
+    await ottla(['users', 'set', 'billing', '--password', 'secret', ...brokers]);
+    await ottla(['acls', 'create', '--principal', 'billing', '--operation', 'read', '--topic', 'orders', ...brokers]);
+    const billing = ['mechanism=SCRAM-SHA-512', 'username=billing', 'password=secret'].flatMap((each) => [
+      '-X',
+      `sasl.${each}`,
+    ]);
+    const topics = await ottla(['topics', ...brokers, ...billing]);
+    assert.deepEqual(topics.match(/orders|later/g), ['orders']);
   } finally {
     await Promise.all(nodes.map((node) => node.kill()));
   }

@@ -1,4 +1,4 @@
-/** The steps of docs/operating/controllers.md. */
+/** The steps of docs/operating/controllers.md, and those for etcd in recovery.md. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { untilProgress } from '../cluster/checks.ts';

@@ -14,10 +14,9 @@ type Services = Record<string, Service>;
 
 const VOTERS = ['kafka1', 'kafka2', 'kafka3'];
 
-function servicesOf(name: string): Services {
-  const text = readFileSync(new URL(`compose/${name}.yaml`, import.meta.url), 'utf8');
-  return (parse(text, { merge: true }) as { services: Services }).services;
-}
+const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
+const servicesIn = (text: string): Services => (parse(text, { merge: true }) as { services: Services }).services;
+const servicesOf = (name: string): Services => servicesIn(read(`compose/${name}.yaml`));
 
 const upFile = (network: Network, name: string): Project => up(network, servicesOf(name), network.folder);
 
@@ -89,6 +88,17 @@ export const composeChecks: Checks = {
     // The killed broker is not fenced yet. An only replica on it would be lost, and fail the health check of the new container.
     await topics(leader === 'kafka1' ? 'kafka2' : 'kafka1', '--create --topic later --replication-factor 2');
     assert.match((await up(network, pick(services, leader), network.folder).healthy(leader)).log, /as a new member/);
+  },
+
+  async 'the three nodes of the manual keep their records when one is killed'(network) {
+    const [, file = ''] = /^## Three nodes$[^]*?```yaml\n([^]*?)```/m.exec(read('../../docs/starting/docker.md')) ?? [];
+    const project = up(network, servicesIn(file), network.folder);
+    for (const name of VOTERS) await project.healthy(name);
+    const survivor = await project.service('kafka2');
+    await sh(survivor, 'echo coffee | ottla produce orders -b kafka1:19092');
+    await (await project.service('kafka1')).stop('SIGKILL');
+    await sh(survivor, 'echo tea | ottla produce orders -b kafka2:19092 --timeout 1m');
+    assert.match(await sh(survivor, 'ottla consume orders -b kafka2:19092'), /coffee\ntea/);
   },
 
   async 'a new container among voters without a store has no store either'(network) {

@@ -29,7 +29,7 @@ const STEPS: Readonly<Record<string, (operator: Operator) => Promise<void>>> = {
   'Add a broker': addBroker,
   'Retire a broker': retireBroker,
   'Replace the controller': replaceController,
-  'Back up and restore': backUpAndRestore,
+  'Backup and restore': backUpAndRestore,
   'Move to three Apache Kafka controllers': moveToApacheControllers,
 };
 

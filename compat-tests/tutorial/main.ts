@@ -1,6 +1,7 @@
 /**
- * Follows the tutorial, and then the page on SQL, in a new folder. A block `sh` is run, a block `text` has lines that the block before it must
- * print, and a block `js` is saved under the name in its first line. Two things differ from a reader's run: all ports
+ * Follows the tutorial, the page on SQL, and the whole examples of the pages on security and recovery, in a new folder.
+ * A block `sh` is run, a block `text` has lines that the block before it must print,
+ * and a block `js` is saved under the name in its first line. Two things differ from a reader's run: all ports
  * are free ones, and links to this checkout replace the section "Install", which would build the package again.
  */
 import assert from 'node:assert/strict';
@@ -57,10 +58,10 @@ async function restart(command: string): Promise<string> {
   return output;
 }
 
-async function run(script: string): Promise<string> {
-  const firstBroker = running?.env.KAFKA_BOOTSTRAP_SERVERS.split(',')[0] ?? assert.fail('no broker runs');
+async function run(script: string, exitCode = 0): Promise<string> {
+  const firstBroker = running?.env.KAFKA_BOOTSTRAP_SERVERS.split(',')[0] ?? assert.fail('no broker has run');
   const program = startShell(script.replaceAll('localhost:9092', firstBroker));
-  assert.equal(await program.ended(COMMAND_MS), 0, program.lastOutput);
+  assert.equal(await program.ended(COMMAND_MS), exitCode, program.lastOutput);
   return program.lastOutput;
 }
 
@@ -86,18 +87,52 @@ async function follow(blocks: readonly RegExpMatchArray[]): Promise<void> {
   }
 }
 
+function sectionsOf(page: string): { title: string; blocks: RegExpMatchArray[] }[] {
+  const [, ...sections] = readFileSync(join(repository, `docs/${page}.md`), 'utf8').split(/^## /m);
+  return sections.map((section) => ({
+    title: section.slice(0, section.indexOf('\n')),
+    blocks: [...section.matchAll(/^```(\w*)\n([^]*?)^```$/gm)],
+  }));
+}
+
+/** Stops the broker, and removes its data. Returns the blocks of a section. */
+async function beginWith(page: string, title: string): Promise<RegExpMatchArray[]> {
+  await running?.program.stop();
+  rmSync(join(folder, 'data'), { recursive: true, force: true });
+  return sectionsOf(page).find((each) => each.title === title)?.blocks ?? assert.fail(`${page} has no "${title}"`);
+}
+
+/** The page tells the reader in words when to stop and start the broker. */
+async function repairDamagedLog(): Promise<void> {
+  const blocks = await beginWith('operating/recovery', 'A log is damaged');
+  const step = async (exitCode: number): Promise<void> => {
+    const [command, output] = blocks.splice(0, 2).map(([, , text]) => text);
+    assertPrinted(await run(command ?? assert.fail('no command'), exitCode), output ?? assert.fail('no output'));
+  };
+  await restart('ottla start');
+  await run('for drink in coffee tea cake; do echo $drink | ottla produce orders; done');
+  await running?.program.stop();
+  const segment = join(folder, 'data/orders-0/00000000000000000000.log');
+  writeFileSync(segment, readFileSync(segment, 'latin1').replace('tea', 'tex'), 'latin1');
+  await restart('ottla start');
+  await run('ottla consume orders', 1);
+  await step(1);
+  await running?.program.stop();
+  await step(3);
+  await step(0);
+  await restart('ottla start');
+  assertPrinted(await run('ottla consume orders && ottla cluster health'), 'coffee\ncake\nThe cluster is healthy.');
+}
+
 const tally = new Tally('tutorial');
-const sectionsOf = (page: string): string[] =>
-  readFileSync(join(repository, `docs/starting/${page}.md`), 'utf8')
-    .split(/^## /m)
-    .slice(1);
 try {
-  for (const section of ['tutorial', 'sql'].flatMap(sectionsOf)) {
-    const title = section.slice(0, section.indexOf('\n'));
-    const blocks = [...section.matchAll(/^```(\w*)\n([^]*?)^```$/gm)];
+  for (const { title, blocks } of ['starting/tutorial', 'starting/sql'].flatMap(sectionsOf)) {
     if (title === 'Install') await install();
     else if (blocks.length > 0 && !(await tally.check(title, () => follow(blocks)))) break;
   }
+  await tally.check('A log is damaged', repairDamagedLog);
+  const secured = 'Admit an application with SCRAM and ACLs';
+  await tally.check(secured, async () => follow(await beginWith('operating/security', secured)));
 } finally {
   await running?.program.stop();
   rmSync(home, { recursive: true, force: true });

@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import { dirname, posix } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitepress';
+import { SEARCH_OPTIONS } from './search-options.mjs';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (path) => readFileSync(root + path, 'utf8');
@@ -43,10 +44,26 @@ function withSourceLinks(text, page) {
     );
 }
 
+/** Empty at the top of a domain, and `/REPOSITORY` on the default address of GitHub Pages. */
+const base = `${process.env.SITE_BASE ?? ''}/`;
+
+/** On a phone, a row of a table is shown as a block, in which each cell needs the name of its column. */
+function labelCells({ tokens }) {
+  let columns = [];
+  let column = 0;
+  for (const [index, token] of tokens.entries()) {
+    if (token.type === 'table_open') columns = [];
+    else if (token.type === 'tr_open') column = 0;
+    else if (token.type === 'th_open') columns.push(tokens[index + 1].children.map(({ content }) => content).join(''));
+    else if (token.type === 'td_open') token.attrSet('data-column', columns[column++]);
+  }
+}
+
 export default defineConfig({
   title: 'Ottla',
-  description: "Apache Kafka's little sister: a Kafka-wire-compatible broker in pure TypeScript",
-  base: `${process.env.SITE_BASE ?? ''}/`,
+  description: 'A Kafka broker for development and tests that needs no JVM or container',
+  base,
+  head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${base}icon.svg` }]],
   srcDir: '..',
   srcExclude: ['README.md', '!(docs)/**', '.*/**'],
   rewrites: (path) => (path === 'docs/why.md' ? 'index.md' : path.replace(/README\.md$/, 'index.md')),
@@ -75,6 +92,7 @@ export default defineConfig({
           page === 'docs/why.md' ? text.replace(/\]\((?![a-z]+:|#)(?![^)]*\.(?:png|svg)\))/g, '](docs/') : text;
         state.src = placed.replace(/README\.md(?=[)#])/g, 'index.md');
       });
+      markdown.core.ruler.push('cells', labelCells);
       // Vue would evaluate `{{ }}` in code.
       const { code_inline: codeInline } = markdown.renderer.rules;
       markdown.renderer.rules.code_inline = (...args) => codeInline(...args).replace('<code', '<code v-pre');
@@ -84,22 +102,25 @@ export default defineConfig({
   vite: { resolve: { alias: { vue: dirname(createRequire(import.meta.url).resolve('vue/package.json')) } } },
   transformPageData(page) {
     if (page.relativePath !== 'index.md') return;
-    Object.assign(page.frontmatter, { sidebar: false, aside: false, prev: false, next: false });
+    Object.assign(page.frontmatter, { pageClass: 'first', sidebar: false, aside: false, prev: false, next: false });
   },
   buildEnd({ outDir }) {
     const isServed = (path) => statSync(path).isDirectory() || !path.endsWith('.md');
     cpSync(`${root}docs`, `${outDir}/docs`, { recursive: true, filter: isServed });
+    cpSync(`${root}src/tools/console/page/icon.svg`, `${outDir}/icon.svg`);
   },
   themeConfig: {
+    logo: '/icon.svg',
     nav: [
+      { text: 'Install', link: '/docs/starting/install' },
       { text: 'Tutorial', link: '/docs/starting/tutorial' },
       { text: 'Testing', link: '/docs/testing/testing' },
       { text: 'Recipes', link: '/docs/testing/recipes' },
-      { text: 'Operating', link: '/docs/operating/configuration' },
+      { text: 'Operating', link: '/docs/operating/cluster' },
       { text: 'All pages', link: '/docs/' },
     ],
     sidebar,
     outline: [2, 3],
-    search: { provider: 'local' },
+    search: { provider: 'local', options: { miniSearch: { searchOptions: SEARCH_OPTIONS } } },
   },
 });

@@ -1,5 +1,5 @@
 /**
- * Several voters agree on their only controller, the lowest id (docs/operating/cluster.md). This is no election:
+ * Several voters agree on their only controller, the lowest id (docs/operating/cluster.md#one-controller-without-etcd). This is no election:
  *
  * - Each voter answers DescribeVoter on its controller listener, and asks all others again and again.
  * - Another voter accepts the process that it finds at the address of the lowest id, if that one has the same voters. It first

@@ -125,7 +125,7 @@ export function startCommand(): Command {
     )
     .option(
       '--control <address>',
-      'host:port for an HTTP API through which tests control the broker (docs/testing/testing.md)',
+      'host:port for an HTTP API through which tests control the broker (docs/testing/control-api.md)',
       controlAddress,
     )
     .addOption(controlTokenOption())

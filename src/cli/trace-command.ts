@@ -9,7 +9,7 @@ const EXIT = { failed: 1, different: 3 } as const;
 export function traceCommand(): Command {
   return new Command('trace')
     .description('print recorded requests and answers, or replay the requests and compare the answers')
-    .argument('<file>', 'a recording of a test broker, written by `saveRequests` (docs/testing/testing.md)')
+    .argument('<file>', 'a recording of a test broker, written by `saveRequests` (docs/testing/debugging.md)')
     .option(
       '--replay <host:port>',
       'send the requests to this broker; the exit code is 3 if its answers differ',

@@ -14,7 +14,6 @@ afterAll(() => broker.stop());
 
 test('the kitchen reads all orders', async () => {
   onTestFailed(() => console.log(broker.explain('kitchen'), broker.transcript()));
-  // disconnect() waits for the last fetch, which takes 5 s by default.
   const consumer = kafka.consumer({ groupId: 'kitchen' });
   const orders: string[] = [];
   await consumer.connect();

@@ -13,7 +13,7 @@ import { UNKNOWN_TOKEN, type Founding, type MemberFolder } from './member-folder
 import type { Description, Finding, OtherVoter, VoterOptions } from './other-voter.ts';
 import { areTooFarApart } from './versions.ts';
 
-const LOST_QUORUM = 'If most voters have lost their folders, see docs/operating/etcd.md';
+const LOST_QUORUM = 'If most voters have lost their folders, see docs/operating/recovery.md';
 const LEFT_OUT = 'If this lasts, check that the others reach this node, and that no second process has its node.id';
 
 export interface MembershipOptions extends VoterOptions {

@@ -39,7 +39,7 @@ const WITNESS_WAIT_MS = 30_000;
 
 const IF_OLDER =
   'is older than the metadata that %s has seen, or was restored from a backup: correct ottla.controller.store, or run ' +
-  '`ottla controller rebuild` (docs/operating/controllers.md)';
+  '`ottla controller rebuild` (docs/operating/recovery.md)';
 
 /**
  * One of the controllers that share a store. It copies the store's log, and takes over when the leader has ended. Each write
@@ -329,7 +329,7 @@ export class Candidate implements ServedController {
     const absent = this.#others.find(({ last }) => last === undefined);
     if (absent === undefined)
       return unusable(
-        `${store.name} is newer than the folders of all voters. To go back to a backup, follow "Back up and restore" in ` +
+        `${store.name} is newer than the folders of all voters. To go back to a backup, follow "Backup and restore" in ` +
           `docs/operating/operations.md. To keep the metadata of the store, remove ${join(folder, CANDIDATE_FOLDER)} and restart this node`,
       );
     if (clock.elapsed() >= this.#witnessDeadlineMs) return undefined;

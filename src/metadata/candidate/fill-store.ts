@@ -17,7 +17,7 @@ import type { CandidateOptions } from './options.ts';
 import type { OtherVoter } from './other-voter.ts';
 
 const IF_LOST =
-  'correct ottla.controller.store, or, if the store has lost its content, run `ottla controller rebuild` (docs/operating/controllers.md)';
+  'correct ottla.controller.store, or, if the store has lost its content, run `ottla controller rebuild` (docs/operating/recovery.md)';
 
 /** Returns why this node must not fill the empty store; undefined if it may. */
 export function obstacleToFilling(

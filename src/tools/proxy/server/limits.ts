@@ -1,4 +1,4 @@
-/** The limits of the proxy (docs/starting/http-proxy.md). */
+/** The limits of the proxy (docs/reference/limits.md). */
 import { CODE, ProxyError } from './errors.ts';
 
 const MIB = 1024 * 1024;

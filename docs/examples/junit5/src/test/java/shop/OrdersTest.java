@@ -1,14 +1,8 @@
 package shop;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
-
-import java.time.Duration;
-import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -24,21 +18,7 @@ class OrdersTest {
         try (var producer = new KafkaProducer<>(configs, new StringSerializer(), new StringSerializer())) {
             producer.send(new ProducerRecord<>("orders", "1", "coffee")).get();
         }
-        broker.waitForRecords("orders", TestRecord.of("coffee").key("1"));
-    }
 
-    @Test
-    void theKitchenReadsAnOrder(Ottla broker) {
-        broker.produce("orders", "tea");
-        Map<String, Object> configs = Map.of(
-                "bootstrap.servers", broker.bootstrapServers(),
-                "group.id", "kitchen",
-                "auto.offset.reset", "earliest");
-        try (var consumer = new KafkaConsumer<>(configs, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of("orders"));
-            var records = consumer.poll(Duration.ofSeconds(20));
-            while (records.isEmpty()) records = consumer.poll(Duration.ofSeconds(20));
-            assertEquals("tea", records.iterator().next().value());
-        }
+        broker.waitForRecords("orders", TestRecord.of("coffee").key("1"));
     }
 }

@@ -2,17 +2,15 @@ package shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.kafka.core.KafkaTemplate;
 import ottla.Ottla;
-import ottla.Wait;
 import ottla.spring.EmbeddedKafka;
 
-@SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
+@SpringBootTest
 @EmbeddedKafka(topics = "orders")
 class KitchenTest {
     @Autowired
@@ -26,8 +24,9 @@ class KitchenTest {
 
     @Test
     void theKitchenMakesWhatIsOrdered() throws Exception {
+        broker.waitForGroup("kitchen");
         orders.send("orders", "coffee").get();
-        broker.waitForZeroLag("kitchen", Wait.timeout(Duration.ofSeconds(20)));
+        broker.waitForZeroLag("kitchen");
         assertEquals(List.of("coffee"), kitchen.made());
     }
 }

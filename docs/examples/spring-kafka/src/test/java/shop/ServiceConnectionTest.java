@@ -2,7 +2,6 @@ package shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -12,17 +11,16 @@ import org.springframework.boot.testcontainers.service.connection.ServiceConnect
 import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.core.KafkaTemplate;
 import ottla.Ottla;
-import ottla.Wait;
 
 /** For a project that had a bean of Testcontainers' KafkaContainer. */
-@SpringBootTest(properties = "spring.kafka.consumer.auto-offset-reset=earliest")
+@SpringBootTest
 class ServiceConnectionTest {
     @TestConfiguration
     static class Services {
         @Bean
         @ServiceConnection
         Ottla kafka() {
-            return Ottla.start();
+            return Ottla.builder().topics("orders").start();
         }
     }
 
@@ -37,8 +35,9 @@ class ServiceConnectionTest {
 
     @Test
     void theKitchenMakesWhatIsOrdered() throws Exception {
+        broker.waitForGroup("kitchen");
         orders.send("orders", "tea").get();
-        broker.waitForZeroLag("kitchen", Wait.timeout(Duration.ofSeconds(20)));
+        broker.waitForZeroLag("kitchen");
         assertEquals(List.of("tea"), kitchen.made());
     }
 }
