@@ -178,6 +178,7 @@ export const CAUSES = {
   appliedTwice: {
     text: 'The application got records again whose work it had done already, and applied them a second time.',
     fix: {
+      java: 'In Kafka Streams, set processing.guarantee=exactly_once_v2. Otherwise store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
       other:
         'Store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
     },

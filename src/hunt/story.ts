@@ -145,7 +145,12 @@ function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, ca
     const cause = hasDependency ? CAUSES.retriedWrite : CAUSES.appliedTwice;
     return change === undefined && actual.key === null
       ? { opening: values, events, cause: 'unsure' }
-      : { opening: [...values, 'A record was applied twice.'], events, cause };
+      : {
+          opening: [...values, 'A record was applied twice.'],
+          events,
+          cause,
+          clients: [redelivery[0]?.request.client],
+        };
   }
   if (change === undefined) return { opening: values, events: [], cause: 'unsure' };
   // Several inputs make up one value, so none of them stands for the lost one.
