@@ -357,7 +357,7 @@ const LIMIT_MS = 300_000;
     [['--input', 'orders=x'], 2, '--input needs the service'],
     [['--app', 'true', '--input', `orders=${saved('empty.txt', '\n')}`], 1, 'has no records'],
     [['--app', 'true', '--input', saved('lines.txt', 'tea')], 1, 'name the topic: --input TOPIC='],
-    [['--app', 'true', '--input', `orders=${saved('bad.jsonl', '{"key":1,"value":2}\n{')}`], 1, 'line 2: invalid JSON'],
+    [['--app', 'true', '--input', `orders=${saved('bad.jsonl', '{"key":1,"value":2}\n{')}`], 1, 'line 2 is not JSON'],
     [['--app', 'true', ...input, '--reset', 'exit 5'], 1, '--reset exited with 5'],
     [['--app', 'true', ...input], 1, 'wait for records.\nThe address of the cluster is in'],
     [['--', 'true'], 1, 'brokers that a test starts itself'],
