@@ -17,7 +17,7 @@ type Broker struct {
 	// Addresses has host:port of each broker.
 	Addresses []string `json:"addresses"`
 	ClusterID string   `json:"clusterId"`
-	// SchemaRegistryURL is set with [WithSchemaRegistry].
+	// SchemaRegistryURL is set with [WithSchemaRegistry], or if the contents have schemas.
 	SchemaRegistryURL string `json:"schemaRegistryUrl"`
 	// ProxyURL is set with [WithProxy].
 	ProxyURL string `json:"proxyUrl"`

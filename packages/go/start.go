@@ -67,7 +67,7 @@ func WithRemoteStorage(location string) Option { return WithFlags("--remote-stor
 // WithConfig sets a broker config of Apache Kafka.
 func WithConfig(name, value string) Option { return func(s *settings) { s.config[name] = value } }
 
-// WithContents loads a JSON file with topics, records, users and groups, to which [Broker.Reset] returns.
+// WithContents loads a YAML or JSON file with topics, schemas, records, users and groups, to which [Broker.Reset] returns.
 func WithContents(path string) Option { return WithFlags("--contents=" + path) }
 
 // WithSchemaRegistry starts a schema registry.

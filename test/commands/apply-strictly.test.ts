@@ -54,7 +54,7 @@ describe('an unknown property', () => {
     ['partitions_count: 3', 'partitions_count: write partitions'],
     ['settings: {}', 'settings: write config'],
     ['retention.ms: 1', 'retention.ms: write retention.ms under config'],
-    ['retentionMinutes: 1', 'retentionMinutes: write retention.ms under config'],
+    ['retentionMinutes: 1', 'retentionMinutes: write retention.ms under config, in milliseconds'],
     ['owner: me', 'owner: it has only name, partitions, config, replicationFactor'],
   ])('%s is refused by apply, and is a warning of a start', async (line, advice) => {
     const file = saved(`topics:\n  - other\n  - name: orders\n    ${line}\n`);
@@ -63,6 +63,14 @@ describe('an unknown property', () => {
     const started = await broker({ files: [file], logger });
     expect(JSON.stringify(logger)).toContain(text);
     expect(await apply(started, [file])).toEqual({ code: 1, out: '', err: expect.stringContaining(text) });
+  });
+
+  test.each([
+    ['permission: allow', 'write deny: true to deny, and nothing to allow'],
+    ['patternType: literal', 'write prefixed: true for a prefix, and nothing for an exact name'],
+    ['resourceType: group', 'write the name after topic, group or transactionalId'],
+  ])('%s of an ACL gets advice that keeps its meaning', async (line, advice) => {
+    await expect(broker({ files: [saved(`acls:\n  - principal: a\n    ${line}`)] })).rejects.toThrow(advice);
   });
 
   test('has its line in JSON too', async () => {
@@ -76,8 +84,40 @@ test('apply refuses JSON in which a second property would hide the first', async
   expect((await apply(await broker(), [file])).err).toContain('line 2: topics is there twice');
 });
 
-test('apply does not take an empty file for a cluster that has everything', async () => {
-  expect(await apply(await broker(), [saved('')])).toMatchObject({ code: 1, err: expect.stringContaining('is empty') });
+test.each(['', '---\n# topics: [a]\n'])(
+  'apply does not take the empty file %j for a cluster that has everything',
+  async (text) => {
+    expect(await apply(await broker(), [saved(text)])).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('is empty'),
+    });
+  },
+);
+
+test.each([
+  ['topics:\n  - name: a\n    partitions: "3"', 'line 3: partitions must be of type number'],
+  ['acls:\n  - principal: a\n    topic: [a, b]', 'line 3: topic must be of type string'],
+  ['schemas:\n  s:\n    file: 1', 'line 3: file must be of type string'],
+])('the wrong type in %j has its file and line', async (text, reason) => {
+  await expect(broker({ files: [saved(text)] })).rejects.toThrow(`kafka.yaml, ${reason}`);
+});
+
+test('YAML under another name gets advice on the ending', async () => {
+  await expect(broker({ files: [saved('topics: [a]', 'kafka.yaml.prod')] })).rejects.toThrow('needs the ending .yaml');
+});
+
+test('-1 partitions are the default, and differ from no topic', async () => {
+  const file = saved('topics: [{ name: o, partitions: -1 }]');
+  expect(await apply(await broker({ files: [file] }), [file])).toEqual(EVERYTHING);
+});
+
+test('a cluster with too few brokers for the replicas does not have everything', async () => {
+  const file = saved('topics: [{ name: o, replicationFactor: 3 }]');
+  expect(await apply(await broker({ files: [file] }), [file])).toEqual({
+    code: 0,
+    out: 'Nothing needs to change. The cluster has too few brokers for the replicas of the file.\n',
+    err: 'Topic o: the file asks for 3 replicas, but the cluster has only 1 broker.\n',
+  });
 });
 
 test('files and documents add up, and apply refuses their contradiction', async () => {
@@ -148,7 +188,7 @@ test('rights print as they work, and the command for a removed one deletes only 
     '--execute',
   ]);
   expect(first.out).toMatch(/Read on Topic with the prefix pii\.\n.*Read on Group \*\n/);
-  expect(first.err).toContain('The * in pii.* is taken literally');
+  expect(first.err).toContain('The * in pii.* is taken literally: use the prefix pii. in a prefixed ACL.');
   const file = saved(`acls: [${read}]`);
   const second = await apply(target, [file]);
   expect(second.err).toContain('also has 1 ACL for other principals');
@@ -229,6 +269,16 @@ describe('records', () => {
       ['k', '1'],
     ]);
     expect(JSON.stringify(logger)).toContain('line 1 is not JSON');
+  });
+
+  test.each([
+    ['{"key": "k", "value": 1, "header": {}}', 'header'],
+    ['{"key": "k", "value": 1, "offset": 0, "leaderEpoch": 0}', 'leaderEpoch'],
+    ['{"key": "colour", "value": "red", "userId": 1}', undefined],
+  ])('such as %s are values, with a warning for the field %s', async (text, field) => {
+    const logger = new RecordingLogger();
+    expect(await load('a.jsonl', text, logger)).toEqual([[null, text]]);
+    expect(/without a key, because a record has no field (\w+)/.exec(JSON.stringify(logger))?.[1]).toBe(field);
   });
 
   test.each(['a.yaml', 'a.json'])('in %s keep numbers as they are written', async (name) => {

@@ -41,7 +41,7 @@ function nameWarning({ resourceName: name, patternType }: Acl): string | undefin
   const isPrefix = patternType === AclPattern.prefixed;
   if (!name.includes('*') || (name === ACL_WILDCARD && !isPrefix)) return undefined;
   const prefix = name.replace(/\.?\*.*/s, (rest) => (rest.startsWith('.') ? '.' : ''));
-  const advice = prefix === '' ? 'the exact name * stands for all' : `use the prefix ${prefix}`;
+  const advice = prefix === '' ? 'the exact name * stands for all' : `use the prefix ${prefix} in a prefixed ACL`;
   return `The * in ${name} is taken literally: ${advice}.`;
 }
 

@@ -10,7 +10,7 @@ export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
 export { cleanText, ENCODINGS, LF, Parts, readLines, type Encoding } from './lines.ts';
 export { needsSchema } from './needs-schema.ts';
-export { formOf, itemsOfFile } from './record-file.ts';
+export { formOf, itemsOfFile, strayFieldsOf } from './record-file.ts';
 export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
 export { selection, type Filters, type Select } from './selection.ts';

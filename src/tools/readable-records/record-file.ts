@@ -1,5 +1,6 @@
 /** Judges whether JSON is a record of `produce --json` or a value, and what a whole file has. */
 import { Readable } from 'node:stream';
+import { editDistance } from '../../config/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import { jsonIn, RECORD_FIELDS } from './json-record.ts';
 import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
@@ -22,6 +23,17 @@ export function formOf(bytes: Buffer): Form {
   const names = Object.keys(json).map((name) => name.toLowerCase());
   if (!names.every((name) => FIELDS.has(name)) || !names.some((name) => name.startsWith('value'))) return 'object';
   return names.some((name) => /^(key|headers|offset|value.)/.test(name)) ? 'record' : 'either';
+}
+
+/** The fields that make a value of what is probably meant as a record: one with a typing error, or from the export of another tool. */
+export function strayFieldsOf(bytes: Buffer): string[] {
+  const json = formOf(bytes) === 'object' ? jsonIn(bytes) : undefined;
+  if (!isPlainObject(json) || !('key' in json && 'value' in json)) return [];
+  const stray = Object.keys(json).filter((name) => !FIELDS.has(name.toLowerCase()));
+  const isMisspelt = stray.some((name) =>
+    ['headers', 'partition', 'timestamp'].some((field) => editDistance(name, field) <= 2),
+  );
+  return isMisspelt || 'headers' in json || 'offset' in json ? stray : [];
 }
 
 export interface FileItem extends Item {

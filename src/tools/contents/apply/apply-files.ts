@@ -42,17 +42,22 @@ export async function applyFiles(session: Session, files: readonly string[], opt
   if (wanted.mistakes.length > 0) throw new ContentsError(wanted.mistakes.join('\n'));
   const note = (text: string): void => output.note(text);
   for (const warning of wanted.warnings) note(`Warning: ${warning}`);
-  const cluster = { client: await session.client(), registry: () => session.registry(), note };
+  const reservations = new Set<string>();
+  const onTooFewBrokers = (): void =>
+    void reservations.add('The cluster has too few brokers for the replicas of the file.');
+  const cluster = { client: await session.client(), registry: () => session.registry(), note, onTooFewBrokers };
   const differences = await differencesOf(cluster, wanted, resetPasswords);
   const uncompared = Object.entries({
     records: all.some(({ records = {} }) => Object.keys(records).length > 0),
     groups: wanted.groups.size > 0,
     passwords: Object.keys(wanted.users).length > 0,
   }).flatMap(([name, isStated]) => (isStated ? name : []));
+  if (uncompared.length > 0)
+    reservations.add(`The file's ${uncompared.join(', ').replace(/, (?=\w+$)/, ' and ')} are not compared.`);
   const verdict =
-    uncompared.length === 0
+    reservations.size === 0
       ? 'The cluster has everything that the file asks for.'
-      : `Nothing needs to change. The file's ${uncompared.join(', ').replace(/, (?=\w+$)/, ' and ')} are not compared.`;
+      : ['Nothing needs to change.', ...reservations].join(' ');
   const shown: Difference[] = [];
   for (const difference of differences)
     try {

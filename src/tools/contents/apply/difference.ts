@@ -8,6 +8,8 @@ export interface Cluster {
   readonly registry: () => Promise<RegistryClient>;
   /** Takes what the user should know, and is no difference. */
   readonly note: (text: string) => void;
+  /** Called for an existing topic whose replicas in the contents are more than the brokers. */
+  readonly onTooFewBrokers?: () => void;
 }
 
 /** How a cluster differs from contents. */

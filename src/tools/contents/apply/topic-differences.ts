@@ -63,7 +63,10 @@ export async function topicDifferences(cluster: Cluster, topics: readonly NewTop
     const isLowered = (stated.replicationFactor ?? 0) > brokers;
     const topic = isLowered ? { ...stated, replicationFactor: brokers } : stated;
     const lowered = `the file asks for ${stated.replicationFactor} replicas, but the cluster has only ${counted(brokers, 'broker')}`;
-    if (isLowered && actual !== undefined) cluster.note(`Topic ${topic.name}: ${lowered}.`);
+    if (isLowered && actual !== undefined) {
+      cluster.note(`Topic ${topic.name}: ${lowered}.`);
+      cluster.onTooFewBrokers?.();
+    }
     if (actual === undefined) differences.push(await creation(cluster, topic, isLowered ? ` (${lowered})` : ''));
     else differences.push(...(await ofPartitions(client, topic, actual)), ...(await ofConfigs(client, topic, entries)));
   }

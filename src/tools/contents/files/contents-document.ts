@@ -1,9 +1,10 @@
-/** Finds what contents state in vain: unknown properties. Also removes those that mean nothing. */
+/** Finds the unknown properties of contents, and those of a wrong type. Also removes those that mean nothing. */
+import { messageOf } from '../../../base/index.ts';
 import { editDistance, topicConfigs } from '../../../config/index.ts';
 import { isPlainObject } from '../../../services/serde/index.ts';
 import { TOPIC_PROPERTIES } from '../access/topics.ts';
 import type { Contents, RecordFile } from '../api/index.ts';
-import { isSimilar, type PropertyTypes } from '../input/checks.ts';
+import { checkType, isSimilar, type PropertyTypes } from '../input/checks.ts';
 import { RECORD_PROPERTIES } from '../records/record-input.ts';
 import { ACL_PROPERTIES } from './acls.ts';
 import { REFERENCE_PROPERTIES, SCHEMA_PROPERTIES } from './schemas.ts';
@@ -60,6 +61,13 @@ const OTHER_NAMES: Readonly<Record<string, RegExp>> = {
   file: /^path$/,
 };
 
+/** For these, the value of the other name would mean something else. */
+const SPELLINGS: Readonly<Record<string, string>> = {
+  deny: 'deny: true to deny, and nothing to allow',
+  prefixed: 'prefixed: true for a prefix, and nothing for an exact name',
+  topic: 'the name after topic, group or transactionalId, or cluster: true',
+};
+
 const plain = (name: string): string => name.toLowerCase().replace(/[_.-]/g, '');
 
 function adviceOn(name: string, types: PropertyTypes): string {
@@ -67,28 +75,39 @@ function adviceOn(name: string, types: PropertyTypes): string {
   if (types === DECLARED_TOPIC_PROPERTIES) {
     const wanted = plain(name).replace(/(minutes|hours|days)$/, 'ms');
     const config = [...topicConfigs.keys()].find((each) => plain(each) === wanted);
-    if (config !== undefined || name.includes('.')) return `write ${config ?? name} under config`;
+    if (config !== undefined) return `write ${config} under config${wanted === plain(name) ? '' : ', in milliseconds'}`;
+    if (name.includes('.')) return `write ${name} under config`;
   }
   if (/^(spec|meta|metadata|apiVersion|kind)$/.test(name) && types === FILE_PROPERTIES)
     return 'write each topic under topics, with name, partitions, replicationFactor and config';
   const [meant] = names
     .filter((each) => OTHER_NAMES[each]?.test(plain(name)) === true || isSimilar(plain(name), each))
     .sort((one, other) => editDistance(name, one) - editDistance(name, other));
-  return meant === undefined ? `it has only ${names.join(', ')}` : `write ${meant}`;
+  if (meant === undefined) return `it has only ${names.join(', ')}`;
+  return `write ${isSimilar(plain(name), meant) ? meant : (SPELLINGS[meant] ?? meant)}`;
 }
+
+const TYPED: readonly PropertyTypes[] = [
+  DECLARED_TOPIC_PROPERTIES,
+  ACL_PROPERTIES,
+  SCHEMA_PROPERTIES,
+  REFERENCE_PROPERTIES,
+];
 
 const entriesOf = (value: unknown): [string, unknown][] => (isPlainObject(value) ? Object.entries(value) : []);
 
 /**
- * Names each unknown property, that of records only once for each topic. Parts of a wrong type are left to later checks.
- * @param isFile removes properties that begin with `x-`, and reads an empty list or object as such
+ * Names each unknown property, that of records only once for each topic.
+ * @param isFile removes properties that begin with `x-`, reads an empty list or object as such, and checks the types in topics,
+ * ACLs and schemas, because later checks know no lines
  */
 export function mistakesIn(contents: object, isFile: boolean): Mistake[] {
   const mistakes = new Map<string, Mistake>();
   const visit = (what: string, part: unknown, types: PropertyTypes, path: Path): void => {
     const isOpen = types === DECLARED_TOPIC_PROPERTIES || types === RECORD_PROPERTIES;
     for (const [name, value] of entriesOf(part)) {
-      const known = Object.hasOwn(types, name) ? types[name]?.join() : undefined;
+      const allowed = Object.hasOwn(types, name) ? types[name] : undefined;
+      const known = allowed?.join();
       if (isFile && name.startsWith('x-')) Reflect.deleteProperty(part as object, name);
       else if (isFile && value === null && /^(array|object|object,array)$/.test(known ?? ''))
         Reflect.set(part as object, name, known === 'array' ? [] : {});
@@ -96,7 +115,12 @@ export function mistakesIn(contents: object, isFile: boolean): Mistake[] {
         const text = `${what} has no ${name}: ${adviceOn(name, types)}`;
         const isMisspelt = Object.keys(types).some((each) => each !== 'replicationFactor' && isSimilar(name, each));
         mistakes.set(`${what} ${name}`, { path: [...path, name], text, isTolerated: isOpen && !isMisspelt });
-      }
+      } else if (isFile && allowed && TYPED.includes(types) && name !== 'replicationFactor')
+        try {
+          checkType(name, value, allowed);
+        } catch (error) {
+          mistakes.set(`${what} ${name}`, { path: [...path, name], text: messageOf(error), isTolerated: false });
+        }
     }
   };
   const each = (list: unknown, path: Path): (readonly [Readonly<Record<string, unknown>>, Path])[] =>

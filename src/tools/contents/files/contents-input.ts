@@ -51,9 +51,14 @@ const yamlOf = async (path: string, bytes: Buffer): Promise<ContentsDocument[]> 
 
 async function documentsOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> {
   if (!/\.ya?ml$/i.test(path))
-    return [
-      { value: readJson(path, bytes), withNumbersAsText: () => parseJsonWithNumbersAsText(readText(path, bytes)) },
-    ];
+    try {
+      return [
+        { value: readJson(path, bytes), withNumbersAsText: () => parseJsonWithNumbersAsText(readText(path, bytes)) },
+      ];
+    } catch (cause) {
+      if (/\.(json|jsonl|ndjson)$/i.test(path)) throw cause;
+      throw new Error(`${(cause as Error).message}; a YAML file needs the ending .yaml or .yml`, { cause });
+    }
   if (bytes.length > MAX_YAML_BYTES)
     throw new Error(`${path} has more than ${MAX_YAML_BYTES} bytes; move its records into a file of records`);
   return yamlOf(path, bytes);

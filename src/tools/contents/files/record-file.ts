@@ -1,6 +1,13 @@
 import { counted, messageOf } from '../../../base/index.ts';
 import { compactJson, type Part } from '../../../services/serde/index.ts';
-import { itemsOfFile, jsonIn, readJsonRecord, Schemas, type PartSchema } from '../../readable-records/index.ts';
+import {
+  itemsOfFile,
+  jsonIn,
+  readJsonRecord,
+  Schemas,
+  strayFieldsOf,
+  type PartSchema,
+} from '../../readable-records/index.ts';
 import type { RecordToAppend } from '../access/appending.ts';
 import type { Target } from '../access/target.ts';
 import type { RecordFile, RecordSchema, RecordToProduce } from '../api/index.ts';
@@ -48,6 +55,11 @@ async function readRecordFile(
     const more = others.length > 0 ? `, like ${counted(others.length, 'later line')}` : '';
     if (first !== undefined)
       onWarning(`${file}, line ${first.line} is not JSON, and is sent as a value as it is${more}`);
+    const stray = items[0] && !/\.txt$/i.test(file) ? strayFieldsOf(items[0].bytes) : [];
+    if (stray.length > 0)
+      onWarning(
+        `each entry of ${file} is sent as one value without a key, because a record has no field ${stray.join(', ')}`,
+      );
     for (const { bytes, line: itsLine, kind } of items) {
       line = itsLine;
       const { key, value, headers, partition, timestampMs, isCopy } =

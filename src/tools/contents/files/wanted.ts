@@ -37,10 +37,16 @@ export function wantedBy(all: readonly ReadContents[]): Wanted {
   const topics = new Map<string, NewTopic>();
   for (const given of all.flatMap(({ topics = [], records = {} }) => [...topics, ...Object.keys(records)])) {
     const { configs = {}, ...topic } = newTopic(given);
+    // -1 is Kafka's value for the default.
+    const partitions = topic.partitions === -1 ? undefined : topic.partitions;
     const factor = typeof given === 'string' ? undefined : given.replicationFactor;
     const [what, earlier] = [`the topic ${topic.name}`, topics.get(topic.name)];
     topics.set(topic.name, {
-      ...joined(what, earlier, { ...topic, replicationFactor: isReplicationFactor(factor) ? factor : undefined }),
+      ...joined(what, earlier, {
+        ...topic,
+        partitions,
+        replicationFactor: isReplicationFactor(factor) ? factor : undefined,
+      }),
       configs: joined(what, earlier?.configs, configs),
     });
   }

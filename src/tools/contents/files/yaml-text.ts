@@ -28,9 +28,10 @@ export function parseYaml(name: string, text: string): ContentsDocument[] {
     throw new Error(`${name} is not YAML: ${reason} at line ${lineCounter.linePos(offset).line}`);
   };
   const options = { merge: true, prettyErrors: false, lineCounter };
-  return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).map((document) => {
+  return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).flatMap((document) => {
     const [problem] = [...document.errors, ...document.warnings];
     if (problem !== undefined) refuse(problem.message.replace(/(: | \S*["\\!]).*/s, ''), problem.pos[0]);
+    if (isScalar(document.contents) && document.contents.value === null) return [];
     const numbers = expandAliases(document.contents, refuse);
     const valueWith = (numberOf: (source: string) => unknown): unknown => {
       for (const each of numbers) each.value = numberOf(each.source ?? '');
@@ -39,7 +40,7 @@ export function parseYaml(name: string, text: string): ContentsDocument[] {
     return {
       value: valueWith(parseExactJson),
       withNumbersAsText: () => valueWith(String),
-      lineOf: (path) => lineCounter.linePos(offsetOf(document.contents, path)).line,
+      lineOf: (path: Path) => lineCounter.linePos(offsetOf(document.contents, path)).line,
     };
   });
 }

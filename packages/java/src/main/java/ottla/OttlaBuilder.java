@@ -70,7 +70,7 @@ public final class OttlaBuilder {
         return this;
     }
 
-    /** Loads a JSON file with topics, records, users and groups, to which {@link Ottla#reset} returns. */
+    /** Loads a YAML or JSON file with topics, schemas, records and users, to which {@link Ottla#reset} returns. */
     public OttlaBuilder contents(Path file) {
         return flags("--contents=" + file);
     }
