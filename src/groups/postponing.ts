@@ -5,7 +5,7 @@ import type { Due, Step } from './step.ts';
 
 /**
  * Postpones the timeouts of these members, and the rebalances that wait for them. For test brokers, where a test can advance the
- * clock so fast that live clients have no time to send heartbeats.
+ * clock so fast that live clients have no time to send heartbeats. A negative time takes that back for the members' own timeouts.
  */
 export function postponeTimeouts(
   step: Step,
@@ -21,6 +21,7 @@ export function postponeTimeouts(
     const members = [...group.members.values()].filter(({ memberId }) => memberIds.has(memberId));
     for (const { session } of members) postpone(session);
     for (const [memberId, pending] of group.pendingMembers) if (memberIds.has(memberId)) postpone(pending);
+    if (byMs < 0) continue;
     if (members.some(({ waitingJoin }) => waitingJoin === undefined)) postpone(group.joinDeadline);
     if (members.some(({ memberId }) => group.pendingSync.has(memberId))) postpone(group.syncDeadline);
   }

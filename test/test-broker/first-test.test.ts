@@ -2,9 +2,23 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, test } from '@jest/globals';
-import { AssignerProtocol, Kafka, logLevel, type Consumer, type ConsumerConfig, type PartitionAssigner } from 'kafkajs';
+import {
+  AssignerProtocol,
+  Kafka,
+  logLevel,
+  PartitionAssigners,
+  type Consumer,
+  type ConsumerConfig,
+  type PartitionAssigner,
+} from 'kafkajs';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { attachBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
+import {
+  attachBroker,
+  startCluster,
+  type TestBroker,
+  type TestBrokerOptions,
+  type TestCluster,
+} from '../../src/testing/index.ts';
 import { ConsumerGroupHeartbeat, Fetch, Metadata } from '../../src/wire/messages/index.ts';
 import { PATIENT } from '../kit/kafkajs-clients.ts';
 import { until } from '../kit/until.ts';
@@ -46,8 +60,8 @@ const assigning =
   });
 
 /** Joins with the protocol of KIP-848, and resolves to the interval of its heartbeats. */
-async function join({ port }: TestBroker, subscribedTopicNames: string[]): Promise<number> {
-  const client = await WireClient.connect(port);
+async function join({ port }: TestBroker, subscribedTopicNames: string[], given?: WireClient): Promise<number> {
+  const client = given ?? (await WireClient.connect(port));
   const request = {
     groupId: 'billing',
     memberId: 'a',
@@ -108,6 +122,30 @@ test('a member with committed offsets is ready when it fetches, because it may i
   expect(consumer.paused()).toEqual([]);
 });
 
+test('a group is not ready while a cluster still replicates its new assignment', async () => {
+  const cluster = (await broker({ topics }, startCluster)) as TestCluster;
+  let isHealed = false;
+  const cutting: PartitionAssigner = (given) => {
+    const assigner = PartitionAssigners.roundRobin(given);
+    const assign: typeof assigner.assign = async (group) => {
+      if (group.members.length === 2) {
+        for (const nodeId of [1, 2, 3]) await cluster.cut(nodeId, (nodeId % 3) + 1);
+        setTimeout(() => void ((isHealed = true), cluster.heal()), 300);
+      }
+      return assigner.assign(group);
+    };
+    return { ...assigner, assign };
+  };
+  const config = { partitionAssigners: [cutting], maxWaitTimeInMs: 100, heartbeatInterval: 100 };
+  await consume(cluster, config);
+  await cluster.waitForGroup('billing', PATIENT);
+  const second = consume(cluster, config);
+  await cluster.waitForGroup('billing', { members: 2, ...PATIENT });
+  const wasHealed = isHealed;
+  await second;
+  expect(wasHealed).toBe(true);
+});
+
 test('each failed wait names the topic for which a client keeps asking', async () => {
   const started = await broker({ topics: ['bills'] });
   const client = await WireClient.connect(started.port);
@@ -117,6 +155,34 @@ test('each failed wait names the topic for which a client keeps asking', async (
   await expect(started.waitForGroup('billing', ONE_LOOK)).rejects.toThrow(text);
   await expect(started.waitForZeroLag('billing', ONE_LOOK)).rejects.toThrow(text);
   await expect(started.waitForRecords('bills', 'tea', ONE_LOOK)).rejects.toThrow(text);
+});
+
+describe('a failed wait', () => {
+  test('names the topic that a missing one resembles', async () => {
+    const started = await broker(withGroup);
+    await join(started, ['ordres']);
+    await expect(started.waitForGroup('billing', ONE_LOOK)).rejects.toThrow('ordres may be a mistake for orders');
+  });
+
+  test('names a misspelt topic that its consumer has created', async () => {
+    const started = await broker({ topics: ['order', 'bills'] });
+    await consume(started);
+    await started.waitForGroup('billing', PATIENT);
+    await started.produce('order', 'tea');
+    await expect(started.waitForRecords('bills', 'tea', ONE_LOOK)).rejects.toThrow(
+      'orders may be a mistake for order:',
+    );
+  });
+
+  test('names the records that were produced before a group began at the end', async () => {
+    const started = await broker({ topics: ['orders', 'bills'] });
+    await started.produce('orders', 'tea');
+    await consume(started);
+    await started.waitForGroup('billing', PATIENT);
+    const text = /no offset for orders-0 and began at its end.*Wait for the group before the test produces/;
+    await expect(started.waitForRecords('bills', 'tea', ONE_LOOK)).rejects.toThrow(text);
+    await expect(started.waitForZeroLag('billing', ONE_LOOK)).rejects.toThrow(text);
+  });
 });
 
 describe('a killed consumer', () => {
@@ -139,6 +205,22 @@ describe('a killed consumer', () => {
     await expect(started.waitForZeroLag('billing', { timeout: 200 })).rejects.toThrow(
       /closed its connection without leaving, and holds orders-0, orders-1 .*clock\.advance\('1 minute'\)/,
     );
+  });
+
+  test('does not make its group ready, but counts as a member', async () => {
+    const started = await broker({ topics });
+    await kill(started);
+    await expect(started.waitForGroup('billing', { timeout: 200 })).rejects.toThrow(/a member has gone\nThe member/);
+    expect(await started.waitForGroup('billing', { members: 1, ...ONE_LOOK })).toHaveLength(1);
+  });
+
+  test('is gone after an advance that comes before its connection closes', async () => {
+    const started = await broker({ ...withGroup, config: { 'group.consumer.session.timeout.ms': 60_000 } });
+    const client = await WireClient.connect(started.port);
+    await join(started, ['orders'], client);
+    await started.clock.advance('2 minutes');
+    client.close();
+    expect(await started.waitForGroup('billing', { members: 0, timeout: '10 s' })).toEqual([]);
   });
 
   test('is gone after an advance of the clock', async () => {

@@ -48,6 +48,7 @@ export class Observation {
   readonly #departures: Departures;
   readonly #reads: AbortedReads;
   readonly #checks: readonly Check[];
+  readonly #ofUnreadRecords: readonly Check[];
   readonly #checksByApi = new Map<number, Check[]>();
   #order = 0;
 
@@ -64,6 +65,13 @@ export class Observation {
     this.#lostWrites = new LostWrites(context);
     this.#departures = new Departures(context, brokers);
     this.#reads = reads;
+    this.#ofUnreadRecords = [
+      new Skips(context, oldEnds),
+      new AutomaticTopics(
+        context,
+        () => new Set([...account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]),
+      ),
+    ];
     this.#checks = [
       this.#writes,
       new Retries(context),
@@ -73,11 +81,7 @@ export class Observation {
       transactions,
       reads,
       this.#departures,
-      new Skips(context, oldEnds),
-      new AutomaticTopics(
-        context,
-        () => new Set([...account.fetches.topics().map(({ id }) => id), ...brokers.readTopicIds()]),
-      ),
+      ...this.#ofUnreadRecords,
       new UnknownTopics(context),
       ...(extra === undefined ? [] : [extra(context)]),
     ];
@@ -156,6 +160,13 @@ export class Observation {
     const all = new Report();
     for (const finding of [...this.#report.findings, ...standing.findings]) all.merge(finding);
     return all.findings;
+  }
+
+  /** The findings that tell why records have not reached their consumer: a start at the end, or a misspelt topic. It does not wait. */
+  unreadRecords(): Finding[] {
+    const report = new Report();
+    for (const check of this.#ofUnreadRecords) check.standing?.(report);
+    return report.findings.filter(({ kind }) => kind !== 'incomplete');
   }
 
   clear(): void {

@@ -35,7 +35,7 @@ export interface Member {
 interface Group {
   readonly clientIds: Set<string>;
   readonly topics: Set<string>;
-  /** When a member last got an assignment, by `systemClock.elapsed`. */
+  /** When a member last asked for an assignment or got one, by `systemClock.elapsed`. */
   assignedMs: number;
 }
 
@@ -93,6 +93,8 @@ export class GroupMembers {
       this.#groupOf(groupId).topics.add(topic);
     let member = memberId ? (this.get(groupId, memberId) ?? this.#add(groupId, memberId, request)) : undefined;
     if (member !== undefined) this.#continues(member, request);
+    // A cluster describes the group as Stable while the responses to SyncGroup still wait for the followers.
+    if (request.api === 'SyncGroup') this.#groupOf(groupId).assignedMs = systemClock.elapsed();
     const joining = joiningOf(exchange);
     let errorCode: number | undefined;
     return {

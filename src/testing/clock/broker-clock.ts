@@ -1,4 +1,6 @@
-import { milliseconds, nextTurn, systemClock } from '../../base/index.ts';
+import { milliseconds, systemClock } from '../../base/index.ts';
+import type { Member } from '../../observing/index.ts';
+import { letConnectionsClose } from '../access/closing-connections.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
 import { ANY, checkSpelling } from '../../tools/contents/index.ts';
@@ -8,8 +10,8 @@ import { scheduleCompaction } from '../nodes/logs.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { letReplicasCatchUp } from '../nodes/replication.ts';
 
-/** Turns of the event loop. */
-const CLOSING_TURNS = 6;
+/** The system closes the sockets of a killed process only after it has freed its memory. Real time, ms. */
+const DYING_MS = 500;
 
 /** The clock of all brokers of a test: real time plus all advances. */
 export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity): BrokerClock {
@@ -34,6 +36,7 @@ export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity):
         const stayingIds = new Set(staying.map(({ memberId }) => memberId));
         for (const { broker } of nodes.brokerNodes) broker?.postponeTimeouts(stayingIds, ms);
         nodes.advance(ms);
+        for (const member of staying) takeBackIfDying(nodes, member, ms);
         await letReplicasCatchUp(nodes);
       });
       await endTransactions(nodes, activity);
@@ -43,9 +46,14 @@ export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity):
   };
 }
 
-/** The end of a process can be seen before that of its sockets, each of which has its last bytes, its end and its close to pass on. */
-async function letConnectionsClose(): Promise<void> {
-  for (let turn = 0; turn < CLOSING_TURNS; turn++) await nextTurn(systemClock);
+/** A test need not wait for the end of a killed process, whose member then looks alive at the advance. */
+function takeBackIfDying(nodes: Nodes, member: Member, ms: number): void {
+  const { last, memberId } = member;
+  const deadlineMs = systemClock.elapsed() + DYING_MS;
+  last.link.context.onClosed(() => {
+    if (member.last !== last || !last.link.isLeft || systemClock.elapsed() > deadlineMs) return;
+    for (const { broker } of nodes.brokerNodes) broker?.postponeTimeouts(new Set([memberId]), -ms);
+  });
 }
 
 /** Waits for the markers of the transactions that have timed out. */

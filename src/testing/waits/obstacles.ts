@@ -1,6 +1,7 @@
 /** What the brokers have seen that can explain a failed wait, each with the line that a test can add. */
 import { counted } from '../../base/index.ts';
 import { byPartition, partitionName, type GroupDescription, type TopicPartition } from '../../client/index.ts';
+import { nameDoubt } from '../../observing/index.ts';
 import { partitionsOfTopic } from '../access/reading.ts';
 import type { Kit } from '../kit/kit.ts';
 
@@ -67,6 +68,7 @@ export function obstacles(kit: Kit, group?: GroupDescription): string[] {
   const unowned = group?.state === 'Stable' && consumes(group) ? unownedPartitions(kit, group) : [];
   return [
     ...topicObstacles(kit, group),
+    ...unreadRecords(kit, group),
     ...(unowned.length === 0
       ? []
       : [
@@ -85,6 +87,16 @@ export function obstacles(kit: Kit, group?: GroupDescription): string[] {
   ];
 }
 
+function unreadRecords({ traffic }: Kit, group: GroupDescription | undefined): string[] {
+  return traffic.findings.observation
+    .unreadRecords()
+    .filter(({ evidence }) => group === undefined || (evidence.group ?? group.groupId) === group.groupId)
+    .slice(0, MAX_NAMED)
+    .map(({ kind, message, fix }) =>
+      kind === 'skipped-records' ? `${message} Wait for the group before the test produces. Or: ${fix}` : message,
+    );
+}
+
 function topicObstacles(kit: Kit, group: GroupDescription | undefined): string[] {
   const asked = kit.traffic.account.missingTopics.all().slice(-MAX_NAMED);
   const subscribed = (group === undefined ? [] : missingSubscriptions(kit, group))
@@ -100,9 +112,13 @@ function topicObstacles(kit: Kit, group: GroupDescription | undefined): string[]
     }),
     ...subscribed.map((topic) => `The group subscribes to the topic ${topic}, which does not exist.`),
   ];
-  return facts.length === 0
-    ? []
-    : [`${facts.join(' ')} ${howToCreate(kit, [...asked.map(({ name }) => name), ...subscribed])}`];
+  const names = [...asked.map(({ name }) => name), ...subscribed];
+  const existing = [...kit.nodes.image().topics].map(({ name }) => name);
+  const doubts = names.flatMap((name) => {
+    const similar = existing.includes(name) ? undefined : nameDoubt('topic', name, existing)?.similar;
+    return similar === undefined ? [] : `The name ${name} may be a mistake for ${similar}.`;
+  });
+  return facts.length === 0 ? [] : [[...facts, ...doubts, howToCreate(kit, names)].join(' ')];
 }
 
 /** For a wait for records. Some producers create no topic, and ask only for the list of all. */

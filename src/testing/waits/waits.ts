@@ -1,6 +1,7 @@
 /** The waits for topics, groups and transactions. */
 import { milliseconds } from '../../base/index.ts';
 import { checkType, checkWholeNumber, describeGroup, spreadMetadata } from '../../tools/contents/index.ts';
+import { letConnectionsClose } from '../access/closing-connections.ts';
 import { lastTransaction } from '../access/transactions.ts';
 import type { GroupDescription } from '../../client/index.ts';
 import type { GroupMember, WaitMethods, WaitOptions } from '../api/index.ts';
@@ -44,7 +45,12 @@ async function waitForGroup(
   let group: GroupDescription | undefined;
   const isStable = (): boolean =>
     group?.state === 'Stable' && group.members.length > 0 && group.members.length === (members ?? group.members.length);
+  // A number also counts the members that have gone, as the coordinator does. Without one, the test wants a working group.
+  const hasGoneMember = (): boolean =>
+    members === undefined &&
+    group?.members.some(({ memberId }) => traffic.account.members.get(groupId, memberId)?.last.link.isLeft) === true;
   const describeState = (): string => {
+    if (isStable() && hasGoneMember()) return `group ${groupId} is Stable, but a member has gone`;
     if (group !== undefined && isStable()) {
       const hasNone = group.members.every(({ assignment }) => assignment.length === 0);
       return `group ${groupId} is Stable, but ${hasNone ? 'no member has a partition' : 'not each partition has an owner'}`;
@@ -54,10 +60,12 @@ async function waitForGroup(
   };
   const stable = await activity.until(
     async () => {
+      await letConnectionsClose();
       group = await describeGroup(nodes, groupId);
       // A deleted group has no members. One that never existed is more likely a wrong name.
       if (group === undefined) return members === 0 && traffic.history.explain(groupId).length > 0 ? [] : undefined;
-      const isWanted = members === 0 ? group.members.length === 0 : isStable() && ownsAllPartitions(kit, group);
+      const isWanted =
+        members === 0 ? group.members.length === 0 : isStable() && !hasGoneMember() && ownsAllPartitions(kit, group);
       return isWanted ? group.members.map(({ memberId, clientId }) => ({ memberId, clientId })) : undefined;
     },
     {
