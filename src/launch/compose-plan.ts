@@ -8,7 +8,15 @@ import { metricsConfigs } from '../services/metrics/index.ts';
 import { registryConfigs } from '../services/registry/index.ts';
 import type { ComposeCluster } from './compose/read-compose.ts';
 import { refuse } from './container/variables.ts';
-import { brokersIn, isAccessible, isSingleNode, MEMORY_FOLDER, refuseFile } from './plan/folders.ts';
+import {
+  brokersIn,
+  isAccessible,
+  isSingleNode,
+  MEMORY_FOLDER,
+  refuseFile,
+  serviceFolder,
+  serviceFoldersIn,
+} from './plan/folders.ts';
 import { CONFIGS_OF_ONE_NODE, singleNode, type PlannedNodes } from './plan/plan.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
@@ -35,7 +43,7 @@ export async function readComposePlan(
   const { clusters, lines, warnings } = readCompose(files, options, process.env);
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];
-  if (options.dataDir !== undefined) refuseOtherData(options.dataDir);
+  if (options.dataDir !== undefined) refuseOtherData(options.dataDir, clusters, logger);
   const [first, ...others] = clusters;
   const plan = planCluster(first, options);
   // The flags for further ports and for contents apply to the first cluster.
@@ -55,10 +63,16 @@ function proxyNotes({ options, settings: { config } }: StartPlan): string[] {
   return isOpen ? [] : [`the HTTP proxy has the TLS and the users of listener ${listener}`];
 }
 
-function refuseOtherData(folder: string): void {
+function refuseOtherData(folder: string, clusters: readonly ComposeCluster[], logger: Logger): void {
   refuseFile(diskFileSystem, folder);
   if (isSingleNode(diskFileSystem, folder) || brokersIn(diskFileSystem, folder) > 0)
     refuse(folder, 'holds the data of a start without --compose: choose another folder');
+  const names = clusters.flatMap(({ brokers }) => brokers.flatMap(({ service }) => [service, `${service}.controller`]));
+  const unused = serviceFoldersIn(diskFileSystem, folder).filter((each) => !names.map(serviceFolder).includes(each));
+  if (unused.length > 0)
+    logger.warn(
+      `${folder} has the data of services that the file does not have, which stay unused: ${unused.join(', ')}`,
+    );
 }
 
 function planCluster(cluster: ComposeCluster, given: LaunchOptions): StartPlan {
@@ -71,15 +85,15 @@ function planCluster(cluster: ComposeCluster, given: LaunchOptions): StartPlan {
   };
   const path = dataDir && resolve(dataDir);
   try {
-    const nodes = planNodes(cluster, options, (name) => (path ? join(path, `${name}.data`) : MEMORY_FOLDER));
+    const nodes = planNodes(cluster, options, (name) => (path ? join(path, serviceFolder(name)) : MEMORY_FOLDER));
     const [first] = nodes.brokers as readonly [PlannedNodes['brokers'][number]];
-    const { clusterId, topics, users } = cluster;
+    const { clusterId, topics, users, compatibility } = cluster;
     return {
       ...nodes,
       options,
       settings: { ...first, schemaRegistry: nodes.schemaRegistry, clusterId, voter: undefined, candidate: undefined },
       newClusterId: clusterId,
-      ofVariables: { sources: [], topics, users, isOfCluster: false },
+      ofVariables: { sources: [], topics, users, compatibility, isOfCluster: false },
       taken: cluster.line,
       secure: undefined,
       isInMemory: !path,

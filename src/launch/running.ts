@@ -112,6 +112,8 @@ export interface InitialContents {
   /** Those of a container's variables. */
   readonly topics: readonly NewTopic[];
   readonly users: readonly ScramUser[];
+  /** The compatibility level of the schema registry. */
+  readonly compatibility?: string | undefined;
   /** Whether other brokers may still join, which the topics then wait for. */
   readonly isOfCluster: boolean;
 }

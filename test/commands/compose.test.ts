@@ -77,7 +77,11 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
     zookeeper: { image: 'zookeeper' },
     kafka5: broker(5, first),
     kafka7: broker(7, second),
-    registry: { image: 'confluentinc/cp-schema-registry', ports: [`${registry}:8081`] },
+    registry: {
+      image: 'confluentinc/cp-schema-registry',
+      ports: [`${registry}:8081`],
+      environment: { SCHEMA_REGISTRY_SCHEMA_COMPATIBILITY_LEVEL: 'full' },
+    },
     init: { image: 'confluentinc/cp-kafka', command: `touch ${folder}/ran` },
   };
   writeFileSync(file, JSON.stringify({ services }));
@@ -87,13 +91,14 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
   );
   const run = await started();
   expect(run.output()).toContain(
-    `Taken: kafka5 (port ${first}), kafka7 (port ${second}) as Apache Kafka 3.6; the schema registry (port ${registry}); the topics orders\n` +
+    `Taken: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6; the schema registry (port ${registry}); the topics orders\n` +
       'Not needed: zookeeper\nLeft out: init\nNot run: the command of init: touch',
   );
   const withPassword = (password: string) => ({ sasl: { mechanism: 'plain', username: 'ann', password } as const });
   expect(await topicsAt(second, withPassword('tea'))).toMatchObject({ orders: [[5, 7]] });
   await expect(topicsAt(second, withPassword('milk'))).rejects.toThrow(/SASL PLAIN authentication failed/);
   expect(await (await fetch(`http://localhost:${registry}/subjects`)).json()).toEqual([]);
+  expect(await (await fetch(`http://localhost:${registry}/config`)).json()).toEqual({ compatibilityLevel: 'FULL' });
   expect(existsSync(join(folder, 'ran'))).toBe(false);
 });
 
@@ -109,6 +114,25 @@ test('starts each cluster of a file, and keeps their data in a folder', async ()
   writeFileSync(file, JSON.stringify({ services: { east: single(first, ''), west: single(second, '') } }));
   await started('--data-dir', join(folder, 'data'));
   expect([await topicsAt(first), await topicsAt(second)]).toEqual([{ orders: [[1]] }, { stock: [[1]] }]);
+});
+
+test('a folder with the data of a file does not start as an empty broker in silence', async () => {
+  const [port] = await freePorts(1);
+  const data = join(folder, 'kept');
+  async function outputWith(service: string): Promise<string> {
+    writeFileSync(file, JSON.stringify({ services: { [service]: single(port, '') } }));
+    const run = await started('--data-dir', data);
+    run.process.kill('SIGTERM');
+    await run.ended;
+    return run.output();
+  }
+  expect(await outputWith('kafka')).not.toContain('stay unused');
+  for (const flags of [[], ['--brokers', '2']]) {
+    const plain = ottla(['start', '--data-dir', data, '--port', '0', ...flags]);
+    expect(await plain.ended).not.toBe(0);
+    expect(plain.output()).toContain('holds the data of a compose file: start it with --compose');
+  }
+  expect(await outputWith('broker')).toContain('which stay unused: kafka.data');
 });
 
 (process.platform === 'win32' ? test.skip : test)(

@@ -30,6 +30,8 @@ export interface Service {
   readonly mounts: ReadonlyMap<string, string>;
   readonly entrypoint: string | undefined;
   readonly command: string | undefined;
+  /** The commands of `post_start` and `healthcheck`. */
+  readonly hooks: readonly string[];
   readonly networkMode: string | undefined;
   readonly replicas: string | undefined;
   readonly profiles: readonly string[];
@@ -65,6 +67,8 @@ const SERVICE = v.object({
   configs: mounted,
   entrypoint: words,
   command: words,
+  post_start: listOf(v.object({ command: words })),
+  healthcheck: v.nullish(v.object({ test: words })),
   profiles: listOf(v.string()),
   scale: text,
   deploy: v.nullish(v.object({ replicas: text })),
@@ -206,6 +210,11 @@ function readService(name: string, source: Source, extending: readonly string[])
     mounts: mountsOf(service, source, scope),
     entrypoint: line(service.entrypoint),
     command: line(service.command),
+    hooks: [
+      ...service.post_start.flatMap(({ command }) => line(command) ?? []),
+      // Most health checks only read, but some files create their topics there.
+      ...[line(service.healthcheck?.test) ?? ''].filter((test) => /--(create|alter|add)\b|\btopic create\b/.test(test)),
+    ],
     networkMode: service.network_mode ?? undefined,
     replicas: service.deploy?.replicas ?? service.scale ?? undefined,
     profiles: service.profiles,
@@ -229,6 +238,7 @@ function merged(base: Service | undefined, own: Service): Service {
     environment: { ...base.environment, ...own.environment },
     ports: [...own.ports, ...base.ports],
     mounts: new Map([...base.mounts, ...own.mounts]),
+    hooks: [...base.hooks, ...own.hooks],
     profiles: [...base.profiles, ...own.profiles],
     unset: [...base.unset, ...own.unset],
     problems: [...base.problems, ...own.problems],

@@ -1,4 +1,5 @@
 /** Moves the listeners of a container to this machine. */
+import { isIP } from 'node:net';
 import { diskFileSystem, readFileIfThere } from '../../base/index.ts';
 import { protocolsOf, type Properties } from '../../config/index.ts';
 import { isLoopback } from '../container/container-notes.ts';
@@ -71,8 +72,14 @@ function onHost(
   };
   const address = { host: advertised.host, port: published.port && (advertised.port || published.port) };
   const lower = address.host.toLowerCase();
-  if (isThisMachine(lower)) return { ...opened, advertised: address };
-  if (containerNames.has(lower) || !/[.:]/.test(lower) || lower.endsWith('.docker.internal'))
+  if (isThisMachine(lower)) {
+    // A test may have its own proxy on that port.
+    const note = `listener ${name} is published on port ${opened.port}, but sends its clients to port ${address.port}; advertise the published port`;
+    return { ...opened, advertised: address, ...(address.port !== opened.port && { note }) };
+  }
+  // A container's `hostname` can be an address of the host.
+  const isName = isIP(lower) === 0;
+  if (isName && (containerNames.has(lower) || !lower.includes('.') || lower.endsWith('.docker.internal')))
     return {
       ...opened,
       advertised: address,

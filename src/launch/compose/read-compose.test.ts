@@ -227,3 +227,48 @@ describe('a broker', () => {
     );
   });
 });
+
+describe('the start tells of', () => {
+  test('a listener that sends its clients to a port that is not published', () => {
+    expect(read({ kafka: kafka({}, { ports: ['19092:9092'] }) }).warnings).toEqual([
+      expect.stringContaining('is published on port 19092, but sends its clients to port 9092'),
+    ]);
+  });
+
+  test('an advertised address that is also the host name of the container', () => {
+    const service = kafka({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://192.0.2.1:9092' }, { hostname: '192.0.2.1' });
+    expect(read({ service }).warnings).toEqual([expect.stringContaining('advertises localhost instead of 192.0.2.1')]);
+  });
+
+  test('the hooks that prepare a broker, and not of a health check that only reads', () => {
+    const linesOf = (more: object): readonly string[] => read({ kafka: kafka({}, more) }).lines;
+    const create = 'kafka-topics --create --topic orders';
+    expect(linesOf({ post_start: [{ command: create }] })).toEqual([`Not run: a hook of kafka: ${create}`]);
+    expect(linesOf({ healthcheck: { test: ['CMD-SHELL', create] } })).toEqual([`Not run: a hook of kafka: ${create}`]);
+    expect(linesOf({ healthcheck: { test: 'kafka-topics --list' } })).toEqual([]);
+  });
+
+  test('an override file that it was not given', () => {
+    expect(read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } }).lines).toEqual([
+      expect.stringMatching(/^Not read: .*; to apply it, add --compose .*compose\.override\.yml$/),
+    ]);
+  });
+
+  test('the registry that runs, and refuses an unknown compatibility level', () => {
+    const withLevel = (level: string): object => ({
+      kafka: kafka(),
+      registry: {
+        image: 'bitnami/schema-registry',
+        ports: ['8081:8081'],
+        environment: { SCHEMA_REGISTRY_AVRO_COMPATIBILY_LEVEL: level },
+      },
+    });
+    expect(read(withLevel('none'))).toMatchObject({ clusters: [{ compatibility: 'NONE' }], warnings: [] });
+    expect(() => read(withLevel('ful'))).toThrow('is FUL, which is no compatibility level');
+    const without = read(withLevel('none'), { options: { schemaRegistry: false } });
+    expect([without.clusters[0].line, ...without.lines]).toEqual([
+      'Taken: kafka (port 9092) as Apache Kafka 4.4',
+      'Left out: registry',
+    ]);
+  });
+});

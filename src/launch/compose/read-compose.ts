@@ -1,7 +1,9 @@
 /** Finds the Kafka of a compose file. The command loads this file as a bundle of its own. */
+import { resolve } from 'node:path';
 import { groupBy, isError } from '../../base/index.ts';
-import { IMITATED_RELEASE, splitList, type Properties } from '../../config/index.ts';
+import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
+import { isAccessible } from '../plan/folders.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
 import type { InitialContents } from '../running.ts';
@@ -11,7 +13,7 @@ import { isConfluentLocal, releaseOf, roleOf } from './images.ts';
 import { portsIn, readRedpanda, type Redpanda } from './redpanda.ts';
 import { readBroker, type ServiceBroker } from './service-broker.ts';
 
-export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users'> {
+export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users' | 'compatibility'> {
   readonly brokers: readonly { readonly service: string; readonly nodeId: number; readonly configs: Properties }[];
   readonly clusterId: string | undefined;
   readonly release: string;
@@ -50,7 +52,15 @@ const HTTP_SERVICES = {
 } as const;
 /** Variables of the registry and the proxy that only connect them, or are for Java. */
 const OF_PLUMBING =
-  /_(HOST_NAME|LISTENERS|PORT|DEBUG|BOOTSTRAP_SERVERS|ZOOKEEPER_CONNECT|SCHEMA_REGISTRY_URL|OPTS)$|_(KAFKASTORE|LOG4J|JMX)_/;
+  /_(HOST_NAME|LISTENERS|PORT|DEBUG|BOOTSTRAP_SERVERS|KAFKA_BROKERS|ZOOKEEPER_CONNECT|SCHEMA_REGISTRY_URL|OPTS)$|_(KAFKASTORE|LOG4J|JMX)_/;
+
+/** Confluent's name, its older name, and Bitnami's, which has that spelling. */
+const COMPATIBILITY_VARIABLES = [
+  'SCHEMA_COMPATIBILITY_LEVEL',
+  'AVRO_COMPATIBILITY_LEVEL',
+  'AVRO_COMPATIBILY_LEVEL',
+].map((name) => HTTP_SERVICES.registry.prefix + name);
+const COMPATIBILITY_LEVEL = /^(NONE|(BACKWARD|FORWARD|FULL)(_TRANSITIVE)?)$/;
 
 /** Throws UnusableConfigError. */
 export function readCompose(files: readonly string[], options: StartOptions, environment: Variables): Composition {
@@ -89,7 +99,13 @@ export function readCompose(files: readonly string[], options: StartOptions, env
   const [first, ...others] = reachable.map((group, at) => {
     const isOwn = (service: Service): boolean =>
       isClientOf(service, group) || (at === 0 && !groups.some((other) => isClientOf(service, other)));
-    return readCluster(group, active.filter(isOwn), taken, notes);
+    return readCluster(
+      group,
+      active.filter(isOwn),
+      taken,
+      notes,
+      at === 0 ? options : { schemaRegistry: options.schemaRegistry },
+    );
   });
   if (first === undefined)
     refuse(
@@ -113,6 +129,10 @@ export function readCompose(files: readonly string[], options: StartOptions, env
       ...(unused.length === 0 ? [] : [`Left out: ${namesOf(unused)}`]),
       ...ofProfiles,
       ...commands.map((each) => `Not run: the command of ${each.name}: ${shortened(commandOf(each))}`),
+      ...nodes.flatMap(({ service }) =>
+        service.hooks.map((hook) => `Not run: a hook of ${service.name}: ${shortened(hook)}`),
+      ),
+      ...unreadOverrides(files).map((each) => `Not read: ${each}; to apply it, add --compose ${each}`),
     ],
     warnings: [
       ...groups
@@ -123,6 +143,13 @@ export function readCompose(files: readonly string[], options: StartOptions, env
     ],
   };
 }
+
+/** `docker compose` reads such a file by itself, unless `-f` names the files. */
+const unreadOverrides = (files: readonly string[]): string[] =>
+  files
+    .filter((file) => /(^|[/\\])(docker-)?compose\.ya?ml$/.test(file))
+    .flatMap((file) => ['yml', 'yaml'].map((ending) => file.replace(/ya?ml$/, `override.${ending}`)))
+    .filter((each) => isAccessible(each) && !files.some((file) => resolve(file) === resolve(each)));
 
 function readNodes(services: readonly Service[], options: StartOptions, environment: Variables): Node[] {
   const own = Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('OTTLA_')));
@@ -180,6 +207,7 @@ function readCluster(
   clients: readonly Service[],
   taken: Set<string>,
   notes: Notes,
+  { schemaRegistry, schemaRegistryPort }: Pick<StartOptions, 'schemaRegistry' | 'schemaRegistryPort'>,
 ): ComposeCluster {
   const [first] = nodes as readonly [Node];
   const hasZooKeeper = first.given.has(ZOOKEEPER);
@@ -188,7 +216,9 @@ function readCluster(
     ? { release: chosen, note: undefined }
     : releaseOf(first.service, hasZooKeeper);
   if (ofRelease !== undefined) note(notes, first.service, ofRelease);
-  const registryPort = httpPort('registry', first, clients, taken, notes);
+  const ofFile = schemaRegistry ? httpPort('registry', first, clients, taken, notes) : undefined;
+  const registryPort = ofFile === undefined ? undefined : (schemaRegistryPort ?? ofFile);
+  const registry = clients.find((each) => roleOf(each) === 'registry' && taken.has(each.name));
   const proxyPort = httpPort('proxy', first, clients, taken, notes);
   const brokers = nodes.map((node, at) => {
     const { service, given, configs, redpanda } = node;
@@ -205,8 +235,13 @@ function readCluster(
   for (const [id, same] of groupBy(brokers, ({ nodeId }) => nodeId))
     if (same.length > 1) refuse(same.map(({ service }) => service).join(' and '), `have the same id, ${id}`);
   const topics = nodes.flatMap((each) => each.topics);
-  const ports = ({ listeners }: Node): (number | string)[] =>
-    listeners.filter(({ obstacle }) => obstacle === undefined).map(({ port }) => port || 'any free one');
+  const ports = ({ listeners, given }: Node): string[] =>
+    listeners
+      .filter(({ obstacle }) => obstacle === undefined)
+      .map(({ name, port }) => {
+        const protocol = protocolsOf(given).get(name) ?? 'PLAINTEXT';
+        return `${port || 'any free one'}${protocol === 'PLAINTEXT' ? '' : ` with ${protocol}`}`;
+      });
   const parts = [
     `${nodes.map((each) => `${each.service.name} (port ${ports(each).join(', ') || 'none'})`).join(', ')} as Apache Kafka ${release}`,
     ...(registryPort === undefined ? [] : [`the schema registry (port ${registryPort})`]),
@@ -222,8 +257,19 @@ function readCluster(
     proxyPort,
     topics,
     users,
+    compatibility: registry && compatibilityOf(registry),
     line: `Taken: ${parts.join('; ')}`,
   };
+}
+
+/** Throws UnusableConfigError. */
+function compatibilityOf({ name, environment }: Service): string | undefined {
+  const variable = COMPATIBILITY_VARIABLES.find((each) => environment[each]);
+  if (variable === undefined) return undefined;
+  const level = environment[variable]?.trim().toUpperCase() ?? '';
+  return COMPATIBILITY_LEVEL.test(level)
+    ? level
+    : refuse(`${name}:`, `${variable} is ${level}, which is no compatibility level such as NONE, BACKWARD or FULL`);
 }
 
 /** The published port of the schema registry or the HTTP proxy, in a service of its own or in that of the broker. */
@@ -243,7 +289,9 @@ function httpPort(
     const port = published(service, portsIn(addresses));
     if (port === undefined) continue;
     taken.add(service.name);
-    const unread = Object.keys(environment).filter((name) => name.startsWith(prefix) && !OF_PLUMBING.test(name));
+    const unread = Object.keys(environment).filter(
+      (name) => name.startsWith(prefix) && !OF_PLUMBING.test(name) && !COMPATIBILITY_VARIABLES.includes(name),
+    );
     if (unread.length > 0) note(notes, service, `these variables have no effect: ${unread.join(', ')}`);
     return port;
   }

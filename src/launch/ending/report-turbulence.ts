@@ -3,7 +3,7 @@ import type { RunningBrokers } from '../running.ts';
 
 const EXIT_FAILED = 1;
 const NO_CLIENT =
-  'warning: no Kafka client has connected to the broker. Does the command use the address in KAFKA_BOOTSTRAP_SERVERS? (docs/testing/run.md)';
+  'warning: no Kafka client has connected to the broker. Does the command use the address in KAFKA_BOOTSTRAP_SERVERS, and TLS if the broker has it? (docs/testing/run.md)';
 
 /** For the end of `ottla run`: prints unused rules and a missing client, and what turbulence has done if the command has failed. Returns the exit code. */
 export function reportTurbulence(running: RunningBrokers, code: number): number {

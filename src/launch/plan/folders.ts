@@ -26,6 +26,9 @@ const BROKER_FOLDER = /^broker\d+$/;
 /** The name that `ottla clone --voters` gives to the folder of a node. */
 export const voterFolder = (nodeId: number): string => `node${nodeId}`;
 const VOTER_FOLDER = /^node\d+$/;
+/** The folder of a node of a compose file. */
+export const serviceFolder = (service: string): string => `${service}.data`;
+const SERVICE_FOLDER = /\.data$/;
 const META_PROPERTIES = 'meta.properties';
 
 /**
@@ -160,16 +163,28 @@ export function refuseClusterFolder(fs: FileSystem, folder: string): void {
   );
 }
 
-/** Throws LogDirectoryError if the data are one level deeper: an empty cluster would start beside them. */
-export function refuseParentOfVoters(fs: FileSystem, folder: string): void {
-  let names: string[] = [];
+/** The subfolders with the data of a node; none if the folder has data of its own. */
+function nodesBelow(fs: FileSystem, folder: string, pattern: RegExp): string[] {
   try {
-    if (!isSingleNode(fs, folder) && brokersIn(fs, folder) === 0)
-      names = fs.list(folder).filter((name) => VOTER_FOLDER.test(name) && isSingleNode(fs, join(folder, name)));
+    if (isSingleNode(fs, folder) || brokersIn(fs, folder) > 0) return [];
+    return fs.list(folder).filter((name) => pattern.test(name) && isSingleNode(fs, join(folder, name)));
   } catch (error) {
     // Opening the folder creates it, or reports why it cannot be read.
     if (!isFileError(error)) throw error;
+    return [];
   }
+}
+
+export const serviceFoldersIn = (fs: FileSystem, folder: string): string[] => nodesBelow(fs, folder, SERVICE_FOLDER);
+
+/** Throws LogDirectoryError if the data are one level deeper: an empty cluster would start beside them. */
+export function refuseParentOfVoters(fs: FileSystem, folder: string): void {
+  if (serviceFoldersIn(fs, folder).length > 0)
+    throw new LogDirectoryError(
+      folder,
+      `${folder} holds the data of a compose file: start it with --compose, or choose another folder with --data-dir`,
+    );
+  const names = nodesBelow(fs, folder, VOTER_FOLDER);
   if (names.length === 0) return;
   throw new LogDirectoryError(
     folder,

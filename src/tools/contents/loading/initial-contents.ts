@@ -11,11 +11,23 @@ const CLUSTER_TIMEOUT_MS = 60_000;
 
 /** Adds the initial contents to a running broker or cluster. Rejects with ContentsError for those of a file. */
 export async function loadContents(running: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void> {
-  const { sources, topics, users } = contents;
+  const { sources, topics, users, compatibility } = contents;
+  if (compatibility !== undefined) await setCompatibility(running, compatibility);
   // A further bundle, because the code for records and schemas would slow the start of a container.
   if (sources.length > 0) await (await import('./fill.ts')).fillFromSources(running, sources, logger);
   if (topics.length + users.length > 0)
     await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
+}
+
+/** Asks the registry itself, because its client is in the bundle for records and schemas. */
+async function setCompatibility({ schemaRegistry }: ContentsTarget, compatibility: string): Promise<void> {
+  const request = {
+    method: 'PUT',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ compatibility }),
+  };
+  const response = await schemaRegistry?.(new Request('http://localhost/config', request));
+  if (response?.ok === false) throw new Error(`the compatibility level was not set: ${await response.text()}`);
 }
 
 /** As in other container images, existing users keep their passwords, and the broker runs on after a failure. */
