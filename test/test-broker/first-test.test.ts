@@ -129,7 +129,7 @@ test('a group is not ready while a cluster still replicates its new assignment',
     const assigner = PartitionAssigners.roundRobin(given);
     const assign: typeof assigner.assign = async (group) => {
       if (group.members.length === 2) {
-        for (const nodeId of [1, 2, 3]) await cluster.cut(nodeId, (nodeId % 3) + 1);
+        for (const nodeId of [1, 2, 3]) cluster.cut(nodeId, (nodeId % 3) + 1);
         setTimeout(() => void ((isHealed = true), cluster.heal()), 300);
       }
       return assigner.assign(group);

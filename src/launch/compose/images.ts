@@ -45,7 +45,8 @@ function releaseOfTag(service: Service): readonly [number, number] | undefined {
   if (major === undefined || minor === undefined) return isOfWurstmeister ? [2, 8] : undefined;
   if (Number.isNaN(minor)) return major === 2 ? [2, 8] : major === 3 ? [3, 9] : undefined;
   if (!repository.includes('confluentinc')) return [major, minor];
-  // Confluent Platform 7.0 has Kafka 3.0, 6.0 has 2.6, 5.0 has 2.0, and 4.0 has 1.0.
+  // Confluent Platform 7.0 has Kafka 3.0, 6.0 has 2.6, 5.0 has 2.0, 4.0 has 1.0, and 3.3 has 0.11.
+  if (major === 3) return [0, minor < 3 ? 10 : 11];
   if (major === 6) return [2, minor + 6];
   return major > 6 ? [major - 4, minor] : [major - 3, minor];
 }

@@ -248,6 +248,12 @@ describe('the start tells of', () => {
     expect(linesOf({ healthcheck: { test: 'kafka-topics --list' } })).toEqual([]);
   });
 
+  test('the release in an image that is too old to imitate', () => {
+    expect(read({ kafka: kafka({}, { image: 'confluentinc/cp-kafka:3.3.3' }) }).warnings).toEqual([
+      expect.stringContaining('the image has Apache Kafka 0.11;'),
+    ]);
+  });
+
   test('an override file that it was not given', () => {
     expect(read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } }).lines).toEqual([
       expect.stringMatching(/^Not read: .*; to apply it, add --compose .*compose\.override\.yml$/),
