@@ -1,5 +1,4 @@
 /** Moves the listeners of a container to this machine. */
-import { isIP } from 'node:net';
 import { diskFileSystem, readFileIfThere } from '../../base/index.ts';
 import { protocolsOf, type Properties } from '../../config/index.ts';
 import { isLoopback } from '../container/container-notes.ts';
@@ -78,7 +77,7 @@ function onHost(
     return { ...opened, advertised: address, ...(address.port !== opened.port && { note }) };
   }
   // A container's `hostname` can be an address of the host.
-  const isName = isIP(lower) === 0;
+  const isName = !/^[\d.]+$|:/.test(lower);
   if (isName && (containerNames.has(lower) || !lower.includes('.') || lower.endsWith('.docker.internal')))
     return {
       ...opened,
