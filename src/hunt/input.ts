@@ -46,7 +46,7 @@ export async function prepareInput(target: Target, files: readonly string[]): Pr
 const warnings = new Set<string>();
 
 /** Each run reads the files again. */
-function warnOnce(text: string): void {
+export function warnOnce(text: string): void {
   if (!warnings.has(text)) process.stderr.write(`ottla: warning: ${printable(text)}\n`);
   warnings.add(text);
 }

@@ -8,7 +8,7 @@ import { Report, type Archive, type StoredRecords } from '../observing/index.ts'
 import { Bookkeeper } from './bookkeeper.ts';
 import { variableOf } from './dependencies.ts';
 import { endingOf, isOverdue, QUIET, TICK_MS, type Moment, type Standing } from './ending.ts';
-import { BAD_VALUE, leadFor, prepareInput, sendInput, type Input, type Pace } from './input.ts';
+import { BAD_VALUE, leadFor, prepareInput, sendInput, warnOnce, type Input, type Pace } from './input.ts';
 import { Ledger, RESULTS, type Application, type Caller } from './ledger.ts';
 import type { HuntOptions } from './options.ts';
 import { OutsideResults, runShell } from './outside-results.ts';
@@ -193,6 +193,7 @@ export class Trial {
           const stored = api === 'Fetch' || api === 'ShareFetch' ? this.#stored : undefined;
           return (stored && withholding?.change(reply, stored)) ?? reply;
         },
+        onContentsWarning: warnOnce,
         onChange: (rule, request, isOfTurbulence) => {
           if (isOfTurbulence) this.#ofTurbulence.push(rule);
           if (isOfTurbulence || rules.includes(rule)) this.#note(rule, describeEffect(rule, request));

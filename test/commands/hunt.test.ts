@@ -88,6 +88,16 @@ const LIMIT_MS = 300_000;
 
 (process.platform === 'linux' ? describe : describe.skip)('ottla hunt', () => {
   test(
+    'warns once of what its contents state in vain',
+    async () => {
+      const file = saved('replicas.yaml', 'topics: [{ name: o, replicas: 3 }]');
+      const [, output] = await hunt(['--contents', file, '--runs', '1'], 'true');
+      expect(output.match(/warning: .*line 1: the topic o has no replicas/g)).toHaveLength(1);
+    },
+    LIMIT_MS,
+  );
+
+  test(
     'finds a dropped record, shrinks the faults to one, and saves it',
     async () => {
       const junit = join(folder, 'reports/hunt.xml');

@@ -84,7 +84,8 @@ export class Kit {
       this.earlierTransactions.note(this.#endsAtStart);
       if (saved === undefined) await nodes.prepare();
       if (saved === undefined) await nodes.settings.addContents?.(nodes.current);
-      for (const warning of await fill(nodes, contents)) warn(nodes.settings.logger, warning);
+      const onWarning = this.#hunter?.onContentsWarning ?? ((text: string) => warn(nodes.settings.logger, text));
+      for (const warning of await fill(nodes, contents)) onWarning(warning);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();

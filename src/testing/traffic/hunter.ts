@@ -10,6 +10,8 @@ export interface Hunter {
   /** Changes a response as no fault can: one topic in the metadata of all, or one record of a batch. */
   readonly replyOf: (api: string, reply: unknown) => unknown;
   readonly onChange: FaultsOptions['onChange'];
+  /** Takes the warnings of the initial contents, because a hunt shows no log. */
+  readonly onContentsWarning?: (text: string) => void;
   /** Called at the start, and again after each reset. */
   readonly checkOf: CheckFactory;
 }
