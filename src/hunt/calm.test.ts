@@ -1,7 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { booksOf, runOf } from '../../test/kit/hunted-runs.ts';
 import type { Commit } from '../observing/index.ts';
-import { calmOf } from './calm.ts';
+import { calmFailureOf, calmOf } from './calm.ts';
+import type { Caller } from './ledger.ts';
+import type { HuntOptions } from './options.ts';
 import type { Run } from './run.ts';
 
 /** A run from time 0 on, with one commit. */
@@ -16,4 +18,11 @@ test.each([
   ['the first run, if the second has committed only at its stop', 7_100, 60_000],
 ])('the time of the first commit is that of %s', (_, secondMs, expected) => {
   expect(calmOf(committingAt(60_000, 63_000), committingAt(secondMs, 7_000), 0).commitMs).toBe(expected);
+});
+
+test('results that only the first calm run has point to --reset', () => {
+  const books = { ...booksOf([]), callers: new Map([['Fetch', {} as Caller]]) };
+  const second = runOf(books, { plan: { name: 'calm', rules: [], first: runOf(booksOf([], ['a'])) } });
+  const options = { app: 'service', results: 'query', words: [] as readonly string[] } as HuntOptions;
+  expect(calmFailureOf(second, options, false)?.join(' ')).toMatch(/after the first calm run.*--reset must delete/);
 });

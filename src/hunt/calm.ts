@@ -89,7 +89,7 @@ export function calmFailureOf(
     return [
       'the application does not reach the end of its input, even without faults',
       `It stands still at offset ${stop.offset} of ${placeName(stop)}, which has ${named(stop)}. That partition has ${counted(behind.length, 'record')} behind it.`,
-      'If the application cannot process that record, correct or remove the record. If it waits for a full batch, send whole batches.',
+      'If the application cannot process that record or another one of its batch, correct or remove the record. If it waits for a full batch, send whole batches.',
       'If it skips some records without a commit, end the input with a record that it processes.',
     ];
   if (
@@ -105,7 +105,10 @@ export function calmFailureOf(
   if (results !== undefined && ledger.lines.length === 0)
     return [
       '--results printed nothing after a calm run',
-      'Check that it asks the database that the service uses, and that the service accepts the records.',
+      ...(run.plan.first === undefined
+        ? ['Check that it asks the database that the service uses, and that the service accepts the records.']
+        : ['It did print results after the first calm run.']),
+      'Each run sends the same records. If the service stores which ones it has processed, --reset must delete that too.',
     ];
   const unused = run.dependencies.find(({ times }) => times.length === 0);
   if (unused === undefined) return undefined;

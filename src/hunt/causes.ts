@@ -21,6 +21,27 @@ export const IDEMPOTENCE_ALONE: Fix = {
   sarama: 'Set Producer.Idempotent = true, which needs Net.MaxOpenRequests = 1.',
 };
 
+// The requests do not show whether a commit is automatic.
+const LATER_COMMIT: Fix = {
+  java: 'Commit an offset only after its work has ended and its sends have succeeded. An automatic commit includes all records of the last poll().',
+  librdkafka:
+    'Store or commit an offset only after its work has ended and its results are delivered. By default, the client stores it when it hands out the record (enable.auto.offset.store).',
+  kafkajs:
+    'Commit an offset only after its work and its send() have ended. An automatic commit follows when eachMessage or eachBatch returns.',
+  other: 'Commit an offset only after its work has ended and its results are stored.',
+};
+
+const followedBy = (fix: Fix, sentence: string): Fix => ({
+  ...Object.fromEntries(Object.entries(fix).map(([library, text]) => [library, `${text} ${sentence}`])),
+  other: `${fix.other} ${sentence}`,
+});
+
+/** For two causes whose requests and results are the same. */
+export const either = (one: Cause, other: Cause): Cause => ({
+  text: `${one.text} Or ${other.text.replace(/^./, (letter) => letter.toLowerCase())}`,
+  fix: followedBy(one.fix, `In the second case: ${other.fix.other}`),
+});
+
 export const CAUSES = {
   mistaken: {
     text: 'The producer used a sequence number twice, so the broker took the record for a retry and stored nothing.',
@@ -61,15 +82,7 @@ export const CAUSES = {
   },
   earlyCommit: {
     text: 'The offset of the input was committed before its result was stored, so nobody processed the input again.',
-    // The requests do not show whether a commit is automatic.
-    fix: {
-      java: 'Commit an offset only after its work has ended and its sends have succeeded. An automatic commit includes all records of the last poll().',
-      librdkafka:
-        'Store or commit an offset only after its work has ended and its results are delivered. By default, the client stores it when it hands out the record (enable.auto.offset.store).',
-      kafkajs:
-        'Commit an offset only after its work and its send() have ended. An automatic commit follows when eachMessage or eachBatch returns.',
-      other: 'Commit an offset only after its work has ended and its results are stored.',
-    },
+    fix: LATER_COMMIT,
   },
   committedAtStop: {
     text: 'After SIGTERM, the application committed the offset of an input whose result it had not stored.',
@@ -89,6 +102,10 @@ export const CAUSES = {
   removedAtStart: {
     text: 'The result was there before the restart, and is gone after it. Its input was committed, so nobody processed it again.',
     fix: { other: 'Keep the stored results when the application starts.' },
+  },
+  forgottenState: {
+    text: 'The value comes from state in memory, which the restart has lost.',
+    fix: { other: 'Store that state together with the offsets, and load it at the start.' },
   },
   noGroup: {
     text: 'The consumer has no group, so nothing keeps its position, and it began again at the end of the partition.',
@@ -196,6 +213,10 @@ export const CAUSES = {
       other:
         'Repeat a failed write until it succeeds, or exit. Commit no offset behind a record whose write has failed.',
     },
+  },
+  committedAtExit: {
+    text: 'The application exited when the dependency failed, but it committed the offset of a record that it had not stored.',
+    fix: followedBy(LATER_COMMIT, 'With automatic commits, most clients also commit when the consumer is closed.'),
   },
   queuedInOutage: {
     text: 'While the dependency was down, the application committed input whose results were only in its memory. The restart lost them.',

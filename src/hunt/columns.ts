@@ -12,7 +12,9 @@ export function textOf({ value }: Written): string | undefined {
   return /[\0-\b\ufffd]/.test(value?.length === KEPT_BYTES ? text.slice(0, -3) : text) ? undefined : text;
 }
 
-export function columnsOf(record: Written): (string | null)[] {
+export type Row = readonly (string | null)[];
+
+export function columnsOf(record: Written): Row {
   const words = textOf(record)?.match(WORDS) ?? [];
   return [record.key, ...words.slice(0, record.value?.length === KEPT_BYTES ? -1 : MAX_WORDS)];
 }
@@ -24,20 +26,33 @@ export function haveSameItems<T>(lists: readonly (readonly T[])[]): boolean {
   return texts.every((text) => text === texts[0]);
 }
 
+/** The columns that number the rows from 1 on, in any order. */
+function numberingColumns(rows: readonly Row[]): number[] {
+  const isNumbering = (column: number): boolean =>
+    rows
+      .map((row) => Number(row[column]))
+      .sort((one, other) => one - other)
+      .every((number, at) => number === at + 1);
+  return rows.length < MIN_SERIALS ? [] : [...(rows[0] ?? []).keys()].slice(1).filter(isNumbering);
+}
+
 /**
  * The columns that a fault may change, although the calm runs agree in them: a date or a time that is not from the input, and a
- * serial number at the start of a line, because a database skips a number for each insert that it rejects.
+ * serial number, because a database uses one up for each insert that it repeats or rejects.
  */
-export function incidentalColumns(records: readonly Written[], inputText: string): Set<number> {
+export function incidentalColumns(records: readonly Written[], inputs: readonly Written[]): Set<number> {
   const rows = records.map(columnsOf);
+  const inputText = inputs.map(({ key, value }) => `${key} ${value?.toString()}`).join('\n');
   const columns = new Set<number>();
   for (const [column, word] of (rows[0] ?? []).entries())
     if (isTime(word) && !inputText.includes(word ?? '')) columns.add(column);
-  const numbers = rows.map((row) => Number(row[1])).sort((one, other) => one - other);
-  const isSerial = rows.length >= MIN_SERIALS && numbers.every((number, at) => number === at + 1);
-  const needsNumber = (): boolean => new Set(rows.map((row) => row.slice(2).join(' '))).size < rows.length;
-  if (records[0]?.topicName === RESULTS && isSerial && !needsNumber()) columns.add(1);
-  return columns;
+  if (records[0]?.topicName !== RESULTS) return columns;
+  // Behind the start of a line, such numbers can also be counts, or amounts of the input.
+  const isSerial = (column: number): boolean =>
+    column === 1 || (rows.length >= inputs.length && numberingColumns(inputs.map(columnsOf)).length === 0);
+  const serials = numberingColumns(rows).filter(isSerial);
+  const others = rows.map((row) => row.filter((_, column) => column > 0 && !serials.includes(column)).join(' '));
+  return new Set(others).size < rows.length ? columns : new Set([...columns, ...serials]);
 }
 
 /** @param runs the same number of records from each calm run */

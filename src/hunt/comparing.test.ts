@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { booksOf, runOf } from '../../test/kit/hunted-runs.ts';
+import { booksOf, recordsOf, runOf } from '../../test/kit/hunted-runs.ts';
 import { differences, expectedOf } from './comparing.ts';
 import { RESULTS } from './ledger.ts';
 
@@ -60,8 +60,19 @@ test.each<Case>([
   ['a shared minute is ignored', 'a 19:15,b 19:15', 'a 19:15,b 19:15', 'a 19:16,b 19:17', 'equal'],
   ['a shared date is ignored', 'a 2031-01-04', 'a 2031-01-04', 'a 2031-01-05', 'equal'],
   ['a gap in serial numbers is ignored', '1|a,2|b,3|c,4|d', '1|a,2|b,3|c,4|d', '1|a,2|b,5|c,6|d', 'equal'],
+  ['a serial number at the end is ignored', 'a|1,b|2,c|3,d|4', 'a|1,b|2,c|3,d|4', 'a|1,b|2,b|3,c|4,d|5', '1 twice'],
   ['numbers that tell the rows apart count', '1|a,2|a,3|a,4|a', '1|a,2|a,3|a,4|a', '1|a,2|a,3|a,5|a', '-4|a, +5|a'],
   ['serial numbers in another order leave the names', '1 a,2 b', '2 a,1 b', '1 a,2 a', '-2 b, 1 twice'],
 ])('in a table, %s', (_, first, second, actual, expected) => {
   expect(compare('table', first, second, actual)).toBe(expected);
+});
+
+test.each([
+  ['amounts of the input', ['a 1', 'b 2', 'c 3', 'd 4']],
+  ['counts of more records than rows', [...'abbcccdddd']],
+])('the numbers from 1 on are compared if they are %s', (_, input) => {
+  const calm = runOf({ ...booksOf([], ['a|1', 'b|2', 'c|3', 'd|4']), stored: recordsOf('orders', input) });
+  const actual = { ...calm.ledger, lines: recordsOf(RESULTS, ['a|1', 'b|2', 'c|3', 'd|8']) };
+  const missing = differences(expectedOf([calm, calm]), actual).flatMap((difference) => difference.missing);
+  expect(missing.map(({ content }) => content)).toEqual(['d|4']);
 });

@@ -98,7 +98,6 @@ export function expectedOf(runs: readonly [CalmRun, ...CalmRun[]]): Expected {
   const names = [...new Set(all.flatMap((topics) => [...topics.keys()]))];
   const hasStores = names.some((name) => name.endsWith('-changelog'));
   const inputs = ledger.stored.filter(({ topicName }) => application.reads.has(topicName));
-  const inputText = inputs.map(({ key, value }) => `${key} ${value?.toString()}`).join('\n');
   const topics: ExpectedTopic[] = [];
   const varying: string[] = [];
   for (const name of names.filter((each) => !OF_STREAMS.test(each))) {
@@ -110,15 +109,18 @@ export function expectedOf(runs: readonly [CalmRun, ...CalmRun[]]): Expected {
     const [records = []] = compared;
     const hasRepeats = written.some((each) => distinct(each).length < each.length);
     if (areEquallyMany(compared))
-      topics.push({ name, hasUpdates, hasRepeats, records, ...samenessOf(compared, inputText) });
+      topics.push({ name, hasUpdates, hasRepeats, records, ...samenessOf(compared, inputs) });
     else varying.push(name);
   }
   return { topics, varying };
 }
 
-function samenessOf(runs: readonly StoredRecord[][], inputText: string): Pick<ExpectedTopic, 'sameness' | 'columns'> {
+function samenessOf(
+  runs: readonly StoredRecord[][],
+  inputs: readonly StoredRecord[],
+): Pick<ExpectedTopic, 'sameness' | 'columns'> {
   const [records = []] = runs;
-  const incidental = incidentalColumns(records, inputText);
+  const incidental = incidentalColumns(records, inputs);
   if (incidental.size === 0 && areEqual(runs)) return { sameness: 'records' };
   const columns = stableColumns(runs, incidental);
   const rows = records.map(columnsOf);

@@ -17,6 +17,17 @@ export const outageMs = ({ rules }: Plan): number =>
 export const idleMs = (plan: Plan, { commitMs = 0 }: Calm): number =>
   outageMs(plan) + (plan.rules.some(aimsAtCommit) ? commitMs : 0);
 
+/**
+ * Whether a run of the search may begin when this much of `--time` is left. The outage of a dependency is a likely fault, so it may
+ * take the time of the replays, as long as a loss can still be waited for and checked.
+ */
+export function fitsInto(leftMs: number, plan: Plan, calm: Calm, { time, wait }: HuntFlags): boolean {
+  const ms = outageMs(plan);
+  if (ms === 0 || ms <= leftMs - time * (1 - SHARE_OF_SEARCH)) return true;
+  const isOfDependency = plan.rules.some(({ dependency }) => dependency !== undefined);
+  return isOfDependency && ms + Math.max(ms, wait) + 2 * calm.second.durationMs <= leftMs;
+}
+
 export interface Effort {
   /** The time before the search. */
   readonly learningMs: number;

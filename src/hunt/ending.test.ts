@@ -1,12 +1,23 @@
 import { expect, test } from '@jest/globals';
 import { booksOf, calmWith, runOf } from '../../test/kit/hunted-runs.ts';
 import { endingOf, type Moment, type Standing } from './ending.ts';
+import type { Books, Move } from './ledger.ts';
 
 const ALL = booksOf(['a', 'b', 'c']);
 const SOME = booksOf(['a']);
 const NONE = booksOf([]);
 const REPLAY = { name: 'a replay', rules: [], isReplay: true };
+const OUTAGE = { name: '', rules: [{ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' } as const] };
 const BAD_RECORD = { name: 'a bad record', rules: [{ topic: 'orders', badRecord: 2 }] };
+
+/** A service that fetches from these offsets, one in each second, and writes results for a minute. */
+const fetching = (...offsets: number[]): Books => ({
+  ...SOME,
+  deliveries: offsets.map(
+    (from, at) => ({ topic: { name: 'orders', id: '' }, partition: 0, from, to: 3, atMs: at * 1_000 }) as Move,
+  ),
+  progressMs: 60_000,
+});
 
 /** The ending of a run in which nothing happens after time 0, and the first whole second at which it is known. */
 function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
@@ -62,10 +73,23 @@ test.each<Case>([
   ['whose rule waits for a commit', { isRulePending: true }, { hasCommitted: false }, 'ended at 6'],
   ['that lacks results of committed input', { ledger: SOME }, {}, 'ended at 20'],
   ['that lacks results, with a longer --wait', { ledger: SOME, flags: { wait: 90_000 } }, {}, 'ended at 90'],
+  ['that lacks results after a long outage of a dependency', { ledger: SOME, plan: OUTAGE }, {}, 'ended at 40'],
   ['that lacks results in a replay', { ledger: SOME, plan: REPLAY }, {}, 'ended at 5'],
   ['that lacks results of a timer', { ledger: SOME, calm: calmWith({ ...ALL, workMs: 24_000 }) }, {}, 'ended at 32'],
   ['with a wrong value', { ledger: booksOf(['a', 'b', 'c', 'd']) }, {}, 'ended at 20'],
   ['that stops at a bad record', { ledger: SOME, plan: BAD_RECORD }, { hasFetched: false }, 'stuck at 12'],
+  [
+    'that repeats the records before a bad one',
+    { ledger: fetching(0, 0, 0, 0), plan: BAD_RECORD },
+    { hasFetched: false },
+    'stuck at 12',
+  ],
+  [
+    'that is slow beside a bad record',
+    { ledger: fetching(0, 0, 1, 2), plan: BAD_RECORD },
+    { hasFetched: false },
+    'stuck at 72',
+  ],
   [
     'that must not stop at a bad record',
     { ledger: SOME, plan: BAD_RECORD, flags: { wait: 0, failOnStop: true } },

@@ -1,10 +1,11 @@
 /** Decides when a run is over. */
+import { milliseconds } from '../base/index.ts';
 import { haveSameItems } from './columns.ts';
 import { differences, isRight } from './comparing.ts';
 import { RESULTS, type Application, type Books } from './ledger.ts';
 import type { HuntFlags } from './options.ts';
 import type { Calm, Ending, Plan } from './run.ts';
-import { amountsIn, standstillIn } from './standstill.ts';
+import { amountsIn, progressMsOf, standstillIn } from './standstill.ts';
 
 /** The time between two looks at a run. */
 export const TICK_MS = 100;
@@ -81,7 +82,7 @@ export function endingOf(moment: Moment): Ending | undefined {
   const { nowMs, untilMs, flags, plan, calm, ledger, hasSent, app } = moment;
   if (hasSent && (app === undefined || hasFinished(moment, app))) return 'ended';
   if (nowMs >= untilMs) return 'late';
-  const idleMs = nowMs - Math.max(resumedMs(moment), ledger.progressMs);
+  const idleMs = nowMs - Math.max(resumedMs(moment), progressMsOf(ledger));
   if (hasSent && idleMs > stopMs(moment)) return 'stuck';
   if (calm === undefined) return hasSent && idleMs > 2 * Math.max(QUIET.stuck, flags.wait) ? 'ended' : undefined;
   if (!isOverdue(moment)) return undefined;
@@ -128,7 +129,9 @@ function lateMs({ flags, plan }: Moment, calm: Calm): number {
   const { ledger, startMs } = calm.second;
   // A restart also restarts the timers of the application. None is longer than the time until the last result of a calm run.
   const timerMs = calm.pauseMs > TIMER_MARGIN_MS ? ledger.workMs - startMs + TIMER_MARGIN_MS : 0;
-  return Math.max(settledMs(calm), timerMs, plan.isReplay ? 0 : flags.wait);
+  // Pauses that double during an outage of a dependency grow as long as that outage.
+  const backoffsMs = plan.rules.flatMap((rule) => (rule.fail === 'refuse' ? milliseconds(rule.for ?? 0) : []));
+  return Math.max(settledMs(calm), timerMs, plan.isReplay ? 0 : Math.max(flags.wait, ...backoffsMs));
 }
 
 function calmQuietMs({ flags, ledger, plan: { first }, needsResults }: Moment, app: Standing): number {

@@ -3,7 +3,7 @@ import { counted, messageOf, printable, systemClock } from '../base/index.ts';
 import { readFaults } from '../testing/index.ts';
 import { calmOf, comparedOf, comparesResults, limitsOf } from './calm.ts';
 import { control } from './control.ts';
-import { coverageOf, idleMs, outageMs, SHARE_OF_SEARCH } from './coverage.ts';
+import { coverageOf, fitsInto, idleMs, SHARE_OF_SEARCH } from './coverage.ts';
 import { learn } from './learning.ts';
 import type { HuntOptions, Session } from './options.ts';
 import { plansFrom } from './plans.ts';
@@ -139,7 +139,7 @@ class Hunt {
     let failure: Verdict | undefined;
     for (let number = 1; number <= runs && now() < untilMs;) {
       const plan = given === undefined ? plans.next().value : { name: GIVEN, kind: GIVEN, rules: given };
-      if (given === undefined && outageMs(plan) > 0 && now() + outageMs(plan) > untilMs) continue;
+      if (given === undefined && !fitsInto(this.#session.endMs - now(), plan, this.#calm, this.#options)) continue;
       const startMs = now();
       const first = await this.#try(plan, `run ${number++}, ${plan.name}`);
       if (first.run.ending === 'survived') return survivalOf(first.run);

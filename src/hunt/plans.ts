@@ -82,12 +82,13 @@ const rollingDeployment: Scenario = (aim) =>
     ? earlyRule(aim, atWork(aim), { deploy: 'rolling' })
     : [];
 
-/** The bad record follows a good one in the same step of the input. */
+/** One bad record follows a good one in the same step of the input. Another precedes the last record, whose loss no update can hide. */
 const badRecord: Scenario = ({ calm: { second }, random }) => {
   const read = second.input.filter(([topic]) => second.application.reads.has(stableName(topic)));
   if (read.length === 0) return [];
   const [topic, { length }] = random.pick(read);
-  return [{ topic, badRecord: Math.min(2 * (1 + random.below(Math.ceil(length / 3))), length) }];
+  const first = Math.min(2 * (1 + random.below(Math.ceil(length / 3))), length);
+  return [...new Set([first, length])].map((number) => ({ topic, badRecord: number }));
 };
 
 /** The rules begin at a request that the calm runs had during their work. */

@@ -1,7 +1,10 @@
-/** Finds the record at which an application stands still without any fault. */
-import { groupBy } from '../base/index.ts';
+/** Finds out whether an application stands still, and at which record. */
+import { groupBy, occurrences } from '../base/index.ts';
 import { placeKey } from '../observing/index.ts';
 import type { Application, Books, StoredRecord } from './ledger.ts';
+
+/** A restart or a rebalance delivers records once or twice more. */
+const REPEATS_OF_LOOP = 3;
 
 type Reader = Pick<Application, 'reads' | 'writes' | 'hasFetched'>;
 
@@ -14,7 +17,7 @@ export function amountsIn({ stored, lines }: Books, { reads, writes }: Reader): 
 export function standstillIn(ledger: Books, reader: Reader): readonly [StoredRecord, ...StoredRecord[]] | undefined {
   const { reads, writes, hasFetched } = reader;
   const { inputs, results } = amountsIn(ledger, reader);
-  if (results >= inputs) return undefined;
+  if (results >= inputs && !isLooping(ledger)) return undefined;
   const input = ledger.stored.filter(({ topicName }) => reads.has(topicName) && !writes.has(topicName));
   for (const [key, records] of groupBy(input, placeKey)) {
     const committed = ledger.commits.findLast((commit) => placeKey(commit) === key)?.offset;
@@ -27,3 +30,32 @@ export function standstillIn(ledger: Books, reader: Reader): readonly [StoredRec
   }
   return undefined;
 }
+
+/** When a fetch or a commit has last gone further than all earlier ones of its partition. */
+function advanceMsOf({ deliveries, commits }: Books): number {
+  const highest = new Map<string, number>();
+  let advanceMs = -Infinity;
+  const reach = (what: string, offset: number, atMs: number): void => {
+    if (offset <= (highest.get(what) ?? -1)) return;
+    highest.set(what, offset);
+    advanceMs = Math.max(advanceMs, atMs);
+  };
+  for (const each of deliveries) {
+    reach(`from ${placeKey(each)}`, each.from, each.atMs);
+    reach(`to ${placeKey(each)}`, each.to, each.atMs);
+  }
+  for (const each of commits) reach(`group ${each.groupId} ${placeKey(each)}`, each.offset, each.request.arrivedMs);
+  return advanceMs;
+}
+
+/** Whether the application fetches the same records again and again, as it does if a batch fails at one record. */
+function isLooping(ledger: Books): boolean {
+  const advanceMs = advanceMsOf(ledger);
+  const repeats = ledger.deliveries.filter(({ atMs }) => atMs > advanceMs);
+  const counts = occurrences(repeats.map((each) => `${placeKey(each)} ${each.from}`));
+  return [...counts.values()].some((count) => count >= REPEATS_OF_LOOP);
+}
+
+/** The time of the last progress. The results that a loop writes again are no progress. */
+export const progressMsOf = (ledger: Books): number =>
+  isLooping(ledger) ? Math.min(advanceMsOf(ledger), ledger.progressMs) : ledger.progressMs;

@@ -1,7 +1,7 @@
 /** Tells what has happened to one record. */
 import { counted } from '../base/index.ts';
 import { describeFinding, placeKey, placeName, type Client, type Place } from '../observing/index.ts';
-import { CAUSES, explain, IDEMPOTENCE_ALONE, STOPPING_BUGS, type Cause } from './causes.ts';
+import { CAUSES, either, explain, IDEMPOTENCE_ALONE, STOPPING_BUGS, type Cause } from './causes.ts';
 import { haveSameItems } from './columns.ts';
 import type { Change } from './changes.ts';
 import { lastOfKeys } from './comparing.ts';
@@ -124,7 +124,13 @@ function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, ca
   ];
   const redelivery = redeliveryIn(run);
   const hasDependency = rules.some(({ fail }) => fail !== undefined);
-  const isMore = change === undefined || (change.isBeyond && !change.isOlder);
+  const mayRepeat = redelivery.length > 0 || hasDependency;
+  const ofRepetition = hasDependency ? CAUSES.retriedWrite : CAUSES.appliedTwice;
+  // Several inputs make up one value, so none of them stands for the lost one.
+  const input = inputOf(actual, run, calm, false);
+  const ofLoss = causeOfOwnFault(run, input.cause) ?? input.cause;
+  const isSigned = change?.isSigned === true && !change.isOlder;
+  const isMore = isSigned ? ofLoss === undefined : change === undefined || (change.isBeyond && !change.isOlder);
   const wakeMs = rules.some(({ freeze }) => freeze)
     ? run.events.findLast(({ rule }) => rule === undefined)?.atMs
     : undefined;
@@ -135,41 +141,56 @@ function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, ca
       : attemptsOf(actual, run).some(({ request }) => request.arrivedMs > wakeMs));
   if (isStale) {
     const effect = isMore ? 'A record was applied twice.' : 'An older value has replaced a newer one.';
-    return { opening: [...values, effect], events: [], cause: CAUSES.staleWrite };
+    return { opening: [...values, ...(isSigned ? [] : [effect])], events: [], cause: CAUSES.staleWrite };
   }
-  if (isMore && (redelivery.length > 0 || hasDependency)) {
+  if (isSigned && mayRepeat && ofLoss !== undefined)
+    return {
+      opening: values,
+      events: input.events,
+      closing: [
+        'The input has positive and negative numbers, so this value does not show whether a record was lost or applied twice.',
+        'To find out, compare a count of the records too, or send only positive numbers.',
+      ],
+      cause: either(ofLoss, ofRepetition),
+      clients: [input.client],
+    };
+  if (isMore && mayRepeat) {
     const events = redelivery.map(({ atMs, request, from, to, ...place }, at) => ({
       atMs,
       text: `${request.client.name} fetches offsets ${from} to ${to - 1} of ${placeName(place)}${at > 0 ? ', with records that were fetched before' : ''}`,
     }));
-    const cause = hasDependency ? CAUSES.retriedWrite : CAUSES.appliedTwice;
     return change === undefined && actual.key === null
       ? { opening: values, events, cause: 'unsure' }
       : {
           opening: [...values, 'A record was applied twice.'],
           events,
-          cause,
+          cause: ofRepetition,
           clients: [redelivery[0]?.request.client],
         };
   }
   if (change === undefined) return { opening: values, events: [], cause: 'unsure' };
-  // Several inputs make up one value, so none of them stands for the lost one.
-  const { events, cause, client } = inputOf(change.expected, run, calm, false);
-  const known = causeOfOwnFault(run) ?? cause;
+  const isOfRestart = ofLoss === CAUSES.earlyCommit || ofLoss === CAUSES.committedAtStop;
+  const mayBeForgotten = isOfRestart && change.isNumber && !change.isOlder;
   return {
-    opening: [...values, ...(known ? ['A record was lost.'] : [])],
-    events,
-    cause: known ?? 'unsure',
-    clients: [client],
+    opening: [...values, ...(ofLoss ? ['A record was lost.'] : [])],
+    events: input.events,
+    cause: mayBeForgotten ? either(ofLoss, CAUSES.forgottenState) : (ofLoss ?? 'unsure'),
+    clients: [input.client],
   };
 }
 
-/** The cause of a loss after the failure of a dependency, or after a bad record. */
-function causeOfOwnFault({ rules }: Run): Cause | undefined {
+/**
+ * The cause of a loss after the failure of a dependency, or after a bad record.
+ * @param ofInput what the fetches and commits show
+ */
+function causeOfOwnFault({ rules, ledger }: Run, ofInput: Cause | undefined): Cause | undefined {
   const failures = rules.filter(isFailure);
+  if (ofInput === CAUSES.noOffset || ofInput === CAUSES.noGroup || failures[0] === undefined) return undefined;
   if (failures.some(({ fail, badRecord }) => (fail ?? badRecord) === undefined)) return undefined;
   if (failures.some(({ restart }) => restart !== undefined)) return CAUSES.queuedInOutage;
-  return failures[0] && (failures[0].badRecord === undefined ? CAUSES.wentOn : CAUSES.droppedWithBadRecord);
+  if (failures[0].badRecord !== undefined) return CAUSES.droppedWithBadRecord;
+  const hasExited = ledger.interruptions.some(({ how }) => how === 'exit');
+  return hasExited && ofInput === CAUSES.earlyCommit ? CAUSES.committedAtExit : CAUSES.wentOn;
 }
 
 function lossOf(record: Written, isExact: boolean, run: Run, calm: Calm): Story {
@@ -196,10 +217,7 @@ function lossOf(record: Written, isExact: boolean, run: Run, calm: Calm): Story 
     clients: [input.client],
   });
   const { lines, linesBeforeRestart, interruptions } = run.ledger;
-  const ofOwnFault =
-    last === undefined && input.cause !== CAUSES.noOffset && input.cause !== CAUSES.noGroup
-      ? causeOfOwnFault(run)
-      : undefined;
+  const ofOwnFault = last === undefined ? causeOfOwnFault(run, input.cause) : undefined;
   if (ofOwnFault !== undefined) return ofConsumer(ofOwnFault);
   if (record.topicName === RESULTS) {
     const isSame = ({ content, key }: Written): boolean =>

@@ -64,6 +64,13 @@ test.each([
   expect(judge(runOf(booksOf([], [line]), WITH_BAD_RECORD), calm, FLAGS).problem?.kind).toBe(kind);
 });
 
+test('a stop at a bad record is stated also if the repeated records have made a count too high', () => {
+  const run = runOf(booksOf([], ['tea|40']), { ...WITH_BAD_RECORD, ending: 'stuck' });
+  expect(judge(run, calmWith(booksOf([], ['tea|5'])), FLAGS).note).toMatch(
+    /stops at the bad record, with wrong results/,
+  );
+});
+
 test.each([
   [['order-2', 'order-3'], undefined],
   [['order-2', 'order-2'], 'lost'],

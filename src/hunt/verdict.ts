@@ -43,10 +43,12 @@ export function judge(run: Run, calm: Calm, flags: HuntFlags): Verdict {
   if (ending === 'deaf') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
   const hasBadRecord = run.rules.some(({ badRecord }) => badRecord !== undefined);
-  const all = differences(calm.expected, ledger).map((each) => (hasBadRecord ? withoutBadRecord(each, ledger) : each));
+  const plain = differences(calm.expected, ledger);
+  const all = plain.map((each) => (hasBadRecord ? withoutBadRecord(each, ledger) : each));
   const lacking = all.find(({ missing }) => missing.length > 0);
-  if (hasBadRecord && ending === 'stuck' && lacking !== undefined) {
-    const headline = `the application stops at the bad record, with ${missingOf(lacking)}`;
+  if (hasBadRecord && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
+    // Totals grow too high if the application repeats the records before the bad one.
+    const headline = `the application stops at the bad record, with ${lacking ? missingOf(lacking) : 'wrong results'}`;
     return flags.failOnStop
       ? { run, duplicates: 0, problem: { kind: 'stopped', headline } }
       : { run, duplicates: 0, note: `${headline}. That can be intended; --fail-on-stop makes it a failure` };
