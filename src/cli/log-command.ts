@@ -219,7 +219,9 @@ async function verify(folders: string[]): Promise<void> {
           `warning: ${folder} is not from a clean stop. Missing partitions, last records, and first or compacted segments may go unnoticed.\n`,
         );
       for (const path of lossMarksIn(fs, folder))
-        process.stderr.write(`warning: ${path} marks a partition that has lost records. Remove it to accept that.\n`);
+        process.stderr.write(
+          `warning: ${path} marks a partition that has lost records. Start the broker, and run \`ottla cluster damage\`.\n`,
+        );
       for (const { path, from, to } of gaps)
         process.stderr.write(
           `warning: no segment has the offsets ${from} to ${to - 1} after ${path}. They are lost, unless the topic was compacted.\n`,
