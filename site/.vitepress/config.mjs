@@ -44,6 +44,9 @@ function withSourceLinks(text, page) {
     );
 }
 
+// VitePress takes a link with an unknown extension for a page, and appends `.html`.
+process.env.VITE_EXTRA_EXTENSIONS = 'go,java,py,rs';
+
 /** Empty at the top of a domain, and `/REPOSITORY` on the default address of GitHub Pages. */
 const base = `${process.env.SITE_BASE ?? ''}/`;
 
@@ -65,10 +68,10 @@ export default defineConfig({
   base,
   head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${base}icon.svg` }]],
   srcDir: '..',
-  srcExclude: ['README.md', '!(docs)/**', '.*/**'],
+  srcExclude: ['README.md', '!(docs)/*.md', '!(docs)/*/**', '.*/**'],
   rewrites: (path) => (path === 'docs/why.md' ? 'index.md' : path.replace(/README\.md$/, 'index.md')),
   outDir: 'dist',
-  // The tests of the project check every link.
+  // check-links.mjs checks the built pages, because VitePress does not know the copied files.
   ignoreDeadLinks: true,
   markdown: {
     // Angle brackets are text, as in `<topic>`.
@@ -90,7 +93,7 @@ export default defineConfig({
         const text = withSourceLinks(withTabs(state.src), page);
         const placed =
           page === 'docs/why.md' ? text.replace(/\]\((?![a-z]+:|#)(?![^)]*\.(?:png|svg)\))/g, '](docs/') : text;
-        state.src = placed.replace(/README\.md(?=[)#])/g, 'index.md');
+        state.src = placed.replace(/README\.md(?=[)#])/g, 'index.md').replaceAll('](why.md', '](/index.md');
       });
       markdown.core.ruler.push('cells', labelCells);
       // Vue would evaluate `{{ }}` in code.
