@@ -15,7 +15,8 @@ const LAST = 51;
 let broker: TestBroker;
 let stage: Stage;
 beforeAll(async () => {
-  broker = await startBroker({ config: brokerConfig });
+  // Some rows check how long a fetch waits.
+  broker = await startBroker({ config: { ...brokerConfig, 'ottla.test.pace': false } });
   stage = new Stage(broker.port);
 });
 afterEach(() => stage.closeAll());

@@ -17,6 +17,7 @@ import { mapInSlices, type Clock, type LogLevels } from '../../base/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { DescribeConfigs, type DescribeConfigsRequest, DescribeConfigsResponse } from '../../wire/messages/index.ts';
 import { describeLoggers } from '../configs/logger-configs.ts';
+import { imitationConfigs } from '../imitation/settings.ts';
 import { route, type Route } from '../route.ts';
 
 type Resource = DescribeConfigsRequest['resources'][number];
@@ -99,7 +100,8 @@ function describe(
       if (!/^[+-]?\d+$/.test(name)) return invalid(`Broker id must be an integer, but it is: ${name}`);
       if (Number(name) !== nodeId)
         return invalid(`Unexpected broker id, expected ${nodeId} or empty string, but received ${name}`);
-      return describeBroker(config());
+      // A test broker sets its pace itself. It would appear as an unknown config that the user has never set.
+      return describeBroker(config()).filter(({ name }) => name !== imitationConfigs.testPace);
     case ConfigResourceType.brokerLogger:
       return name === String(nodeId)
         ? describeLoggers(levels)
