@@ -187,7 +187,7 @@ export function differencesPage(): string {
     'AddPartitionsToTxn, WriteTxnMarkers, the order of aborted transactions, old retries, batches behind a refused one, and null as records.',
     'The first request for a group or transaction coordinator then returns COORDINATOR_NOT_AVAILABLE too. Batches with wrong record lengths or',
     'offset deltas are still refused or corrected, because Ottla could not read them back. Groups and the members of consumer groups',
-    'are listed in the order of Apache Kafka’s hash tables, unless two ids collide there. A killed broker is [fenced](../operating/cluster.md#when-a-broker-is-fenced)',
+    'are listed in the order of Apache Kafka’s hash tables, unless two ids collide there. A killed broker is [fenced](failures.md#when-a-broker-is-fenced)',
     'only when its session expires.',
     '',
     'One more difference needs a `group.initial.rebalance.delay.ms` above 0: during that delay, a KIP-848 consumer can',
