@@ -59,7 +59,7 @@ async function sendFrames(talk: Talk, api: string, request: Message): Promise<vo
   const make = await requestGenerator(talk, request);
   const hasWrongSizes = isFirstOrLastOfFormat(api, request, version);
   const frames = (): InvalidFrame[] =>
-    invalidFrames(request, version, make(), hasWrongSizes ? make(unknownId) : undefined);
+    invalidFrames(request, version, { value: make(), comparable: make(unknownId) }, hasWrongSizes);
   for (const [i, { label }] of frames().entries()) {
     if (isExcluded(api, version, label)) continue;
     await talk.askFrame(label, api, frames()[i]?.bytes() ?? Buffer.alloc(0), { limitMs });

@@ -13,12 +13,18 @@ const noTags = Buffer.from([0]);
 const unknownTag = Buffer.concat([uvarint(9000), Buffer.from([2, 1, 2])]);
 
 /**
- * Returns invalid frames derived from a valid request. With `comparable`, also frames with a wrong size for each field of that
- * request. The broker then misreads the bytes after that field, so `comparable` must not contain values that a broker has generated.
+ * Returns invalid frames derived from a valid request. After a wrong header or a wrong size, a broker misreads the following bytes, and
+ * a random id can then parse by chance. Those frames derive from `comparable`, which has no value that a broker has generated.
  */
-export function invalidFrames(message: Message, version: number, value: Fields, comparable?: Fields): InvalidFrame[] {
+export function invalidFrames(
+  message: Message,
+  version: number,
+  { value, comparable }: { readonly value: Fields; readonly comparable: Fields },
+  hasWrongSizes: boolean,
+): InvalidFrame[] {
   const flexible = version >= message.flexibleSince;
   const layout = layOut(message, version, value);
+  const misread = layOut(message, version, comparable);
   const head = header(message, version);
   const tags = flexible ? noTags : Buffer.alloc(0);
   const good = Buffer.concat([head, tags, layout.body]);
@@ -37,7 +43,7 @@ export function invalidFrames(message: Message, version: number, value: Fields, 
     { label: 'without a client id', bytes: () => Buffer.concat([header(message, version, null), tags, layout.body]) },
     {
       label: 'the header of other versions',
-      bytes: () => Buffer.concat([head, flexible ? tags.subarray(1) : noTags, layout.body]),
+      bytes: () => Buffer.concat([head, flexible ? tags.subarray(1) : noTags, misread.body]),
     },
     ...(flexible
       ? [
@@ -49,9 +55,7 @@ export function invalidFrames(message: Message, version: number, value: Fields, 
       : []),
     ...[
       ...withWrongBytes(layout, ({ kind }) => kind === 'tags'),
-      ...(comparable === undefined
-        ? []
-        : withWrongBytes(layOut(message, version, comparable), ({ kind }) => kind !== 'tags')),
+      ...(hasWrongSizes ? withWrongBytes(misread, ({ kind }) => kind !== 'tags') : []),
     ].map(({ label, bytes }) => ({ label, bytes: () => Buffer.concat([head, tags, bytes()]) })),
   ];
 }
@@ -82,7 +86,7 @@ function wrongBytesAt({ body }: Layout, place: Place): InvalidFrame[] {
     return [
       replaceBy('an unknown tag', uvarint(1), unknownTag),
       replaceBy('the same tag twice', uvarint(2), unknownTag, unknownTag),
-      replaceBy('a tag longer than the frame', uvarint(1), Buffer.from([9, 200, 1])),
+      replaceBy('a tag longer than the frame', uvarint(1), uvarint(9), uvarint(body.length)),
       replaceBy('too many tags', uvarint(2 ** 31 - 1)),
     ];
   const largest = kind === 'string' && !compact ? 32_767 : 2 ** 31 - 2;
