@@ -239,6 +239,10 @@ export const CAUSES = {
       other: 'Handle the error for each record, not for a whole batch. Skip or park only the record that has failed.',
     },
   },
+  retriedBatch: {
+    text: 'The application repeated good records together with the one that it could not parse.',
+    fix: { other: 'Handle the error for each record, not for a whole batch. Repeat only the record that has failed.' },
+  },
   stoppedAtBadRecord: {
     text: 'The application does not get past a record that it cannot parse.',
     fix: { other: 'Skip such a record, or write it to a topic for dead letters.' },

@@ -10,6 +10,8 @@ export interface Change {
   readonly isNumber: boolean;
   /** Whether a number has moved further from its start than in the calm runs, as a sum does that has a record twice. */
   readonly isBeyond: boolean;
+  /** Between the expected number and the actual one. NaN unless both are numbers. */
+  readonly distance: number;
   /** Whether the input has both values, so that the actual one is an older state and no sum. */
   readonly isOlder: boolean;
   /** Whether the number may be a sum of amounts with both signs, so that `isBeyond` says nothing. */
@@ -50,6 +52,7 @@ export function changesOf({ topic, missing, unexpected }: Difference, ledger: Bo
       actual,
       isNumber,
       isBeyond: Math.abs(wrong - start) > Math.abs(right - start),
+      distance: Math.abs(wrong - right),
       // Getters, because they read all input, and only one change is explained.
       get isSigned() {
         return isNumber && !counting.includes(column ?? -1) && hasBothSigns(inputs);

@@ -124,8 +124,11 @@ function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, ca
   ];
   const redelivery = redeliveryIn(run);
   const hasDependency = rules.some(({ fail }) => fail !== undefined);
-  const mayRepeat = redelivery.length > 0 || hasDependency;
-  const ofRepetition = hasDependency ? CAUSES.retriedWrite : CAUSES.appliedTwice;
+  const hasBadRecord = rules.some(({ badRecord }) => badRecord !== undefined);
+  // These retries happen inside the application, so no fetch shows them.
+  const ofRetry = hasDependency ? CAUSES.retriedWrite : hasBadRecord ? CAUSES.retriedBatch : undefined;
+  const mayRepeat = redelivery.length > 0 || ofRetry !== undefined;
+  const ofRepetition = ofRetry ?? CAUSES.appliedTwice;
   // Several inputs make up one value, so none of them stands for the lost one.
   const input = inputOf(actual, run, calm, false);
   const ofLoss = causeOfOwnFault(run, input.cause) ?? input.cause;

@@ -59,7 +59,10 @@ test.each<[string, string, Partial<Run>, Partial<HuntFlags>, string]>([
 test.each([
   ['tea|4', 'changed'],
   ['tea|6', undefined],
-])('with a bad record, the count %s in place of 5 gives %s', (line, kind) => {
+  ['tea|16', undefined],
+  ['tea|7', 'changed'],
+  ['tea|45', 'changed'],
+])('with a bad record of 11 bytes, the total %s in place of 5 gives %s', (line, kind) => {
   const calm = calmWith(booksOf([], ['tea|5']));
   expect(judge(runOf(booksOf([], [line]), WITH_BAD_RECORD), calm, FLAGS).problem?.kind).toBe(kind);
 });

@@ -42,13 +42,14 @@ export function judge(run: Run, calm: Calm, flags: HuntFlags): Verdict {
   if (ending === 'survived') return { run, duplicates: 0, uncompared: 'the service has outlived its process' };
   if (ending === 'deaf') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
-  const hasBadRecord = run.rules.some(({ badRecord }) => badRecord !== undefined);
+  const badRecords = run.rules.filter(({ badRecord }) => badRecord !== undefined).length;
   const plain = differences(calm.expected, ledger);
-  const all = plain.map((each) => (hasBadRecord ? withoutBadRecord(each, ledger) : each));
+  const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, ledger, badRecords) : each));
   const lacking = all.find(({ missing }) => missing.length > 0);
-  if (hasBadRecord && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
+  if (badRecords > 0 && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
     // Totals grow too high if the application repeats the records before the bad one.
-    const headline = `the application stops at the bad record, with ${lacking ? missingOf(lacking) : 'wrong results'}`;
+    const isAbsent = lacking !== undefined && changesOf(lacking, ledger).length === 0;
+    const headline = `the application stops at the bad record, with ${isAbsent ? missingOf(lacking) : 'wrong results'}`;
     return flags.failOnStop
       ? { run, duplicates: 0, problem: { kind: 'stopped', headline } }
       : { run, duplicates: 0, note: `${headline}. That can be intended; --fail-on-stop makes it a failure` };
@@ -81,10 +82,11 @@ export function judge(run: Run, calm: Calm, flags: HuntFlags): Verdict {
 
 const missingOf = ({ missing, topic }: Difference): string => `${missing.length} of ${amountOf(topic)} missing`;
 
-/** An application may store, count or report the bad record, and the offsets behind it are higher by one. Only a loss is wrong. */
-function withoutBadRecord(difference: Difference, ledger: Books): Difference {
+/** An application may store, report, count or measure a bad record, and the offsets behind it are higher by one. */
+function withoutBadRecords(difference: Difference, ledger: Books, count: number): Difference {
+  const distances = Array.from({ length: count }, (_, i) => [i + 1, (i + 1) * BAD_VALUE.length]).flat();
   const harmless = changesOf(difference, ledger).filter(
-    ({ isBeyond, actual }) => isBeyond || actual.value?.includes(BAD_VALUE),
+    ({ isBeyond, distance, actual }) => (isBeyond && distances.includes(distance)) || actual.value?.includes(BAD_VALUE),
   );
   const replaced = new Set(harmless.map(({ expected }) => expected));
   const missing = difference.missing.filter((record) => !replaced.has(record));

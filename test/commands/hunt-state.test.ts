@@ -37,6 +37,7 @@ const program = saved(
   const work = {
     careless: ({ id }) => call('/set/' + id + '/1').catch(() => {}),
     adding: ({ item }) => insist('/add/' + item + '/1'),
+    repeating: ({ item, price }) => insist('/add/' + item + '/' + price),
     replacing: ({ item, price }) => insist('/set/' + item + '/' + price),
     batching: ({ id }) => pending.push(id),
   }[mode] ?? (({ id }) => insist('/set/' + id + '/1'));
@@ -50,7 +51,9 @@ const program = saved(
     eachBatch: async ({ batch, resolveOffset }) => {
       try {
         for (const { value, offset } of batch.messages) {
-          await work(JSON.parse(value));
+          // As an error handler does that repeats the batch before it skips the bad record.
+          if (mode === 'repeating' && value.includes('unparsable')) await work(JSON.parse(batch.messages[0].value));
+          else await work(JSON.parse(value));
           resolveOffset(offset);
           next = +offset + 1;
         }
@@ -136,6 +139,13 @@ const LIMIT_MS = 300_000;
       faults(BAD_RECORD),
       3,
       /"order-3 1"[^]*not parse/,
+    ],
+    [
+      'finds a good record that is repeated with a bad one',
+      'repeating',
+      faults(BAD_RECORD),
+      3,
+      /"tea 268"\nActual: +the text "tea \d+"\nA record was applied twice[^]*repeated good records/,
     ],
     ['only states a stop at a bad record', 'careful', faults(BAD_RECORD), 0, /stops at the bad record.*--fail-on-stop/],
     [
