@@ -103,6 +103,9 @@ async function* ofConfigs(wire: WireClient): Steps {
   const own = { 'message.timestamp.difference.max.ms': '60000', 'message.downconversion.enable': 'false' };
   for (const version of upTo(1)) yield [`CreateTopics ${version}`, await create(wire, 'timed', version, own)];
   yield ['a message format', await create(wire, 'format', 1, { 'message.format.version': '2.8-IV1' })];
+  for (const size of ['13', '14'])
+    yield [`segments of ${size} bytes`, await create(wire, `small-${size}`, 1, { 'segment.bytes': size })];
+  yield ['a batch above that size', (await produceIn(wire, 2, 'small-14', legacyBytes(1, records)))?.errorCode];
   yield ['a wrong message format', await create(wire, 'wrong', 1, { 'message.format.version': 'new' })];
   for (const version of upTo(1)) {
     const resources = [

@@ -112,6 +112,29 @@ describe('a broker that imitates Kafka 3', () => {
     ]);
   });
 
+  test.each([
+    ['the topic', {}, { 'segment.bytes': '200' }],
+    ['the broker', { 'log.segment.bytes': '200' }, {}],
+  ])('obeys and describes a segment size below 1 MiB that %s sets', async (_, config, ofTopic) => {
+    const wire = await client(await broker({ as: '3.9', config, topics: [{ name: 'small', config: ofTopic }] }));
+    const errorFor = async (value: string) =>
+      (await produceIn(wire, 2, 'small', legacyBytes(1, messages([value]))))?.errorCode;
+    expect([await errorFor('tea'), await errorFor('x'.repeat(200))]).toEqual([0, ErrorCode.RECORD_LIST_TOO_LARGE]);
+    const resources = [{ resourceType: 2, resourceName: 'small', configurationKeys: ['segment.bytes'] }];
+    const { results } = await requestIn(wire, DescribeConfigs, 0, { resources });
+    expect(results[0]?.configs).toMatchObject([{ value: '200' }]);
+  });
+
+  test.each([
+    ['3.9', 0],
+    ['4.0', ErrorCode.INVALID_REQUEST],
+  ] as const)('as %s, answers a small default size of segments for the cluster with %i', async (as, errorCode) => {
+    const configs = [{ name: 'log.segment.bytes', configOperation: 0, value: '200' }];
+    const request = { resources: [{ resourceType: 4, resourceName: '', configs }], validateOnly: false };
+    const { responses } = await (await client(await broker({ as }))).request(IncrementalAlterConfigs, 1, request);
+    expect(responses).toMatchObject([{ errorCode }]);
+  });
+
   test('applies faults to an old client, and warns that it needs an older Kafka', async () => {
     const started = await broker({ as: '3.9', topics: ['orders'] });
     started.addFault({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' });
@@ -127,12 +150,13 @@ describe.each([{}, { as: '4.0' } as const])('a broker of Kafka 4 (%o)', (options
   test('refuses the removed versions and configs', async () => {
     const wire = await client(await broker({ ...options, topics: ['orders'] }));
     expect(await create(wire, 2, DIFFERENCE, '1')).toBe(ErrorCode.INVALID_CONFIG);
+    expect(await create(wire, 2, 'segment.bytes', '200')).toBe(ErrorCode.INVALID_CONFIG);
     await expect(fetchIn(wire, 3, 'orders')).rejects.toThrow('closed the connection');
   });
 
-  test('can alter a topic that got a removed config from an older release', async () => {
+  test.each([DIFFERENCE, 'segment.bytes'])('can alter a topic that got its %s from an older release', async (name) => {
     const older = await broker({ as: '3.9' });
-    await create(await client(older), 2, DIFFERENCE, '1');
+    await create(await client(older), 2, name, '200');
     const newer = await broker(options);
     await newer.restore(await older.snapshot());
     const configs = [{ name: 'retention.ms', configOperation: 0, value: '1000' }];

@@ -2,6 +2,7 @@ import { definitionOf, type BrokerConfigName } from '../definitions/brokers.ts';
 import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigProblem, Properties } from '../definitions/definition.ts';
 import { groupConfigs, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
+import { withOlderLimit } from '../definitions/older-limits.ts';
 import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
 import { wholeNumber } from '../definitions/text.ts';
 import { topicConfigs } from '../definitions/topics.ts';
@@ -26,11 +27,14 @@ export function validateTopicConfigs(
   broker: BrokerConfig,
   existing: Properties = new Map(),
 ): AlterationProblem[] {
-  // A topic keeps the removed configs that it got from an older release.
-  const kept = [...removedTopicConfigs].filter(
-    ([name]) => imitatesBeforeKafka4(broker) || existing.get(name) === overrides.get(name),
-  );
-  const problems = badValues('Unknown topic config name', new Map([...topicConfigs, ...kept]), overrides);
+  const definitions = new Map(topicConfigs);
+  for (const [name, text] of overrides) {
+    const definition = topicConfigs.get(name) ?? removedTopicConfigs.get(name);
+    // A topic keeps the configs that it got from an older release.
+    if (definition !== undefined && (imitatesBeforeKafka4(broker) || existing.get(name) === text))
+      definitions.set(name, withOlderLimit(definition));
+  }
+  const problems = badValues('Unknown topic config name', definitions, overrides);
   return as('INVALID_CONFIG', problems.length > 0 ? problems : brokenTopicRules(overrides, broker, existing));
 }
 
@@ -79,20 +83,22 @@ export function validateClientMetricsConfigs(overrides: Properties): AlterationP
 /**
  * Validates all dynamic configs of one broker or of the cluster (`cluster`) as they would be after the change. Accepts
  * unknown names, as Kafka does, because plugins may use them. `current` has the present configs of the broker; without
- * it, each config is validated alone.
+ * it, each config is validated alone. `node` has the configs of the node that validates.
  */
 export function validateBrokerConfigs(
   properties: Properties,
   resource: 'broker' | 'cluster',
   current: BrokerConfig | undefined,
-  { isElrEnabled = true }: { readonly isElrEnabled?: boolean } = {},
+  { isElrEnabled = true, node = current }: { readonly isElrEnabled?: boolean; readonly node?: BrokerConfig } = {},
 ): AlterationProblem[] {
   const problems: ConfigProblem[] = [];
   for (const [name, text] of properties) {
     const misplaced = dynamicProblem(name, resource);
-    const message = misplaced === undefined ? definitionOf(name)?.refusal(text) : `${misplaced}: [${name}]`;
+    const definition = definitionOf(name);
+    const limited = definition && node && imitatesBeforeKafka4(node) ? withOlderLimit(definition) : definition;
+    const message = misplaced === undefined ? limited?.refusal(text) : `${misplaced}: [${name}]`;
     if (message !== undefined) problems.push({ name, message });
-    else if (positiveIfDynamic.has(definitionOf(name)?.name ?? '') && Number(text) === 0)
+    else if (positiveIfDynamic.has(definition?.name ?? '') && Number(text) === 0)
       problems.push({ name, message: `${name} must be more than 0: clients could not connect to change it again` });
   }
   if (problems.length > 0) return as('INVALID_REQUEST', problems);

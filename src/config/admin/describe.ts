@@ -3,6 +3,7 @@ import { clientMetricsConfigs } from '../definitions/client-metrics.ts';
 import type { ConfigDefinition, ConfigType, Properties } from '../definitions/definition.ts';
 import { groupConfigs, groupSynonym, STREAMS_ASSIGNOR } from '../definitions/groups.ts';
 import { withCommas } from '../definitions/text.ts';
+import { withOlderLimit } from '../definitions/older-limits.ts';
 import { imitatesBeforeKafka4, removedTopicConfigs } from '../definitions/removed-topic-configs.ts';
 import { topicConfigs, topicSynonyms, type TopicConfigName } from '../definitions/topics.ts';
 import { configSource, type BrokerConfig, type ConfigSource } from '../effective/broker-config.ts';
@@ -147,7 +148,7 @@ function shown(definition: ConfigDefinition | undefined, text: string | null): s
 function ownText(definition: ConfigDefinition, overrides: Properties): string | undefined {
   const text = overrides.get(definition.name);
   if (text === undefined) return undefined;
-  const parsed = definition.parse(text);
+  const parsed = withOlderLimit(definition).parse(text);
   return 'message' in parsed ? undefined : parsed.text;
 }
 

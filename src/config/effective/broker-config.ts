@@ -12,6 +12,8 @@ import type {
   ParsedConfig,
   Properties,
 } from '../definitions/definition.ts';
+import { withOlderLimit } from '../definitions/older-limits.ts';
+import { IMITATED_RELEASE, isBeforeKafka4 } from '../definitions/removed-topic-configs.ts';
 import type { BrokerConfigReader, BrokerConfigValues, DerivedValues } from './broker-config-values.ts';
 import { brokenRules } from './broker-rules.ts';
 import { readListeners } from './listeners.ts';
@@ -92,13 +94,14 @@ export class BrokerConfig implements BrokerConfigReader {
     const problems: ConfigProblem[] = [];
     const unknown: string[] = [];
     const valid = new Map(properties);
+    const isOlder = isBeforeKafka4(given.get(IMITATED_RELEASE));
     for (const [name, text] of properties) {
       const definition = definitionOf(name);
       if (definition === undefined) {
         unknown.push(name);
         continue;
       }
-      const parsed = definition.parse(text);
+      const parsed = (isOlder ? withOlderLimit(definition) : definition).parse(text);
       if ('message' in parsed) {
         valid.delete(name);
         // node.id and broker.id share one value: report the problem only for the name that was given.
@@ -205,7 +208,7 @@ function effective(definition: ConfigDefinition, layers: readonly ConfigLayer[])
   for (const layer of layers) {
     const text = layer.properties.get(definition.name);
     if (text === undefined || !appliesIn(definition, layer.source)) continue;
-    const parsed = definition.parse(text);
+    const parsed = withOlderLimit(definition).parse(text);
     // A newer version may have written values that this one cannot parse: skip them.
     if (!('message' in parsed)) return parsed;
   }

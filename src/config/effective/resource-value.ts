@@ -1,5 +1,6 @@
 import type { BrokerConfigName } from '../definitions/brokers.ts';
 import type { ConfigDefinition, ConfigValue, Properties } from '../definitions/definition.ts';
+import { withOlderLimit } from '../definitions/older-limits.ts';
 import type { BrokerConfig } from './broker-config.ts';
 
 /**
@@ -13,7 +14,7 @@ export function resourceValue(
   synonym: BrokerConfigName | undefined,
 ): ConfigValue {
   const text = overrides.get(definition.name);
-  const own = text === undefined ? undefined : definition.parse(text);
+  const own = text === undefined ? undefined : withOlderLimit(definition).parse(text);
   if (own !== undefined && !('message' in own)) return own.value;
   return synonym === undefined ? definition.initial.value : broker.get(synonym);
 }

@@ -52,7 +52,7 @@ function problemsOf(
       // The static configs of other brokers are unknown here. Those brokers validate changes themselves before they
       // forward them.
       const current = sessions.isOwn(name === '' ? config.get('node.id') : Number(name)) ? config : undefined;
-      return validateBrokerConfigs(after, name === '' ? 'cluster' : 'broker', current, { isElrEnabled });
+      return validateBrokerConfigs(after, name === '' ? 'cluster' : 'broker', current, { isElrEnabled, node: config });
     }
   }
 }
