@@ -4,6 +4,7 @@ import { haveSameItems } from './columns.ts';
 import { differences, isRight } from './comparing.ts';
 import { RESULTS, type Application, type Books } from './ledger.ts';
 import type { HuntFlags } from './options.ts';
+import { isBadRecord } from './rules.ts';
 import type { Calm, Ending, Plan } from './run.ts';
 import { amountsIn, progressMsOf, standstillIn } from './standstill.ts';
 
@@ -94,7 +95,7 @@ export function endingOf(moment: Moment): Ending | undefined {
 /** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */
 function stopMs({ flags, plan, calm, app }: Moment): number {
   if (calm === undefined || app === undefined || flags.failOnStop) return Infinity;
-  if (!plan.rules.some(({ badRecord }) => badRecord !== undefined)) return Infinity;
+  if (!plan.rules.some(isBadRecord)) return Infinity;
   // Error handlers repeat a record for some seconds before they skip it.
   const retriesMs = Math.max(settledMs(calm), QUIET.partial);
   if (!app.hasFetched || app.exitCode !== undefined) return retriesMs;
@@ -159,7 +160,7 @@ function calmQuietMs({ flags, ledger, plan: { first }, needsResults }: Moment, a
 /** Infinity while the application still has work. */
 function faultQuietMs(moment: Moment, app: Standing, calm: Calm): number {
   const { plan, ledger, isRulePending } = moment;
-  const hasBadRecord = plan.rules.some(({ badRecord }) => badRecord !== undefined);
+  const hasBadRecord = plan.rules.some(isBadRecord);
   const { exitCode, hasCommitted } = app;
   const hasFetched = exitCode === undefined ? app.hasFetched : exitCode === 0 && calm.second.application.hasExited;
   const isIdle = hasFetched && !app.isJoining;

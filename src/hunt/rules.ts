@@ -40,6 +40,8 @@ export const COMMITS = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'ShareAckno
 export const endsApplication = ({ kill, deploy, freeze, restart }: HuntRule): boolean =>
   (kill ?? deploy ?? freeze ?? restart) !== undefined;
 
+export const isBadRecord = ({ badRecord }: HuntRule): boolean => badRecord !== undefined;
+
 export const isOwnRule = (rule: HuntRule): boolean =>
   endsApplication(rule) || (rule.outage ?? rule.dependency ?? rule.badRecord) !== undefined;
 

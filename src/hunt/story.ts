@@ -6,7 +6,7 @@ import { haveSameItems } from './columns.ts';
 import type { Change } from './changes.ts';
 import { lastOfKeys } from './comparing.ts';
 import { idOf, KEPT_BYTES, RESULTS, type Move, type Offer, type StoredRecord, type Written } from './ledger.ts';
-import { endsApplication, isFailure, isOwnRule } from './rules.ts';
+import { endsApplication, isBadRecord, isFailure, isOwnRule } from './rules.ts';
 import { Sources } from './sources.ts';
 import type { Calm, Event, Run } from './run.ts';
 import type { Problem } from './verdict.ts';
@@ -124,7 +124,7 @@ function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, ca
   ];
   const redelivery = redeliveryIn(run);
   const hasDependency = rules.some(({ fail }) => fail !== undefined);
-  const hasBadRecord = rules.some(({ badRecord }) => badRecord !== undefined);
+  const hasBadRecord = rules.some(isBadRecord);
   // These retries happen inside the application, so no fetch shows them.
   const ofRetry = hasDependency ? CAUSES.retriedWrite : hasBadRecord ? CAUSES.retriedBatch : undefined;
   const mayRepeat = redelivery.length > 0 || ofRetry !== undefined;

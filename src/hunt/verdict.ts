@@ -7,7 +7,7 @@ import { differences, isRight, OF_STREAMS, reorderings, type Difference, type Re
 import { BAD_VALUE } from './input.ts';
 import { idOf, RESULTS, type Books, type StoredRecord, type Written } from './ledger.ts';
 import type { HuntFlags } from './options.ts';
-import { endsApplication, type HuntRule } from './rules.ts';
+import { endsApplication, isBadRecord, type HuntRule } from './rules.ts';
 import type { Calm, Run } from './run.ts';
 import { Sources } from './sources.ts';
 
@@ -42,7 +42,7 @@ export function judge(run: Run, calm: Calm, flags: HuntFlags): Verdict {
   if (ending === 'survived') return { run, duplicates: 0, uncompared: 'the service has outlived its process' };
   if (ending === 'deaf') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
-  const badRecords = run.rules.filter(({ badRecord }) => badRecord !== undefined).length;
+  const badRecords = run.rules.filter(isBadRecord).length;
   const plain = differences(calm.expected, ledger);
   const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, ledger, badRecords) : each));
   const lacking = all.find(({ missing }) => missing.length > 0);

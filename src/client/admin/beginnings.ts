@@ -1,4 +1,4 @@
-import { readerHash } from '../../wire/records/index.ts';
+import { readerHash, repeaterHash } from '../../wire/records/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, type TopicPartition } from '../partitions.ts';
@@ -17,8 +17,6 @@ export interface Beginning extends Outcome {
 
 /** What tells a leader which member has fetched. */
 export type MemberClient = Pick<MemberDescription, 'clientId' | 'clientHost'>;
-
-const repeaterOf = ({ clientId, clientHost }: MemberClient): number => readerHash(clientId, `${clientHost} again`);
 
 /** Asks the leaders. Returns a function that gives the beginning of a member in one of the partitions. */
 export async function beginnings(
@@ -43,7 +41,7 @@ export async function beginnings(
       .filter((each) => each.reader === reader)
       .map(({ fetchOffset }) => Math.max(fetchOffset, result.offset))
       .sort((one, other) => one - other);
-    const repeater = member && repeaterOf(member);
+    const repeater = member && repeaterHash(member.clientId, member.clientHost);
     const repeats = result.firstFetches
       .filter((each) => each.reader === repeater)
       .map(({ fetchOffset }) => fetchOffset);

@@ -1,5 +1,5 @@
 import type { Replicas } from '../../replication/index.ts';
-import { readerHash } from '../../wire/records/index.ts';
+import { readerHash, repeaterHash } from '../../wire/records/index.ts';
 import type { ConnectionContext } from '../connections/connection-context.ts';
 import type { FetchTarget } from './fetch-session.ts';
 
@@ -35,7 +35,7 @@ export class FirstFetches {
     this.#replicas = replicas;
   }
 
-  /** A consumer that fetches one offset again and again has a second entry with that offset: see `repeaterOf` of the client. */
+  /** A consumer that fetches one offset again and again has a second entry with that offset. */
   of(topic: string, partition: number): FirstFetch[] {
     return [...(this.#byTopic.get(topic)?.get(partition)?.values() ?? [])].flatMap(
       ({ first, repeater, repeated, repeats }) =>
@@ -79,7 +79,7 @@ export class FirstFetches {
     const [id, host] = [clientId ?? '', `/${connection.clientAddress}`];
     readers.set(connection, {
       first: { reader: readerHash(id, host), fetchOffset },
-      repeater: readerHash(id, `${host} again`),
+      repeater: repeaterHash(id, host),
       last: fetchOffset,
       highest: fetchOffset,
       repeated: -1,

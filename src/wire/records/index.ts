@@ -34,7 +34,7 @@ export {
 } from './control.ts';
 export { crc32 } from './crc32.ts';
 export { crc32c } from './crc32c.ts';
-export { readerHash } from './reader-hash.ts';
+export { readerHash, repeaterHash } from './reader-hash.ts';
 export {
   CorruptCompressionError,
   CorruptRecordError,

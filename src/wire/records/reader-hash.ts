@@ -6,3 +6,7 @@ import { crc32c } from './crc32c.ts';
  */
 export const readerHash = (clientId: string, clientHost: string): number =>
   crc32c(Buffer.from(`${clientId} ${clientHost}`)) >>> 0;
+
+/** Stands for the same consumer in a second entry, which has the offset that it fetches again and again. */
+export const repeaterHash = (clientId: string, clientHost: string): number =>
+  readerHash(clientId, `${clientHost} again`);
