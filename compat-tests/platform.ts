@@ -96,3 +96,12 @@ export const native = new Platform({ command: process.execPath, args: [] });
 /** kcat on this machine, which verifies the checksums of batches. */
 export const withKcat = ({ servers }: Started, line: string, input?: string): Promise<string> =>
   outputOf(launch({ command: 'kcat', args: ['-q', '-b', servers, '-X', 'check.crcs=true'] }, line.split(' '), input));
+
+export const orderLines = (count: number): string =>
+  Array.from({ length: count }, (_, index) => `order ${index} ${'ü'.repeat(index % 97)}\n`).join('');
+
+/** The topic must have exactly these lines as its records. */
+export async function assertLines(broker: Started, topic: string, lines: string): Promise<void> {
+  const read = await withKcat(broker, `-C -e -t ${topic} -X fetch.wait.max.ms=10`);
+  assert.ok(read === lines, `${topic} has other records: ${read.slice(-200)}`);
+}

@@ -2,26 +2,18 @@
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { launch, native, outputOf, Platform, project, withKcat, type Started } from '../platform.ts';
+import { assertLines, launch, native, orderLines, outputOf, Platform, project, withKcat } from '../platform.ts';
 import { Tally } from '../tally.ts';
 import { arm64Node, kcat } from '../toolchain.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 const isLong = process.argv.includes('--long');
-const LINES = Array.from(
-  { length: isLong ? 20_000 : 500 },
-  (_, index) => `order ${index} ${'ü'.repeat(index % 97)}\n`,
-).join('');
+const LINES = orderLines(isLong ? 20_000 : 500);
 
 const tally = new Tally('arm64');
 const node = await arm64Node();
 const arm = new Platform(node);
 await kcat();
-
-async function assertCopies(broker: Started, topic: string, copies: number): Promise<void> {
-  const read = await withKcat(broker, `-C -e -t ${topic} -X fetch.wait.max.ms=10`);
-  assert.ok(read === LINES.repeat(copies), `${topic} has other records: ${read.slice(-200)}`);
-}
 
 const topics = CODECS.map((name) => ({
   name,
@@ -38,13 +30,13 @@ await broker.end('SIGKILL');
 
 broker = await arm.start('-d data');
 await tally.check('it recovers a folder that a killed x64 broker wrote', async () => {
-  for (const codec of CODECS) await assertCopies(broker, codec, 1);
+  for (const codec of CODECS) await assertLines(broker, codec, LINES);
 });
 for (const [index, codec] of CODECS.entries()) {
   const sent = CODECS.at(index - 1);
   await tally.check(`it turns batches with ${sent} into ${codec}, with checksums that librdkafka accepts`, async () => {
     await withKcat(broker, `-P -t ${codec} -X compression.codec=${sent}`, LINES);
-    await assertCopies(broker, codec, 2);
+    await assertLines(broker, codec, LINES.repeat(2));
   });
 }
 await tally.check('its lock keeps out an x64 broker', async () => {
@@ -54,7 +46,7 @@ await tally.check('its lock keeps out an x64 broker', async () => {
 for (const codec of isLong ? CODECS : [])
   await tally.check(`produce and consume work with ${codec}`, async () => {
     await arm.run(broker, `produce own-${codec} -z ${codec}`, LINES);
-    await assertCopies(broker, `own-${codec}`, 1);
+    await assertLines(broker, `own-${codec}`, LINES);
     assert.ok((await arm.run(broker, `consume ${codec}`)) === LINES.repeat(2));
   });
 await tally.check('it stops cleanly, and x64 finds no damage in its folder', async () => {

@@ -2,22 +2,27 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { launch, native, outputOf, Platform, project, withKcat, type Started } from '../platform.ts';
+import {
+  assertLines,
+  launch,
+  native,
+  orderLines,
+  outputOf,
+  Platform,
+  project,
+  withKcat,
+  type Started,
+} from '../platform.ts';
 import { Tally } from '../tally.ts';
 import { bunProgram, kcat } from '../toolchain.ts';
 
 const CODECS = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
-const LINES = Array.from({ length: 20_000 }, (_, index) => `order ${index} ${'ü'.repeat(index % 97)}\n`).join('');
+const LINES = orderLines(20_000);
 
 const tally = new Tally('bun');
 const command = { command: await bunProgram(), args: [] };
 const bun = new Platform(command);
 await kcat();
-
-async function assertCopies(broker: Started, topic: string, copies: number): Promise<void> {
-  const read = await withKcat(broker, `-C -e -t ${topic} -X fetch.wait.max.ms=10`);
-  assert.ok(read === LINES.repeat(copies), `${topic} has other records: ${read.slice(-200)}`);
-}
 
 const urlOf = ({ output }: Started, what: RegExp): string =>
   new RegExp(`${what.source}.*?(http://\\S+)`, 'i').exec(output())?.[1] ?? assert.fail(output());
@@ -48,12 +53,12 @@ for (const [index, codec] of CODECS.entries()) {
   const sent = CODECS.at(index - 1);
   await tally.check(`it recovers ${codec}, and turns batches with ${sent} into that`, async () => {
     await withKcat(broker, `-P -t ${codec} -X compression.codec=${sent}`, LINES);
-    await assertCopies(broker, codec, 2);
+    await assertLines(broker, codec, LINES.repeat(2));
   });
 }
 await tally.check('produce and consume work', async () => {
   await bun.run(broker, 'produce own -z zstd', LINES);
-  await assertCopies(broker, 'own', 1);
+  await assertLines(broker, 'own', LINES);
   assert.ok((await bun.run(broker, 'consume lz4')) === LINES.repeat(2));
 });
 await tally.check('the registry, the metrics and the console respond', async () => {
@@ -69,14 +74,14 @@ await tally.check('the registry, the metrics and the console respond', async () 
 await tally.check('after a kill, it stops cleanly, and Node finds no damage in its folder', async () => {
   await broker.end('SIGKILL');
   broker = await bun.start('-d data');
-  await assertCopies(broker, 'own', 1);
+  await assertLines(broker, 'own', LINES);
   assert.equal(await broker.end('SIGTERM'), 0, broker.output());
   await outputOf(native.launch(['log', 'verify', 'data']));
 });
 await tally.check('it runs a local cluster', async () => {
   const cluster = await bun.start('--brokers 3 -d cluster');
   await withKcat(cluster, '-P -t orders', LINES);
-  await assertCopies(cluster, 'orders', 1);
+  await assertLines(cluster, 'orders', LINES);
   assert.equal(await cluster.end('SIGTERM'), 0, cluster.output());
 });
 await tally.check('it runs a command with a broker', async () => {
