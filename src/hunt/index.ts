@@ -1,23 +1,23 @@
 /** `ottla hunt`: learns what a command writes, searches for faults under which it loses a record, shrinks them, and explains. */
 import { counted, messageOf, printable, systemClock } from '../base/index.ts';
 import { readFaults } from '../testing/index.ts';
-import { calmOf, comparedOf, comparesResults, limitsOf } from './calm.ts';
-import { control } from './control.ts';
-import { coverageOf, fitsInto, idleMs, SHARE_OF_SEARCH } from './coverage.ts';
-import { learn } from './learning.ts';
-import type { HuntOptions, Session } from './options.ts';
-import { plansFrom } from './plans.ts';
-import { EXIT_CODES, found, inconclusive, junitOf, textOf, writeFile, type Result } from './result.ts';
-import { checkHuntRule, endsApplication, type HuntRule } from './rules.ts';
-import type { Calm, Plan, Run } from './run.ts';
-import { shrink } from './shrinking.ts';
-import { tell } from './story.ts';
-import { runTrial } from './trial.ts';
-import { isOfValues, judge, type Problem, type Verdict } from './verdict.ts';
-import { outputOf } from './wording.ts';
+import { calmOf, comparedOf, comparesResults, limitsOf } from './results/baseline.ts';
+import { control } from './search/control.ts';
+import { coverageOf, fitsInto, idleMs, SHARE_OF_SEARCH } from './search/coverage.ts';
+import { learn } from './search/learning.ts';
+import type { HuntOptions, Session } from './results/options.ts';
+import { plansFrom } from './search/plans.ts';
+import { EXIT_CODES, found, inconclusive, junitOf, textOf, writeFile, type Result } from './report/result.ts';
+import { checkHuntRule, endsApplication, type HuntRule } from './faults/rules.ts';
+import type { Calm, Plan, Run } from './results/run.ts';
+import { shrink } from './search/shrinking.ts';
+import { tell } from './report/timeline.ts';
+import { runTrial } from './search/trial.ts';
+import { isOfValues, judge, type Problem, type Verdict } from './results/verdict.ts';
+import { outputOf } from './results/wording.ts';
 
-export { dependencyOf } from './dependencies.ts';
-export type { HuntFlags } from './options.ts';
+export { dependencyOf } from './service/dependencies.ts';
+export type { HuntFlags } from './results/options.ts';
 
 const RUNS_OF_FILE = 5;
 const GIVEN = 'the given faults';

@@ -1,7 +1,7 @@
 /** Results of runs of `ottla hunt`, for the tests of its pure functions. */
-import { calmOf } from '../../src/hunt/calm.ts';
-import { Ledger, RESULTS, type Books, type StoredRecord } from '../../src/hunt/ledger.ts';
-import type { Calm, Run } from '../../src/hunt/run.ts';
+import { calmOf } from '../../src/hunt/results/baseline.ts';
+import { Ledger, RESULTS, type Books, type StoredRecord } from '../../src/hunt/history/history.ts';
+import type { Calm, Run } from '../../src/hunt/results/run.ts';
 
 /** @param texts each is `value` or `key=value` */
 export const recordsOf = (topicName: string, texts: readonly string[]): StoredRecord[] =>

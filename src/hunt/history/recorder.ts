@@ -1,0 +1,255 @@
+/** Fills a ledger from the traffic and the logs, until the next reset of the cluster. */
+import { systemClock } from '../../base/index.ts';
+import {
+  batchIn,
+  contentOf,
+  dataBatches,
+  isAborted,
+  LATEST,
+  mapRecords,
+  partitionResponseOf,
+  placeKey,
+  type Account,
+  type Check,
+  type CheckContext,
+  type Commit,
+  type Delivery,
+  type Exchange,
+  type Member,
+  type Outcome,
+  type Place,
+  type SeenRequest,
+  type StartAtEnd,
+  type StoredRecords,
+} from '../../observing/index.ts';
+import { stableName } from '../../testing/index.ts';
+import { ErrorCode, errorName } from '../../wire/index.ts';
+import {
+  ConsumerGroupHeartbeat,
+  EndTxn,
+  Fetch,
+  JoinGroup,
+  ListOffsets,
+  OffsetCommit,
+  OffsetFetch,
+  Produce,
+  ShareAcknowledge,
+  ShareFetch,
+  StreamsGroupHeartbeat,
+  TxnOffsetCommit,
+  type ProduceRequest,
+} from '../../wire/messages/index.ts';
+import type { RecordCursor } from '../../wire/records/index.ts';
+import { idOf, KEPT_BYTES, type Ledger, type Offer, type Written } from './history.ts';
+
+const EARLIEST = -2;
+const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
+
+const writtenOf = (topicName: string, record: RecordCursor): Written => ({
+  topicName,
+  content: contentOf(record),
+  key: record.key?.toString('latin1') ?? null,
+  value: record.value && Buffer.from(record.value.subarray(0, KEPT_BYTES)),
+});
+
+export class Bookkeeper implements Check {
+  readonly apis = [
+    ...[Produce, Fetch, ListOffsets, OffsetFetch, OffsetCommit, TxnOffsetCommit, EndTxn, ShareAcknowledge],
+    ...[ShareFetch, JoinGroup, ConsumerGroupHeartbeat, StreamsGroupHeartbeat],
+  ];
+  readonly #ledger: Ledger;
+  readonly #stored: StoredRecords;
+  readonly #account: Account;
+  /** The next offset to read, by `placeKey`. */
+  readonly #readEnds = new Map<string, number>();
+
+  constructor(ledger: Ledger, { stored, account }: CheckContext) {
+    this.#ledger = ledger;
+    this.#stored = stored;
+    this.#account = account;
+  }
+
+  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    if (exchange.body === undefined) return undefined;
+    const produce = exchange.bodyOf(Produce.request);
+    this.#count(request, produce?.acks !== 0);
+    if (produce !== undefined) return this.#produces(produce, request);
+    for (const { timestamp } of exchange.bodyOf(ListOffsets.request)?.topics.flatMap(({ partitions }) => partitions) ??
+      [])
+      if (timestamp === LATEST || timestamp === EARLIEST)
+        this.#ledger.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
+    return JOINS.has(request.api) ? this.#joins(exchange, request) : undefined;
+  }
+
+  delivered({ topic, partition, request, range: [from, to], fetchOffset = from }: Delivery): void {
+    const atMs = (this.#ledger.unrestMs = systemClock.elapsed());
+    this.#ledger.deliveries.push({ topic, partition, request, from: Math.max(from, fetchOffset), to, atMs });
+  }
+
+  committed(commit: Commit): void {
+    this.#ledger.commits.push(commit);
+    this.#ledger.progressMs = systemClock.elapsed();
+  }
+
+  beganAtEnd({ groupId, offset: to, requests: [, request], topic, partition }: StartAtEnd): void {
+    const place = { topic, partition };
+    const committed = this.#account.offsets.committedAt(place).get(groupId ?? '');
+    const from = committed ?? this.#account.fetches.firstOffsetOf(place) ?? 0;
+    const had = groupId === undefined ? 'no group' : committed === undefined ? 'no offset' : 'offset';
+    if (from < to) this.#ledger.jumps.push({ ...place, request, from, to, had, atMs: request.arrivedMs });
+  }
+
+  /** Without those of share groups, which hold no partitions. */
+  members(): Member[] {
+    return this.#account.members.all().filter(({ last }) => last.api !== 'ShareGroupHeartbeat');
+  }
+
+  /** The stable names of the topics that open connections have fetched, or that any has. */
+  fetchedTopics(by: 'open connections' | 'any connection'): Set<string> {
+    const { fetches } = this.#account;
+    const topics =
+      by === 'any connection'
+        ? fetches.topics()
+        : fetches.positions().flatMap(({ topic }) => this.#stored.topicOf(topic) ?? []);
+    return new Set(topics.map(({ name }) => stableName(name)));
+  }
+
+  inspect(): void {
+    this.read(false);
+  }
+
+  /**
+   * Adds the new records of the logs. Returns false if a partition cannot be read.
+   * @param isLast whether to read beyond open transactions, without their records
+   */
+  read(isLast: boolean): boolean {
+    let isComplete = true;
+    for (const place of this.#places()) {
+      const log = this.#stored.logOf(place);
+      isComplete &&= log !== undefined;
+      if (log === undefined) continue;
+      const topicName = stableName(place.topic.name);
+      const end = isLast ? log.logEndOffset : log.lastStableOffset;
+      for (const batch of dataBatches(log, this.#readEnds.get(placeKey(place)) ?? 0, end)) {
+        const openFrom = log.producerChecks.entry(batch.producerId)?.currentTransactionFirstOffset ?? -1;
+        const isOpen = batch.isTransactional && openFrom >= 0 && openFrom <= batch.baseOffset;
+        const list = isOpen || isAborted(log, batch) ? this.#ledger.aborted : this.#ledger.stored;
+        for (const record of mapRecords(batch, (each) => ({
+          ...writtenOf(topicName, each),
+          ...place,
+          offset: each.offset,
+        })))
+          list.push(record);
+        this.#readEnds.set(placeKey(place), batch.nextOffset);
+        if (list === this.#ledger.stored) this.#ledger.progressMs = this.#ledger.workMs = systemClock.elapsed();
+      }
+    }
+    return isComplete;
+  }
+
+  /** Whether an open connection has fetched all records of these topics. */
+  isFetched(topicNames: ReadonlySet<string>): boolean {
+    return this.#allReach(topicNames, (place) => this.#account.fetches.positions(place).map(({ offset }) => offset));
+  }
+
+  isCommitted(topicNames: ReadonlySet<string>): boolean {
+    return this.#allReach(topicNames, (place) => [...this.#account.offsets.committedAt(place).values()]);
+  }
+
+  get hasOpenTransaction(): boolean {
+    return this.#places().some((place) => {
+      const log = this.#stored.logOf(place);
+      return log !== undefined && log.lastStableOffset < log.highWatermark;
+    });
+  }
+
+  #allReach(topicNames: ReadonlySet<string>, offsetsOf: (place: Place) => readonly number[]): boolean {
+    return this.#places().every((place) => {
+      const end = this.#readEnds.get(placeKey(place));
+      if (end === undefined || !topicNames.has(stableName(place.topic.name))) return true;
+      return offsetsOf(place).some((offset) => offset >= end);
+    });
+  }
+
+  #places(): Place[] {
+    return this.#stored.topics().flatMap((topic) => topic.partitions.map(({ index }) => ({ topic, partition: index })));
+  }
+
+  #count({ api, client, link, arrivedMs }: SeenRequest, isAnswered: boolean): void {
+    const clientId = stableName(client.id);
+    const key = `${api} ${clientId}`;
+    const before = this.#ledger.callers.get(key);
+    const times = before?.times ?? [];
+    times.push(arrivedMs);
+    this.#ledger.callers.set(key, {
+      api,
+      clientId,
+      times,
+      link,
+      isAnswered: isAnswered && before?.isAnswered !== false,
+    });
+  }
+
+  #produces({ topicData, acks, timeoutMs }: ProduceRequest, request: SeenRequest): Outcome {
+    const ledger = this.#ledger;
+    ledger.longestTimeoutMs = Math.max(ledger.longestTimeoutMs, timeoutMs);
+    ledger.unrestMs = request.arrivedMs;
+    const offers = topicData.flatMap((named) => {
+      const topic = this.#stored.topicOf(named);
+      return named.partitionData.flatMap(({ index: partition, records }) => {
+        const batch = batchIn(records);
+        if (topic === undefined || batch === undefined) return [];
+        const { producerId: id, producerEpoch: epoch, baseSequence: sequence } = batch;
+        const producer = id < 0 ? undefined : { id, epoch, sequence };
+        const offer: Offer = { topic, partition, request, acks, producer, isAcknowledged: false };
+        const topicName = stableName(topic.name);
+        ledger.writers.set(topicName, (ledger.writers.get(topicName) ?? new Set()).add(request.link));
+        for (const record of mapRecords(batch, (each) => writtenOf(topicName, each))) {
+          const known = ledger.offers.get(idOf(record));
+          if (known === undefined) ledger.offers.set(idOf(record), { record, attempts: [offer] });
+          else known.attempts.push(offer);
+        }
+        return { offer, answerIn: (response: unknown) => partitionResponseOf(response, named, partition) };
+      });
+    });
+    let changed: unknown;
+    return {
+      answered: (result, response) => {
+        changed = response;
+        for (const { offer, answerIn } of offers) {
+          const { baseOffset = -1, errorCode = ErrorCode.NONE } = answerIn(result) ?? {};
+          if (baseOffset >= 0 && errorCode === ErrorCode.NONE) offer.baseOffset = baseOffset;
+        }
+      },
+      ended: (isDelivered, ofFault) => {
+        for (const { offer, answerIn } of offers) {
+          offer.endedMs = systemClock.elapsed();
+          if (!isDelivered) continue;
+          const answer = answerIn(changed ?? ofFault);
+          const { errorCode = ErrorCode.NONE } = answer ?? {};
+          if (errorCode !== ErrorCode.NONE) offer.error = errorName(errorCode);
+          else offer.isAcknowledged = answer !== undefined;
+        }
+      },
+    };
+  }
+
+  /** For JoinGroup, and for the heartbeats of the newer protocols. */
+  #joins(exchange: Exchange, request: SeenRequest): Outcome {
+    const ledger = this.#ledger;
+    const { memberEpoch = 0, sessionTimeoutMs = 0 } = exchange.body as Joining;
+    ledger.longestTimeoutMs = Math.max(ledger.longestTimeoutMs, sessionTimeoutMs);
+    if (memberEpoch === 0) ledger.joining.add(request);
+    ledger.hasMembers = true;
+    return {
+      ended: () => {
+        if (ledger.joining.delete(request)) ledger.unrestMs = systemClock.elapsed();
+      },
+    };
+  }
+}
+
+interface Joining {
+  readonly memberEpoch?: number;
+  readonly sessionTimeoutMs?: number;
+}

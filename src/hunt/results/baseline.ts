@@ -1,0 +1,161 @@
+/** What the two runs without faults have shown. */
+import { counted } from '../../base/index.ts';
+import { placeName } from '../../observing/index.ts';
+import { expectedOf, type ExpectedTopic } from './comparing.ts';
+import { RESULTS } from '../history/history.ts';
+import type { HuntOptions } from './options.ts';
+import type { Calm, Run } from './run.ts';
+import { amountsIn, standstillIn } from './standstill.ts';
+import { named } from './wording.ts';
+
+export function calmOf(first: Run, second: Run, startWaitMs: number, later: readonly Run[] = []): Calm {
+  const delays = [first, second].flatMap(({ ledger, commandStartMs, startMs, durationMs }) => {
+    const atMs =
+      ledger.commits.find(({ request }) => request.arrivedMs > commandStartMs)?.request.arrivedMs ?? Infinity;
+    // A commit after SIGTERM says nothing about the timer.
+    return atMs > startMs + durationMs ? [] : atMs - commandStartMs;
+  });
+  return {
+    expected: expectedOf([second, first, ...later]),
+    first,
+    second,
+    later,
+    commitMs: delays.at(-1),
+    hasCommitted: first.application.hasCommitted || second.application.hasCommitted,
+    pauseMs: Math.max(...[first, second].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
+    startWaitMs,
+  };
+}
+
+/** Whether `--app` has results that are compared. */
+export const comparesResults = ({ expected, second: run }: Calm): boolean =>
+  expected.topics.some(({ name }) => run.application.writes.has(name));
+
+export const ADDRESS_ADVICE =
+  'The address of the cluster is in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS. If a program has a fixed one, such as localhost:9092, add --port 9092.';
+
+export const RESULTS_ADVICE =
+  'If the results are outside Kafka, name a command that prints them and one that empties them: --results \'psql -Atc "select id from orders"\' --reset \'psql -c "truncate orders"\'';
+
+export const OWN_BROKERS = 'the command starts brokers of its own';
+
+export const OWN_BROKERS_ADVICE =
+  'The hunt cannot disturb brokers that a test starts itself, as with startBroker or Testcontainers. Let the test use ' +
+  'the address in KAFKA_BOOTSTRAP_SERVERS if that is set, or hunt the service without the test: ottla hunt --app COMMAND --input TOPIC=FILE';
+
+/** Why nothing can be learnt from a calm run, and what to do. */
+export function calmFailureOf(
+  run: Run,
+  { app, results, words }: HuntOptions,
+  hasOwnBrokers: boolean,
+): readonly string[] | undefined {
+  const { ending, exitCode, ledger, resultsFailure } = run;
+  const ofAddress = run.hasClient ? [] : [ADDRESS_ADVICE];
+  const unreachable = run.dependencies.find(({ failure }) => failure !== undefined);
+  if (unreachable !== undefined) return [`the relay of ${unreachable.name} has no server: ${unreachable.failure}`];
+  if (ending === 'crashed') return ['the application failed on a calm cluster', ...ofAddress];
+  if (ending === 'deaf' && run.application.hasExited)
+    return [
+      'the application exited with 0 before its first fetch',
+      '--app must keep running, and wait for records.',
+      ...ofAddress,
+    ];
+  if (ending === 'deaf') {
+    const topics = run.input.map(([topic]) => topic).join(', ');
+    const advice = run.hasClient
+      ? `It has connected. Check that it reads a topic of --input: ${topics}.`
+      : ADDRESS_ADVICE;
+    return ['the application has not fetched from the cluster', advice];
+  }
+  if (ending === 'late')
+    return ['a calm run did not end within --time. A service that never ends belongs in --app', ...ofAddress];
+  if (ending === 'unreadable') return ['a partition could not be read'];
+  if (exitCode !== 0) return [`the command exited with ${exitCode} on a calm cluster`, ...ofAddress];
+  if (hasOwnBrokers && ledger.stored.length === 0) return [OWN_BROKERS, OWN_BROKERS_ADVICE];
+  const advice = words.length > 0 ? [ADDRESS_ADVICE, OWN_BROKERS_ADVICE] : [];
+  if (ledger.callers.size === 0)
+    return ['no client has read or written a record in the cluster of the hunt', ...advice];
+  if (ledger.stored.length === 0) return ['no record was written to the cluster of the hunt', ...advice];
+  const read = new Set(ledger.deliveries.map(({ topic }) => topic.name));
+  if (run.input.length > 0 && !run.input.some(([topic]) => read.has(topic))) {
+    const reads = [...run.application.reads].join(', ') || 'no topic that exists';
+    return [`the application has got no record of --input. It reads ${reads}`];
+  }
+  if (resultsFailure !== undefined) return [resultsFailure];
+  // The connections of an application that has exited no longer show how far it has fetched.
+  const reader = { ...run.application, hasFetched: run.application.hasFetched || run.application.hasExited };
+  const [stop, ...behind] = (run.plan.first === undefined && standstillIn(ledger, reader)) || [];
+  if (stop !== undefined)
+    return [
+      'the application does not reach the end of its input, even without faults',
+      `It stands still at offset ${stop.offset} of ${placeName(stop)}, which has ${named(stop)}. That partition has ${counted(behind.length, 'record')} behind it.`,
+      'If the application cannot process that record or another one of its batch, correct or remove the record. If it waits for a full batch, send whole batches.',
+      'If it skips some records without a commit, end the input with a record that it processes.',
+    ];
+  if (
+    app !== undefined &&
+    results === undefined &&
+    words.length === 0 &&
+    amountsIn(ledger, run.application).results === 0
+  )
+    return [
+      'the application has written no record to Kafka',
+      `If it has failed, its output below may say why. ${RESULTS_ADVICE}`,
+    ];
+  if (results !== undefined && ledger.lines.length === 0)
+    return [
+      '--results printed nothing after a calm run',
+      ...(run.plan.first === undefined
+        ? ['Check that it asks the database that the service uses, and that the service accepts the records.']
+        : ['It did print results after the first calm run.']),
+      'Each run sends the same records. If the service stores which ones it has processed, --reset must delete that too.',
+    ];
+  const unused = run.dependencies.find(({ times }) => times.length === 0);
+  if (unused === undefined) return undefined;
+  const where = /^\d/.test(unused.name) ? `localhost:${unused.name} as the address` : 'the address from that variable';
+  return [
+    `no request has passed the relay of --dependency ${unused.name} during the work`,
+    `The application must use ${where}.`,
+  ];
+}
+
+/** Such as `20 records of orders`. */
+export const amountOf = ({ name, records }: ExpectedTopic): string =>
+  `${counted(records.length, name === RESULTS ? 'line' : 'record')} of ${name}`;
+
+/** What is compared. That leaves out the records of `--input`, which no fault affects. */
+export function comparedOf({ expected, second: run }: Calm): string[] {
+  const isInput = (name: string): boolean =>
+    run.input.some(([topic]) => topic === name) && !run.application.writes.has(name);
+  return expected.topics.flatMap((topic) => {
+    const { name, sameness, hasUpdates } = topic;
+    if (isInput(name)) return [];
+    const amount = `${amountOf(topic)}${hasUpdates ? ', the last one of each key' : ''}`;
+    if (sameness === 'records') return amount;
+    if (sameness === 'words') return `${amount}, without the words that vary`;
+    if (name !== RESULTS)
+      return sameness === 'keys'
+        ? `${amount}, by their numbers for each key, because the values vary`
+        : `${amount}, by their number, because the keys vary`;
+    return sameness === 'keys'
+      ? `${amount}, by their numbers for each input record, because they vary`
+      : `${amount}, by their number, because they vary. A duplicate can then hide a loss, so print only columns that stay the same`;
+  });
+}
+
+/** What the hunt cannot see. */
+export function limitsOf({ expected, second: run }: Calm): string[] {
+  const { reads, writes } = run.application;
+  const countOf = (names: ReadonlySet<string>): number =>
+    expected.topics.reduce((sum, { name, records }) => sum + (names.has(name) ? records.length : 0), 0);
+  const lines = expected.varying.map(
+    (name) => `${name} is not compared, because the calm runs wrote different numbers of records to it.`,
+  );
+  const inputs = countOf(reads);
+  const results = countOf(writes);
+  if (results > 0 && results < inputs && !expected.topics.some(({ hasUpdates }) => hasUpdates))
+    lines.push(
+      `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
+    );
+  return lines;
+}

@@ -1,0 +1,105 @@
+import { expect, test } from '@jest/globals';
+import { booksOf, calmWith, runOf } from '../../../test/kit/hunted-runs.ts';
+import { endingOf, type Moment, type Standing } from './ending.ts';
+import type { Books, Move } from '../history/history.ts';
+
+const ALL = booksOf(['a', 'b', 'c']);
+const SOME = booksOf(['a']);
+const NONE = booksOf([]);
+const REPLAY = { name: 'a replay', rules: [], isReplay: true };
+const OUTAGE = { name: '', rules: [{ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' } as const] };
+const BAD_RECORD = { name: 'a bad record', rules: [{ topic: 'orders', badRecord: 2 }] };
+
+/** A service that fetches from these offsets, one in each second, and writes results for a minute. */
+const fetching = (...offsets: number[]): Books => ({
+  ...SOME,
+  deliveries: offsets.map(
+    (from, at) => ({ topic: { name: 'orders', id: '' }, partition: 0, from, to: 3, atMs: at * 1_000 }) as Move,
+  ),
+  progressMs: 60_000,
+});
+
+/** The ending of a run in which nothing happens after time 0, and the first whole second at which it is known. */
+function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
+  const app: Standing = {
+    ...runOf(ALL).application,
+    exitCode: undefined,
+    isDeploying: false,
+    isJoining: false,
+    canCommit: false,
+    hasOpenTransaction: false,
+    ...standing,
+  };
+  for (let seconds = 0; ; seconds++) {
+    const ending = endingOf({
+      nowMs: seconds * 1_000 + 1,
+      flags: { wait: 20_000 },
+      untilMs: 300_000,
+      plan: { name: 'a run', rules: [] },
+      calm: calmWith(ALL),
+      ledger: ALL,
+      hasSent: true,
+      launchedMs: 0,
+      outageEndMs: -Infinity,
+      isRulePending: false,
+      hasUnreadResults: false,
+      needsResults: true,
+      app,
+      ...moment,
+    });
+    if (ending !== undefined) return `${ending} at ${seconds}`;
+  }
+}
+
+type Case = [string, Partial<Moment>, Partial<Standing>, string];
+
+test.each<Case>([
+  ['with all results', {}, {}, 'ended at 3'],
+  ['with all results and no commit', {}, { hasCommitted: false }, 'ended at 6'],
+  ['whose first commit is still to come', {}, { hasCommitted: false, canCommit: true }, 'ended at 65'],
+  ['with fewer results than inputs', { ledger: SOME }, {}, 'ended at 12'],
+  ['without a result or a commit', { ledger: NONE }, { hasCommitted: false }, 'ended at 35'],
+  ['during a rebalance', {}, { isJoining: true }, 'ended at 20'],
+  ['with the results of the first', { plan: { name: '', rules: [], first: runOf(ALL) } }, {}, 'ended at 1'],
+  ['whose command does not end', { hasSent: false }, {}, 'late at 300'],
+])('a calm run %s', (_, moment, standing, expected) => {
+  expect(endOf({ calm: undefined, ...moment }, standing)).toBe(expected);
+});
+
+test.each<Case>([
+  ['without an application', { app: undefined }, {}, 'ended at 0'],
+  ['with all results', {}, {}, 'ended at 1'],
+  ['with all results, during an outage', { outageEndMs: 8_000 }, {}, 'ended at 9'],
+  ['whose rule waits for a commit', { isRulePending: true }, { hasCommitted: false }, 'ended at 6'],
+  ['that lacks results of committed input', { ledger: SOME }, {}, 'ended at 20'],
+  ['that lacks results, with a longer --wait', { ledger: SOME, flags: { wait: 90_000 } }, {}, 'ended at 90'],
+  ['that lacks results after a long outage of a dependency', { ledger: SOME, plan: OUTAGE }, {}, 'ended at 40'],
+  ['that lacks results in a replay', { ledger: SOME, plan: REPLAY }, {}, 'ended at 5'],
+  ['that lacks results of a timer', { ledger: SOME, calm: calmWith({ ...ALL, workMs: 24_000 }) }, {}, 'ended at 32'],
+  ['with a wrong value', { ledger: booksOf(['a', 'b', 'c', 'd']) }, {}, 'ended at 20'],
+  ['that stops at a bad record', { ledger: SOME, plan: BAD_RECORD }, { hasFetched: false }, 'stuck at 12'],
+  [
+    'that repeats the records before a bad one',
+    { ledger: fetching(0, 0, 0, 0), plan: BAD_RECORD },
+    { hasFetched: false },
+    'stuck at 12',
+  ],
+  [
+    'that is slow beside a bad record',
+    { ledger: fetching(0, 0, 1, 2), plan: BAD_RECORD },
+    { hasFetched: false },
+    'stuck at 72',
+  ],
+  [
+    'that must not stop at a bad record',
+    { ledger: SOME, plan: BAD_RECORD, flags: { wait: 0, failOnStop: true } },
+    { hasFetched: false },
+    'stuck at 70',
+  ],
+  ['that lacks results of uncommitted input', { ledger: SOME }, { hasCommitted: false }, 'stuck at 70'],
+  ['that lacks results in an open transaction', { ledger: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
+  ['whose command waits for lost results', { ledger: SOME, hasSent: false }, {}, 'waiting at 20'],
+  ['during a deployment', {}, { isDeploying: true }, 'late at 300'],
+])('a run with faults %s', (_, moment, standing, expected) => {
+  expect(endOf(moment, standing)).toBe(expected);
+});

@@ -1,0 +1,47 @@
+import type { startHunted } from '../../testing/index.ts';
+import type { Dependency } from '../service/dependencies.ts';
+
+/** The flags of `ottla hunt`. */
+export interface HuntFlags {
+  readonly app?: string;
+  readonly input?: readonly string[];
+  readonly results?: string;
+  readonly reset?: string;
+  readonly kill?: string;
+  readonly dependency?: readonly string[];
+  readonly port?: number;
+  readonly schemaRegistryPort?: number;
+  /** In ms. */
+  readonly wait: number;
+  /** In ms. */
+  readonly time: number;
+  readonly runs?: number;
+  readonly seed: number;
+  readonly failOnDuplicates?: true;
+  readonly failOnStop?: true;
+  readonly allowReordering?: true;
+  readonly save: string;
+  readonly faults?: string;
+  readonly junit?: string;
+  readonly contents?: readonly string[];
+  readonly config?: ReadonlyMap<string, string>;
+}
+
+export interface HuntOptions extends HuntFlags {
+  /** The command; empty if `input` replaces it. */
+  readonly words: readonly string[];
+  readonly dependencies: readonly Dependency[];
+  /** The command line that tries the saved faults. */
+  readonly replay: string;
+  /** A parameter, so that the bundle of the hunt has no second copy of the broker. */
+  readonly startCluster: typeof startHunted;
+}
+
+/** What the steps of one hunt share. */
+export interface Session {
+  readonly options: HuntOptions;
+  /** The end of `--time`. */
+  readonly endMs: number;
+  /** Prints a line of progress. */
+  readonly say: (text: string) => void;
+}

@@ -1,0 +1,29 @@
+/** Records and the output of programs, as the report shows them. */
+import { describeFinding } from '../../observing/index.ts';
+import { RESULTS, type Written } from '../history/history.ts';
+import type { Run } from './run.ts';
+
+const SHOWN_CHARACTERS = 60;
+
+function quoted(bytes: Buffer, length: number): string {
+  const text = bytes.toString();
+  const readable = /^\{"[^\n]*$/.test(text) ? text : JSON.stringify(text);
+  const shown = /[\0-\b\ufffd]/.test(text.slice(0, -3)) ? `0x${bytes.toString('hex')}` : readable;
+  return shown.length > length ? `${shown.slice(0, length)}...` : shown;
+}
+
+export const named = ({ topicName, key, value }: Written, length = SHOWN_CHARACTERS): string =>
+  topicName === RESULTS && value !== null
+    ? `the text ${quoted(value, length)}`
+    : `${key === null ? '' : `key ${quoted(Buffer.from(key, 'latin1'), length)}, `}${value === null ? 'no value' : `value ${quoted(value, length)}`}`;
+
+export const outputOf = (who: string, lines: readonly string[]): string[] =>
+  lines.length === 0 ? [] : [`${who} printed at the end:`, ...lines.map((line) => `  | ${line}`)];
+
+/** What can explain a run that gave no verdict. */
+export const evidenceOf = ({ commandLines, appLines, findings }: Run): string[] => [
+  ...outputOf('The command', commandLines),
+  ...outputOf('The application', appLines),
+  ...(findings.length === 0 ? [] : ['The brokers have noticed:']),
+  ...findings.flatMap((finding) => describeFinding(finding).split('\n')),
+];

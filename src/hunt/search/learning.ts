@@ -1,0 +1,87 @@
+/** The calm runs at the start of a hunt. */
+import { counted, systemClock } from '../../base/index.ts';
+import {
+  ADDRESS_ADVICE,
+  calmFailureOf,
+  calmOf,
+  comparedOf,
+  limitsOf,
+  OWN_BROKERS,
+  OWN_BROKERS_ADVICE,
+} from '../results/baseline.ts';
+import { RESULTS } from '../history/history.ts';
+import type { Session } from '../results/options.ts';
+import { watchOwnBrokers } from '../service/own-brokers.ts';
+import { found, inconclusive, type Result } from '../report/result.ts';
+import type { Calm, Plan, Run } from '../results/run.ts';
+import { tell } from '../report/timeline.ts';
+import { FIRST_START_MS, Trial } from './trial.ts';
+import { findingIn } from '../results/verdict.ts';
+import { evidenceOf } from '../results/wording.ts';
+
+/** When the hunt says that no client has come. */
+const HINT_MS = 10_000;
+/** What an application without a fetch gets for its start, besides twice the time until its last output. */
+const START_MARGIN_MS = 3_000;
+const CALM: Plan = { name: 'calm', rules: [] };
+
+/** Resolves to the result of the hunt if the calm runs leave nothing to search for. */
+export async function learn(session: Session): Promise<Calm | Result> {
+  const { options, say } = session;
+  const first = await calmRun(session, 'calm run 1 of 2', CALM);
+  if ('outcome' in first) return first;
+  const { readyMs, printedMs } = first.application;
+  // Nothing shows when a service without a consumer is ready, so the second run tries a short wait.
+  const shortMs = Math.min(2 * printedMs + START_MARGIN_MS, FIRST_START_MS);
+  let startWaitMs = options.app !== undefined && readyMs === undefined ? shortMs : FIRST_START_MS;
+  let second = await calmRun(session, 'calm run 2 of 2', { ...CALM, first, startWaitMs });
+  if (
+    startWaitMs < FIRST_START_MS &&
+    ('outcome' in second || second.ledger.stored.length < first.ledger.stored.length)
+  ) {
+    startWaitMs = FIRST_START_MS;
+    second = await calmRun(session, 'calm run 2 again, with more time for the start', { ...CALM, first });
+  }
+  if ('outcome' in second) return second;
+  const calm = calmOf(first, second, startWaitMs);
+  if (calm.expected.varying.includes(RESULTS))
+    return inconclusive(
+      `Nothing was compared, because --results printed ${counted(first.ledger.lines.length, 'line')} after one calm run, and ${second.ledger.lines.length} after the other.`,
+      '--reset must empty the results before each run, and the same input must give the same number of lines.',
+    );
+  if (calm.expected.topics.length === 0) return inconclusive('Nothing can be compared.', ...limitsOf(calm));
+  const { reads, callers } = second.application;
+  if (options.app !== undefined && reads.size + callers.length === 0)
+    return inconclusive(
+      'The application was not tested. It had no connection that reads or writes when a calm run ended.',
+      ADDRESS_ADVICE,
+    );
+  for (const text of comparedOf(calm)) say(`comparing ${text}`);
+  for (const line of limitsOf(calm)) say(line);
+  return calm;
+}
+
+async function calmRun({ options, endMs, say }: Session, label: string, plan: Plan): Promise<Run | Result> {
+  say(label);
+  const trial = new Trial(options, plan, undefined, endMs);
+  const hint = systemClock.after(HINT_MS, () => {
+    const { awaited } = trial;
+    if (plan.first !== undefined || awaited === undefined) return;
+    const hasCommand = awaited === 'record';
+    say(`no client has ${hasCommand ? 'written a record' : 'asked for records'} yet. ${ADDRESS_ADVICE}`);
+    if (hasCommand) say(OWN_BROKERS_ADVICE);
+  });
+  let hasOwnBrokers = false;
+  const onOwnBrokers = (): void => {
+    hasOwnBrokers = true;
+    hint.cancel();
+    if (plan.first === undefined) say(`${OWN_BROKERS}. ${OWN_BROKERS_ADVICE}`);
+  };
+  const run = await watchOwnBrokers((variables) => trial.run(variables), onOwnBrokers).finally(() => hint.cancel());
+  const [failure, ...advice] = calmFailureOf(run, options, hasOwnBrokers) ?? [];
+  if (failure !== undefined)
+    return inconclusive(`Nothing was compared, because ${failure}.`, ...advice, ...evidenceOf(run));
+  const problem = findingIn(run, undefined);
+  if (problem === undefined) return run;
+  return found(problem.headline, [...tell(problem, run, calmOf(run, run, 0)), '', 'This needs no fault.']);
+}

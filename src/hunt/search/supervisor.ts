@@ -1,0 +1,170 @@
+/** Kills, replaces and freezes `--app`, and does for its group what the passing of time would do. */
+import { sleep, systemClock } from '../../base/index.ts';
+import type { Link, Member } from '../../observing/index.ts';
+import type { Kit } from '../../testing/index.ts';
+import { LeaveGroup } from '../../wire/messages/index.ts';
+import { QUIET, TICK_MS } from '../results/ending.ts';
+import type { Ledger } from '../history/history.ts';
+import type { OutsideResults } from '../service/outside-results.ts';
+import type { Program } from '../service/program.ts';
+import type { Calm } from '../results/run.ts';
+import { Service, type ServiceCommands } from '../service/service.ts';
+
+/** The connections of a process that has ended close at once. This allows for a busy machine. */
+const CLOSING_MS = 5_000;
+
+export interface Supervised {
+  readonly nodes: Kit['nodes'];
+  readonly ledger: Ledger;
+  readonly calm: Calm | undefined;
+  readonly results: OutsideResults | undefined;
+  readonly members: () => readonly Member[];
+  readonly note: (text: string) => void;
+  /** Whether a connection belongs to the application. */
+  readonly isOwn: (link: Link) => boolean;
+  readonly isOver: () => boolean;
+  /** Whether the input has ended, and was fetched. */
+  readonly hasFetchedAll: () => boolean;
+  readonly end: (ending: 'crashed' | 'survived') => void;
+}
+
+const now = (): number => systemClock.elapsed();
+
+export class Supervisor {
+  readonly service: Service;
+  readonly #run: Supervised;
+  readonly #hasKillCommand: boolean;
+  /** The connections of the instance that is ending. */
+  #doomed: readonly Link[] = [];
+  #resumedMs = -Infinity;
+  #missed: string | undefined;
+
+  constructor(commands: ServiceCommands, variables: NodeJS.ProcessEnv, run: Supervised) {
+    this.#run = run;
+    this.#hasKillCommand = commands.kill !== undefined;
+    this.service = new Service(commands, variables, { note: run.note, ended: (how) => this.#afterInstance(how) });
+  }
+
+  /** When an instance has last started or woken up. */
+  get resumedMs(): number {
+    return this.#resumedMs;
+  }
+
+  /** Why a fault has not happened as planned. */
+  get missed(): string | undefined {
+    return this.#missed;
+  }
+
+  /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
+  get replacesEachExit(): boolean {
+    return this.#run.calm?.second.application.hasExited === false;
+  }
+
+  kill(): void {
+    this.#doomed = this.#openLinks();
+    this.#interrupts('kill');
+    this.service.kill();
+  }
+
+  deploy(how: 'restart' | 'rolling'): void {
+    this.#doomed = this.#openLinks();
+    if (how === 'restart') this.#interrupts('deployment');
+    const hasJoined = (next: Program): Promise<boolean> =>
+      this.#hasJoined(next).finally(() => this.#interrupts('deployment'));
+    void this.service.deploy(how === 'rolling' ? hasJoined : undefined);
+  }
+
+  /** The frozen instance wakes up when a second one has worked through the rest of the input. */
+  async freeze(): Promise<void> {
+    const { calm, ledger, isOver, hasFetchedAll } = this.#run;
+    if (this.#hasKillCommand) return void (this.#missed = 'the hunt cannot freeze a service that needs --kill');
+    const links = new Set(this.#openLinks());
+    this.#interrupts('freeze');
+    await this.service.freeze({
+      evict: () => this.#removeMembers((link) => links.has(link)),
+      hasJoined: async (next) => {
+        if (await this.#hasJoined(next)) return true;
+        this.#missed = 'a second instance did not come up beside the frozen one';
+        return false;
+      },
+      hasWorked: async () => {
+        const joinedMs = now();
+        // The second instance can wait for a lock of the frozen one.
+        const quietMs = (): number => (hasFetchedAll() ? QUIET.complete + (calm?.pauseMs ?? 0) : QUIET.partial);
+        while (!isOver() && now() - Math.max(joinedMs, ledger.progressMs) < quietMs())
+          await sleep(systemClock, TICK_MS);
+        await this.#keepLines();
+      },
+    });
+    // The instance gets time to write what it holds.
+    this.#resumedMs = now() + QUIET.calm;
+  }
+
+  #interrupts(how: Ledger['interruptions'][number]['how']): void {
+    this.#run.ledger.interruptions.push({ how, atMs: now() });
+  }
+
+  #openLinks(): Link[] {
+    const { ledger, members, isOwn } = this.#run;
+    const links = [...ledger.callers.values(), ...members().map(({ last }) => last)].map(({ link }) => link);
+    return links.filter((link) => isOwn(link) && !link.context.isClosed);
+  }
+
+  /** Waits until a new member joins a group, and then for the rebalance. */
+  async #hasJoined(next: Program): Promise<boolean> {
+    const { ledger, calm, members, isOver } = this.#run;
+    const { joining } = ledger;
+    const known = new Set(members());
+    const hasNewMember = (): boolean => members().some((member) => !known.has(member));
+    const untilMs = now() + 2 * (calm?.second.application.readyMs ?? 0) + QUIET.committed;
+    const isRunning = (): boolean => next.exitCode === undefined && !isOver();
+    const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
+    while (isRunning() && (isRebalancing() || (!hasNewMember() && now() < untilMs))) await sleep(systemClock, TICK_MS);
+    return isRunning() && hasNewMember();
+  }
+
+  /** Their session timeouts would do the same, but tests do not wait that long. */
+  async #removeMembers(isGone: (link: Link) => boolean): Promise<void> {
+    const { members, nodes } = this.#run;
+    for (const { groupId, memberId, last } of members()) {
+      if (!isGone(last.link)) continue;
+      // If this fails, the session of the member times out.
+      await nodes.client
+        .toCoordinator('group', groupId, LeaveGroup, { groupId, members: [{ memberId }] })
+        .catch(() => {});
+    }
+  }
+
+  async #keepLines(): Promise<void> {
+    const { ledger, results } = this.#run;
+    if (ledger.linesBeforeRestart.length > 0) return;
+    await results?.read();
+    ledger.linesBeforeRestart = ledger.lines;
+  }
+
+  async #hasSurvived(): Promise<boolean> {
+    const links = this.#doomed;
+    this.#doomed = [];
+    const isOpen = (): boolean => links.some(({ context }) => !context.isClosed);
+    for (const untilMs = now() + CLOSING_MS; isOpen() && now() < untilMs;) await sleep(systemClock, TICK_MS);
+    return isOpen();
+  }
+
+  async #afterInstance(how: 'killed' | 'stopped' | number): Promise<boolean> {
+    const { ledger, calm, note, end } = this.#run;
+    if (how === 0 && !this.replacesEachExit) return false;
+    if (calm === undefined || (await this.#hasSurvived())) {
+      end(calm === undefined ? 'crashed' : 'survived');
+      return false;
+    }
+    if (typeof how === 'number') this.#interrupts('exit');
+    await this.#removeMembers(({ context }) => context.isClosed);
+    await this.#keepLines();
+    const text = typeof how === 'number' ? `has exited with ${how}, and starts again` : 'starts again';
+    if (this.service.latest.exitCode !== undefined) note(`the application ${text}`);
+    // An application that fails at each start makes no progress.
+    if (typeof how !== 'number') this.#resumedMs = now();
+    ledger.unrestMs = now();
+    return true;
+  }
+}
