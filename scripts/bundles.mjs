@@ -68,7 +68,7 @@ const apart = {
   s3: { entry: 'src/adapters/object-store/s3-store.ts', imported: /\/s3-store\.ts$/, mainFields: ['module', 'main'] },
   'etcd-store': { entry: 'src/adapters/quorum-store/etcd-store.ts', imported: /\/etcd-store\.ts$/ },
   'managed-etcd': { entry: 'src/adapters/managed-etcd/index.ts', imported: /\/managed-etcd\/index\.ts$/ },
-  yaml: { entry: 'src/tools/contents/files/yaml-text.ts', imported: /\/yaml-text\.ts$/ },
+  yaml: { entry: 'src/adapters/yaml/index.ts', imported: /\/yaml\/index\.ts$/ },
   codecs: { entry: 'src/services/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
   proxy: { entry: 'src/tools/proxy/server/proxy-app.ts', imported: /\/proxy-app\.ts$/ },
   console: { entry: 'src/tools/console/server/console-app.ts', imported: /\/console-app\.ts$/ },

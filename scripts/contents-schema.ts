@@ -10,8 +10,8 @@ import {
   RECORD_FILE_PROPERTIES,
 } from '../src/tools/contents/files/contents-document.ts';
 import { REFERENCE_PROPERTIES, SCHEMA_PROPERTIES } from '../src/tools/contents/files/schemas.ts';
-import { ANY, type PropertyTypes } from '../src/tools/contents/input/checks.ts';
-import { RECORD_PROPERTIES } from '../src/tools/contents/records/record-input.ts';
+import { ANY, type PropertyTypes } from '../src/services/input/index.ts';
+import { RECORD_PROPERTIES } from '../src/tools/target/index.ts';
 
 type Schema = Readonly<Record<string, unknown>>;
 

@@ -11,9 +11,9 @@
  *
  * A broker that is fenced by mistake returns with its next heartbeat.
  */
-import { Backoff, isError, sleep, type Clock } from '../base/index.ts';
+import { Backoff, isError, isLoopback, sleep, type Clock } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
-import { formatAddress, isLoopback } from '../adapters/http/index.ts';
+import { formatAddress } from '../adapters/http/index.ts';
 import type { ControllerRequests, Endpoint, MetadataImage } from '../metadata/index.ts';
 import { portState, type Address, type Connect } from '../adapters/network/index.ts';
 import { readImitation, type ConnectionContext } from '../server/index.ts';

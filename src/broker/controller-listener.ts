@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import type { Clock, Logger, LogLevels, Random } from '../base/index.ts';
+import { isLoopback, type Clock, type Logger, type LogLevels, type Random } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType, type ServedController } from '../metadata/index.ts';
 import { canonicalHostName, connectTcp, type Connect } from '../adapters/network/index.ts';
@@ -23,7 +23,6 @@ const MAX_REPLY_BYTES = 16 * 1024 * 1024;
 const MAX_UNSENT_BYTES = 64 * 1024 * 1024;
 /** Limit in bytes of the large buffers that are kept for reuse. */
 const MAX_SPARE_BYTES = 1024 * 1024;
-const LOOPBACK = /^(127\.|::1$)/;
 
 export interface ControllerListenerOptions {
   readonly nodeId: number;
@@ -100,7 +99,7 @@ export async function openControllerListener(options: ControllerListenerOptions)
         if (plan?.advertised === undefined) return undefined;
         const { port } = plan.advertised;
         // The default, localhost, would send a broker on another machine to itself.
-        const needsName = !LOOPBACK.test(clientAddress) && withoutHost.some(({ name }) => name === listener);
+        const needsName = !isLoopback(clientAddress) && withoutHost.some(({ name }) => name === listener);
         if (needsName) lookup ??= canonicalHostName(clock).then((name) => void (machine = name));
         const host = needsName ? machine : plan.advertised.host;
         return { host, port: port === 0 ? (openPorts.get(listener) ?? 0) : port };

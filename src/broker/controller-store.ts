@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import {
-  decodeTextFile,
+  decodeLeniently,
   diskFileSystem,
   isError,
   isFileError,
@@ -79,7 +79,7 @@ function readPemFiles(paths: NonNullable<EtcdSettings['tls']>): Partial<Record<k
     };
     let text: string;
     try {
-      text = decodeTextFile(diskFileSystem.readFile(path));
+      text = decodeLeniently(diskFileSystem.readFile(path));
     } catch (error) {
       if (!isFileError(error)) throw error;
       return refuse(`cannot be read: ${error.code}`);

@@ -1,8 +1,7 @@
 import { Command } from 'commander';
-import { systemClock } from '../base/index.ts';
+import { isLoopback, systemClock } from '../base/index.ts';
 import type * as Commands from '../tools/commands/index.ts';
 import type { Properties } from '../config/index.ts';
-import { isLoopback } from '../adapters/http/index.ts';
 import { DEFAULT_CONSOLE_PORT, listenForBrowsers, openLog } from '../launch/index.ts';
 import { consoleOptions } from './console-options.ts';
 

@@ -1,11 +1,12 @@
 import { InvalidArgumentError, Option } from 'commander';
+import { MAX_PORT } from '../base/index.ts';
 import { isServiceVariable } from '../config/index.ts';
 import { parseOrigin } from '../adapters/http/index.ts';
 import { DEFAULT_CONSOLE_PORT } from '../launch/index.ts';
 
 export function parsePort(text: string): number {
   const value = Number(text);
-  if (!/^\d+$/.test(text) || value > 65_535) throw new InvalidArgumentError('a port is a number from 0 to 65535.');
+  if (!/^\d+$/.test(text) || value > MAX_PORT) throw new InvalidArgumentError('a port is a number from 0 to 65535.');
   return value;
 }
 

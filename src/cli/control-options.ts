@@ -1,12 +1,13 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
-import { parseHttpAddress, type HttpAddress } from '../adapters/http/index.ts';
+import { parseAddress } from '../base/index.ts';
+import type { HttpAddress } from '../adapters/http/index.ts';
 import type { ControlEndpoint } from '../launch/index.ts';
 
 const LOCAL = new Set(['localhost', '127.0.0.1', '::1']);
 
 /** Throws InvalidArgumentError. */
 export function controlAddress(text: string): HttpAddress {
-  const address = parseHttpAddress(text);
+  const address = parseAddress(text);
   if (address === undefined) throw new InvalidArgumentError('write HOST:PORT, such as 127.0.0.1:9405.');
   return address;
 }

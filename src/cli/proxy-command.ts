@@ -1,9 +1,9 @@
 import { Command, Option } from 'commander';
-import { diskFileSystem, systemClock } from '../base/index.ts';
+import { diskFileSystem, isLoopback, systemClock } from '../base/index.ts';
 import type * as Commands from '../tools/commands/index.ts';
 import { consumerOptions, parseBootstrapServers, producerOptions, readPropertiesLayer } from '../client/index.ts';
 import type { Properties } from '../config/index.ts';
-import { isLoopback, type HttpSecurity } from '../adapters/http/index.ts';
+import type { HttpSecurity } from '../adapters/http/index.ts';
 import { DEFAULT_PROXY_PORT, listenForCallers, openLog, writeProxyState } from '../launch/index.ts';
 import { CREDENTIALS, passwordMechanisms } from './console-command.ts';
 import { proxyOptions } from './proxy-options.ts';

@@ -1,6 +1,6 @@
 /** The variables of Confluent's image for its REST Proxy, `KAFKA_REST_…`, for `ottla proxy`. */
+import { parseAddress } from '../base/index.ts';
 import { isServiceVariable, type Properties } from '../config/index.ts';
-import { parseHttpAddress } from '../adapters/http/index.ts';
 import { parsePort } from './console-options.ts';
 import { parseAdvertisedUrl, parseOrigins } from './proxy-options.ts';
 
@@ -75,7 +75,7 @@ export function readRestVariables(environment: Readonly<Record<string, string | 
 
 function parseListener(text: string): { readonly host: string; readonly port: number; readonly hasTls: boolean } {
   const [, scheme, rest = ''] = /^(https?):\/\/(.*?)\/?$/i.exec(text) ?? [];
-  const address = parseHttpAddress(rest);
+  const address = parseAddress(rest);
   if (address === undefined) throw new Error('write one URL such as http://0.0.0.0:8082.');
   return { host: address.host || '0.0.0.0', port: address.port, hasTls: scheme?.toLowerCase() === 'https' };
 }

@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { parseHttpAddress } from '../adapters/http/index.ts';
+import { parseAddress } from '../base/index.ts';
 import { printError } from '../launch/index.ts';
 
 /** Exit codes: 3 if the answers differ. */
@@ -19,7 +19,7 @@ export function traceCommand(): Command {
 }
 
 function address(text: string): string {
-  if (parseHttpAddress(text) === undefined) throw new InvalidArgumentError('write it as host:port.');
+  if (parseAddress(text) === undefined) throw new InvalidArgumentError('write it as host:port.');
   return text;
 }
 

@@ -1,4 +1,5 @@
-import { editDistance, isServiceVariable } from '../config/index.ts';
+import { similarNames } from '../base/index.ts';
+import { isServiceVariable } from '../config/index.ts';
 
 const PREFIX = 'OTTLA_';
 
@@ -30,13 +31,7 @@ export function unknownVariables(environment: Readonly<Record<string, string | u
     // Only on Windows does the upper-case name find a variable that is written otherwise.
     if (environment[upper] !== undefined && (FOR_USERS.includes(name) || new RegExp(`^(${OTHERS})$`).test(name)))
       return [];
-    const near = nearestTo(name);
+    const [near] = similarNames(name, FOR_USERS, (known) => known.length / 3);
     return [`the variable ${variable} has no effect${near === undefined ? '' : `; did you mean ${PREFIX}${near}?`}`];
   });
-}
-
-/** The known name with the fewest other letters, if at most a third of them differ. */
-function nearestTo(name: string): string | undefined {
-  const similar = FOR_USERS.filter((known) => editDistance(name, known) <= known.length / 3);
-  return similar.sort((a, b) => editDistance(name, a) - editDistance(name, b))[0];
 }

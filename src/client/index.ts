@@ -188,7 +188,7 @@ export {
   type TopicPartition,
 } from './partitions.ts';
 export { clientProperties, readPropertiesLayer, tidied } from './properties/client-properties.ts';
-export { jaasText, mergeLayers } from './properties/librdkafka.ts';
+export { mergeLayers } from './properties/librdkafka.ts';
 export { connectOf, createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
 export { ClientPropertiesError, numberIn } from './properties/values.ts';
 export {

@@ -84,7 +84,8 @@ export { ottlaEnvironment, readEnvironment, type EnvironmentConfig } from './sou
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';
 export { mergeProperties } from './sources/merging.ts';
 export { readPropertiesFile } from './sources/properties-file.ts';
-export { editDistance, similarNames, unknownConfigMessage } from './sources/unknown-names.ts';
+export { jaasText, type JaasOption } from './sources/jaas-text.ts';
+export { unknownConfigMessage } from './sources/unknown-names.ts';
 export { unsupportedConfigs } from './sources/unsupported-configs.ts';
 export {
   asBrokerOf,

@@ -4,7 +4,7 @@ export type { Check, CheckContext, CheckFactory } from './findings/check.ts';
 export { describeFinding, describeFindings, printable } from './findings/describing.ts';
 export { findingMethods, Findings, FindingsError, type Archive } from './findings/findings.ts';
 export { FIXES, type Fix } from './findings/fixes.ts';
-export { escaped } from './findings/junit.ts';
+export { junitXml } from './findings/junit.ts';
 export { FINDING_KINDS } from './findings/kinds.ts';
 export { contentOf, mapRecords } from './findings/record-contents.ts';
 export { Report } from './findings/report.ts';

@@ -1,5 +1,5 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
-import { parseHttpAddress } from '../adapters/http/index.ts';
+import { parseAddress } from '../base/index.ts';
 import type {
   AttachedBroker,
   AttachOptions,
@@ -47,7 +47,7 @@ export { matchers, type BrokerMatchers, type MatcherOptions } from './records/ma
  * const differences = await replay('requests.jsonl', 'localhost:9092');
  */
 export async function replay(path: string, bootstrapServers: string): Promise<readonly ReplayDifference[]> {
-  const address = parseHttpAddress(bootstrapServers);
+  const address = parseAddress(bootstrapServers);
   if (address === undefined) throw new Error(`${bootstrapServers} is not host:port`);
   return replayRecording(readRecording(path), address);
 }

@@ -3,7 +3,8 @@ import ts from 'typescript';
 import { noNode, type Check, type Rule } from './rules.ts';
 import type { Source } from './sources.ts';
 
-const BASICS = /^(sleep|Backoff|Rate|TokenBucket|Slots|decodeTextFile|isError|isFileError|asError)$/;
+const BASICS =
+  /^(sleep|Backoff|Rate|TokenBucket|Slots|decodeTextFile|parseAddress|addressText|isLoopback|similarNames|MAX_PORT|isError|isFileError|asError)$/;
 const ERROR_NAME = /(Error|Exception|Failure)$/;
 /** Errors of JavaScript, Node and libraries. */
 const OTHER_ERRORS = /^((Syntax|Range|Type|Reference|Abort|Timeout|Assertion)?Error|RE2JSSyntaxException)$/;

@@ -39,9 +39,7 @@ describe('a contents file', () => {
   test.each([
     ['UTF-8 with a mark', Buffer.from(`\ufeff${text}`)],
     ['UTF-16LE with a mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['UTF-16BE without a mark', Buffer.from(text, 'utf16le').swap16()],
-    ['Windows-1252', Buffer.from(text.replace('€', '\x80'), 'latin1')],
-    ['Latin-1 and UTF-8', Buffer.from(text.replace('€', '\xe2\x82\xac'), 'latin1')],
+    ['UTF-16BE with a mark', Buffer.from(`\ufeff${text}`, 'utf16le').swap16()],
   ])('in %s keeps its letters and digits', async (_, bytes) => {
     expect(await (await broker({ files: [file(bytes)] })).records('o')).toMatchObject([{ value }]);
   });
@@ -53,7 +51,7 @@ describe('a contents file', () => {
     ],
     ['{"records": {"o": [{"value": 1, "timestamp": "2026-03-04 12:00"}]}}', /has no time zone/],
     ['{\n"topics": []\n"users": {}}', /kafka.json is not JSON.*line 3/],
-    ['PK\x03\x04\0\0', /kafka.json is not text/],
+    ['PK\x03\x04\0\0', /kafka.json: its encoding is not UTF-8/],
     ['{"acls": [{"principal": "a", "operations": ["Raed"], "topic": "o"}]}', /Raed is no operation/],
     ['{"acls": [{"principal": "a", "operations": ["Read"]}]}', /needs an operation, and a topic/],
     ['{"schemas": {"o-value": {"file": "none.avsc"}}}', /none.avsc cannot be read: ENOENT/],

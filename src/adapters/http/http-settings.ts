@@ -1,6 +1,7 @@
 /** Configs that only Ottla has: the address of each HTTP interface, whether its clients sign in, and its allowed origins. */
+import { parseAddress } from '../../base/index.ts';
 import { parseOrigin } from './browser-guard.ts';
-import { parseHttpAddress, type HttpAddress, type HttpEndpoint } from './http-address.ts';
+import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 
 /** Names of the configs of an HTTP interface. */
 export interface HttpConfigs {
@@ -36,7 +37,7 @@ export function readHttpSettings(
     void problems.push({ name, message: `${name} is ${text}: it must be ${wants}` });
   const text = given.get(names.listener)?.trim() ?? '';
   const scheme = SCHEME.exec(text)?.[1]?.toLowerCase();
-  const address = parseHttpAddress(text.replace(SCHEME, '').replace(/\/$/, ''));
+  const address = parseAddress(text.replace(SCHEME, '').replace(/\/$/, ''));
   if (address === undefined && text !== '')
     refuse(
       names.listener,

@@ -1,12 +1,5 @@
 export { parseOrigin } from './browser-guard.ts';
-export {
-  formatAddress,
-  formatUrl,
-  isLoopback,
-  parseHttpAddress,
-  type HttpAddress,
-  type HttpEndpoint,
-} from './http-address.ts';
+export { formatAddress, formatUrl, type HttpAddress, type HttpEndpoint } from './http-address.ts';
 export { HttpListener, useLightHttpClasses, type HttpListenerOptions, type RequestHandler } from './http-listener.ts';
 export { httpSender, plainHttpSender, type HttpRequest, type SendHttpRequest } from './http-request.ts';
 export { UNAUTHORIZED, type HttpClient, type HttpSecurity } from './http-security.ts';

@@ -1,4 +1,4 @@
-import { occurrences } from '../../base/index.ts';
+import { addressText, occurrences } from '../../base/index.ts';
 import type { Client } from '../client.ts';
 import { describeCluster } from './cluster.ts';
 import { describeTopics, type PartitionDescription } from './topics.ts';
@@ -33,8 +33,7 @@ export async function readLayout(client: Client): Promise<Layout> {
     const broker = registered.get(id);
     return {
       id,
-      address:
-        broker === undefined ? null : `${broker.host.includes(':') ? `[${broker.host}]` : broker.host}:${broker.port}`,
+      address: broker === undefined ? null : addressText(broker),
       rack: broker?.rack ?? null,
       isUp: broker?.isFenced === false,
       replicas: replicas.get(id) ?? 0,

@@ -1,4 +1,4 @@
-import { isError, type Clock, type Random } from '../../base/index.ts';
+import { isError, parseAddress, type Clock, type Random } from '../../base/index.ts';
 import type { Properties } from '../../config/index.ts';
 import { connectTcp, type Address, type Connect } from '../../adapters/network/index.ts';
 import { checkingAdvertised } from '../advertised-addresses.ts';
@@ -47,11 +47,10 @@ export function parseBootstrapServers(list: string): Address[] {
   const servers = list.split(/[\s,]+/).filter((server) => server !== '');
   if (servers.length === 0) throw new ClientPropertiesError('bootstrap.servers is missing');
   return servers.map((server) => {
-    const match = /^(?:[\w.-]+:\/\/)?(?:\[([\w:.%]+)\]|([\w.-]*))(?::(\d+))?\/?$/.exec(server);
-    const port = Number(match?.[3] ?? DEFAULT_PORT);
-    if (match === null || port < 1 || port > 0xffff || /^\d+$/.test(server))
+    const { host = '', port = 0 } = parseAddress(server.replace(/^[\w.-]+:\/\/|\/$/g, ''), DEFAULT_PORT) ?? {};
+    if (port === 0 || !/^[\w.:%-]*$/.test(host) || /^\d+$/.test(server))
       throw new ClientPropertiesError(`the bootstrap server ${server} is not of the form host:port`);
-    return { host: match[1] ?? (match[2] || 'localhost'), port };
+    return { host: host || 'localhost', port };
   });
 }
 

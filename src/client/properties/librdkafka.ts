@@ -1,6 +1,6 @@
 /** Translates the properties of librdkafka and kcat into those of Kafka's Java client. */
-import { decodeTextFile, type FileSystem } from '../../base/index.ts';
-import type { Properties } from '../../config/index.ts';
+import { decodeLeniently, type FileSystem } from '../../base/index.ts';
+import { jaasText, type JaasOption, type Properties } from '../../config/index.ts';
 import { ClientPropertiesError } from './values.ts';
 
 const RENAMED: ReadonlyMap<string, string> = new Map([
@@ -91,7 +91,7 @@ type PemFiles = Pick<FileSystem, 'readFile' | 'info' | 'list'>;
 
 /** `ssl.ca.location` can name a folder of certificates. */
 function readPem(fs: PemFiles, path: string, prefix: string): string {
-  if (fs.info(path)?.isDirectory !== true) return decodeTextFile(readFile(fs, path, prefix));
+  if (fs.info(path)?.isDirectory !== true) return decodeLeniently(readFile(fs, path, prefix));
   const files = fs.list(path).map((name) => `${path}/${name}`);
   const texts = files
     .filter((file) => fs.info(file)?.isDirectory === false)
@@ -115,8 +115,6 @@ export function readFile(fs: Pick<FileSystem, 'readFile'>, path: string, prefix 
 }
 
 type Take = (name: string) => string | undefined;
-type JaasOption = readonly [name: string, value: string];
-
 function passwordJaas(take: Take, mechanism: string): string | undefined {
   const [username, password] = [take('sasl.username'), take('sasl.password')];
   if (username === undefined && password === undefined) return undefined;
@@ -155,8 +153,3 @@ const pairs = (text: string | undefined, separator: RegExp): JaasOption[] =>
   (text?.split(separator) ?? [])
     .filter((pair) => pair.includes('='))
     .map((pair) => [pair.slice(0, pair.indexOf('=')).trim(), pair.slice(pair.indexOf('=') + 1)]);
-
-export function jaasText(module: string, options: readonly JaasOption[]): string {
-  const texts = options.map(([name, value]) => ` ${name}="${value.replace(/["\\]/g, '\\$&')}"`);
-  return `org.apache.kafka.common.security.${module} required${texts.join('')};`;
-}

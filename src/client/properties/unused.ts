@@ -1,4 +1,5 @@
-import { editDistance, type Properties } from '../../config/index.ts';
+import { similarNames } from '../../base/index.ts';
+import type { Properties } from '../../config/index.ts';
 import { consumerOptions, producerOptions } from './record-options.ts';
 
 /** Node tries all addresses of a host, which is the default of `client.dns.lookup`. */
@@ -76,7 +77,7 @@ export function unusedProperties(properties: Properties): string[] {
     // Its use would fence the application that owns the id.
     if (name === 'transactional.id') return [`${name} (records are sent without a transaction)`];
     if (name.startsWith('config.providers.')) return [];
-    const similar = known.find((each) => editDistance(name.slice(0, 100), each) <= each.length / 6);
+    const [similar] = similarNames(name, known, (each) => each.length / 6);
     // A line without a dot may be the rest of a password.
     if (similar === undefined)
       return /^[a-z]+(\.[a-z][a-z\d_]*)+$/.test(name) ? [name] : ['a line that names no property'];

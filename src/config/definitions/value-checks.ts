@@ -2,6 +2,7 @@
  * Validators for values that a range or a list of allowed values cannot describe. Each returns an error message or
  * undefined.
  */
+import { parseAddress } from '../../base/index.ts';
 import { javaPatternProblem } from '../../adapters/regex/index.ts';
 
 /** `*`, or partition:broker pairs (Kafka's ThrottledReplicaListValidator). */
@@ -31,10 +32,7 @@ export function connectionLimits(value: string): string | undefined {
 }
 
 /** Whether the text is `host:port` or `[IPv6 address]:port`. */
-function isHostAndPort(text: string): boolean {
-  const match = /^(\[[0-9a-f:.%]+\]|[^:@/\s[\]]+):(\d{1,5})$/i.exec(text);
-  return match !== null && Number(match[2]) <= 65535;
-}
+const isHostAndPort = (text: string): boolean => Boolean(parseAddress(text)?.host);
 
 /** id@host:port entries. */
 export function quorumVoters(items: readonly string[]): string | undefined {

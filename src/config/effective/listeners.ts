@@ -1,3 +1,4 @@
+import { parseAddress, addressText } from '../../base/index.ts';
 import type { ConfigProblem } from '../definitions/definition.ts';
 import { NODE_LISTENER } from '../definitions/node-defaults.ts';
 import { splitList } from '../definitions/text.ts';
@@ -109,12 +110,9 @@ export function listenerProtocol(config: BrokerConfigReader, listener: string): 
 
 /** Parses `NAME://host:port`. The host may be empty; the brackets around an IPv6 address are optional, as in Kafka. */
 export function parseEndpoint(text: string): { name: string; host: string; port: number } | undefined {
-  const match = /^([^:/]+):\/\/(\[[0-9a-zA-Z\-%._:]*\]|[0-9a-zA-Z\-%._:]*):(\d{1,5})$/.exec(text.trim());
-  if (match === null) return undefined;
-  const [, name = '', host = '', digits = ''] = match;
-  const port = Number(digits);
-  if (port > 65535) return undefined;
-  return { name: name.toUpperCase(), host: host.replace(/^\[(.*)\]$/, '$1'), port };
+  const [, name = '', rest = ''] = /^([^:/]+):\/\/([\w%.:[\]-]*)$/.exec(text.trim()) ?? [];
+  const address = parseAddress(rest);
+  return address && { name: name.toUpperCase(), ...address };
 }
 
 /**
@@ -168,7 +166,7 @@ export function moveListener(
 
 /** Formats `NAME://host:port`. */
 export const endpointText = ({ name, host, port }: { name: string; host: string; port: number }): string =>
-  `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+  `${name}://${addressText({ host, port })}`;
 
 function isProtocol(text: string): text is SecurityProtocol {
   return (securityProtocols as readonly string[]).includes(text);

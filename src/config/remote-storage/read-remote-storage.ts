@@ -62,7 +62,7 @@ export function readRemoteStorage(given: Properties): {
     // Records that another plug-in has stored could not be read.
     if (manager && manager !== AIVEN_MANAGER && manager !== LOCAL_MANAGER)
       return refusal(`cannot be used with ${MANAGER}=${manager}, which Ottla cannot run: remove that config`);
-    location = parseAddress(address, configs);
+    location = parseLocation(address, configs);
     if (typeof location === 'string') return refusal(location);
     for (const name of OF_LOCATION.filter((each) => configs.text(each) !== undefined))
       configs.refuse(name, `and ${SUBJECT} both set the location: use only one of them`);
@@ -102,7 +102,7 @@ function besideData(given: Properties): string {
 }
 
 /** Returns the location, or the problem. An address with a problem may contain a secret, and is not repeated. */
-function parseAddress(address: string, configs: PluginConfigs): StoreLocation | string {
+function parseLocation(address: string, configs: PluginConfigs): StoreLocation | string {
   if (address === 'memory') return { kind: 'memory' };
   const [, scheme, rest = ''] = /^([a-z][a-z0-9+.-]+):(.*)$/is.exec(address) ?? [];
   if (scheme === undefined) return { kind: 'folder', path: resolve(address), prefix: '' };

@@ -1,4 +1,5 @@
 /** The configs of the store in which several controllers keep the metadata log. */
+import { parseAddress } from '../../base/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
 
 const STORE = 'ottla.controller.store';
@@ -17,7 +18,6 @@ const NAMES: readonly string[] = Object.values(controllerStoreConfigs);
 const DEFAULT_PORT = 2379;
 const DEFAULT_PREFIX = 'ottla';
 const URL_PARTS = /^etcd(s?):\/\/([^/]*)(.*)$/i;
-const ADDRESS = /^(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d{1,5}))?$/i;
 
 export const isControllerStoreConfig = (name: string): boolean => NAMES.includes(name);
 
@@ -64,7 +64,7 @@ function readEtcd(
   if (url.includes('@')) return void refuse(STORE, `must not contain a user: set ${user} and ${password}`);
   const [, secure, hosts = '', path = ''] = URL_PARTS.exec(url) ?? [];
   const entries = hosts.split(',');
-  const addresses = entries.flatMap(parseAddress);
+  const addresses = entries.flatMap(addressIn);
   if (addresses.length < entries.length || !/^[\w./-]*$/.test(path))
     return void refuse(
       STORE,
@@ -92,8 +92,7 @@ function readEtcd(
   };
 }
 
-function parseAddress(text: string): EtcdSettings['addresses'] {
-  const [, ipv6, name = ipv6, digits = DEFAULT_PORT] = ADDRESS.exec(text.trim()) ?? [];
-  const port = Number(digits);
-  return name === undefined || port < 1 || port > 65_535 ? [] : [{ host: name, port }];
+function addressIn(text: string): EtcdSettings['addresses'] {
+  const { host = '', port = 0 } = parseAddress(text.trim(), DEFAULT_PORT) ?? {};
+  return /^[\w.:-]+$/.test(host) && port > 0 ? [{ host, port }] : [];
 }

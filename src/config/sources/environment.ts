@@ -1,7 +1,7 @@
 import { definitionOf } from '../definitions/brokers.ts';
 import type { Properties } from '../definitions/definition.ts';
 import { isServiceVariable } from './service-variables.ts';
-import { isZooKeeperConfig, similarNames, zooKeeperMessage } from './unknown-names.ts';
+import { isZooKeeperConfig, similarConfigs, zooKeeperMessage } from './unknown-names.ts';
 
 /** The broker settings found in environment variables. */
 export interface EnvironmentConfig {
@@ -110,7 +110,7 @@ function variableName(prefix: string, name: string): string {
 function unknownVariable(variable: string, name: string): string | undefined {
   if (isZooKeeperConfig(name)) return zooKeeperMessage(variable);
   const isForBrokers = variable.startsWith(BITNAMI_PREFIX);
-  const near = similarNames(name).map((each) => variableName(isForBrokers ? BITNAMI_PREFIX : PREFIX, each));
+  const near = similarConfigs(name).map((each) => variableName(isForBrokers ? BITNAMI_PREFIX : PREFIX, each));
   if (near.length > 0) return `${variable} sets no broker config; did you mean ${near.join(' or ')}?`;
   return isForBrokers ? `${variable} sets no broker config: there is none called ${name}` : undefined;
 }

@@ -1,4 +1,4 @@
-import { decodeTextFile } from '../../base/index.ts';
+import { decodeLeniently, FileError, NOT_TEXT } from '../../base/index.ts';
 import type { Properties } from '../definitions/definition.ts';
 import { splitList } from '../definitions/text.ts';
 import { parseEndpoint } from '../effective/listeners.ts';
@@ -64,7 +64,9 @@ function readJaasFile({ fs, environment }: VariableSources): {
   const path = quoted ?? plain;
   if (path === undefined) return { sections: new Map() };
   try {
-    const text = decodeTextFile(fs.readFile(path)).replace(COMMENT, (_, text?: string) => text ?? ' ');
+    const text = decodeLeniently(fs.readFile(path)).replace(COMMENT, (_, text?: string) => text ?? ' ');
+    // As in Java, a comment may have any encoding.
+    if (/[\0\ufffd]/.test(text)) throw new FileError(NOT_TEXT, 'read', path);
     const expanded = withSystemProperties(text, options);
     const sections = new Map([...expanded.matchAll(SECTION)].map(([, name = '', modules = '']) => [name, modules]));
     // The name of a variable must not become a password.

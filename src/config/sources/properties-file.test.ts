@@ -12,9 +12,7 @@ describe('a properties file', () => {
     ['UTF-8 with a byte-order mark', Buffer.from(`\ufeff${text}`)],
     ['Latin-1', Buffer.from(text, 'latin1')],
     ['UTF-16, little-endian, with a mark', Buffer.from(`\ufeff${text}`, 'utf16le')],
-    ['UTF-16, little-endian', Buffer.from(text, 'utf16le')],
     ['UTF-16, big-endian, with a mark', swapped(Buffer.from(`\ufeff${text}`, 'utf16le'))],
-    ['UTF-16, big-endian', swapped(Buffer.from(text, 'utf16le'))],
   ])('has the same content in %s', (_, content) => {
     const file = readPropertiesFile(content);
     expect(Object.fromEntries(file?.properties ?? [])).toEqual(clean);

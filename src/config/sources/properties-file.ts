@@ -1,4 +1,4 @@
-import { decodeUtf16, withoutByteOrderMark } from '../../base/index.ts';
+import { decodeLeniently, encodingOf, withoutByteOrderMark } from '../../base/index.ts';
 import type { Properties } from '../definitions/definition.ts';
 import { parseProperty, propertyLines } from './properties.ts';
 
@@ -17,14 +17,14 @@ export interface PropertiesFile {
 }
 
 /**
- * Reads a properties file in the encodings that editors use: ASCII, Latin-1, UTF-8 and UTF-16, with or without a
- * byte-order mark. Returns undefined for other content.
+ * Reads a properties file in Latin-1, as Java does, in UTF-8, or in UTF-16 with a byte-order mark. Returns undefined for other content.
  * @param options.hasEscapes false if a backslash is an ordinary character
  */
 export function readPropertiesFile(content: Buffer, { hasEscapes = true } = {}): PropertiesFile | undefined {
   const linesOf = (text: string) => propertyLines(hasEscapes ? text : text.replaceAll('\\', '\\\\'));
-  const wide = decodeUtf16(content);
-  if (wide !== undefined) {
+  if (encodingOf(content) !== 'utf-8') {
+    const wide = decodeLeniently(content);
+    if (/[\0\ufffd]/.test(wide)) return undefined;
     const lines = linesOf(wide).map(({ text }) => trimName(parseProperty(text)));
     return { properties: new Map(lines), ambiguous: [] };
   }

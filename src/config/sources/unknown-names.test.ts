@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { brokerConfigs } from '../definitions/brokers.ts';
-import { similarNames, unknownConfigMessage } from './unknown-names.ts';
+import { similarConfigs, unknownConfigMessage } from './unknown-names.ts';
 
 describe('the message for an unknown config', () => {
   test.each([
@@ -10,7 +10,7 @@ describe('the message for an unknown config', () => {
     ['auto.create.topic.enable', 'auto.create.topics.enable'],
     ['LOG.DIRS', 'log.dirs'],
   ])('suggests a similar name for %s', (wrong, right) => {
-    expect(similarNames(wrong)[0]).toBe(right);
+    expect(similarConfigs(wrong)[0]).toBe(right);
     expect(unknownConfigMessage(wrong)).toContain(`did you mean ${right}`);
   });
 
@@ -27,10 +27,10 @@ describe('the message for an unknown config', () => {
   test('suggests the name itself first for every name that exists', () => {
     const known = [...brokerConfigs.values()].filter((each) => !each.internal);
     const names = known.filter((_, index) => index % 40 === 0).map((each) => each.name);
-    expect(names.map((name) => similarNames(name)[0])).toEqual(names);
+    expect(names.map((name) => similarConfigs(name)[0])).toEqual(names);
   });
 
   test('takes no longer to compute for a very long name', () => {
-    expect(similarNames('x'.repeat(1_000_000))).toEqual([]);
+    expect(similarConfigs('x'.repeat(1_000_000))).toEqual([]);
   });
 });

@@ -1,4 +1,5 @@
 /** Roles for configs that were written for a quorum of several controllers, or for ZooKeeper. */
+import { addressText } from '../../base/index.ts';
 import type { Properties } from '../definitions/definition.ts';
 import { clusterProperties } from '../definitions/node-defaults.ts';
 import { splitList } from '../definitions/text.ts';
@@ -91,7 +92,7 @@ function likeInterBrokerListener(given: Properties): Properties {
 
 /** The configs with which a voter is the only controller. */
 export const asOnlyController = (given: Properties, { id, host, port }: Voter): Properties =>
-  new Map(given).set(VOTERS, `${id}@${addressText(host, port)}`);
+  new Map(given).set(VOTERS, `${id}@${addressText({ host, port })}`);
 
 /** The configs with which a voter is only a broker of the controller. */
 export function asBrokerOf(given: Properties, controller: Voter): Properties {
@@ -104,7 +105,7 @@ export function asBrokerOf(given: Properties, controller: Voter): Properties {
 export function asBrokerOfCandidates(given: Properties, voters: readonly Voter[]): Properties {
   const result = asOnlyBroker(given);
   result.delete(VOTERS);
-  return result.set(BOOTSTRAP, voters.map(({ host, port }) => addressText(host, port)).join(','));
+  return result.set(BOOTSTRAP, voters.map(addressText).join(','));
 }
 
 function asOnlyBroker(given: Properties): Map<string, string> {
@@ -112,5 +113,3 @@ function asOnlyBroker(given: Properties): Map<string, string> {
   const listeners = splitList(given.get('listeners') ?? '').filter((each) => !isOfController(each));
   return new Map(given).set('process.roles', 'broker').set('listeners', listeners.join(','));
 }
-
-const addressText = (host: string, port: number): string => `${host.includes(':') ? `[${host}]` : host}:${port}`;

@@ -10,7 +10,7 @@ import {
   type FaultRequest,
   type FaultRule,
 } from '../../testing/index.ts';
-import { checkProperties, checkWholeNumber } from '../../tools/contents/index.ts';
+import { checkProperties, checkWholeNumber } from '../../services/input/index.ts';
 
 export interface HuntRule extends FaultRule {
   /** Kills the application when the request arrives, and starts it again. With `before`, the request is not handled. */

@@ -1,4 +1,5 @@
 /** `--dependency`: the addresses of a service's databases and other servers. */
+import { isLoopback, MAX_PORT, parseAddress } from '../../base/index.ts';
 
 export interface Dependency {
   /** The variable, or the fixed port of the relay. */
@@ -20,10 +21,8 @@ const DEFAULT_PORTS: readonly (readonly [RegExp, number])[] = [
   [/^http:/, 80],
   [/^https:/, 443],
 ];
-const MAX_PORT = 65_535;
-const LOOPBACK = /^(localhost|127\.0\.0\.1|::1)$/;
 /** A URL can have several schemes, as in JDBC, and a password. */
-const ADDRESS = /^(?:([\w+.:-]+:)\/\/(?:[^/?#]*@)?)?(\[[\da-f:.]+\]|[\w.-]+)(?::(\d+))?(?=$|[/?#;])/di;
+const ADDRESS = /^(?:([\w+.:-]+:)\/\/(?:[^/?#]*@)?)?([\w.:[\]-]+)(?=$|[/?#;])/d;
 
 /** Throws for a text that names no address. The message does not have the value of a variable, which may hold a password. */
 export function dependencyOf(text: string, variables: NodeJS.ProcessEnv): Dependency {
@@ -36,13 +35,13 @@ export function dependencyOf(text: string, variables: NodeJS.ProcessEnv): Depend
   const value = (target ?? variables[text])?.trim();
   if (!value) throw new Error(fixed === undefined ? `the variable ${name} is not set` : `${name}= needs an address`);
   const match = ADDRESS.exec(value);
-  const [address = '', scheme = '', bracketed = '', given] = match ?? [];
-  const port = Number(given ?? DEFAULT_PORTS.find(([pattern]) => pattern.test(scheme.toLowerCase()))?.[1]);
+  const [address = '', scheme = '', hostAndPort = ''] = match ?? [];
+  const defaultPort = DEFAULT_PORTS.find(([pattern]) => pattern.test(scheme.toLowerCase()))?.[1];
+  const { host = '', port = 0 } = parseAddress(hostAndPort, defaultPort ?? 0) ?? {};
   const isPort = (number: number): boolean => number >= 1 && number <= MAX_PORT;
-  if (!isPort(port) || !isPort(Number(fixed ?? 1)))
+  if (host === '' || !isPort(port) || !isPort(Number(fixed ?? 1)))
     throw new Error(`${name} needs one host with its port, as host:port or in a URL. Ports are from 1 to ${MAX_PORT}`);
-  const host = bracketed.replace(/^\[|\]$/g, '');
-  if (Number(fixed) === port && LOOPBACK.test(host))
+  if (Number(fixed) === port && isLoopback(host))
     throw new Error(`the relay needs another port than ${port}, such as ${port + 1}=${address}`);
   const around = [value.slice(0, match?.indices?.[2]?.[0]), value.slice(address.length)] as const;
   return { name, host, port, relayPort: Number(fixed ?? 0), ...(fixed === undefined && { around }) };

@@ -1,15 +1,8 @@
 /** `--input`: the records that the hunt sends itself. */
 import { basename } from 'node:path';
 import { messageOf, printable, sleep, systemClock } from '../../base/index.ts';
-import {
-  appendRecords,
-  ensureTopic,
-  fill,
-  readAllContents,
-  recordsOf,
-  type RecordToAppend,
-  type Target,
-} from '../../tools/contents/index.ts';
+import { appendRecords, ensureTopic, type RecordToAppend, type Target } from '../../tools/target/index.ts';
+import { fill, readAllContents, recordsOf } from '../../tools/contents/index.ts';
 import type { HuntRule } from '../faults/rules.ts';
 
 /** No JSON, Avro, Protobuf, XML or number. */

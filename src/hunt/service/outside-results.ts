@@ -1,6 +1,6 @@
 /** `--results` and `--reset`: the results of a service outside Kafka. */
 import { execFile } from 'node:child_process';
-import { decodeTextFile, systemClock } from '../../base/index.ts';
+import { decodeLeniently, systemClock } from '../../base/index.ts';
 import { contentOf } from '../../observing/index.ts';
 import { columnsOf, haveSameItems, isTime } from '../history/columns.ts';
 import { BAD_VALUE } from './input.ts';
@@ -18,7 +18,7 @@ export function runShell(flag: string, line: string, env: NodeJS.ProcessEnv): Pr
   return new Promise((resolve, reject) => {
     const options = { env, timeout: TIMEOUT_MS, maxBuffer: MAX_OUTPUT_BYTES, encoding: 'buffer' } as const;
     execFile('/bin/sh', ['-c', line], options, (error, stdout, stderr) => {
-      if (error === null) return resolve(decodeTextFile(stdout));
+      if (error === null) return resolve(decodeLeniently(stdout));
       const how =
         typeof error.code === 'number'
           ? `exited with ${error.code}`

@@ -2,12 +2,12 @@
 import { homedir } from 'node:os';
 import { dirname, join, posix, resolve } from 'node:path';
 import * as v from 'valibot';
-import { parseDocument, visit } from 'yaml';
-import { decodeTextFile, diskFileSystem, isError, isFileError, messageOf } from '../../base/index.ts';
+import { decodeTextFile, diskFileSystem, isError, isFileError, MAX_PORT, messageOf } from '../../base/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
 import { adviceOn } from '../process/print-error.ts';
 import { interpolate, readEnvFile, type Scope } from './interpolation.ts';
+import { parseYaml, type YamlDocument } from '../../adapters/yaml/index.ts';
 
 export interface PublishedPort {
   /** In the container. */
@@ -86,7 +86,6 @@ const FILE = v.looseObject({
 type Document = v.InferOutput<typeof FILE> & { readonly services: Record<string, unknown> };
 
 const MAX_FILE_BYTES = 1024 * 1024;
-const MAX_PORT = 65_535;
 
 /**
  * Later files change the services of earlier ones, and their paths start at the folder of the first. Throws UnusableConfigError.
@@ -124,7 +123,7 @@ export function readServices(
 function readText(path: string): string {
   try {
     if ((diskFileSystem.info(path)?.size ?? 0) > MAX_FILE_BYTES) refuse(path, 'is larger than 1 MiB');
-    return decodeTextFile(diskFileSystem.readFile(path)).replace(/\r\n?/g, '\n');
+    return decodeTextFile(diskFileSystem.readFile(path), path).replace(/\r\n?/g, '\n');
   } catch (error) {
     if (!isFileError(error)) throw error;
     return refuse(path, `cannot be read: ${adviceOn(error) ?? error.code}`);
@@ -132,20 +131,15 @@ function readText(path: string): string {
 }
 
 function readDocument(file: string): Document {
-  const yaml = parseDocument(readText(file), { merge: true });
-  visit(yaml, {
-    Node(_, node) {
-      if (node.tag?.startsWith('!') === true) refuse(file, `uses the tag ${node.tag}, which Ottla does not read`);
-      if ('value' in node && ['number', 'boolean'].includes(typeof node.value)) node.value = node.source;
-    },
-  });
-  let content: unknown;
+  const text = readText(file);
+  let documents: YamlDocument[];
   try {
-    if (yaml.errors[0] !== undefined) throw yaml.errors[0];
-    content = yaml.toJS({ maxAliasCount: 1000 });
+    documents = parseYaml(file, text);
   } catch (error) {
-    refuse(file, `is not YAML: ${messageOf(error).replace(/:?\n.*/s, '')}`);
+    return refuse(file, messageOf(error).slice(file.length + 1));
   }
+  if (documents.length > 1) refuse(file, 'has several YAML documents; Ottla reads only files with one');
+  const content = documents[0]?.value(String);
   if (typeof content !== 'object' || content === null) refuse(file, 'is not a compose file: it has no services');
   const document = checked(FILE, content, file, 'the file');
   // Files of the first format have their services at the top.

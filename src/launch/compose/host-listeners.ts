@@ -1,7 +1,6 @@
 /** Moves the listeners of a container to this machine. */
-import { diskFileSystem, readFileIfThere } from '../../base/index.ts';
+import { diskFileSystem, isLoopback, readFileIfThere } from '../../base/index.ts';
 import { protocolsOf, type Properties } from '../../config/index.ts';
-import { isLoopback } from '../container/container-notes.ts';
 import type { PublishedPort, Service } from './compose-file.ts';
 
 interface Address {

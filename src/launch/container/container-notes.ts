@@ -1,5 +1,6 @@
 /** Warnings of configs with which a node looks healthy in a container, but cannot be reached or loses its data. */
 import { resolve } from 'node:path';
+import { isLoopback } from '../../base/index.ts';
 import type { StartSettings } from '../plan/start-settings.ts';
 import { DATA, isIn } from './default-folder.ts';
 import type { Container } from './variables.ts';
@@ -7,8 +8,6 @@ import type { Container } from './variables.ts';
 /** Where users mount volumes for data. */
 const FOR_DATA =
   /^\/(data|tmp|(tmp|kafka)\/(kafka|kraft-combined)-logs[^/]*|bitnami|(var\/lib\/|bitnami\/)?kafka(\/data)?|opt\/kafka\/data)$/;
-
-export const isLoopback = (host: string): boolean => /^(localhost|127\.[\d.]+|::1)$/i.test(host);
 
 /** @param isChosen whether a flag or a variable of the user names the data folder */
 export const containerNotes = (

@@ -11,7 +11,7 @@ export const thisContainer = (variables: Variables): Container => ({
   hasFile: isAccessible,
   readText(path, variable) {
     try {
-      return decodeTextFile(diskFileSystem.readFile(path)).replace(/[\r\n]+$/, '');
+      return decodeTextFile(diskFileSystem.readFile(path), path).replace(/[\r\n]+$/, '');
     } catch (error) {
       if (!isFileError(error)) throw error;
       return refuse(variable, `needs the file ${path}, which cannot be read: ${error.code}`);

@@ -1,6 +1,13 @@
 /** What `ottla start` does in addition as the entry point of the image (docs/starting/docker.md). */
 import { hostname } from 'node:os';
-import { diskFileSystem, systemClock, systemRandom, type FileSystem, type Logger } from '../../base/index.ts';
+import {
+  diskFileSystem,
+  isLoopback,
+  systemClock,
+  systemRandom,
+  type FileSystem,
+  type Logger,
+} from '../../base/index.ts';
 import {
   managesEtcdByDefault,
   SECURITY_PROTOCOL_ID,
@@ -18,7 +25,7 @@ import { gatherConfigs, readConfigFile, readStartSettings, type StartSettings } 
 import { exitWith } from '../process/print-error.ts';
 import type { InitialContents } from '../running.ts';
 import { thisContainer } from './container.ts';
-import { containerNotes, folderNotes, isLoopback, unreadFileNotes } from './container-notes.ts';
+import { containerNotes, folderNotes, unreadFileNotes } from './container-notes.ts';
 import { namesFolder, withNamedFolder } from './default-folder.ts';
 import { writeImageState } from './image-state.ts';
 import { advertisesHostName, listenerConfigs } from './listener-configs.ts';

@@ -1,4 +1,5 @@
 /** The listeners and voters that the variables of the images stand for. */
+import { MAX_PORT } from '../../base/index.ts';
 import { endpointText, parseEndpoint, splitList, type Properties } from '../../config/index.ts';
 import { isForBitnami, refuse, valueOf, type Container, type Variables } from './variables.ts';
 
@@ -54,7 +55,9 @@ export function listenerConfigs(
 function portIn(variables: Variables, name: string): number | undefined {
   const text = valueOf(variables, name);
   if (text === undefined) return undefined;
-  return /^\d+$/.test(text) && Number(text) <= 65_535 ? Number(text) : refuse(name, `is ${text}, which is not a port`);
+  return /^\d+$/.test(text) && Number(text) <= MAX_PORT
+    ? Number(text)
+    : refuse(name, `is ${text}, which is not a port`);
 }
 
 /**

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises';
 import { networkInterfaces } from 'node:os';
-import type { FileSystem, Logger } from '../../base/index.ts';
+import { isLoopback, type FileSystem, type Logger } from '../../base/index.ts';
 import { parseEndpoint, type BrokerConfig } from '../../config/index.ts';
 import { hasOwnCluster, quorumToJoin } from '../plan/dynamic-quorum.ts';
 import { refuse } from './variables.ts';
@@ -16,7 +16,7 @@ export async function refuseOtherQuorum(fs: FileSystem, config: BrokerConfig, lo
   if (server === undefined || others.length > 0) return;
   const found = await lookup(parseEndpoint(`CONTROLLER://${server}`)?.host ?? server, { all: true }).catch(() => []);
   const own = Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
-  if (found.some(({ address }) => address.startsWith('127.') || own.includes(address))) return;
+  if (found.some(({ address }) => isLoopback(address) || own.includes(address))) return;
   const problem = `must name all controllers as id@host:port: Ottla cannot join a quorum through ${server}`;
   if (found.length > 0 && !hasOwnCluster(fs, config)) refuse(VOTERS, problem);
   logger.warn(`this node is a cluster of its own. If it has other controllers, ${VOTERS} ${problem}`);

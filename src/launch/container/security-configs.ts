@@ -2,6 +2,7 @@
 import { posix } from 'node:path';
 import {
   interBrokerListenerOf,
+  jaasText,
   listenersForAdvertised,
   parseEndpoint,
   protocolsOf,
@@ -21,7 +22,6 @@ import {
 
 /** Where the images of Apache Kafka and Confluent look for the files that variables name. */
 const SECRETS = '/etc/kafka/secrets';
-const MODULE = 'org.apache.kafka.common.security';
 /** Bitnami's default for all users. */
 const DEFAULT_PASSWORD = 'bitnami';
 
@@ -181,10 +181,8 @@ function usersOf(
 }
 
 function jaas(module: string, own: User | undefined, users: readonly User[]): string {
-  const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
-  const options = [
-    ...(own === undefined ? [] : [`username=${quoted(own.name)}`, `password=${quoted(own.password)}`]),
-    ...users.map(({ name, password }) => `${quoted(`user_${name}`)}=${quoted(password)}`),
-  ];
-  return `${[`${MODULE}.${module} required`, ...options].join(' ')};`;
+  return jaasText(module, [
+    ...Object.entries(own === undefined ? {} : { username: own.name, password: own.password }),
+    ...users.map(({ name, password }) => [`user_${name}`, password] as const),
+  ]);
 }

@@ -3,7 +3,7 @@
  * creates one ephemeral node in the root of that ZooKeeper, which ends with its session, and lists the root. The name of the node
  * ends with an address of the broker, which docker/bin/zookeeper-broker reads.
  */
-import { sleep, type Clock } from '../../base/index.ts';
+import { parseAddress, sleep, type Clock } from '../../base/index.ts';
 import { splitList } from '../../config/index.ts';
 import type { Address, Connect } from '../../adapters/network/index.ts';
 
@@ -47,8 +47,8 @@ export async function findNeighbours(
   const prefix = `ottla-broker:${encodeURIComponent(chroot)}:`;
   for (let pauseMs = POLL_MS; ; pauseMs = Math.min(pauseMs * 1.5, MAX_PAUSE_MS)) {
     for (const server of splitList(servers)) {
-      const [, host = '', port = '2181'] = /^\[?(.*?)\]?(?::(\d{1,5}))?$/.exec(server) ?? [];
-      const found = await watch({ host, port: Number(port) }, prefix, self, services, hasVoters);
+      const address = parseAddress(server, 2181) ?? { host: server, port: 2181 };
+      const found = await watch(address, prefix, self, services, hasVoters);
       if (found.length > 0) return found;
     }
     await sleep(services.clock, pauseMs);

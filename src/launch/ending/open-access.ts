@@ -1,7 +1,8 @@
 /** The lines of the ready message about everything that can be used without signing in. */
+import { isLoopback } from '../../base/index.ts';
 import { listenerForHttp, type ListenerPlan, type NodeSettings } from '../../broker/index.ts';
 import { listenerProtocol, NODE_LISTENER, type BrokerConfig } from '../../config/index.ts';
-import { isLoopback, type HttpEndpoint } from '../../adapters/http/index.ts';
+import type { HttpEndpoint } from '../../adapters/http/index.ts';
 import type { ControlEndpoint } from '../plan/start-options.ts';
 
 /** The line about the control API of a node with security. */

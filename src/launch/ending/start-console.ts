@@ -1,6 +1,6 @@
-import { isError, type Logger } from '../../base/index.ts';
+import { isError, isLoopback, type Logger } from '../../base/index.ts';
 import { needsTls, openConsole, type ConsoleTarget, type OpenConsole } from '../../tools/console/index.ts';
-import { isLoopback, type HttpSecurity } from '../../adapters/http/index.ts';
+import type { HttpSecurity } from '../../adapters/http/index.ts';
 import { ListenError } from '../../server/index.ts';
 import type { ConsoleFlags } from '../plan/start-options.ts';
 import type { RunningBrokers } from '../running.ts';

@@ -1,7 +1,6 @@
-import { systemClock } from '../../base/index.ts';
+import { isLoopback, systemClock } from '../../base/index.ts';
 import type { NodeSettings } from '../../broker/index.ts';
 import { needsTls } from '../../tools/console/index.ts';
-import { isLoopback } from '../../adapters/http/index.ts';
 import { openProxy, type OpenProxy, type ProxyOptions } from '../../tools/proxy/index.ts';
 import { ListenError } from '../../server/index.ts';
 import type { ProxyEndpoint, StartOptions } from '../plan/start-options.ts';

@@ -1,6 +1,7 @@
 /** How the nodes of a local cluster reach each other, without opening a way around the security of its clients. */
 import { diskFileSystem, systemRandom } from '../../base/index.ts';
 import {
+  jaasText,
   listenerProtocol,
   NODE_LISTENER,
   readListeners,
@@ -123,8 +124,8 @@ const usesKeysOf = (ofSecureFolder: Properties, given: Properties): boolean =>
 function newAccount(): { readonly user: string; readonly jaas: string } {
   const user = `ottla_node_${systemRandom.bytes(8).toString('hex')}`;
   const password = systemRandom.bytes(24).toString('base64url');
-  const options = `username="${user}" password="${password}" user_${user}="${password}"`;
-  return { user, jaas: `org.apache.kafka.common.security.plain.PlainLoginModule required ${options};` };
+  const options = { username: user, password, [`user_${user}`]: password };
+  return { user, jaas: jaasText('plain.PlainLoginModule', Object.entries(options)) };
 }
 
 function signInConfigs(listener: string, mechanismConfig: string, jaas: string): [string, string][] {

@@ -1,5 +1,5 @@
 /** Checks settings before a cluster on this machine starts, because otherwise each broker would start and fail. */
-import { probePort } from '../../base/index.ts';
+import { MAX_PORT, probePort } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import {
   controllerStoreConfigs,
@@ -23,8 +23,6 @@ const REPLICATION_FACTORS = [
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
 ];
-
-const MAX_PORT = 65_535;
 
 interface Ports {
   readonly flag: string;

@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
 import { diskFileSystem, systemClock, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
-import { listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
+import { jaasText, listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
 import { propertiesText } from './properties-text.ts';
 import type { StartOptions } from './start-options.ts';
 
@@ -154,7 +154,7 @@ interface ClientOptions {
 
 function clientFiles({ folder, bootstrapServers, registryUrl, password }: ClientOptions): Record<string, string> {
   const ca = `${folder}/ca.pem`;
-  const login = `org.apache.kafka.common.security.plain.PlainLoginModule required username="${USER}" password=${JSON.stringify(password)};`;
+  const login = jaasText('plain.PlainLoginModule', Object.entries({ username: USER, password }));
   const librdkafka = {
     'bootstrap.servers': bootstrapServers,
     'security.protocol': 'SASL_SSL',

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { diskFileSystem, isFileError } from '../../base/index.ts';
+import { addressText, diskFileSystem, isFileError } from '../../base/index.ts';
 import {
   controllerStoreConfigs,
   listenersForAdvertised,
@@ -157,8 +157,7 @@ export function setChoices(given: Map<string, string>, { as, strict, remoteStora
 /** By default, metrics are available only on this machine; with `--metrics-port`, on the addresses of the broker. */
 export function metricsListener(given: Properties, { host = '', metricsPort, metrics }: StartOptions): string {
   const configured = given.get(metricsConfigs.listener);
-  if (metricsPort !== undefined)
-    return withPort(configured || `${host.includes(':') ? `[${host}]` : host}:0`, metricsPort);
+  if (metricsPort !== undefined) return withPort(configured || addressText({ host, port: 0 }), metricsPort);
   return metrics ? (configured ?? `localhost:${DEFAULT_METRICS_PORT}`) : '';
 }
 

@@ -1,5 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { Backoff, type Clock, type Logger, type Timer } from '../../base/index.ts';
+import { Backoff, shellWord, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { BROKER_OF_CLUSTER, childBroker, requestStop, type ChildBroker, type StartedMessage } from './supervisor.ts';
 
 export interface BrokerProcessOptions {
@@ -103,7 +103,7 @@ export class BrokerProcess {
     const { nodeId, args, clock, logger, onDied } = this.#options;
     const name = `broker ${nodeId} on port ${this.#ready?.addresses[0]?.port}`;
     if (isClean) {
-      logger.info(`${name} was stopped; start it again with: ottla ${args(this.#ready).map(quoted).join(' ')}`);
+      logger.info(`${name} was stopped; start it again with: ottla ${args(this.#ready).map(shellWord).join(' ')}`);
       return;
     }
     const isSoon = clock.elapsed() - this.#startedAtMs < SOON_MS;
@@ -116,6 +116,3 @@ export class BrokerProcess {
     onDied().then(restart, restart);
   }
 }
-
-/** Quotes an argument for a shell. */
-const quoted = (text: string): string => (/^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`);

@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import { SimulatedClock } from '../../base/index.ts';
+import { addressBytes, SimulatedClock } from '../../base/index.ts';
 import type { Connect } from '../../adapters/network/index.ts';
 import { decodeMessage, encodeResponseFrame, ErrorCode, Reader, readRequestHeader } from '../../wire/index.ts';
 import { ApiVersions, DefaultPrincipalData, Envelope, UnregisterBroker } from '../../wire/messages/index.ts';
 import { ControllerChannel } from './controller-channel.ts';
-import { addressBytes, forward } from './forwarding.ts';
+import { forward } from './forwarding.ts';
 import type { ActiveController } from './quorum-leader.ts';
 
 /** Controllers by port. Each responds with its error code, or not at all if it has none. */

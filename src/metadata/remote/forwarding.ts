@@ -1,4 +1,4 @@
-import { assert, isError } from '../../base/index.ts';
+import { addressBytes, isError } from '../../base/index.ts';
 import type { NodeUnavailableError } from '../../adapters/network/index.ts';
 import { encodeMessage, ErrorCode, errorName } from '../../wire/index.ts';
 import { DefaultPrincipalData, Envelope } from '../../wire/messages/index.ts';
@@ -58,19 +58,4 @@ export async function forward(
   const reason = `the controller refused a forwarded request: ${errorName(answer.errorCode)}`;
   if (answer.errorCode === ErrorCode.UNSUPPORTED_VERSION) throw new Error(reason);
   return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, reason };
-}
-
-/** The 4 or 16 bytes of an IP address, as of Java's InetAddress. */
-export function addressBytes(address: string): Buffer {
-  const text = address.replace(/%.*$/, '').replace(/^::ffff:(?=\d+\.)/i, '');
-  if (!text.includes(':')) return Buffer.from(text.split('.').map(Number));
-  const [before = '', after] = text.split('::');
-  const groups = (part: string): number[] => (part === '' ? [] : part.split(':').map((group) => parseInt(group, 16)));
-  const head = groups(before);
-  const tail = groups(after ?? '');
-  const all = [...head, ...Array<number>(8 - head.length - tail.length).fill(0), ...tail];
-  assert(all.length === 8, `${address} is an IP address`);
-  const bytes = Buffer.alloc(16);
-  all.forEach((group, at) => bytes.writeUInt16BE(group, at * 2));
-  return bytes;
 }

@@ -1,3 +1,4 @@
+import { parseAddress } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { Address } from '../../adapters/network/index.ts';
 
@@ -20,7 +21,5 @@ export function quorumAddresses(config: BrokerConfig): QuorumAddresses {
   return { bootstrap: servers.length > 0 ? servers : [...byId.values()], byId };
 }
 
-function addressOf(text: string): Address {
-  const at = text.lastIndexOf(':');
-  return { host: text.slice(0, at).replace(/^\[|\]$/g, ''), port: Number(text.slice(at + 1)) };
-}
+/** The definitions of the configs have checked the text. */
+const addressOf = (text: string): Address => parseAddress(text) as Address;

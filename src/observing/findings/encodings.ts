@@ -7,7 +7,7 @@ import type { Misfit, Validator } from '../../services/validation/index.ts';
 import { schemaHeaderOf, type Part } from '../../services/serde/index.ts';
 import { RecordBatch } from '../../wire/records/index.ts';
 import type { ObservedBrokers } from '../traffic/observed-brokers.ts';
-import { registryOf } from '../../tools/contents/index.ts';
+import { registryOf } from '../../tools/target/index.ts';
 import type { CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import type { Report } from './report.ts';

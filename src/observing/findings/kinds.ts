@@ -1,5 +1,5 @@
 import type { Finding, FindingKind, FindingOptions } from '../api/index.ts';
-import { checkProperties } from '../../tools/contents/index.ts';
+import { checkProperties } from '../../services/input/index.ts';
 
 export const FINDING_KINDS: readonly FindingKind[] = [
   'key-in-several-partitions',

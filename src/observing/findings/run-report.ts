@@ -5,7 +5,7 @@ import type { FindingFlags } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { listFindings, summariseFindings } from './describing.ts';
 import type { Archive, Findings } from './findings.ts';
-import { junitXml } from './junit.ts';
+import { findingsXml } from './junit.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Report } from './report.ts';
 
@@ -45,7 +45,7 @@ export function watchFindings(findings: Findings, flags: FindingFlags): (code: n
     if (found.length > 0) await new Promise((written) => process.stderr.write(`ottla: ${text}\n`, written));
     if (flags.findingKindsFile !== undefined)
       diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
-    if (path) diskFileSystem.replaceFile(path, junitXml(archive.report.findings, allow));
+    if (path) diskFileSystem.replaceFile(path, findingsXml(archive.report.findings, allow));
     return code === 0 && found.length > 0 && flags.failOnFindings === true ? EXIT_FINDINGS : code;
   };
 }

@@ -1,4 +1,4 @@
-import { isSubnet, parseSubnet } from '../../base/index.ts';
+import { addressBytes, isSubnet, parseSubnet } from '../../base/index.ts';
 import {
   ACL_WILDCARD,
   AclOperation,
@@ -170,13 +170,9 @@ function coversHost(acl: Acl, host: string): boolean {
 /** An address in the format of Java, because ACLs compare addresses as text: `::1` is `0:0:0:0:0:0:0:1`. */
 export function hostInAcls(address: string): string {
   if (!address.includes(':')) return address;
-  const [head = '', tail] = address.split('%', 1).join().split('::');
-  const groups = (text: string): string[] => (text === '' ? [] : text.split(':'));
-  const [first, last] = [groups(head), groups(tail ?? '')];
-  const zeros = tail === undefined ? 0 : 8 - first.length - last.length;
-  return [...first, ...new Array<string>(zeros).fill('0'), ...last]
-    .map((group) => group.replace(/^0+(?=.)/, '').toLowerCase())
-    .join(':');
+  const bytes = addressBytes(address);
+  if (bytes.length === 4) return bytes.join('.');
+  return Array.from({ length: 8 }, (_, group) => bytes.readUInt16BE(2 * group).toString(16)).join(':');
 }
 
 const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>

@@ -25,7 +25,7 @@ export function envelope(services: {
     async ({ requestData, requestPrincipal, clientHostAddress }, { connection }) => {
       const sender = principalIn(requestPrincipal);
       if (sender === undefined) return { errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
-      const clientAddress = addressText(clientHostAddress);
+      const clientAddress = clientAddressOf(clientHostAddress);
       if (clientAddress === undefined) return { errorCode: ErrorCode.INVALID_REQUEST };
       const { listener, id } = connection;
       const client = new ConnectionContext({ id, listener, clientAddress, principal: sender.principal });
@@ -68,7 +68,7 @@ function principalIn(bytes: Buffer | null): { readonly principal: Principal; rea
 }
 
 /** The text of an IPv4 or IPv6 address. */
-function addressText(bytes: Buffer): string | undefined {
+function clientAddressOf(bytes: Buffer): string | undefined {
   if (bytes.length === 4) return [...bytes].join('.');
   if (bytes.length !== 16) return undefined;
   return Array.from({ length: 8 }, (_, at) => bytes.readUInt16BE(at * 2).toString(16)).join(':');

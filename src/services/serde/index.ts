@@ -10,7 +10,7 @@ export {
   parseExactJson,
   parseJsonWithNumbersAsText,
 } from './exact-json.ts';
-export { compactJson, membersOf } from './json-text.ts';
+export { compactJson, JsonScanner, membersOf } from './json-text.ts';
 export {
   DEFAULT_SCHEMAS_TOPIC,
   httpTransport,

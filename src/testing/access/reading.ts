@@ -9,7 +9,8 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../../client/index.ts';
-import { checkType, spreadMetadata, type Target } from '../../tools/contents/index.ts';
+import { checkType } from '../../services/input/index.ts';
+import { spreadMetadata, type Target } from '../../tools/target/index.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
 

@@ -2,7 +2,7 @@ import { isError, messageOf, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
-import { checkProperties, type PropertyTypes } from '../../tools/contents/index.ts';
+import { checkProperties, type PropertyTypes } from '../../services/input/index.ts';
 import { exactTime, waitTime, type WaitTime } from './wait-time.ts';
 
 /** Maximum time between two checks, because some changes follow from timeouts instead of requests, ms. */

@@ -10,20 +10,22 @@ export type {
 } from '../../observing/index.ts';
 export type {
   AclToCreate,
+  Contents,
+  OffsetsToCommit,
+  RecordFile,
+  SchemaToRegister,
+} from '../../tools/contents/index.ts';
+export type {
   Bytes,
   Configs,
   Content,
-  Contents,
   Header,
-  OffsetsToCommit,
   ProducedRecord,
-  RecordFile,
   RecordProperties,
   RecordSchema,
   RecordToProduce,
-  SchemaToRegister,
   TopicToCreate,
-} from '../../tools/contents/index.ts';
+} from '../../tools/target/index.ts';
 export * from './attached.ts';
 export * from './broker.ts';
 export * from './cluster.ts';

@@ -4,7 +4,7 @@ import { exactJson, isPlainObject, parseExactJson } from '../../services/serde/i
 import { waitTime } from '../access/wait-time.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
-import { checkProperties, warn } from '../../tools/contents/index.ts';
+import { checkProperties, warn } from '../../services/input/index.ts';
 
 /** How long the other process may take for a response, in addition to the time of a wait, ms. */
 const RESPONSE_MS = 120_000;

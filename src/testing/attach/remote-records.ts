@@ -6,7 +6,7 @@ import type { ReceivedRecord, RecordMatch, RecordProperties, RecordToProduce } f
 import { bytesComparison, passes, valueComparison } from '../records/comparing.ts';
 import { show } from '../records/describing.ts';
 import { matcher } from '../records/matching.ts';
-import { bytesOrNull, checkData, headerEntries, isAsymmetric, timestampOf } from '../../tools/contents/index.ts';
+import { bytesOrNull, checkData, headerEntries, isAsymmetric, timestampOf } from '../../tools/target/index.ts';
 import { isReceived, received } from '../records/received.ts';
 
 type Json = Readonly<Record<string, unknown>>;

@@ -20,17 +20,8 @@ import {
 } from '../../launch/index.ts';
 import { registryConfigs } from '../../services/registry/index.ts';
 import type { Contents, TestBrokerOptions, TestClusterOptions } from '../api/index.ts';
-import {
-  checkContents,
-  checkSpelling,
-  checkValues,
-  contentsProperties,
-  propertiesOf,
-  readAllContents,
-  usersOf,
-  warn,
-  type PropertyTypes,
-} from '../../tools/contents/index.ts';
+import { checkContents, contentsProperties, readAllContents, usersOf } from '../../tools/contents/index.ts';
+import { checkSpelling, checkValues, propertiesOf, warn, type PropertyTypes } from '../../services/input/index.ts';
 import { addImpliedConfigs } from './implied-configs.ts';
 import { secure } from '../nodes/security.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';

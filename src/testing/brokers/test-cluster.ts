@@ -1,5 +1,6 @@
 import { formatAddress } from '../../adapters/http/index.ts';
-import { checkType, spreadMetadata } from '../../tools/contents/index.ts';
+import { checkType } from '../../services/input/index.ts';
+import { spreadMetadata } from '../../tools/target/index.ts';
 import type {
   ClusterBroker,
   ClusterController,

@@ -3,7 +3,7 @@ import type { Member } from '../../observing/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
-import { ANY, checkSpelling } from '../../tools/contents/index.ts';
+import { ANY, checkSpelling } from '../../services/input/index.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Activity } from '../access/waiting.ts';
 import { scheduleCompaction } from '../nodes/logs.ts';

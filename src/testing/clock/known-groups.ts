@@ -1,4 +1,5 @@
-import { checkValues, describeGroup } from '../../tools/contents/index.ts';
+import { checkValues } from '../../services/input/index.ts';
+import { describeGroup } from '../../tools/target/index.ts';
 import type { BrokerClock } from '../api/index.ts';
 import type { Kit } from '../kit/kit.ts';
 

@@ -1,9 +1,9 @@
 /** The HTTP control API of a test broker. Its listener refuses the requests of web pages. */
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { Hono } from 'hono';
-import { silentLogger, systemClock, type Logger } from '../../base/index.ts';
+import { isLoopback, parseAddress, silentLogger, systemClock, type Logger } from '../../base/index.ts';
 import { readBody } from '../../adapters/http/index.ts';
-import { MAX_JSON_BYTES, readJson } from '../../tools/contents/index.ts';
+import { MAX_JSON_BYTES, readJson } from '../../services/input/index.ts';
 import { operations, overviewOf } from './control-operations.ts';
 import { failure, failureOf } from './failures.ts';
 import { openApi } from './open-api.ts';
@@ -12,7 +12,7 @@ import { jsonResponse } from './json-response.ts';
 import type { KnownObjects, Operation } from './operation.ts';
 import { readParameters, type ReadParameters } from './parameters.ts';
 
-const LOCAL_HOST = /^(localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
+const isLocalHost = (header: string): boolean => isLoopback(parseAddress(header, 0)?.host ?? '');
 
 export interface ControlAppOptions {
   /** Every request must have it as its bearer token. Without a token, the API is for this machine only. */
@@ -69,7 +69,7 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
 const digestOf = (text: string): Buffer => createHash('sha256').update(text).digest();
 
 function refusalOf({ headers, method }: Request, token: string | undefined): Response | undefined {
-  if (token === undefined && !LOCAL_HOST.test(headers.get('host') ?? ''))
+  if (token === undefined && !isLocalHost(headers.get('host') ?? ''))
     return failure('forbidden', 'the host must be localhost, unless the API has a token (--control-token)');
   const given = /^bearer +(\S+)$/i.exec(headers.get('authorization') ?? '')?.[1];
   if (token !== undefined && (given === undefined || !timingSafeEqual(digestOf(given), digestOf(token))))

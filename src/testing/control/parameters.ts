@@ -3,7 +3,7 @@
  * the target is refused, and any other gets a warning.
  */
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
-import { check, checkType, isSimilar } from '../../tools/contents/index.ts';
+import { check, checkType, isSimilar } from '../../services/input/index.ts';
 import { operations } from './control-operations.ts';
 import type { Operation, Parameters } from './operation.ts';
 import { formsOf, type Properties, type Schema } from './schema.ts';

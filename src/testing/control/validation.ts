@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { JSON_TYPES } from '../../tools/contents/index.ts';
+import { JSON_TYPES } from '../../services/input/index.ts';
 import type { Schema } from './schema.ts';
 
 /** The valibot schema that accepts the same values as a schema of the OpenAPI description. */

@@ -2,7 +2,7 @@
 import { isError, milliseconds } from '../../base/index.ts';
 import { encodeMessage, ErrorCode } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
-import { ANY, checkProperties, type PropertyTypes } from '../../tools/contents/index.ts';
+import { ANY, checkProperties, type PropertyTypes } from '../../services/input/index.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
 
 export const faultProperties: PropertyTypes<Exclude<keyof FaultRule, 'when'>> = {

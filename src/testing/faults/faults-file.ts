@@ -1,6 +1,7 @@
 import { messageOf } from '../../base/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import { checkType, ContentsError, readFile, readJson } from '../../tools/contents/index.ts';
+import { checkType, readFile, readJson } from '../../services/input/index.ts';
+import { ContentsError } from '../../tools/contents/index.ts';
 import { checkRule } from './fault-checks.ts';
 
 /** Reads the JSON list of `--faults`. Throws ContentsError with the path and the reason. */

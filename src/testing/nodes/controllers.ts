@@ -8,7 +8,7 @@ import {
 } from '../../broker/index.ts';
 import { fenceEarlierBrokers } from '../../launch/index.ts';
 import { MemoryQuorum, type QuorumBackup } from '../../adapters/quorum-store/index.ts';
-import { settle } from '../../tools/contents/index.ts';
+import { settle } from '../../tools/target/index.ts';
 import { ControllerNode, type ControllerNodeOptions } from './controller-node.ts';
 import { allPartitions } from './logs.ts';
 import { storeOfProcess } from './node-store.ts';

@@ -9,7 +9,7 @@ import type { HighestIds } from '../../services/registry/index.ts';
 import { PortForwarder, type Address } from '../../adapters/network/index.ts';
 import type { QuorumBackup } from '../../adapters/quorum-store/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { helperClient, type Target } from '../../tools/contents/index.ts';
+import { helperClient, type Target } from '../../tools/target/index.ts';
 import { BrokerNode, type BrokerHooks } from './broker-node.ts';
 import type { ControllerNode } from './controller-node.ts';
 import { Controllers, STORE_ID } from './controllers.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../services/serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
 import { isOmitted, withDefaults } from './omitted-fields.ts';
-import { isAsymmetric, isWithoutJson, kindOf } from '../../tools/contents/index.ts';
+import { isAsymmetric, isWithoutJson, kindOf } from '../../tools/target/index.ts';
 
 export interface Difference {
   /** Such as `value.items.0.price`. */

@@ -5,7 +5,7 @@ import { isPlainObject, numberText } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
 import { received, type ReadRecord } from './received.ts';
-import { isAsymmetric } from '../../tools/contents/index.ts';
+import { isAsymmetric } from '../../tools/target/index.ts';
 
 const MAX_CHARACTERS = 200;
 const MAX_PARTS = 20;

@@ -9,7 +9,8 @@ import type {
   WaitOptions,
 } from '../api/index.ts';
 import { describeFindings } from '../../observing/index.ts';
-import { checkType, kindOf, warn } from '../../tools/contents/index.ts';
+import { checkType, warn } from '../../services/input/index.ts';
+import { kindOf } from '../../tools/target/index.ts';
 import { describeRecords } from './describing.ts';
 
 export interface MatcherOptions extends WaitOptions {

@@ -2,11 +2,9 @@ import { types } from 'node:util';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
+import { ANY, checkProperties, checkWholeNumber } from '../../services/input/index.ts';
 import {
-  ANY,
   bytesOrNull,
-  checkProperties,
-  checkWholeNumber,
   contentOf,
   headerEntries,
   isAsymmetric,
@@ -18,7 +16,7 @@ import {
   timestampOf,
   type HeaderEntry,
   type Side,
-} from '../../tools/contents/index.ts';
+} from '../../tools/target/index.ts';
 import {
   allOf,
   bytesComparison,

@@ -6,7 +6,7 @@ import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordPredicate } from '../api/index.ts';
 import type { Difference } from './comparing.ts';
 import { received, type ReadRecord } from './received.ts';
-import { RECORD_PROPERTIES } from '../../tools/contents/index.ts';
+import { RECORD_PROPERTIES } from '../../tools/target/index.ts';
 
 /** Each kept record can cost one more call of the function. */
 const MAX_RECORDS = 100;

@@ -4,7 +4,7 @@ import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
-import { hasRegistry, registryOf, type Target } from '../../tools/contents/index.ts';
+import { hasRegistry, registryOf, type Target } from '../../tools/target/index.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
 
 /** A decoded key or value, with the subjects that have its schema. */

@@ -2,17 +2,14 @@ import { isError, mapInSlices, milliseconds, systemClock } from '../../base/inde
 import { hasSchemaId, isPlainObject } from '../../services/serde/index.ts';
 import {
   appendRecords,
-  checkType,
   encodeRecords,
   hasRegistry,
   NO_REGISTRY,
   RECORD_PROPERTIES,
   schemaWarnings,
   unencodedParts,
-  warn,
-  warnOfUnknown,
-  type PropertyTypes,
-} from '../../tools/contents/index.ts';
+} from '../../tools/target/index.ts';
+import { checkType, warn, warnOfUnknown, type PropertyTypes } from '../../services/input/index.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../kit/kit.ts';

@@ -5,7 +5,7 @@ import { exactJson, numberText, parseExactJson } from '../../services/serde/inde
 import type { Difference } from './comparing.ts';
 import { show } from './describing.ts';
 import type { ReadRecord } from './received.ts';
-import { isAsymmetric } from '../../tools/contents/index.ts';
+import { isAsymmetric } from '../../tools/target/index.ts';
 
 /** The paths of a whole key, value or header. */
 const WHOLE = /^(?:(key|value)(?:Bytes)?$|headers\.)/;

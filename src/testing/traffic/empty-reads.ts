@@ -4,7 +4,7 @@ import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { EndTxn, InitProducerId, WriteTxnMarkers } from '../../wire/messages/index.ts';
 import { partitionsIn } from '../faults/partitions.ts';
-import { warn } from '../../tools/contents/index.ts';
+import { warn } from '../../services/input/index.ts';
 import type { HiddenRecords } from '../nodes/earlier-transactions.ts';
 import { nameDoubt, type Exchange, type NameDoubt } from '../../observing/index.ts';
 import { uncheckedReads } from './unchecked-reads.ts';

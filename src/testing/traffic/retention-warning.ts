@@ -4,7 +4,7 @@ import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts'
 import { Produce } from '../../wire/messages/index.ts';
 import { batchesOf } from '../../wire/records/index.ts';
 import type { Exchange } from '../../observing/index.ts';
-import { warn } from '../../tools/contents/index.ts';
+import { warn } from '../../services/input/index.ts';
 
 /** Warns once for each topic about records that retention will delete soon, such as test data with timestamps of 1970. */
 export class RetentionWarning {

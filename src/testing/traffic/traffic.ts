@@ -7,7 +7,7 @@ import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
 import { Faults } from '../faults/faults.ts';
 import { Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
-import { warn } from '../../tools/contents/index.ts';
+import { warn } from '../../services/input/index.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';

@@ -3,7 +3,7 @@ import { MAX_TURBULENCE_SEED } from '../../launch/index.ts';
 import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/index.ts';
 import type { TopicPartition } from '../faults/partitions.ts';
 import { stableName } from '../faults/varying-names.ts';
-import { checkProperties } from '../../tools/contents/index.ts';
+import { checkProperties } from '../../services/input/index.ts';
 import type { Exchange } from '../../observing/index.ts';
 import { ClientBugs } from './client-bugs.ts';
 import { DISTURBANCES, type Disturbance } from './disturbances.ts';

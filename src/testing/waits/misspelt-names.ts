@@ -1,6 +1,7 @@
 /** A test can take a timeout for the absence of a topic, a group or lag, as `.not` does. A misspelt name must not give that verdict. */
 import { isError, messageOf } from '../../base/index.ts';
-import { groupIdsOf, warn } from '../../tools/contents/index.ts';
+import { groupIdsOf } from '../../tools/target/index.ts';
+import { warn } from '../../services/input/index.ts';
 import type { Kit } from '../kit/kit.ts';
 
 interface Names {

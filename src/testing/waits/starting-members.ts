@@ -1,6 +1,7 @@
 import { isError, systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
-import { describeGroup, offsetsOfGroup, warn } from '../../tools/contents/index.ts';
+import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
+import { warn } from '../../services/input/index.ts';
 import type { Kit } from '../kit/kit.ts';
 import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedPartitions } from './obstacles.ts';
 

@@ -1,6 +1,7 @@
 /** The waits for topics, groups and transactions. */
 import { milliseconds } from '../../base/index.ts';
-import { checkType, checkWholeNumber, describeGroup, spreadMetadata } from '../../tools/contents/index.ts';
+import { checkType, checkWholeNumber } from '../../services/input/index.ts';
+import { describeGroup, spreadMetadata } from '../../tools/target/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
 import { lastTransaction } from '../access/transactions.ts';
 import type { GroupDescription } from '../../client/index.ts';

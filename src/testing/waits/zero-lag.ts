@@ -1,5 +1,6 @@
 import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
-import { checkType, checkValues, describeGroup, offsetsOfGroup } from '../../tools/contents/index.ts';
+import { checkType, checkValues } from '../../services/input/index.ts';
+import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { WaitOptions } from '../api/index.ts';
 import type { Kit } from '../kit/kit.ts';

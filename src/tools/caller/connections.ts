@@ -6,13 +6,12 @@ import {
   connectOf,
   inProcessTransport,
   isKafkaError,
-  jaasText,
   networkTransport,
   parseBootstrapServers,
   type ClientEnvironment,
   type Transport,
 } from '../../client/index.ts';
-import type { Properties } from '../../config/index.ts';
+import { jaasText, type Properties } from '../../config/index.ts';
 import { ANONYMOUS } from '../../metadata/index.ts';
 import type { Connect } from '../../adapters/network/index.ts';
 import { httpTransport, RegistryClient, registryTls } from '../../services/serde/index.ts';

@@ -1,5 +1,6 @@
 import { withoutByteOrderMark } from '../../base/index.ts';
 import { InputError, LF, Parts } from './lines.ts';
+import { JsonScanner } from '../../services/serde/index.ts';
 
 /** The text of one record in the input. */
 export interface Item {
@@ -8,13 +9,11 @@ export interface Item {
   readonly line: number;
 }
 
-const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, SPACE, TAB] =
-  Buffer.from('"\\,:[]{} \t');
+const [QUOTE, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, SPACE, TAB] = Buffer.from('",:[]{ \t');
 
 const isSpace = (byte: number): boolean => byte === SPACE || byte === LF || byte === TAB;
 export const isBlank = (bytes: Buffer): boolean => bytes.every(isSpace);
 const opens = (byte: number): boolean => byte === OPEN_OBJECT || byte === OPEN_LIST;
-const closes = (byte: number): boolean => byte === CLOSE_OBJECT || byte === CLOSE_LIST;
 
 /**
  * Finds the JSON values in a stream: one in each line, indented over several lines, or as the elements of top-level lists. It
@@ -25,8 +24,8 @@ export class JsonSplitter {
   line = 1;
   #currentLine = 1;
   readonly #open = new Parts();
-  #state: 'between' | 'word' | 'string' | 'escape' | 'nested' = 'between';
-  #depth = 0;
+  #state: 'between' | 'word' | 'delimited' = 'between';
+  #scanner = new JsonScanner();
   /** The last byte outside of strings that is no space. */
   #previous = 0;
   #isInList = false;
@@ -38,11 +37,11 @@ export class JsonSplitter {
     const finish = (end: number): void => {
       const bytes = withoutByteOrderMark(this.#open.take(chunk.subarray(start, end)));
       if (!isBlank(bytes)) items.push({ bytes, line: this.line });
-      [this.#state, this.#depth] = ['between', 0];
+      this.#state = 'between';
+      this.#scanner = new JsonScanner();
     };
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at] as number;
-      if (this.#state === 'string' && byte !== QUOTE && byte !== BACKSLASH && byte !== LF) continue;
       if (this.#endsBefore(byte)) finish(at);
       if (this.#state === 'between') {
         start = at;
@@ -65,8 +64,10 @@ export class JsonSplitter {
     this.line = this.#currentLine;
     if (isSpace(byte) || byte === COMMA) return;
     if (byte === (this.#isInList ? CLOSE_LIST : OPEN_LIST)) this.#isInList = !this.#isInList;
-    else if (byte === QUOTE || opens(byte)) this.#structure(byte);
-    else this.#state = 'word';
+    else {
+      this.#state = byte === QUOTE || opens(byte) ? 'delimited' : 'word';
+      this.#endsWith(byte);
+    }
   }
 
   #endsBefore(byte: number): boolean {
@@ -74,23 +75,17 @@ export class JsonSplitter {
       return (
         byte === LF || byte === QUOTE || opens(byte) || (this.#isInList && (byte === COMMA || byte === CLOSE_LIST))
       );
-    if (this.#state !== 'nested') return this.#state !== 'between' && byte === LF;
+    if (this.#state === 'between') return false;
+    if (this.#scanner.isInString) return byte === LF;
     // No value can start here, so the one before lacks its end.
     return opens(byte) && this.#previous !== COLON && this.#previous !== COMMA && this.#previous !== OPEN_LIST;
   }
 
   #endsWith(byte: number): boolean {
     if (this.#state === 'word') return false;
-    if (this.#state === 'escape') this.#state = 'string';
-    else if (this.#state === 'string') this.#state = byte === BACKSLASH ? 'escape' : 'nested';
-    else if (!isSpace(byte)) this.#structure(byte);
-    return this.#state === 'nested' && this.#depth === 0;
-  }
-
-  #structure(byte: number): void {
-    this.#state = byte === QUOTE ? 'string' : 'nested';
-    if (opens(byte)) this.#depth++;
-    else if (closes(byte)) this.#depth--;
-    this.#previous = byte;
+    this.#scanner.step(byte);
+    if (this.#scanner.isInString) return false;
+    if (!isSpace(byte)) this.#previous = byte;
+    return this.#scanner.depth === 0;
   }
 }

@@ -1,5 +1,5 @@
 /** Splits a stream into lines, in the encodings and with the line ends that editors and shells write. */
-import { decodeWindows1252, detectEncoding, withoutByteOrderMark } from '../../base/index.ts';
+import { encodingOf, NOT_TEXT, withoutByteOrderMark } from '../../base/index.ts';
 
 export const LF = 0x0a;
 const CR = 0x0d;
@@ -66,7 +66,7 @@ export async function* readLines(input: AsyncIterable<Buffer>, encoding?: Encodi
   if (last.length > 0) yield [last];
 }
 
-/** Yields the text in UTF-8 with LF as its only line end. Without an encoding, the first bytes decide between UTF-8 and UTF-16. */
+/** Yields the text in UTF-8 with LF as its only line end. Without an encoding, a byte-order mark decides between UTF-8 and UTF-16. */
 export async function* cleanText(
   input: AsyncIterable<Buffer>,
   encoding: Encoding | undefined,
@@ -88,27 +88,30 @@ async function* inUtf8(input: AsyncIterable<Buffer>, encoding: Encoding | undefi
     else head = Buffer.concat([head, chunk]);
     // A short line that a user has typed must not wait for more input.
     if (convert !== undefined || (head.length < 4 && !/^[^\0\xfe\xff]+\n/.test(head.toString('latin1')))) continue;
-    convert = converterOf(encoding ?? encodingOf(head));
+    convert = converterOf(encoding ?? encodingOfStream(head));
     yield convert(head, false);
   }
-  yield convert === undefined ? converterOf(encoding ?? encodingOf(head))(head, true) : convert(Buffer.alloc(0), true);
+  yield convert === undefined
+    ? converterOf(encoding ?? encodingOfStream(head))(head, true)
+    : convert(Buffer.alloc(0), true);
 }
 
-function encodingOf(head: Buffer): Encoding {
-  const encoding = detectEncoding(head.subarray(0, 4));
-  if (encoding === 'utf-32') throw new InputError('the text is in UTF-32; save it as UTF-8');
-  return encoding;
+function encodingOfStream(head: Buffer): Encoding {
+  // UTF-32, and UTF-16 without a mark, would pass as text with zero bytes.
+  if (/^(fffe0000|0000feff|((?!00)..00){2}|(00(?!00)..){2})/.test(head.toString('hex', 0, 4)))
+    throw new InputError(`${NOT_TEXT}, or name the encoding with --encoding`);
+  return encodingOf(head);
 }
 
 type Convert = (chunk: Buffer, isLast: boolean) => Buffer;
 
 function converterOf(encoding: Encoding): Convert {
   if (encoding === 'utf-8' || encoding === 'binary') return (chunk) => chunk;
-  if (encoding === 'latin1' || encoding === 'windows-1252') return (chunk) => Buffer.from(decodeWindows1252(chunk));
   const decoder = new TextDecoder(encoding, { fatal: true });
   return (chunk, isLast) => {
     try {
-      return Buffer.from(decoder.decode(chunk, { stream: !isLast }));
+      // Without `stream`, several releases of Node decode Windows-1252 as Latin-1.
+      return Buffer.from(decoder.decode(chunk, { stream: true }) + (isLast ? decoder.decode() : ''));
     } catch {
       throw new InputError('the text begins as UTF-16, but is damaged or has another encoding in this or a later line');
     }

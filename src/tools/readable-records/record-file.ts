@@ -1,6 +1,6 @@
 /** Judges whether JSON is a record of `produce --json` or a value, and what a whole file has. */
 import { Readable } from 'node:stream';
-import { editDistance } from '../../config/index.ts';
+import { similarNames } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import { jsonIn, RECORD_FIELDS } from './json-record.ts';
 import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
@@ -30,8 +30,8 @@ export function strayFieldsOf(bytes: Buffer): string[] {
   const json = formOf(bytes) === 'object' ? jsonIn(bytes) : undefined;
   if (!isPlainObject(json) || !('key' in json && 'value' in json)) return [];
   const stray = Object.keys(json).filter((name) => !FIELDS.has(name.toLowerCase()));
-  const isMisspelt = stray.some((name) =>
-    ['headers', 'partition', 'timestamp'].some((field) => editDistance(name, field) <= 2),
+  const isMisspelt = stray.some(
+    (name) => similarNames(name, ['headers', 'partition', 'timestamp'], () => 2).length > 0,
   );
   return isMisspelt || 'headers' in json || 'offset' in json ? stray : [];
 }

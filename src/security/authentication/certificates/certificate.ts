@@ -1,6 +1,6 @@
 import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
-import type { Clock, Random } from '../../../base/index.ts';
+import { addressBytes, type Clock, type Random } from '../../../base/index.ts';
 import { toPem } from '../stores/pem.ts';
 import { bitString, der, integer, objectId, octetString, sequence, set, tagged, text, utcTime } from './der-writer.ts';
 
@@ -98,15 +98,5 @@ function extensions(options: {
 const keyUsage = (bits: number, unused: number): Buffer => der(0x03, Buffer.from([unused, bits]));
 
 function alternativeName(host: string): Buffer {
-  if (isIP(host) === 0) return der(0x82, Buffer.from(host));
-  if (isIP(host) === 4) return der(0x87, Buffer.from(host.split('.').map(Number)));
-  return der(0x87, ipv6Bytes(host));
-}
-
-function ipv6Bytes(address: string): Buffer {
-  const [start = '', end] = address.split('::');
-  const groups = (part: string): string[] => (part === '' ? [] : part.split(':'));
-  const [before, after] = [groups(start), groups(end ?? '')];
-  const missing = Array.from({ length: 8 - before.length - after.length }, () => '0');
-  return Buffer.from([...before, ...missing, ...after].map((group) => group.padStart(4, '0')).join(''), 'hex');
+  return isIP(host) === 0 ? der(0x82, Buffer.from(host)) : der(0x87, addressBytes(host));
 }

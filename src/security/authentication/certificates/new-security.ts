@@ -1,5 +1,6 @@
 import type { Clock, Random } from '../../../base/index.ts';
 import { issueCertificate, type Identity } from './certificate.ts';
+import { jaasText } from '../../../config/index.ts';
 
 /** New keys and certificates for a broker and its clients, and the configs to use them. */
 export interface NewSecurity {
@@ -15,9 +16,6 @@ export interface NewSecurity {
 const SERVER_DAYS = 825;
 const AUTHORITY_DAYS = 3650;
 
-const quoted = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
-const name = (text: string): string => (/^\w+$/.test(text) ? text : quoted(text));
-
 /**
  * Creates a certificate authority, certificates for a broker and a client, and the configs of a SASL_SSL listener.
  * @param users passwords by user name, for PLAIN; the first user gets a certificate too
@@ -28,9 +26,8 @@ export function newSecurity(
 ): NewSecurity {
   const authority = issueCertificate({ commonName: 'Ottla', days: AUTHORITY_DAYS }, undefined, environment);
   const [user = 'client'] = users.keys();
-  const options = [...users].map(([user, password]) => ` ${name(`user_${user}`)}=${quoted(password)}`).join('');
-  const jaas = 'org.apache.kafka.common.security';
-  const scram = `${jaas}.scram.ScramLoginModule required;`;
+  const options = [...users].map(([name, password]) => [`user_${name}`, password] as const);
+  const scram = jaasText('scram.ScramLoginModule');
   return {
     authority,
     server: issueCertificate({ commonName: hosts[0] ?? 'localhost', hosts, days: SERVER_DAYS }, authority, environment),
@@ -38,7 +35,7 @@ export function newSecurity(
     properties: new Map([
       ['security.inter.broker.protocol', 'SASL_SSL'],
       ['sasl.enabled.mechanisms', 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512'],
-      ['listener.name.sasl_ssl.plain.sasl.jaas.config', `${jaas}.plain.PlainLoginModule required${options};`],
+      ['listener.name.sasl_ssl.plain.sasl.jaas.config', jaasText('plain.PlainLoginModule', options)],
       ['listener.name.sasl_ssl.scram-sha-256.sasl.jaas.config', scram],
       ['listener.name.sasl_ssl.scram-sha-512.sasl.jaas.config', scram],
       ['ssl.keystore.type', 'PEM'],

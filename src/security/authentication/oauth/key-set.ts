@@ -80,7 +80,7 @@ export class KeySet {
 
   async #text(): Promise<string> {
     const endpoint = this.#endpoint;
-    if ('path' in endpoint) return decodeTextFile(this.#environment.files.readFile(endpoint.path));
+    if ('path' in endpoint) return decodeTextFile(this.#environment.files.readFile(endpoint.path), endpoint.path);
     const headers = { accept: 'application/json, */*', 'user-agent': 'ottla' };
     const response = await endpoint.send({
       method: 'GET',

@@ -1,5 +1,5 @@
 /** Tokens of an identity provider, from a file or by the client credentials grant (KIP-768). */
-import { decodeTextFile, type Clock, type FileSystem } from '../../../base/index.ts';
+import { decodeLeniently, type Clock, type FileSystem } from '../../../base/index.ts';
 import type { HttpRequest } from '../../../adapters/http/index.ts';
 import { jsonOf, PROVIDER_TIMEOUT_MS, readEndpoint, type HttpEndpoint } from '../oauth/identity-provider.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
@@ -32,7 +32,7 @@ export function providerTokens(config: LoginConfig, { fs, clock }: LoginEnvironm
 function tokenInFile(path: string, fs: FileSystem): string {
   let text: string;
   try {
-    text = decodeTextFile(fs.readFile(path)).trim();
+    text = decodeLeniently(fs.readFile(path)).trim();
   } catch (error) {
     throw new SignInError(`${TOKEN_ENDPOINT}: ${path} cannot be read: ${(error as NodeJS.ErrnoException).code}`);
   }

@@ -1,4 +1,4 @@
-import { decodeTextFile, isError, type FileSystem } from '../../../base/index.ts';
+import { decodeLeniently, isError, type FileSystem } from '../../../base/index.ts';
 import { isJks, readJks } from './jks.ts';
 import { readPemCertificates, readPemKey } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
@@ -41,7 +41,7 @@ export function loadKeyStore(get: Get<KeyStoreConfig>, files: FileSystem): KeyEn
   if (path === null) return undefined;
   const bytes = read(files, path);
   if (type === 'PEM') {
-    const text = decodeTextFile(bytes);
+    const text = decodeLeniently(bytes);
     return at(path, () => readPemKey(text, text, keyPassword));
   }
   refusePem(path, bytes, 'ssl.keystore.type');
@@ -70,7 +70,7 @@ export function loadTrustStore(get: Get<TrustStoreConfig>, files: FileSystem): r
     throw new StoreError('ssl.truststore.password is set without ssl.truststore.location');
   if (path === null) return undefined;
   const bytes = read(files, path);
-  if (type === 'PEM') return at(path, () => readPemCertificates(decodeTextFile(bytes)));
+  if (type === 'PEM') return at(path, () => readPemCertificates(decodeLeniently(bytes)));
   refusePem(path, bytes, 'ssl.truststore.type');
   const { trusted } = at(path, () => readStore(type, bytes, password ?? undefined));
   if (trusted.length === 0) throw new StoreError(`${path} contains no trusted certificate`);

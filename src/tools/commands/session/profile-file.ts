@@ -25,7 +25,7 @@ export function readProfiles(sources: Sources): Profiles {
   const path = pathOf(sources);
   if (path === undefined || !isReachable(path, sources)) return { current: undefined, all: new Map() };
   try {
-    const json: unknown = JSON.parse(decodeTextFile(sources.fs.readFile(path)));
+    const json: unknown = JSON.parse(decodeTextFile(sources.fs.readFile(path), path));
     const { current, profiles } = isPlainObject(json) ? json : {};
     if (!isPlainObject(profiles) || (current !== undefined && typeof current !== 'string')) throw new SyntaxError();
     return { current, all: new Map(Object.entries(profiles).map(([name, each]) => [name, propertiesOf(each)])) };

@@ -1,3 +1,4 @@
+import { addressText } from '../../../base/index.ts';
 import { numberIn, parseBootstrapServers, type ClientEnvironment } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
 import { httpTransport, RegistryClient, registryTls } from '../../../services/serde/index.ts';
@@ -24,5 +25,5 @@ export const registryUrlOf = (properties: Properties): string =>
 function besideBroker(properties: Properties): string {
   const host = parseBootstrapServers(properties.get(BOOTSTRAP) ?? '')[0]?.host ?? '';
   const scheme = /ssl$/i.test(properties.get('security.protocol') ?? '') ? 'https' : 'http';
-  return `${scheme}://${host.includes(':') ? `[${host}]` : host}:${DEFAULT_PORT}`;
+  return `${scheme}://${addressText({ host, port: DEFAULT_PORT })}`;
 }

@@ -66,6 +66,7 @@ export class Session {
     const { fs } = this.environment;
     return decodeTextFile(
       path === '-' ? await buffer(this.terminal.stdin) : fs.readFile(resolve(this.terminal.cwd(), path)),
+      path === '-' ? 'stdin' : path,
     );
   }
 

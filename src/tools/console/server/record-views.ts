@@ -1,5 +1,4 @@
 import { isUtf8 } from 'node:buffer';
-import { decodeTextFile } from '../../../base/index.ts';
 import { originOf, reasonOf, type Column } from '../../readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../../services/serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
@@ -44,8 +43,7 @@ function previewOf(bytes: Buffer | null, decoded: Decoded | undefined): Preview 
       text: bytes.toString('hex', 0, PREVIEW_HEX_BYTES).replace(/..(?!$)/g, '$& '),
       ...integerOf(bytes),
     };
-  const start = bytes.subarray(0, PREVIEW_LENGTH);
-  const text = isUtf8(bytes) ? start.toString() : decodeTextFile(start);
+  const text = bytes.toString('utf8', 0, PREVIEW_LENGTH);
   const format = /^\s*(\{\s*["}]|\[\s*[[\]{"\d-])/.test(text) ? 'json' : 'text';
   return { format, text: bytes.length > PREVIEW_LENGTH ? `${text.replace(/\ufffd$/, '')}…` : text };
 }

@@ -1,4 +1,4 @@
-import { systemClock, type Slots } from '../../../base/index.ts';
+import { isLoopback, systemClock, type Slots } from '../../../base/index.ts';
 import { Client, type Transport } from '../../../client/index.ts';
 import { checkCredentials, registryOf, transportOf, type Identity } from '../../caller/index.ts';
 import { Schemas } from '../../readable-records/index.ts';
@@ -57,7 +57,7 @@ export class Session {
   newActionClient(): Client {
     const { address } = this.identity;
     // Brokers see the address of the console, so the client id carries that of the browser into their audit logs.
-    const clientId = /^(127\.|::1$)/.test(address) ? CLIENT.clientId : `${CLIENT.clientId}@${address}`;
+    const clientId = isLoopback(address) ? CLIENT.clientId : `${CLIENT.clientId}@${address}`;
     return new Client({ ...CLIENT, clientId, transport: this.#transport, timeoutMs: ACTION_MS });
   }
 

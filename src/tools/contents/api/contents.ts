@@ -1,5 +1,4 @@
-import type { RecordSchema, RecordToProduce } from './records.ts';
-import type { TopicToCreate } from './topics.ts';
+import type { RecordSchema, RecordToProduce, TopicToCreate } from '../../target/index.ts';
 
 /** A topic of contents. If a cluster has fewer brokers than `replicationFactor`, the topic starts with the default number of replicas. */
 export type DeclaredTopic = string | (Exclude<TopicToCreate, string> & { readonly replicationFactor?: number });

@@ -1,4 +1,2 @@
-// The build publishes the declarations of this folder with the test kit, so its files must import only from each other.
+// The build publishes the declarations of this folder with the test kit, so it must import only published types.
 export * from './contents.ts';
-export * from './records.ts';
-export * from './topics.ts';

@@ -2,14 +2,14 @@
 import { messageOf, type Logger } from '../../../base/index.ts';
 import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Session } from '../../commands/index.ts';
-import { withTargetOf } from '../access/target.ts';
 import { ContentsError, readAllContents } from '../files/contents-input.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
-import { registryOf } from '../access/registry-access.ts';
+import { registryOf } from '../../target/index.ts';
 import type { Cluster, Difference } from './difference.ts';
 import { aclDifferences, NO_AUTHORIZER, userDifferences } from './rights-differences.ts';
 import { schemaDifferences } from './schema-differences.ts';
 import { topicDifferences } from './topic-differences.ts';
+import { withTargetOf } from '../loading/running-target.ts';
 
 /** The exit code of a preview that has found a difference. 1 and 2 mean that nothing was compared. */
 const EXIT_DIFFERENT = 3;

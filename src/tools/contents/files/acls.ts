@@ -7,7 +7,7 @@ import {
   type Acl,
 } from '../../../metadata/index.ts';
 import type { AclToCreate } from '../api/index.ts';
-import { checkProperties, checkType, checkValues, type PropertyTypes } from '../input/checks.ts';
+import { checkProperties, checkType, checkValues, type PropertyTypes } from '../../../services/input/index.ts';
 
 export const ACL_PROPERTIES: PropertyTypes<keyof AclToCreate> = {
   principal: ['string'],

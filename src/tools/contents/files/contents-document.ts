@@ -1,11 +1,10 @@
 /** Finds the unknown properties of contents, and those of a wrong type. Also removes those that mean nothing. */
-import { messageOf } from '../../../base/index.ts';
-import { editDistance, topicConfigs } from '../../../config/index.ts';
+import { messageOf, similarNames } from '../../../base/index.ts';
+import { topicConfigs } from '../../../config/index.ts';
 import { isPlainObject } from '../../../services/serde/index.ts';
-import { TOPIC_PROPERTIES } from '../access/topics.ts';
+import { RECORD_PROPERTIES, TOPIC_PROPERTIES } from '../../target/index.ts';
 import type { Contents, RecordFile } from '../api/index.ts';
-import { checkType, isSimilar, type PropertyTypes } from '../input/checks.ts';
-import { RECORD_PROPERTIES } from '../records/record-input.ts';
+import { checkType, isSimilar, type PropertyTypes } from '../../../services/input/index.ts';
 import { ACL_PROPERTIES } from './acls.ts';
 import { REFERENCE_PROPERTIES, SCHEMA_PROPERTIES } from './schemas.ts';
 
@@ -80,9 +79,10 @@ function adviceOn(name: string, types: PropertyTypes): string {
   }
   if (/^(spec|meta|metadata|apiVersion|kind)$/.test(name) && types === FILE_PROPERTIES)
     return 'write each topic under topics, with name, partitions, replicationFactor and config';
-  const [meant] = names
-    .filter((each) => OTHER_NAMES[each]?.test(plain(name)) === true || isSimilar(plain(name), each))
-    .sort((one, other) => editDistance(name, one) - editDistance(name, other));
+  const candidates = names.filter(
+    (each) => OTHER_NAMES[each]?.test(plain(name)) === true || isSimilar(plain(name), each),
+  );
+  const [meant] = similarNames(name, candidates, () => Infinity);
   if (meant === undefined) return `it has only ${names.join(', ')}`;
   return `write ${isSimilar(plain(name), meant) ? meant : (SPELLINGS[meant] ?? meant)}`;
 }

@@ -1,9 +1,21 @@
 /** Reads contents files, and checks the form of contents. */
 import { dirname, resolve } from 'node:path';
-import { isPlainObject, checkedTime, parseJsonWithNumbersAsText } from '../../../services/serde/index.ts';
+import { decodeTextFile } from '../../../base/index.ts';
+import {
+  checkedTime,
+  isPlainObject,
+  parseExactJson,
+  parseJsonWithNumbersAsText,
+} from '../../../services/serde/index.ts';
 import type { Contents, RecordFile } from '../api/index.ts';
-import { checkProperties, checkType, checkValues } from '../input/checks.ts';
-import { readFile, readJson, readText, repeatedProperty } from '../input/saved-json.ts';
+import {
+  checkProperties,
+  checkType,
+  checkValues,
+  readFile,
+  readJson,
+  repeatedProperty,
+} from '../../../services/input/index.ts';
 import {
   FILE_PROPERTIES,
   mistakesIn,
@@ -46,14 +58,24 @@ export function checkContents({ topics = [], records = {}, users = {}, groups = 
   if (Object.hasOwn(users, '')) throw new Error('a user has an empty name');
 }
 
-const yamlOf = async (path: string, bytes: Buffer): Promise<ContentsDocument[]> =>
-  (await import('./yaml-text.ts')).parseYaml(path, readText(path, bytes));
+/** Numbers mean what they mean in JSON, so a long id keeps its digits. */
+async function yamlOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> {
+  const { parseYaml } = await import('../../../adapters/yaml/index.ts');
+  return parseYaml(path, decodeTextFile(bytes, path)).map((document) => {
+    const valueWith = (numberOf: (text: string) => unknown): unknown =>
+      document.value((text, type) => (type === 'number' ? numberOf(text) : text.toLowerCase() === 'true'));
+    return { value: valueWith(parseExactJson), withNumbersAsText: () => valueWith(String), lineOf: document.lineOf };
+  });
+}
 
 async function documentsOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> {
   if (!/\.ya?ml$/i.test(path))
     try {
       return [
-        { value: readJson(path, bytes), withNumbersAsText: () => parseJsonWithNumbersAsText(readText(path, bytes)) },
+        {
+          value: readJson(path, bytes),
+          withNumbersAsText: () => parseJsonWithNumbersAsText(decodeTextFile(bytes, path)),
+        },
       ];
     } catch (cause) {
       if (/\.(json|jsonl|ndjson)$/i.test(path)) throw cause;
@@ -120,7 +142,7 @@ async function contentsOf(
   } catch (cause) {
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }
-  const repeated = isSmallJson ? repeatedProperty(path, readText(path, bytes)) : [];
+  const repeated = isSmallJson ? repeatedProperty(path, decodeTextFile(bytes, path)) : [];
   return { ...contents, ...(users && { users }), mistakes: [...found.map(textOf), ...repeated] };
 }
 

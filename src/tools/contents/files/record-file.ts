@@ -1,4 +1,4 @@
-import { counted, messageOf } from '../../../base/index.ts';
+import { counted, decodeTextFile, messageOf } from '../../../base/index.ts';
 import { compactJson, type Part } from '../../../services/serde/index.ts';
 import {
   itemsOfFile,
@@ -8,13 +8,17 @@ import {
   strayFieldsOf,
   type PartSchema,
 } from '../../readable-records/index.ts';
-import type { RecordToAppend } from '../access/appending.ts';
-import type { Target } from '../access/target.ts';
-import type { RecordFile, RecordSchema, RecordToProduce } from '../api/index.ts';
-import { readFile, readText } from '../input/saved-json.ts';
-import { encodeRecords } from '../records/producing.ts';
-import { schemaChoice } from '../records/record-input.ts';
-import { registryOf } from '../access/registry-access.ts';
+import {
+  encodeRecords,
+  registryOf,
+  schemaChoice,
+  type RecordSchema,
+  type RecordToAppend,
+  type RecordToProduce,
+  type Target,
+} from '../../target/index.ts';
+import type { RecordFile } from '../api/index.ts';
+import { readFile } from '../../../services/input/index.ts';
 import { isRecordFile } from './contents-input.ts';
 
 /** Converts the records that contents have for a topic to bytes. Rejects with an error that has the place of an invalid one. */
@@ -32,7 +36,7 @@ async function readRecordFile(
   { file, schema, keySchema }: RecordFile,
   onWarning: (text: string) => void,
 ): Promise<RecordToAppend[]> {
-  const text = readText(file, readFile(file));
+  const text = decodeTextFile(readFile(file), file);
   const schemas = new Schemas(
     async () => registryOf(target),
     () => {},

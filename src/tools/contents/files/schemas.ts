@@ -1,9 +1,8 @@
+import { decodeTextFile } from '../../../base/index.ts';
 import { exactJson, subjectPath } from '../../../services/serde/index.ts';
-import type { Target } from '../access/target.ts';
+import { registryOf, type Target } from '../../target/index.ts';
 import type { Contents, SchemaToRegister } from '../api/index.ts';
-import { checkProperties, type PropertyTypes } from '../input/checks.ts';
-import { readFile, readText } from '../input/saved-json.ts';
-import { registryOf } from '../access/registry-access.ts';
+import { checkProperties, readFile, type PropertyTypes } from '../../../services/input/index.ts';
 
 /** Steps that take back the changes so far, in the order of the changes. */
 export type Undo = (() => Promise<unknown>)[];
@@ -31,7 +30,7 @@ function registrationOf(subject: string, given: SchemaToRegister): Registration 
   if ((file === undefined) === (schema === undefined)) throw new Error(`${what} needs either schema or file`);
   const { schemaType = /\.proto$/i.test(file ?? '') ? 'PROTOBUF' : 'AVRO', references = [] } = given;
   for (const each of references) checkProperties(`a reference of ${subject}`, each, REFERENCE_PROPERTIES);
-  const content = file === undefined ? schema : readText(file, readFile(file));
+  const content = file === undefined ? schema : decodeTextFile(readFile(file), file);
   return {
     schema: typeof content === 'string' ? content : exactJson(content),
     schemaType: schemaType.toUpperCase(),

@@ -1,7 +1,7 @@
 /** Joins contents to one plan of what a cluster should have. A start, the test kit and `ottla apply` all work from it. */
 import { aclWarnings, type NewTopic } from '../../../client/index.ts';
 import { aclKey, type Acl } from '../../../metadata/index.ts';
-import { newTopic } from '../access/topics.ts';
+import { newTopic } from '../../target/index.ts';
 import type { Contents, OffsetsToCommit } from '../api/index.ts';
 import { aclsOf } from './acls.ts';
 import { isReplicationFactor } from './contents-document.ts';

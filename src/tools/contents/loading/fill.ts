@@ -16,17 +16,22 @@ import type { ContentsSource, ContentsTarget } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
-import { appendRecords, type RecordToAppend } from '../access/appending.ts';
-import { offsetsOfGroup } from '../access/groups.ts';
-import { withTargetOf, type Target } from '../access/target.ts';
-import { createMissingTopics } from '../access/topics.ts';
+import {
+  appendRecords,
+  createMissingTopics,
+  offsetsOfGroup,
+  schemaWarnings,
+  unencodedParts,
+  type RecordToAppend,
+  type Target,
+} from '../../target/index.ts';
 import type { Contents, OffsetsToCommit } from '../api/index.ts';
-import { checkValues, checkWholeNumber } from '../input/checks.ts';
-import { schemaWarnings, unencodedParts } from '../records/unencoded.ts';
+import { checkValues, checkWholeNumber } from '../../../services/input/index.ts';
 import { ContentsError, isRecordFile, readAllContents, type ReadContents } from '../files/contents-input.ts';
 import { recordsOf } from '../files/record-file.ts';
 import { addSchemas, type Undo } from '../files/schemas.ts';
 import { wantedBy } from '../files/wanted.ts';
+import { withTargetOf } from './running-target.ts';
 
 /**
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,

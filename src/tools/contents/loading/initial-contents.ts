@@ -3,8 +3,8 @@ import { systemRandom, type Logger } from '../../../base/index.ts';
 import { alterUsers, isKafkaError } from '../../../client/index.ts';
 import type { ContentsTarget, InitialContents } from '../../../launch/index.ts';
 import { ScramMechanism } from '../../../metadata/index.ts';
-import { withTargetOf, type Target } from '../access/target.ts';
-import { createMissingTopics } from '../access/topics.ts';
+import { createMissingTopics, type Target } from '../../target/index.ts';
+import { withTargetOf } from './running-target.ts';
 
 /** How long the contents of variables wait for the other nodes of a cluster. */
 const CLUSTER_TIMEOUT_MS = 60_000;

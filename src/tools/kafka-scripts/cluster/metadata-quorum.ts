@@ -1,5 +1,5 @@
 /** kafka-metadata-quorum (Kafka's MetadataQuorumCommand). */
-import { ZERO_UUID } from '../../../base/index.ts';
+import { addressText, ZERO_UUID } from '../../../base/index.ts';
 import {
   addVoter,
   describeCluster,
@@ -90,8 +90,7 @@ export const kafkaMetadataQuorum = scriptWithCommands(
   { describe, 'add-controller': addController, 'remove-controller': removeController },
 );
 
-const endpointText = ({ name, host, port }: Endpoint): string =>
-  `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`;
+const endpointText = ({ name, host, port }: Endpoint): string => `${name}://${addressText({ host, port })}`;
 
 const leaderOf = ({ currentVoters, leaderId }: QuorumDescription): Replica =>
   currentVoters.find(({ replicaId }) => replicaId === leaderId) ?? fail(`The leader ${leaderId} is not a voter`);

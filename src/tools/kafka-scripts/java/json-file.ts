@@ -51,7 +51,7 @@ export class JsonValue {
 }
 
 export function readJson({ fs }: Session, path: string): JsonValue {
-  const text = decodeTextFile(fs.readFile(path));
+  const text = decodeTextFile(fs.readFile(path), path);
   try {
     return new JsonValue(JSON.parse(text), path);
   } catch (error) {

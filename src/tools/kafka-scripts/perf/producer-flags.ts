@@ -125,7 +125,7 @@ function valuesIn(options: PerfOptions, session: Session, random: SeededRandom):
 function payloadsIn(options: PerfOptions, session: Session): Buffer[] {
   const path = resolve(session.terminal.cwd(), options.required('payload-file'));
   session.print(`Reading payloads from: ${path}`);
-  const text = session.fs.info(path) === undefined ? '' : decodeTextFile(session.fs.readFile(path));
+  const text = session.fs.info(path) === undefined ? '' : decodeTextFile(session.fs.readFile(path), path);
   const pattern = compileJavaPattern(options.value('payload-delimiter') ?? '\\r?\\n');
   if (typeof pattern === 'string') misuse(`--payload-delimiter is not a regular expression: ${pattern}`);
   // Like Java's Scanner, it skips one delimiter at each end.

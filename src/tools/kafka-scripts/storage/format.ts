@@ -1,5 +1,5 @@
 /** `kafka-storage format` (Kafka's Formatter). It checks all input before it writes the first file. */
-import { randomUuid } from '../../../base/index.ts';
+import { parseAddress, randomUuid } from '../../../base/index.ts';
 import type { BrokerConfig } from '../../../config/index.ts';
 import { KRAFT_VERSION, METADATA_VERSION, writeBootstrapFiles, type MetadataRecord } from '../../../metadata/index.ts';
 import { readMetaFields, writeMetaProperties } from '../../../storage/index.ts';
@@ -141,11 +141,10 @@ function initialVoters(options: Options, config: BrokerConfig, { random }: Sessi
 }
 
 function parseVoter(text: string, name: string): Voter {
-  const [, id, ipv6, host = ipv6, port, directory = ''] =
-    /^\+?(\d{1,9})@(?:\[(.+)\]|([^:]+)):\+?(\d+):(.+)$/.exec(text) ?? [];
-  if (host === undefined || Number(port) > 65_535)
-    fail(`The voter "${text}" is not of the form id@host:port:directory-id`);
-  return voter(Number(id), parseUuid(directory), [{ name, host, port: Number(port) }]);
+  const [, id, rest = '', directory = ''] = /^\+?(\d{1,9})@(.+):([^:]+)$/.exec(text) ?? [];
+  const address = parseAddress(rest.replace(':+', ':'));
+  if (!address?.host) fail(`The voter "${text}" is not of the form id@host:port:directory-id`);
+  return voter(Number(id), parseUuid(directory), [{ name, ...address }]);
 }
 
 const voter = (voterId: number, voterDirectoryId: string, endpoints: Voter['endpoints']): Voter => ({

@@ -1,7 +1,7 @@
 /** A request as the routes see it, and their answers. */
 import { isUtf8 } from 'node:buffer';
 import * as v from 'valibot';
-import { decodeTextFile, detectEncoding, pauseIfDue, systemClock, withoutByteOrderMark } from '../../../base/index.ts';
+import { decodeTextFile, NOT_TEXT, pauseIfDue, systemClock, withoutByteOrderMark } from '../../../base/index.ts';
 import type { PlainRequest, PlainResponse } from '../../../adapters/http/index.ts';
 import type { Caller } from './caller.ts';
 import { checking, CODE, ProxyError } from './errors.ts';
@@ -100,11 +100,15 @@ const PARSED_BYTES = 64;
 /** Parsing a shorter text takes little memory. */
 const SHORT_BYTES = 64 * 1024;
 
-/** Converts text of any encoding. */
-export const inUtf8 = (bytes: Buffer): Buffer =>
-  isUtf8(bytes) && detectEncoding(bytes.subarray(0, 1024)) === 'utf-8'
-    ? withoutByteOrderMark(bytes)
-    : Buffer.from(decodeTextFile(bytes));
+/** Converts text with a byte-order mark. Throws for other text that is not UTF-8. */
+export function inUtf8(bytes: Buffer): Buffer {
+  if (isUtf8(bytes)) return withoutByteOrderMark(bytes);
+  try {
+    return Buffer.from(decodeTextFile(bytes, 'the body'));
+  } catch {
+    throw new ProxyError(CODE.badData, `the body cannot be read: ${NOT_TEXT}`);
+  }
+}
 
 /** Parses UTF-8. Undefined for a text of only white space. */
 export function parsed(json: Buffer, held: HeldBytes, what = 'the body'): unknown {

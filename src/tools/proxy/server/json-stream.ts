@@ -3,34 +3,32 @@ import { resultInSlices, systemClock, type Work } from '../../../base/index.ts';
 import { parsed, readBody, type Call } from './call.ts';
 import { CODE, ProxyError } from './errors.ts';
 import { BODY_COPIES, busy, MAX_BODY_BYTES, RECORD_BYTES, tooLarge, type HeldBytes } from './limits.ts';
+import { JsonScanner } from '../../../services/serde/index.ts';
 
-const [QUOTE, BACKSLASH, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, COMMA] = Buffer.from('"\\[]{},');
+const [OPEN_LIST, CLOSE_LIST, CLOSE_OBJECT, COMMA] = Buffer.from('[]},');
 const STEP_BYTES = 64 * 1024;
 
 /** The positions of the brackets and commas of the last list that is a field of a JSON object. */
 function* separatorsIn(json: Buffer, onElement: () => void): Work<number[]> {
   let separators: number[] = [];
-  let [depth, isInString, isInList] = [0, false, false];
-  const scan = (start: number): number => {
-    let at = start;
-    for (const end = Math.min(json.length, start + STEP_BYTES); at < end; at++) {
-      const byte = json[at];
-      if (byte === QUOTE) isInString = !isInString;
-      else if (isInString) at += byte === BACKSLASH ? 1 : 0;
-      else if (byte === OPEN_OBJECT || byte === OPEN_LIST) {
-        if (++depth === 2 && byte === OPEN_LIST) [separators, isInList] = [[at], true];
-      } else if (byte === COMMA || byte === CLOSE_OBJECT || byte === CLOSE_LIST) {
-        if (isInList && depth === 2) {
-          separators.push(at);
-          onElement();
-          isInList = byte === COMMA;
-        }
-        if (byte !== COMMA) depth--;
+  let isInList = false;
+  const scanner = new JsonScanner();
+  const scan = (start: number, end: number): void => {
+    for (let at = start; at < end; at++) {
+      const byte = json[at] as number;
+      if (!scanner.step(byte)) continue;
+      if (byte === OPEN_LIST && scanner.depth === 2) [separators, isInList] = [[at], true];
+      else if (isInList && (scanner.depth === 1 || (scanner.depth === 2 && byte === COMMA))) {
+        separators.push(at);
+        onElement();
+        isInList = byte === COMMA;
       }
     }
-    return at;
   };
-  for (let at = scan(0); at < json.length; at = scan(at)) yield;
+  for (let start = 0; start < json.length; start += STEP_BYTES) {
+    if (start > 0) yield;
+    scan(start, Math.min(json.length, start + STEP_BYTES));
+  }
   return separators;
 }
 
@@ -67,20 +65,17 @@ export function parsedElement(json: Buffer, held: HeldBytes, path: string): unkn
 /** Cuts a stream of JSON objects without parsing them. Yields those that each chunk completes, and at the end the rest. */
 export async function* jsonObjects(body: AsyncIterable<Buffer>, held: HeldBytes): AsyncGenerator<Buffer[], void> {
   let begun: Buffer[] = [];
-  let [begunBytes, depth, isInString, isEscaped] = [0, 0, false, false];
+  let begunBytes = 0;
+  const scanner = new JsonScanner();
   for await (const chunk of body) {
     if (!held.set(BODY_COPIES * (begunBytes + chunk.length))) throw busy();
     const objects: Buffer[] = [];
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
-      const byte = chunk[at];
-      if (isEscaped) isEscaped = false;
-      else if (byte === QUOTE) isInString = !isInString;
-      else if (isInString) isEscaped = byte === BACKSLASH;
-      else if (byte === OPEN_OBJECT || byte === OPEN_LIST) depth++;
-      else if ((byte === CLOSE_OBJECT || byte === CLOSE_LIST) && --depth <= 0) {
+      const byte = chunk[at] as number;
+      if (scanner.step(byte) && scanner.depth <= 0 && (byte === CLOSE_OBJECT || byte === CLOSE_LIST)) {
         objects.push(Buffer.concat([...begun, chunk.subarray(start, at + 1)]));
-        [begun, begunBytes, depth, start] = [[], 0, 0, at + 1];
+        [begun, begunBytes, scanner.depth, start] = [[], 0, 0, at + 1];
       }
     }
     begun.push(chunk.subarray(start));

@@ -1,5 +1,6 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
-import { isLoopback, type HttpClient } from '../../../../adapters/http/index.ts';
+import { isLoopback } from '../../../../base/index.ts';
+import type { HttpClient } from '../../../../adapters/http/index.ts';
 import type { ConsoleControl } from '../../target.ts';
 import type { Handlers } from '../call.ts';
 import { checking, Refusal } from '../refusal.ts';

@@ -1,9 +1,8 @@
-import { Backoff, holdProcess, sleep, systemClock } from '../../../base/index.ts';
-import { createTopics as create, type NewTopic } from '../../../client/index.ts';
-import { ErrorCode } from '../../../wire/index.ts';
-import type { TopicToCreate } from '../api/index.ts';
-import { checkSpelling, type PropertyTypes } from '../input/checks.ts';
-import { propertiesOf } from '../input/properties.ts';
+import { Backoff, holdProcess, sleep, systemClock } from '../../base/index.ts';
+import { createTopics as create, type NewTopic } from '../../client/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
+import type { TopicToCreate } from './api/index.ts';
+import { checkSpelling, propertiesOf, type PropertyTypes } from '../../services/input/index.ts';
 import { spreadMetadata } from './settling.ts';
 import type { Target } from './target.ts';
 

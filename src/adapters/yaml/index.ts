@@ -1,4 +1,4 @@
-/** Reads contents in YAML. The build puts this file and its library into a bundle of their own. */
+/** Reads YAML. The library is large, so import this module only on demand. */
 import {
   isAlias,
   isCollection,
@@ -10,19 +10,24 @@ import {
   parseAllDocuments,
   type Scalar,
 } from 'yaml';
-import { parseExactJson } from '../../../services/serde/index.ts';
-import type { ContentsDocument, Path } from './contents-document.ts';
+
+type Path = readonly (string | number)[];
+
+export interface YamlDocument {
+  /** @param convert gets the text of each boolean, and of each number that is one in JSON too. `007` is always text */
+  value(convert: (text: string, type: 'number' | 'boolean') => unknown): unknown;
+  readonly lineOf: (path: Path) => number;
+}
+
+type Converted = readonly [node: Scalar, type: 'number' | 'boolean'];
 
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 /** The limit of what aliases add to a document. A value counts with its text and about the memory of its place. */
 const MAX_EXPANSION_MIB = 64;
 const BYTES_OF_VALUE = 16;
 
-/**
- * Numbers mean what they mean in JSON, so `007` is text, and a long id keeps its digits. Throws an error with the line of a mistake,
- * and without its text, which can be a password.
- */
-export function parseYaml(name: string, text: string): ContentsDocument[] {
+/** Leaves out empty documents. Throws an error with the line of a mistake, and without its text, which can be a password. */
+export function parseYaml(name: string, text: string): YamlDocument[] {
   const lineCounter = new LineCounter();
   const refuse = (reason: string, offset = 0): never => {
     throw new Error(`${name} is not YAML: ${reason} at line ${lineCounter.linePos(offset).line}`);
@@ -30,25 +35,25 @@ export function parseYaml(name: string, text: string): ContentsDocument[] {
   const options = { merge: true, prettyErrors: false, lineCounter };
   return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).flatMap((document) => {
     const [problem] = [...document.errors, ...document.warnings];
+    if (problem?.code === 'TAG_RESOLVE_FAILED' && /^!(reset|override)$/.test(text.slice(...problem.pos)))
+      throw new Error(`${name} uses the tag ${text.slice(...problem.pos)}, which Ottla does not read`);
     if (problem !== undefined) refuse(problem.message.replace(/(: | \S*["\\!]).*/s, ''), problem.pos[0]);
     if (isScalar(document.contents) && document.contents.value === null) return [];
-    const numbers = expandAliases(document.contents, refuse);
-    const valueWith = (numberOf: (source: string) => unknown): unknown => {
-      for (const each of numbers) each.value = numberOf(each.source ?? '');
-      return document.toJS() ?? {};
-    };
+    const scalars = expandAliases(document.contents, refuse);
     return {
-      value: valueWith(parseExactJson),
-      withNumbersAsText: () => valueWith(String),
+      value(convert) {
+        for (const [node, type] of scalars) node.value = convert(node.source ?? '', type);
+        return (document.toJS() as unknown) ?? {};
+      },
       lineOf: (path: Path) => lineCounter.linePos(offsetOf(document.contents, path)).line,
     };
   });
 }
 
-/** Replaces each alias by the node of its anchor, because the library limits only their number. Returns the nodes of numbers. */
-function expandAliases(root: unknown, refuse: (reason: string, offset?: number) => never): Scalar[] {
+/** Replaces each alias by the node of its anchor, because the library limits only their number. Returns the numbers and booleans. */
+function expandAliases(root: unknown, refuse: (reason: string, offset?: number) => never): Converted[] {
   const anchors = new Map<string, { readonly node: unknown; readonly bytes: number }>();
-  const numbers: Scalar[] = [];
+  const scalars: Converted[] = [];
   let [bytes, addedBytes] = [0, 0];
   const expand = (node: unknown, isKey = false): unknown => {
     if (isAlias(node)) {
@@ -63,13 +68,14 @@ function expandAliases(root: unknown, refuse: (reason: string, offset?: number) 
     else bytes += BYTES_OF_VALUE + (isScalar(node) ? (node.source?.length ?? 0) : 0);
     if (isCollection(node)) node.items = node.items.map((each) => expand(each));
     if (isScalar(node) && typeof node.value === 'number')
-      if (!isKey && JSON_NUMBER.test(node.source ?? '')) numbers.push(node);
+      if (!isKey && JSON_NUMBER.test(node.source ?? '')) scalars.push([node, 'number']);
       else node.value = node.source;
+    if (isScalar(node) && typeof node.value === 'boolean') scalars.push([node, 'boolean']);
     if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, { node, bytes: bytes - before });
     return node;
   };
   expand(root);
-  return numbers;
+  return scalars;
 }
 
 /** Where a property starts; for one that `<<` has merged, where its object starts. */

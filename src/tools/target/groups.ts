@@ -5,9 +5,9 @@ import {
   listGroups,
   type GroupDescription,
   type PartitionOffset,
-} from '../../../client/index.ts';
-import { GROUPS_TOPIC } from '../../../server/index.ts';
-import { ErrorCode } from '../../../wire/index.ts';
+} from '../../client/index.ts';
+import { GROUPS_TOPIC } from '../../server/index.ts';
+import { ErrorCode } from '../../wire/index.ts';
 import type { Target } from './target.ts';
 
 /** A search for the coordinator would create its topic. */

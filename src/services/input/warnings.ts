@@ -1,5 +1,5 @@
-import { silentLogger, type Logger } from '../../../base/index.ts';
-import { isPlainObject } from '../../../services/serde/index.ts';
+import { silentLogger, type Logger } from '../../base/index.ts';
+import { isPlainObject } from '../serde/index.ts';
 import type { PropertyTypes } from './checks.ts';
 
 /** Warnings that nobody collects must not fill the memory. */

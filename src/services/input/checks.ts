@@ -1,6 +1,6 @@
 /** Checks the types of values from JavaScript and JSON, which no compiler has checked. */
 import * as v from 'valibot';
-import { editDistance } from '../../../config/index.ts';
+import { similarNames } from '../../base/index.ts';
 import { check, JSON_TYPES, typeOf } from './json-types.ts';
 
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object';
@@ -56,9 +56,10 @@ export function checkSpelling(
 }
 
 export function isSimilar(unknown: string, name: string): boolean {
-  const [a, b] = [unknown.toLowerCase(), name.toLowerCase()];
-  // Other libraries call `partitions` `numPartitions`. Two exchanged letters have the distance 2.
-  return (b.length > 5 && a.endsWith(b)) || editDistance(a, b) <= b.length / 2.5;
+  // Other libraries call `partitions` `numPartitions`.
+  return (
+    (name.length > 5 && unknown.toLowerCase().endsWith(name.toLowerCase())) || similarNames(unknown, [name]).length > 0
+  );
 }
 
 /** Returns the names of the unknown properties that are not refused. */

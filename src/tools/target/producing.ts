@@ -1,10 +1,10 @@
 import { types } from 'node:util';
-import { nextTurn, systemClock } from '../../../base/index.ts';
-import { exactJson, Serde, type Encoder } from '../../../services/serde/index.ts';
-import type { RecordToAppend } from '../access/appending.ts';
-import type { Target } from '../access/target.ts';
-import type { RecordProperties, RecordSchema, RecordToProduce } from '../api/index.ts';
-import { checkSpelling, checkWholeNumber } from '../input/checks.ts';
+import { nextTurn, systemClock } from '../../base/index.ts';
+import { exactJson, Serde, type Encoder } from '../../services/serde/index.ts';
+import type { RecordToAppend } from './appending.ts';
+import type { Target } from './target.ts';
+import type { RecordProperties, RecordSchema, RecordToProduce } from './api/index.ts';
+import { checkSpelling, checkWholeNumber } from '../../services/input/index.ts';
 import {
   contentOf,
   headerEntries,
@@ -18,7 +18,7 @@ import {
   type HeaderEntry,
   type Side,
 } from './record-input.ts';
-import { registryOf } from '../access/registry-access.ts';
+import { registryOf } from './registry-access.ts';
 
 type WholeRecord = Exclude<RecordToProduce, string | Uint8Array>;
 

@@ -1,9 +1,9 @@
-import { systemClock, within } from '../../../base/index.ts';
-import { SCHEMAS_TOPIC } from '../../../services/registry/index.ts';
-import { isPlainObject, type Part } from '../../../services/serde/index.ts';
-import { needsSchema } from '../../readable-records/index.ts';
-import type { Target } from '../access/target.ts';
-import { hasRegistry, registryOf } from '../access/registry-access.ts';
+import { systemClock, within } from '../../base/index.ts';
+import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
+import { isPlainObject, type Part } from '../../services/serde/index.ts';
+import { needsSchema } from '../readable-records/index.ts';
+import type { Target } from './target.ts';
+import { hasRegistry, registryOf } from './registry-access.ts';
 
 /** The warning must not hold up a test whose registry is down, ms. */
 const LOOKUP_MS = 2_000;

@@ -1,6 +1,6 @@
 /** Reads text and JSON as editors and shells save them. */
-import { decodeTextFile, diskFileSystem, type FileError } from '../../../base/index.ts';
-import { parseExactJson, parseJsonWithNumbersAsText } from '../../../services/serde/index.ts';
+import { decodeTextFile, diskFileSystem, type FileError } from '../../base/index.ts';
+import { parseExactJson, parseJsonWithNumbersAsText } from '../serde/index.ts';
 
 /** Half of the longest string of V8. */
 export const MAX_JSON_BYTES = 256 * 1024 * 1024;
@@ -12,13 +12,6 @@ export function readFile(path: string): Buffer {
     throw new Error(`${path} cannot be read: ${(cause as FileError).code}`, { cause });
   }
   throw new Error(`${path} has more than ${MAX_JSON_BYTES} bytes; divide it into several files`);
-}
-
-/** Accepts UTF-8, UTF-16, Latin-1 and Windows-1252, with or without a byte-order mark. */
-export function readText(name: string, bytes: Buffer): string {
-  const text = decodeTextFile(bytes);
-  if (text.includes('\0')) throw new Error(`${name} is not text in UTF-8, UTF-16 or Latin-1`);
-  return text;
 }
 
 const lineAt = (text: string, position: number): number => text.slice(0, position).split(/\r\n?|\n/).length;
@@ -34,7 +27,7 @@ export function repeatedProperty(name: string, text: string): string[] {
 
 /** Keeps all digits of numbers. Throws an error with the name and the place of a mistake. */
 export function readJson(name: string, bytes: Buffer): unknown {
-  const text = readText(name, bytes);
+  const text = decodeTextFile(bytes, name);
   try {
     return parseExactJson(text);
   } catch (cause) {

@@ -1,8 +1,7 @@
-import { systemClock, type Clock } from '../../../base/index.ts';
-import type { Broker } from '../../../broker/index.ts';
-import { brokerTransport, Client, type Producer, type Transport } from '../../../client/index.ts';
-import type { ContentsTarget } from '../../../launch/index.ts';
-import type { MetadataImage, Topic } from '../../../metadata/index.ts';
+import { systemClock, type Clock } from '../../base/index.ts';
+import type { Broker } from '../../broker/index.ts';
+import { Client, type Producer, type Transport } from '../../client/index.ts';
+import type { MetadataImage, Topic } from '../../metadata/index.ts';
 
 /** Longer than a failover, shorter than the timeouts of clients. */
 const TIMEOUT_MS = 20_000;
@@ -26,15 +25,3 @@ export interface Target {
 
 export const helperClient = (transport: Transport, timeoutMs = TIMEOUT_MS): Client =>
   new Client({ transport, clock: systemClock, timeoutMs });
-
-/** Works on a broker or a local cluster of the command. */
-export async function withTargetOf(
-  running: ContentsTarget,
-  work: (target: Target) => Promise<void>,
-  timeoutMs?: number,
-): Promise<void> {
-  const { access, schemaRegistry, image } = running;
-  const client = helperClient('local' in access ? brokerTransport(access) : access, timeoutMs);
-  const target = { client, schemaRegistry, image, clock: systemClock, brokers: () => [], ready: async () => {} };
-  await work(target).finally(() => client.close());
-}

@@ -1,4 +1,4 @@
-import { RegistryClient } from '../../../services/serde/index.ts';
+import { RegistryClient } from '../../services/serde/index.ts';
 import type { Target } from './target.ts';
 
 export const NO_REGISTRY =

@@ -1,8 +1,8 @@
 /** Reads the properties that records to produce and matches have in common. */
 import { types } from 'node:util';
-import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../../services/serde/index.ts';
-import type { RecordProperties, RecordSchema } from '../api/index.ts';
-import { ANY, checkProperties, checkType, type PropertyTypes } from '../input/checks.ts';
+import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../services/serde/index.ts';
+import type { RecordProperties, RecordSchema } from './api/index.ts';
+import { ANY, checkProperties, checkType, type PropertyTypes } from '../../services/input/index.ts';
 
 export type Side = 'key' | 'value';
 

@@ -1,4 +1,4 @@
-import { sleep, systemClock, within } from '../../../base/index.ts';
+import { sleep, systemClock, within } from '../../base/index.ts';
 import type { Target } from './target.ts';
 
 /** Far above the milliseconds that nodes in one process need, ms. */

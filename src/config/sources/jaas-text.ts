@@ -1,0 +1,14 @@
+export type JaasOption = readonly [name: string, value: string];
+
+/** A line break would end the text in Java's parser. */
+const quoted = (text: string): string =>
+  `"${text.replace(/["\\]/g, '\\$&').replaceAll('\n', '\\n').replaceAll('\r', '\\r')}"`;
+
+/**
+ * A value for `sasl.jaas.config`.
+ * @param module a login module of Apache Kafka, such as `plain.PlainLoginModule`
+ */
+export function jaasText(module: string, options: readonly JaasOption[] = []): string {
+  const texts = options.map(([name, value]) => ` ${/^[\w.]+$/.test(name) ? name : quoted(name)}=${quoted(value)}`);
+  return `org.apache.kafka.common.security.${module} required${texts.join('')};`;
+}

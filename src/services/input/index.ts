@@ -1,0 +1,15 @@
+/** Reads and checks what users give as JSON or as JavaScript values. */
+export {
+  ANY,
+  checkProperties,
+  checkSpelling,
+  checkType,
+  checkValues,
+  checkWholeNumber,
+  isSimilar,
+  type PropertyTypes,
+} from './checks.ts';
+export { check, JSON_TYPES } from './json-types.ts';
+export { propertiesOf } from './properties.ts';
+export { MAX_JSON_BYTES, readFile, readJson, repeatedProperty } from './saved-json.ts';
+export { keepWarnings, warn, warnOfUnknown } from './warnings.ts';

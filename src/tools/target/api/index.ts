@@ -1,0 +1,3 @@
+// The build publishes the declarations of this folder with the test kit, so its files must import only from each other.
+export * from './records.ts';
+export * from './topics.ts';

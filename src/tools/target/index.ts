@@ -1,0 +1,24 @@
+/** Works on a running broker or cluster with all rights: creates topics, appends records, and describes groups. */
+export type * from './api/index.ts';
+export { appendRecords, type RecordToAppend } from './appending.ts';
+export { describeGroup, groupIdsOf, offsetsOfGroup } from './groups.ts';
+export { checkData, encodeRecords } from './producing.ts';
+export {
+  bytesOrNull,
+  contentOf,
+  headerEntries,
+  isAsymmetric,
+  isSummaryOf,
+  isWithoutJson,
+  kindOf,
+  RECORD_PROPERTIES,
+  schemaChoice,
+  timestampOf,
+  type HeaderEntry,
+  type Side,
+} from './record-input.ts';
+export { hasRegistry, NO_REGISTRY, registryOf } from './registry-access.ts';
+export { brokerBehind, inTime, settle, spreadMetadata } from './settling.ts';
+export { helperClient, type Target } from './target.ts';
+export { createMissingTopics, createTopics, ensureTopic, newTopic, TOPIC_PROPERTIES } from './topics.ts';
+export { schemaWarnings, unencodedParts } from './unencoded.ts';
