@@ -69,7 +69,7 @@ export { laterTurn, nextTurn } from './next-turn.ts';
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
-export { renewPrivateFolder, writePrivateFiles } from './private-files.ts';
+export { keepNewFilesPrivate, makePrivate, renewPrivateFolder, writePrivateFiles } from './private-files.ts';
 export { privateModule } from './private-module.ts';
 export { NEAR_FILE_LIMIT } from './descriptor-reserve.ts';
 export { diskTraffic, openFileLimit, processStatus } from './process-status.ts';

@@ -1,4 +1,4 @@
-import { mkdirSync } from 'node:fs';
+import { chmodSync, mkdirSync, statSync } from 'node:fs';
 import { diskFileSystem } from './disk-file-system.ts';
 
 /** Writes files that only their owner can read, and creates the folder if it is missing. Throws FileError. */
@@ -16,4 +16,12 @@ export function writePrivateFiles(folder: string, files: Readonly<Record<string,
 export function renewPrivateFolder(folder: string): void {
   diskFileSystem.removeTree(folder);
   mkdirSync(folder, { mode: 0o700 });
+}
+
+/** From now on, only this user can read the files that this process and its children create. */
+export const keepNewFilesPrivate = (): void => void process.umask(0o077);
+
+/** Closes a folder to other users. One that belongs to another user, such as the root of a volume, stays as it is. */
+export function makePrivate(folder: string): void {
+  if (statSync(folder).uid === process.getuid?.()) chmodSync(folder, 0o700);
 }

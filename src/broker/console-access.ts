@@ -10,7 +10,7 @@ import {
 } from '../server/index.ts';
 import type { BrokerContext } from './context.ts';
 import type { Security } from './security.ts';
-import { listenerForHttp } from './settings.ts';
+import { listenerForHttp } from './sign-in-rules.ts';
 
 /** Limits of the remembered changes of all groups, and of the text of one. */
 const MAX_CHANGES = 2_000;

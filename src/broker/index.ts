@@ -5,8 +5,8 @@ export { openSecurity } from './security.ts';
 export type { RegistryListener } from './schema-registry.ts';
 export {
   SECURITY_PROTOCOL_ID,
+  UNGUARDED,
   UnusableConfigError,
-  listenerForHttp,
   readNodeSettings,
   type ListenerPlan,
   type NodeSettings,
@@ -20,3 +20,4 @@ export { joinVoters } from './voter-agreement.ts';
 export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.ts';
 export { managesEtcdByDefault } from './default-store.ts';
 export { partRules } from './validation.ts';
+export { httpRequiresSignIn, listenerForHttp, requiresSignIn, takesUnsignedTokens } from './sign-in-rules.ts';

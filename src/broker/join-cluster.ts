@@ -8,6 +8,7 @@ import type { BrokerContext } from './context.ts';
 import { DynamicListeners } from './dynamic-listeners.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
 import { failWhenReplaced } from './follow-metadata.ts';
+import { keepGuards } from './guarded-folder.ts';
 import { LOGGERS } from './loggers.ts';
 import { openDirectories, type OpenedDirectories } from './open-directories.ts';
 import { openListeners, type OpenedListeners } from './open-listeners.ts';
@@ -77,6 +78,7 @@ export async function joinCluster(
   cleanups.add(() => cluster.close({ fence: config.get('controlled.shutdown.enable') }));
   if (controller !== undefined) cleanups.add(removeExpiredTokens(cluster, { image, config, clock }));
   storage.registeredWith(cluster);
+  keepGuards(fs, directories.metadataPath, config, plans, cluster.image());
   failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
   const dynamicListeners = new DynamicListeners(context, {

@@ -15,7 +15,8 @@ import { SignIn, type ListenerSecurity } from '../server/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { slowRefusals } from './http-users.ts';
 import { hasSasl, hasTls, ListenerKeys, type ConfigChanges, type KeyOptions } from './listener-keys.ts';
-import { listenerForHttp, UnusableConfigError, type ListenerPlan } from './settings.ts';
+import { UnusableConfigError, type ListenerPlan } from './settings.ts';
+import { listenerForHttp } from './sign-in-rules.ts';
 
 const DEFAULT_PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 

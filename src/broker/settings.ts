@@ -6,7 +6,6 @@ import {
   listenerProtocol,
   memberProperties,
   mergeProperties,
-  NODE_LISTENER,
   readControllerStore,
   readListeners,
   readRemoteStorage,
@@ -25,7 +24,13 @@ import {
 import type { HttpEndpoint } from '../adapters/http/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { persisterNotes } from './share-settings.ts';
-import { isMetricsConfig, readMetricsSettings, type MetricsSettings } from '../services/metrics/index.ts';
+import { listenerForHttp, requiresSignIn } from './sign-in-rules.ts';
+import {
+  isMetricsConfig,
+  metricsConfigs,
+  readMetricsSettings,
+  type MetricsSettings,
+} from '../services/metrics/index.ts';
 import { isAuthorizerConfig, readAuthorizerSettings } from '../security/authorization/index.ts';
 import { isRegistryConfig, readRegistrySettings } from '../services/registry/index.ts';
 import { defaultsOf, isImitationConfig, readImitation } from '../server/index.ts';
@@ -72,6 +77,9 @@ export interface NodeSettings {
   readonly notes: readonly string[];
 }
 
+/** `true` opens a data folder without the guards that it has had. */
+export const UNGUARDED = 'ottla.unguarded';
+
 /** Kafka's numbers of security protocols. */
 export const SECURITY_PROTOCOL_ID = { PLAINTEXT: 0, SSL: 1, SASL_PLAINTEXT: 2, SASL_SSL: 3 } as const;
 
@@ -97,6 +105,9 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
     ...ofImitation,
     ...remote.problems,
     ...store.problems,
+    ...(/^(true|false)$/.test(given.get(UNGUARDED)?.trim() ?? 'false')
+      ? []
+      : [{ name: UNGUARDED, message: `${UNGUARDED} must be true or false` }]),
   ];
   if (unreadable.length > 0) throw new UnusableConfigError(unreadable);
   const ofKafka = new Map([...given].filter(([name]) => !isMetricsConfig(name) && !isRegistryConfig(name)));
@@ -108,7 +119,7 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   );
   if (problems.length > 0) throw new UnusableConfigError(problems);
   const { listeners } = readListeners(config);
-  const unserved = unsupportedRoles(config);
+  const unserved = [...unsupportedRoles(config), ...unsupportedPolicies(config)];
   if (unserved.length > 0) throw new UnusableConfigError(unserved);
   const ignored = unsupportedConfigs(given);
   const notes = [
@@ -121,15 +132,19 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
       .map((name) => `${name} has no effect, as in Apache Kafka: write the name of the listener in lower case`),
     ...unknown
       .filter((name) => !isAuthorizerConfig(name) && !isImitationConfig(name) && !isRemoteStorageConfig(name, given))
-      .filter((name) => !isControllerStoreConfig(name))
+      .filter((name) => !isControllerStoreConfig(name) && name !== UNGUARDED)
       .map(unknownConfigMessage),
   ];
+  // The metrics have the names of topics and groups.
+  const hasMetricsUsers = given.has(metricsConfigs.authentication)
+    ? metrics.listener?.hasUsers === true
+    : requiresSignIn(config, listenerForHttp(config));
   if (ignored.length > 0) notes.push(`these configs have no effect yet: ${ignored.join(', ')}`);
   return {
     config,
     listeners: plan(listeners.listeners, listeners.advertised, wildcardHost),
     controllerListeners: plan(listeners.controllerListeners, listeners.advertisedControllers, wildcardHost),
-    metrics,
+    metrics: { ...metrics, listener: metrics.listener && { ...metrics.listener, hasUsers: hasMetricsUsers } },
     schemaRegistry: registry && { ...likeBroker(config), ...registry },
     remoteStorage: remote.settings,
     controllerStore: store.settings,
@@ -137,19 +152,25 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   };
 }
 
-/**
- * The name of the listener whose TLS and SASL configs apply to HTTP interfaces: the first one that is not PLAINTEXT, or else the
- * first one.
- */
-export function listenerForHttp(config: BrokerConfig): string {
-  const listeners = readListeners(config).listeners.listeners.filter(({ name }) => name !== NODE_LISTENER);
-  return (listeners.find(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT') ?? listeners[0])?.name ?? '';
-}
-
 /** By default, an HTTP interface has TLS and authentication if `listenerForHttp` has them. */
 function likeBroker(config: BrokerConfig): Pick<HttpEndpoint, 'hasTls' | 'hasUsers'> {
   const protocol = listenerProtocol(config, listenerForHttp(config)) ?? 'PLAINTEXT';
   return { hasTls: protocol.endsWith('SSL'), hasUsers: protocol.startsWith('SASL_') };
+}
+
+/** Without these classes, the node would accept what they refuse. Only a controller runs the policy for new topics. */
+function unsupportedPolicies(config: BrokerConfig): ConfigProblem[] {
+  const names = [
+    'create.topic.policy.class.name',
+    'alter.config.policy.class.name',
+    'client.quota.callback.class',
+  ] as const;
+  return names
+    .filter((name) => config.get(name) && !(name === names[0] && hasRemoteController(config)))
+    .map((name) => ({
+      name,
+      message: `${name} is ${config.get(name)}, a Java class that Ottla cannot run: leave it out, which drops its rules`,
+    }));
 }
 
 /** Returns the problem if Ottla does not support the node's roles or quorum. */

@@ -41,7 +41,7 @@ export function startCommand(): Command {
   return new Command('start')
     .description('run a broker')
     .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
-    .option('--host <address>', 'address to listen on; localhost keeps other machines out (default all addresses)')
+    .option('--host <address>', 'address to listen on and to advertise; 0.0.0.0 listens on all (default localhost)')
     .addOption(
       new Option('-d, --data-dir <folder>', `folder for all data (default ${DEFAULT_DATA_DIR})`).conflicts('memory'),
     )

@@ -3,6 +3,7 @@ import { useLightHttpClasses } from '../adapters/http/index.ts';
 import { readComposePlan } from './compose-plan.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
+import { protectNewFiles } from './ending/private-data.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
@@ -42,6 +43,8 @@ export async function launch(
       ? readStartPlan(options, container, logger)
       : readComposePlan(options.compose, options, logger));
     if (options.check === true) return;
+    // The command of `ottla run` would inherit that.
+    if (onReady === undefined) protectNewFiles(plan);
     const environment = {
       fs: plan.fs,
       clock: systemClock,

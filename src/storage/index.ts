@@ -62,7 +62,7 @@ export {
   UNFINISHED_CLONE,
   UNFINISHED_RESTORE,
 } from './directories/unfinished-commands.ts';
-export { keepOutOfGit } from './directories/keep-out-of-git.ts';
+export { isOwnFolder, keepOutOfGit } from './directories/keep-out-of-git.ts';
 export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';

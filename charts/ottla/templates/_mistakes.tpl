@@ -147,8 +147,8 @@ overrideConfiguration cannot set {{ $name }}{{ . }}
 , because the chart does: remove it. For clients outside the cluster, also through `kubectl port-forward`, write externalAccess
 {{- else if regexMatch "^((node|broker)\\.id|process\\.roles|log\\.dirs?|listener\\.security\\..*|security\\.inter\\.broker\\.protocol|inter\\.broker\\.listener\\.name|controller\\.(listener\\.names|quorum\\.(voters|bootstrap\\.servers))|ottla\\.(controller\\.store|remote\\.storage|(metrics|schema\\.registry)\\.listener))$" $name -}}
 , because the chart does: remove it
-{{- else if and (eq $name "ottla.metrics.authentication") (eq (trim $value | lower) "required") -}}
-, because the probes of Kubernetes cannot sign in: remove it, and limit port 9404 with a NetworkPolicy
+{{- else if and (eq $name "ottla.metrics.authentication") (eq (trim $value | lower) "required") $values.metrics.serviceMonitor.enabled -}}
+, because the ServiceMonitor of the chart does not sign in: remove it, or turn metrics.serviceMonitor off
 {{- else if and (eq $name "super.users") $values.authorization.enabled (or $values.authorization.superUsers (not (and (contains "User:inter_broker_user" $value) (contains "User:controller_user" $value)))) -}}
 , because the chart adds the users of the nodes: write authorization.superUsers instead
 {{- else if and (eq $name "authorizer.class.name") $value (not $values.authorization.enabled) (not (regexMatch "(?i)super.users|allow.everyone" (toJson (list $values.overrideConfiguration $values.extraEnvVars)))) -}}

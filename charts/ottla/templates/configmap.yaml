@@ -15,6 +15,9 @@
 {{- if $isCluster }}
 {{- $configs = merge $configs (dict "default.replication.factor" 3 "min.insync.replicas" 2) }}
 {{- end }}
+{{- if .Values.metrics.serviceMonitor.enabled }}
+{{- $configs = set $configs "ottla.metrics.authentication" "none" }}
+{{- end }}
 {{- if hasSuffix "SSL" $protocol }}
 {{- $configs = merge $configs (dict
   "ssl.keystore.type" "PEM"

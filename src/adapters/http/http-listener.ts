@@ -46,6 +46,8 @@ export interface HttpListenerOptions {
   readonly timeoutMs: number;
   /** Whether the handler serves pages, whose requests pass the guard. */
   readonly hasPages?: boolean;
+  /** Paths that need no password. */
+  readonly openPaths?: readonly string[];
   /** Called for the first connection. */
   readonly load: () => Promise<RequestHandler | { readonly plain: PlainHandler }>;
   readonly clock: Clock;
@@ -160,11 +162,12 @@ export class HttpListener {
 
   /** Calls `handle` if the client may use the listener. */
   #answer<T>(incoming: IncomingMessage, handle: (client: HttpClient) => T | Promise<T>, refuse: () => T): Promise<T> {
-    const { name, logger, security: { signIn } = noHttpSecurity } = this.#options;
+    const { name, logger, openPaths, security: { signIn } = noHttpSecurity } = this.#options;
     const address = (incoming.socket.remoteAddress ?? '').replace(/^::ffff:/, '');
     const connection = this.#bySocket.get(incoming.socket);
     assert(connection !== undefined, 'a request arrives on an accepted connection');
-    if (signIn === undefined) return connection.serve(incoming, () => handle({ address, user: connection.user }));
+    if (signIn === undefined || openPaths?.includes(pathOf(incoming.url ?? '')))
+      return connection.serve(incoming, () => handle({ address, user: connection.user }));
     return connection.serve(incoming, async () => {
       const { authorization } = incoming.headers;
       if (authorization === undefined) return refuse();
@@ -179,8 +182,7 @@ export class HttpListener {
     const { name, logger } = this.#options;
     return async (request, response) => {
       const { method = '', url = '', headers, socket } = request;
-      // A request to a proxy has a whole URL.
-      const path = url.replace(/^https?:\/\/[^/?]*|\?.*/g, '');
+      const path = pathOf(url);
       const query = /\?(.*)/.exec(url)?.[1] ?? '';
       const connection = this.#bySocket.get(socket);
       const sent = connection?.sent(response) ?? Promise.resolve(false);
@@ -239,6 +241,9 @@ export class HttpListener {
     };
   }
 }
+
+/** A request to a proxy has a whole URL. */
+const pathOf = (url: string): string => url.replace(/^https?:\/\/[^/?]*|\?.*/g, '');
 
 async function bind(
   name: string,

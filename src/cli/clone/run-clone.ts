@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
+import { counted, isError, keepNewFilesPrivate, messageOf, shellWord } from '../../base/index.ts';
 import {
   CloneFolder,
   executeClone,
@@ -171,6 +171,7 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   const startedMs = earlier?.startedMs ?? environment.clock.elapsed();
   const count = (earlier?.count ?? 0) + 1;
   const pass = { ...transferOptions(run, 'Copied'), isLastPass: count === MAX_PASSES };
+  if (summary.acls > 0) keepNewFilesPrivate();
   let cloned: Cloned;
   try {
     cloned = await executeClone(source.client, plan, folder, environment, pass);
@@ -201,7 +202,7 @@ async function reportCopy(
   const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
   const start =
     folder.layout.voters === undefined
-      ? `start the cluster:\n  ottla start --data-dir ${name} ${layoutFlag(folder.layout)}`.trimEnd()
+      ? `start the cluster:\n  ottla start --data-dir ${name}${summary.acls > 0 ? ' --secure --acls' : ''} ${layoutFlag(folder.layout)}`.trimEnd()
       : `give each node its folder in ${name} (docs/operating/moving.md).`;
   await output.result(
     { ...summary, copiedBytes: bytes, unconfirmed, overtaken },

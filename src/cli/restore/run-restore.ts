@@ -2,6 +2,7 @@ import {
   diskFileSystem as fs,
   holdProcess,
   isError,
+  keepNewFilesPrivate,
   makeDurableDirectory,
   systemClock as clock,
   systemRandom as random,
@@ -105,12 +106,16 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   if (execute !== true) return print([`Nothing was changed. Add --execute to write ${target.folder}.`]);
   refuseUsedFolder(target.folder);
   const nodes = nodesOf(target, brokers);
+  const hasAcls = plan.snapshot?.metadata.some(({ type }) => type === 'AccessControlEntryRecord') === true;
+  if (hasAcls) keepNewFilesPrivate();
+  // A file or --config may have the authorizer.
+  const guards = hasAcls && (options.properties ?? options.config) === undefined ? ' --secure --acls' : '';
   const clusterId = await fillFolder(target.folder, () =>
     executeRestore(plan, { fs, clock, random, takeOver, ...nodes }),
   );
   print([
     `Restored cluster ${clusterId} in ${target.folder}. It ${readOnly === true ? 'only reads' : 'now owns'} ${store.name}. Start it with`,
-    `  ${startCommandLine(options, target)}${options.config === undefined ? '' : ', and the same --config'}`,
+    `  ${startCommandLine(options, target)}${guards}${options.config === undefined ? '' : ', and the same --config'}`,
   ]);
 }
 

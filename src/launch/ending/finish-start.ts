@@ -13,6 +13,7 @@ import { contentsSources } from '../plan/start-options.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
+import { protectOwnFolders } from './private-data.ts';
 import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
 import { proxyEndpointOf, proxyLines, startProxy } from './start-proxy.ts';
@@ -33,6 +34,7 @@ export async function finishStart(
   const { logger, stopping, startedMs } = host;
   if (container === undefined && supervisor === undefined)
     for (const folder of plan.newFolders) keepOutOfGit(plan.fs, folder);
+  protectOwnFolders(plan);
   if (!('brokers' in running)) {
     process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);

@@ -1,9 +1,15 @@
 /** The lines of the ready message about everything that can be used without signing in. */
 import { isLoopback } from '../../base/index.ts';
-import { listenerForHttp, type ListenerPlan, type NodeSettings } from '../../broker/index.ts';
-import { listenerProtocol, NODE_LISTENER, type BrokerConfig } from '../../config/index.ts';
+import {
+  httpRequiresSignIn,
+  requiresSignIn,
+  takesUnsignedTokens,
+  type ListenerPlan,
+  type NodeSettings,
+} from '../../broker/index.ts';
+import { listenerProtocol, NODE_LISTENER } from '../../config/index.ts';
 import type { HttpEndpoint } from '../../adapters/http/index.ts';
-import type { ControlEndpoint } from '../plan/start-options.ts';
+import type { ControlEndpoint, StartOptions } from '../plan/start-options.ts';
 
 /** The line about the control API of a node with security. */
 export function openControlApi(control: ControlEndpoint | undefined, settings: NodeSettings): string[] {
@@ -44,30 +50,10 @@ export function openAccess(settings: NodeSettings): string[] {
   ];
 }
 
-const hasSasl = (config: BrokerConfig, listener: string): boolean =>
-  listenerProtocol(config, listener)?.startsWith('SASL_') === true;
-
-function requiresSignIn(config: BrokerConfig, listener: string): boolean {
-  if (hasSasl(config, listener)) return !takesUnsignedTokens(config, listener);
-  return listenerProtocol(config, listener) === 'SSL' && requiresCertificate(config, listener);
-}
-
-export function httpRequiresSignIn(config: BrokerConfig, { hasTls, hasUsers }: HttpEndpoint): boolean {
-  const listener = listenerForHttp(config);
-  return (hasUsers && !takesUnsignedTokens(config, listener)) || (hasTls && requiresCertificate(config, listener));
-}
-
-/** With SASL, `ssl.client.auth` counts only with the prefix of the listener. */
-const requiresCertificate = (config: BrokerConfig, listener: string): boolean =>
-  config.ofListener(listener, 'ssl.client.auth') === 'required' &&
-  (!hasSasl(config, listener) || config.ownOfListener(listener, 'ssl.client.auth') !== undefined);
-
-function takesUnsignedTokens(config: BrokerConfig, listener: string): boolean {
-  const own = (name: string): string => config.ownOfListener(listener, `oauthbearer.sasl.${name}`) ?? '';
-  return (
-    hasSasl(config, listener) &&
-    config.ofListener(listener, 'sasl.enabled.mechanisms').includes('OAUTHBEARER') &&
-    own('jaas.config').includes('OAuthBearerLoginModule') &&
-    !own('server.callback.handler.class').includes('OAuthBearerValidatorCallbackHandler')
-  );
-}
+/** Says how to let others in, if the listeners are on loopback by default. */
+export const loopbackOnly = ({ host, compose, config }: StartOptions, { listeners }: NodeSettings): string[] =>
+  (host ?? compose ?? config?.get('listeners')) === undefined && listeners.every((each) => isLoopback(each.host))
+    ? [
+        'Only this machine can connect; for containers and other machines, add --host with an address that they can reach',
+      ]
+    : [];

@@ -6,7 +6,7 @@ import { imitationConfigs, missingApis } from '../../server/index.ts';
 import { listenerNames, type SecureFolder } from '../plan/secure-folder.ts';
 import type { RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
-import { openAccess, openControlApi } from './open-access.ts';
+import { loopbackOnly, openAccess, openControlApi } from './open-access.ts';
 
 type Brokers = RunningBrokers['brokers'];
 type Single = Pick<Broker, 'addresses' | 'openPorts'>;
@@ -28,6 +28,7 @@ export async function readyMessage(
   return text([
     ...(control ? [`Control API: http://${address(control.host, controlPort ?? 0)}/openapi.json`] : []),
     ...(single ? brokerLines(single, settings, data) : clusterLines(brokers, settings, data)),
+    ...loopbackOnly(plan.options, settings),
     ...replicaLines(plan),
     ...interfaceLines(settings, metricsPorts, registryPort),
     ...toolLines,

@@ -5,7 +5,8 @@ import { ListenError } from '../../server/index.ts';
 import type { ConsoleFlags } from '../plan/start-options.ts';
 import type { RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
-import { hasSecurity, httpRequiresSignIn } from './open-access.ts';
+import { httpRequiresSignIn } from '../../broker/index.ts';
+import { hasSecurity } from './open-access.ts';
 
 /** The port of Confluent's Control Center. With 8080, the broker would take the port of many applications. */
 export const DEFAULT_CONSOLE_PORT = 9021;

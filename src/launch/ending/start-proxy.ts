@@ -1,11 +1,11 @@
 import { isLoopback, systemClock } from '../../base/index.ts';
-import type { NodeSettings } from '../../broker/index.ts';
+import { httpRequiresSignIn, type NodeSettings } from '../../broker/index.ts';
 import { needsTls } from '../../tools/console/index.ts';
 import { openProxy, type OpenProxy, type ProxyOptions } from '../../tools/proxy/index.ts';
 import { ListenError } from '../../server/index.ts';
 import type { ProxyEndpoint, StartOptions } from '../plan/start-options.ts';
 import type { RunningBrokers } from '../running.ts';
-import { hasSecurity, httpRequiresSignIn } from './open-access.ts';
+import { hasSecurity } from './open-access.ts';
 
 /** The port of Confluent's REST Proxy. */
 export const DEFAULT_PROXY_PORT = 8082;

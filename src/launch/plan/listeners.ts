@@ -2,13 +2,13 @@
 import { UnusableConfigError } from '../../broker/index.ts';
 import {
   BrokerConfig,
-  listenersForAdvertised,
   mergeProperties,
   readListeners,
   standaloneProperties,
   type Listener,
   type Properties,
 } from '../../config/index.ts';
+import { defaultListeners } from './default-listeners.ts';
 import { DEFAULT_PORT, type StartOptions } from './start-options.ts';
 
 /** A listener of all brokers. `port` is that of the first broker. */
@@ -31,10 +31,9 @@ const WILDCARDS = ['0.0.0.0', '::', '*'];
  * @param given configs from files, environment variables and flags
  */
 export function clientListeners(options: StartOptions, given: Properties, count: number): ClientListeners {
-  const text =
-    given.get('listeners') ??
-    listenersForAdvertised(given.get('advertised.listeners') ?? '') ??
-    `PLAINTEXT://:${DEFAULT_PORT}`;
+  // The addresses of controllers do not count, because the cluster has its own.
+  const named = new Map([...given].filter(([name]) => name === 'advertised.listeners'));
+  const text = given.get('listeners') ?? defaultListeners(named, options, process.env);
   const ofSingleNode = new Map([
     // The cluster has its own ports for the controller, so equal ports are no error.
     ['listeners', text.replace(/(CONTROLLER:\/\/[^,]*:)\d+/i, '$10')],

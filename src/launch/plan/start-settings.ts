@@ -2,7 +2,6 @@ import { hostname } from 'node:os';
 import { addressText, diskFileSystem, isFileError } from '../../base/index.ts';
 import {
   controllerStoreConfigs,
-  listenersForAdvertised,
   mergeProperties,
   moveListener,
   ottlaEnvironment,
@@ -20,21 +19,17 @@ import { registryConfigs } from '../../services/registry/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   readSettingsOfAnyNode,
+  UNGUARDED,
   UnusableConfigError,
   type RegistryListener,
   type SettingsOfAnyNode,
 } from '../../broker/index.ts';
 import { adviceOn } from '../process/print-error.ts';
+import { defaultListeners } from './default-listeners.ts';
 import { isAccessible, logDirsOf, MEMORY_FOLDER } from './folders.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
-import {
-  DEFAULT_DATA_DIR,
-  DEFAULT_METRICS_PORT,
-  DEFAULT_PORT,
-  DEFAULT_REGISTRY_PORT,
-  type StartOptions,
-} from './start-options.ts';
+import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
 
 export const ZOOKEEPER = 'zookeeper.connect';
 const OWN_CONFIGS = [metricsConfigs, registryConfigs, imitationConfigs, controllerStoreConfigs].flatMap((each) =>
@@ -66,7 +61,7 @@ export function readStartSettings(
   const { given, clusterId, notes } = gatherConfigs(options, environment, defaults);
   given.set(metricsConfigs.listener, metricsListener(given, options));
   const isRegistryOptional = chooseRegistryListener(given, options);
-  chooseListeners(given, options);
+  chooseListeners(given, options, given.get('listeners') ?? defaultListeners(given, options, environment));
   if (options.memory === true) given.set('log.dirs', MEMORY_FOLDER);
   else if (options.dataDir !== undefined || !(given.has('log.dirs') || given.has('log.dir')))
     given.set('log.dirs', logDirsOf(options.dataDir ?? DEFAULT_DATA_DIR));
@@ -133,7 +128,7 @@ export function gatherConfigs(
   const { properties: path, config: flags = new Map(), secrets } = options;
   const file = path === undefined ? { properties: new Map(), notes: [] } : readConfigFile(path, '--properties');
   const variables = readEnvironment(environment);
-  const ofOttla = ottlaEnvironment([...OWN_CONFIGS, REMOTE_STORAGE], environment);
+  const ofOttla = ottlaEnvironment([...OWN_CONFIGS, REMOTE_STORAGE, UNGUARDED], environment);
   const ofSecrets = secrets === undefined ? [] : [readConfigFile(secrets, '--secrets').properties];
   const merged = mergeProperties(defaults, file.properties, variables.properties, ofOttla, ...ofSecrets, flags);
   const given = withCurrentNames(merged);
@@ -177,9 +172,8 @@ export function chooseRegistryListener(
 }
 
 /** `--host` and `--port` change the first client listener only. */
-function chooseListeners(given: Map<string, string>, { host, port, config }: StartOptions): void {
+function chooseListeners(given: Map<string, string>, { host, port, config }: StartOptions, before: string): void {
   const advertised = given.get('advertised.listeners');
-  const before = given.get('listeners') ?? listenersForAdvertised(advertised ?? '') ?? `PLAINTEXT://:${DEFAULT_PORT}`;
   const controllers = given.get('controller.listener.names') ?? 'CONTROLLER';
   const moved = moveListener({ listeners: before, controllers, advertised }, { host, port });
   given.set('listeners', moved.listeners);

@@ -46,6 +46,8 @@ export class MetricsListener {
       keptPorts,
       maxConnections: MAX_CONNECTIONS,
       keepsAlive: false,
+      // Probes cannot sign in, and these pages name no topic or group.
+      openPaths: ['/', '/health', '/ready', '/live'],
       timeoutMs: DEADLINE_MS,
       load: () => Promise.resolve({ plain: ({ method, path }) => this.#answer(method, path) }),
       clock,

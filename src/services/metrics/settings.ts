@@ -62,7 +62,7 @@ export function readMetricsSettings(given: ReadonlyMap<string, string>): {
   );
   return {
     settings: {
-      // By default without TLS and users, because a Prometheus server rarely has the credentials of a broker user.
+      // By default without TLS, which health probes rarely have.
       listener: listener && { hasTls: false, hasUsers: false, ...listener },
       perPartition: flag(metricsConfigs.perPartition, noMetrics.perPartition),
       maxSeries: maxSeries === Infinity ? noMetrics.maxSeries : maxSeries,

@@ -98,7 +98,9 @@ export function previewSections(plan: ClonePlan): string[] {
         : [
             `Topics with one replica in the source get ${replicas}: ${shortened(raised.map(({ name }) => name)).join(', ')}`,
           ]),
-      ...(acls === 0 ? [] : ['ACLs apply only if Ottla starts with an authorizer (docs/operating/security.md).']),
+      ...(acls === 0
+        ? []
+        : ['Because of its ACLs, the copy starts only with an authorizer (docs/operating/security.md).']),
       ...(flags.length === 0 ? [] : [`This is a part of the source: ${flags.join(' ')}`]),
       plan.selection.keepsRecords
         ? 'Nothing expires in the new cluster, and nothing is compacted.'

@@ -211,10 +211,12 @@ export const saslConfigs = {
   }),
   'sasl.oauthbearer.allow.unverified.audience': boolean({
     default: false,
-    doc: 'Allow a key set without sasl.oauthbearer.expected.audience. Ottla always allows it.',
+    supported: true,
+    doc: 'Allow a key set without sasl.oauthbearer.expected.audience.',
   }),
   'sasl.oauthbearer.allow.unverified.issuer': boolean({
     default: false,
-    doc: 'Allow a key set without sasl.oauthbearer.expected.issuer. Ottla always allows it.',
+    supported: true,
+    doc: 'Allow a key set without sasl.oauthbearer.expected.issuer.',
   }),
 };

@@ -38,6 +38,16 @@ export function signedTokens(
     );
   const url = get(KEYS_URL);
   if (url === null) throw new SecuritySettingsError(`${KEYS_URL} must be set, for the keys that verify tokens`);
+  for (const claim of ['audience', 'issuer'] as const) {
+    const [expected, allow] = [
+      `sasl.oauthbearer.expected.${claim}`,
+      `sasl.oauthbearer.allow.unverified.${claim}`,
+    ] as const;
+    if (!get(expected)?.length && !get(allow))
+      throw new SecuritySettingsError(
+        `${expected} must be set for listener ${listener}, or it takes tokens of any ${claim} that these keys sign. To allow that, set ${allow}=true`,
+      );
+  }
   const times = {
     refreshMs: get('sasl.oauthbearer.jwks.endpoint.refresh.ms'),
     backoffMs: get('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms'),
@@ -46,7 +56,7 @@ export function signedTokens(
   const keys = new KeySet(readEndpoint(KEYS_URL, url, jaas, environment.files), times, environment);
   const rules = {
     audiences: get('sasl.oauthbearer.expected.audience'),
-    issuer: get('sasl.oauthbearer.expected.issuer'),
+    issuer: get('sasl.oauthbearer.expected.issuer') || null,
     skewMs: get('sasl.oauthbearer.clock.skew.seconds') * 1000,
     userClaim: get('sasl.oauthbearer.sub.claim.name'),
     scopeClaim: get('sasl.oauthbearer.scope.claim.name'),
@@ -82,8 +92,7 @@ function checkClaims(
   if (nbf !== undefined && nowMs + skewMs < (numberOf(nbf) ?? Infinity) * 1000)
     return invalid('is not valid yet (nbf)');
   const intended: readonly unknown[] = aud === undefined ? [] : Array.isArray(aud) ? aud : [aud];
-  // A token with an audience is refused if none is configured, as in Apache Kafka.
-  if ((audiences.length > 0 || intended.length > 0) && !audiences.some((each) => intended.includes(each)))
+  if (audiences.length > 0 && !audiences.some((each) => intended.includes(each)))
     return invalid('has another audience (sasl.oauthbearer.expected.audience)');
   if (issuer !== null && iss !== issuer) return invalid('has another issuer (sasl.oauthbearer.expected.issuer)');
   const user = claims[userClaim];
@@ -96,6 +105,12 @@ function checkClaims(
     return invalid(`has an empty or repeated scope (${scopeClaim})`);
   return { user: user.trim(), expiresAtMs };
 }
+
+/** The name of a setting that only the validator of signed tokens reads. The options `oauth.*` are those of Strimzi's validator. */
+export const settingForSignedTokens = ({ config, listener, mechanism, jaas }: MechanismConfig): string | undefined =>
+  ([KEYS_URL, 'sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.expected.audience'] as const).find(
+    (name) => config.ofListener(listener, name, mechanism)?.length,
+  ) ?? [...jaas.options.keys()].find((name) => /^oauth\.(jwks|introspection|valid)\./.test(name));
 
 /** Tokens without a signature, for development (OAuthBearerUnsecuredValidatorCallbackHandler). */
 export function unsecuredTokens({ jaas }: MechanismConfig, { clock }: SaslEnvironment): TokenValidator {

@@ -5,7 +5,7 @@ import { readJaas, type JaasModule } from './jaas.ts';
 import type { MechanismConfig, SaslEnvironment } from './mechanism-config.ts';
 import { awsMskIam, awsTokens } from './aws-msk-iam.ts';
 import { oauthBearer } from './oauthbearer.ts';
-import { signedTokens, unsecuredTokens } from '../oauth/token-validation.ts';
+import { settingForSignedTokens, signedTokens, unsecuredTokens } from '../oauth/token-validation.ts';
 import { plain } from './plain.ts';
 import { scram, type ScramName } from './scram.ts';
 
@@ -53,6 +53,12 @@ const READERS: Readonly<Record<string, MechanismReader>> = {
     handlers: [SIGNED_TOKENS, UNSECURED_TOKENS],
     read: (own, environment) => {
       if (own.jaas.module === IAM_MODULE) return oauthBearer(awsTokens(userOption(own.jaas), environment.clock));
+      const unread = own.callbackHandler === undefined ? settingForSignedTokens(own) : undefined;
+      if (unread !== undefined)
+        throw new SecuritySettingsError(
+          `${unread} is set, but listener ${own.listener} would take tokens without a signature. Add ` +
+            `listener.name.${own.listener.toLowerCase()}.oauthbearer.sasl.server.callback.handler.class=${SIGNED_TOKENS}`,
+        );
       return oauthBearer(
         own.callbackHandler === SIGNED_TOKENS ? signedTokens(own, environment) : unsecuredTokens(own, environment),
       );

@@ -4,7 +4,18 @@ import type { AllCalls, Calls, Failure, ImportOptions } from '../api.ts';
 export type Output<Name extends keyof AllCalls> = AllCalls[Name]['output'];
 
 export const SESSION = 'ottla-session';
-export const CONTROL_TOKEN = 'ottla-control';
+
+/** Each tab has its own `sessionStorage`. The key names the session, so that a sign-out in one tab counts for all. */
+const controlKey = (): string => `ottla-control ${localStorage.getItem(SESSION) ?? ''}`;
+
+export const saveControlToken = (token: string): void => sessionStorage.setItem(controlKey(), token);
+
+/** Forgets the tokens of sessions that have ended. */
+function controlToken(): string {
+  for (const key of Object.keys(sessionStorage))
+    if (key.startsWith('ottla-control') && key !== controlKey()) sessionStorage.removeItem(key);
+  return sessionStorage.getItem(controlKey()) ?? '';
+}
 
 export class CallError extends Error implements Failure {
   readonly kind: Failure['kind'];
@@ -26,7 +37,7 @@ export const refresh = (): void => void events.dispatchEvent(new Event('refresh'
 async function post<T>(path: string, body: BodyInit, signal?: AbortSignal): Promise<T> {
   const headers = {
     'x-ottla-session': localStorage.getItem(SESSION) ?? '',
-    'x-ottla-control': sessionStorage.getItem(CONTROL_TOKEN) ?? '',
+    'x-ottla-control': controlToken(),
   };
   let response: Response;
   let json: unknown;

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { ControlState } from '../../api.ts';
-import { call, CONTROL_TOKEN, failureOf, refresh, useCall } from '../calls.ts';
+import { call, failureOf, refresh, saveControlToken, useCall } from '../calls.ts';
 import { duration, indented, NONE, timeOfDay, zonedSecond, zone } from '../format.ts';
 import { Code, highlighted } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
@@ -65,7 +65,7 @@ export function ControlPage(): JSX.Element {
 
 async function unlock({ text }: Values): Promise<string> {
   // Other characters cannot be in a header, nor in the token.
-  sessionStorage.setItem(CONTROL_TOKEN, text('token').replace(/[^!-~]/g, ''));
+  saveControlToken(text('token').replace(/[^!-~]/g, ''));
   await call('control', {}).catch(() => Promise.reject(new Error('The token is wrong.')));
   return 'Unlocked.';
 }
