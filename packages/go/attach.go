@@ -39,7 +39,7 @@ func attach(ctx context.Context, url, token string, report func(warning string))
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
 	}
-	other := &process{controlURL: address, token: cmp.Or(token, os.Getenv("OTTLA_CONTROL_TOKEN")), report: report}
+	other := &process{origin: address, controlURL: address, token: cmp.Or(token, os.Getenv("OTTLA_CONTROL_TOKEN")), report: report}
 	// With --secure, "ottla run" names a file in the folder of the keys. Any other file has no keys beside it.
 	if file := os.Getenv("OTTLA_COMMAND_CONFIG"); url == "" && file != "" {
 		other.security, _ = readSecurity(filepath.Dir(file))

@@ -34,18 +34,26 @@ type Broker struct {
 	hasUncheckedReads atomic.Bool
 }
 
+// apiVersion is that of the control API.
+const apiVersion = 2
+
 func connect(ctx context.Context, process *process, fork string) (*Broker, error) {
 	broker := &Broker{process: process, fork: fork, Security: process.security}
 	overview := struct {
 		*Broker
+		APIVersion  int  `json:"apiVersion"`
 		HasWarnings bool `json:"hasWarnings"`
-	}{Broker: broker, HasWarnings: true}
+	}{Broker: broker}
 	if err := broker.send(ctx, http.MethodGet, "", nil, &overview); err != nil {
 		return nil, err
 	}
+	if overview.APIVersion != apiVersion {
+		return nil, errors.New("ottla: " + process.origin + " is from another release than this package: install the same release of both")
+	}
 	if overview.HasWarnings {
-		// An older executable has neither this field nor the operation.
-		_, _ = broker.Warnings(ctx)
+		if _, err := broker.Warnings(ctx); err != nil {
+			return nil, err
+		}
 	}
 	return broker, nil
 }
@@ -79,7 +87,7 @@ func (b *Broker) checkAtEnd() error {
 		ctx, cancel := context.WithTimeout(context.Background(), stopLimit)
 		defer cancel()
 		err := b.CheckReads(ctx)
-		// An older executable does not have the operation.
+		// A fork ends with the broker from which it was made.
 		if err == nil || errors.As(err, &refusal) && refusal.Code != "failed" {
 			return nil
 		}

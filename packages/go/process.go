@@ -41,6 +41,8 @@ type channel struct {
 type process struct {
 	// channel is nil for a broker that another process has started.
 	channel *channel
+	// origin names the executable, or the address of a broker that another process has started.
+	origin string
 	// controlURL is set before ready is closed.
 	controlURL string
 	token      string
@@ -61,12 +63,8 @@ type process struct {
 	warnings []string
 }
 
-func startProcess(ctx context.Context, flags []string) (*process, error) {
+func startProcess(ctx context.Context, executable string, flags []string) (*process, error) {
 	fixed := []string{"start", "--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=go"}
-	executable, err := findExecutable()
-	if err != nil {
-		return nil, err
-	}
 	command := exec.Command(executable, append(fixed, flags...)...)
 	command.Env = slices.DeleteFunc(os.Environ(), func(variable string) bool {
 		return brokerVariable.MatchString(variable) && !strings.HasPrefix(variable, "OTTLA_CACHE_DIR=")

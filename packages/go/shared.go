@@ -14,9 +14,6 @@ import (
 	"time"
 )
 
-// The exit code of the command for a wrong use.
-const unknownFlag = 2
-
 var requestsLine = regexp.MustCompile(`^Ottla takes requests on port (\d+) with the token (\w+)`)
 
 // sharedProcess is "ottla start --on-request". A connection to it is the input and the output of one broker. It has no
@@ -34,8 +31,6 @@ var kept = struct {
 	turn       chan struct{}
 	process    *sharedProcess
 	executable os.FileInfo
-	// isTooOld says that the executable has refused the flag.
-	isTooOld bool
 }{turn: make(chan struct{}, 1)}
 
 // requestBroker returns nil if no shared process takes the request. The command is that of a process of its own.
@@ -54,7 +49,7 @@ func requestBroker(ctx context.Context, own *exec.Cmd) *channel {
 	}
 	if !os.SameFile(executable, kept.executable) || !executable.ModTime().Equal(kept.executable.ModTime()) {
 		releaseKept()
-		kept.executable, kept.isTooOld = executable, false
+		kept.executable = executable
 	}
 	if kept.process != nil {
 		if opened := kept.process.open(ctx, request); opened != nil {
@@ -63,8 +58,8 @@ func requestBroker(ctx context.Context, own *exec.Cmd) *channel {
 		// Also if the context has ended, because the next start would wait for the same process.
 		releaseKept()
 	}
-	if !kept.isTooOld && ctx.Err() == nil {
-		kept.process, kept.isTooOld = startShared(ctx, own)
+	if ctx.Err() == nil {
+		kept.process = startShared(ctx, own)
 	}
 	if kept.process == nil {
 		return nil
@@ -81,12 +76,12 @@ func releaseKept() {
 	kept.process = nil
 }
 
-func startShared(ctx context.Context, own *exec.Cmd) (s *sharedProcess, isTooOld bool) {
+func startShared(ctx context.Context, own *exec.Cmd) *sharedProcess {
 	command := exec.Command(own.Path, "start", "--on-request")
 	command.Env = own.Env
 	input, output, err := startWithPipes(command)
 	if err != nil {
-		return nil, false
+		return nil
 	}
 	defer output.Close()
 	ctx, cancel := context.WithTimeout(ctx, stopLimit)
@@ -95,12 +90,12 @@ func startShared(ctx context.Context, own *exec.Cmd) (s *sharedProcess, isTooOld
 	lines := bufio.NewScanner(output)
 	for lines.Scan() {
 		if found := requestsLine.FindStringSubmatch(lines.Text()); found != nil {
-			return &sharedProcess{command, input, "127.0.0.1:" + found[1], found[2]}, false
+			return &sharedProcess{command, input, "127.0.0.1:" + found[1], found[2]}
 		}
 	}
 	defer context.AfterFunc(ctx, func() { _ = command.Process.Kill() })()
 	_ = command.Wait()
-	return nil, command.ProcessState.ExitCode() == unknownFlag
+	return nil
 }
 
 // open returns nil if the process has ended, hangs or refuses the request.

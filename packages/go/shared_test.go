@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -120,11 +122,11 @@ func wrapExecutable(t *testing.T, line string) string {
 	return folder
 }
 
-func TestAnOlderExecutableIsAskedOnce(t *testing.T) {
-	folder := wrapExecutable(t, "[ $2 = --on-request ] && echo asked >>$0.log && exit 2")
-	expect(t, pidOf(Start(t)) != pidOf(Start(t)), "each broker has its own process")
-	log, _ := os.ReadFile(filepath.Join(folder, "ottla.log"))
-	expect(t, string(log) == "asked\n", "the flag is tried once")
+func TestABrokerOfAnotherReleaseIsRefusedByName(t *testing.T) {
+	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte("{}")) }))
+	defer other.Close()
+	_, err := AttachTo(t.Context(), other.URL, "")
+	expect(t, strings.Contains(fmt.Sprint(err), other.URL+" is from another release"), "the error names the broker")
 }
 
 func TestAProcessThatDiesDuringItsLaunchIsTriedAgain(t *testing.T) {

@@ -170,6 +170,10 @@ func run(ctx context.Context, options []Option, report func(warning string)) (br
 	for _, option := range options {
 		option(&s)
 	}
+	executable, err := findExecutable()
+	if err != nil {
+		return nil, err
+	}
 	flags, keys := s.allFlags(), ""
 	if s.isSecure {
 		if keys, err = os.MkdirTemp("", "ottla-"); err != nil {
@@ -177,12 +181,12 @@ func run(ctx context.Context, options []Option, report func(warning string)) (br
 		}
 		flags = append(flags, "--secure="+keys)
 	}
-	process, err := startProcess(ctx, flags)
+	process, err := startProcess(ctx, executable, flags)
 	if err != nil {
 		_ = os.RemoveAll(keys)
 		return nil, err
 	}
-	process.keys, process.report = keys, report
+	process.origin, process.keys, process.report = executable, keys, report
 	if s.isSecure {
 		process.security, err = readSecurity(keys)
 	}

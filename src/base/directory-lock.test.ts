@@ -49,7 +49,7 @@ describe.each(kinds)('a directory lock %s', (_kind, locks) => {
     expect(isLocked(locks)).toBe(false);
   });
 
-  test('writes the process id, which earlier versions check', () => {
+  test('writes the process id, for a broker without file locks', () => {
     const lock = lockDirectory(directory, locks);
     expect(readFileSync(lockFile, 'utf8')).toMatch(new RegExp(`^${process.pid} \\d*( |\\n)`));
     lock.release();
@@ -63,19 +63,13 @@ describe.each(kinds)('a directory lock %s', (_kind, locks) => {
     writeFileSync(lockFile, content);
     expect(isLocked(locks)).toBe(false);
   });
-
-  test('respects the lock of an earlier version', () => {
-    writeFileSync(lockFile, `${process.ppid} \n`);
-    expect(isLocked(locks)).toBe(true);
-    expect(readFileSync(lockFile, 'utf8')).toBe(`${process.ppid} \n`);
-  });
 });
 
 describe('a lock on the whole file', () => {
   test.each(kinds.filter(([, locks]) => locks !== null))(
     '%s is free when the process that held it has ended, even if another process has its id',
     (_kind, locks) => {
-      writeFileSync(lockFile, `${process.ppid} locked\n`);
+      writeFileSync(lockFile, `${process.ppid} \n`);
       const lock = lockDirectory(directory, locks);
       expect(lock.warning).toBeUndefined();
       lock.release();
@@ -95,6 +89,11 @@ describe('a lock on the whole file', () => {
       }
     });
   }
+
+  test('without file locks, a running process holds the lock by its id', () => {
+    writeFileSync(lockFile, `${process.ppid} \n`);
+    expect(isLocked(null)).toBe(true);
+  });
 
   test('falls back to the process id, with a warning, if the file system has no locks', () => {
     const none: FileLocks = {

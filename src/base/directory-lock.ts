@@ -14,12 +14,6 @@ import { systemFileLocks, type FileLocks, type LockedFile } from './file-locks.t
 import { FileError, isFileError, type DirectoryLock } from './file-system.ts';
 import { processStatus } from './process-status.ts';
 
-/**
- * Written after the process id if the process has also locked the file. If that lock is free, the process has ended, even if
- * another process now has its id.
- */
-const LOCKED = 'locked';
-
 /** Error codes of file systems without locks. */
 const WITHOUT_LOCKS: ReadonlySet<string | undefined> = new Set(['ENOLCK', 'ENOSYS', 'ENOTSUP', 'EOPNOTSUPP', 'EINVAL']);
 
@@ -28,7 +22,7 @@ const MAX_TRIES = 5;
 
 /**
  * Locks the file `.lock` in a directory, as Apache Kafka does (LogManager.lockLogDirs), so that brokers in different containers
- * exclude each other too. The file also contains the process id, because earlier versions of Ottla check only that.
+ * exclude each other too. The file also contains the process id, for a broker that has no file locks.
  * @param locks null if the system has none; then only the process id is checked
  * @throws FileError with code ELOCKED if another process uses the directory
  */
@@ -44,41 +38,34 @@ export function lockDirectory(directory: string, locks: FileLocks | null = syste
 /** Returns undefined where the file system has no locks. */
 function lockFile(directory: string, locks: FileLocks): DirectoryLock | undefined {
   const path = join(directory, '.lock');
-  let left = '';
-  const isFree = (content: string): boolean => {
-    left = content.trim();
-    return left.endsWith(LOCKED) || !isProcessRunning(left);
-  };
   for (let tries = 0; tries < MAX_TRIES; tries++) {
     let file: LockedFile | 'held';
     try {
-      file = locks.tryLock(path, isFree);
+      file = locks.tryLock(path);
     } catch (error) {
       if (WITHOUT_LOCKS.has((error as NodeJS.ErrnoException).code)) return undefined;
       throw error;
     }
     if (file === 'held') break;
-    if (isFileAt(path, file.fd)) return claimed(file, left, directory);
+    if (isFileAt(path, file.fd)) return claimed(file);
     file.release();
   }
   throw new FileError('ELOCKED', 'lock', directory);
 }
 
-/** Earlier versions of Ottla and Apache Kafka remove the file when they stop, and a lock on a removed file has no effect. */
+/** Apache Kafka removes the file when it stops, and a lock on a removed file has no effect. */
 function isFileAt(path: string, fd: number): boolean {
   const named = statSync(path, { bigint: true, throwIfNoEntry: false });
   const locked = fstatSync(fd, { bigint: true });
   return named?.ino === locked.ino && named.dev === locked.dev;
 }
 
-function claimed(file: LockedFile, left: string, directory: string): DirectoryLock {
-  replaceContent(file.fd, `${ownId()} ${LOCKED}\n`);
+function claimed(file: LockedFile): DirectoryLock {
+  ftruncateSync(file.fd);
+  writeSync(file.fd, `${ownId()}\n`, 0);
   let isHeld = true;
   return {
-    warning:
-      left === '' || left.endsWith(LOCKED)
-        ? undefined
-        : `${directory} was last used by an earlier version of Ottla, which did not stop cleanly: make sure that it does not run in another container`,
+    warning: undefined,
     release() {
       if (!isHeld) return;
       isHeld = false;
@@ -87,11 +74,6 @@ function claimed(file: LockedFile, left: string, directory: string): DirectoryLo
       file.release();
     },
   };
-}
-
-function replaceContent(fd: number, content: string): void {
-  ftruncateSync(fd);
-  writeSync(fd, content, 0);
 }
 
 /**
@@ -109,7 +91,7 @@ function lockById(directory: string): DirectoryLock {
   lockedById.add(key);
   return {
     warning:
-      `${directory} is locked by process id only, which does not keep out Apache Kafka or a broker in another container: ` +
+      `${directory} is locked by process id only, which does not keep out Apache Kafka, or a broker that has file locks or another container: ` +
       'use a file system with locks, and Node 22.13 or newer or the package fs-native-extensions',
     release() {
       if (lockedById.delete(key)) rmSync(path, { force: true });

@@ -1,14 +1,4 @@
-import {
-  accessSync,
-  closeSync,
-  constants,
-  existsSync,
-  fstatSync,
-  openSync,
-  readFileSync,
-  readSync,
-  truncateSync,
-} from 'node:fs';
+import { accessSync, closeSync, constants, existsSync, openSync, truncateSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
@@ -26,11 +16,10 @@ export interface LockedFile {
 /** An exclusive lock of the operating system on a whole file, which Java's `FileChannel.tryLock` respects and vice versa. */
 export interface FileLocks {
   /**
-   * Locks the file, and creates it if it is missing. If no process has locked an existing file, `isFree` gets its content; the
-   * result is 'held' if `isFree` returns false.
+   * Locks the file, and creates it if it is missing.
    * @throws the system's error if the file cannot be opened or its file system has no locks
    */
-  tryLock(path: string, isFree: (content: string) => boolean): LockedFile | 'held';
+  tryLock(path: string): LockedFile | 'held';
 }
 
 let systemLocks: FileLocks | null | undefined;
@@ -66,28 +55,18 @@ export function nativeFileLocks(): FileLocks | undefined {
     return undefined;
   }
   return {
-    tryLock(path, isFree) {
+    tryLock(path) {
       const fd = openOrCreate(path);
       try {
-        if (tryLockNatively(native, fd) && isFree(readAll(fd))) return { fd, release: () => closeSync(fd) };
+        native.tryLock(fd, 0, 0, true);
+        return { fd, release: () => closeSync(fd) };
       } catch (error) {
         closeSync(fd);
+        if (HELD_CODES.has((error as NodeJS.ErrnoException).code)) return 'held';
         throw error;
       }
-      closeSync(fd);
-      return 'held';
     },
   };
-}
-
-function tryLockNatively(native: NativeLocks, fd: number): boolean {
-  try {
-    native.tryLock(fd, 0, 0, true);
-    return true;
-  } catch (error) {
-    if (HELD_CODES.has((error as NodeJS.ErrnoException).code)) return false;
-    throw error;
-  }
 }
 
 /** The part of `node:sqlite` (Node 22.13 and newer) that is used here. */
@@ -106,13 +85,12 @@ export function sqliteFileLocks(): FileLocks | undefined {
   const sqlite = loadSqlite();
   if (sqlite === undefined) return undefined;
   return {
-    tryLock(path, isFree) {
+    tryLock(path) {
       // Throws the reason if the file cannot be written, because SQLite does not report it.
       accessSync(existsSync(path) ? path : dirname(path), constants.W_OK);
       let outcome = lockBySqlite(sqlite, path);
       if (outcome === 'not a database') {
         // No process has locked the file, so closing a descriptor of it releases no lock.
-        if (!isFree(readFileSync(path, 'utf8'))) return 'held';
         truncateSync(path);
         outcome = lockBySqlite(sqlite, path);
       }
@@ -159,9 +137,4 @@ function loadSqlite(): Sqlite | undefined {
 
 function openOrCreate(path: string): number {
   return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644);
-}
-
-function readAll(fd: number): string {
-  const content = Buffer.alloc(fstatSync(fd).size);
-  return content.toString('utf8', 0, readSync(fd, content, 0, content.length, 0));
 }

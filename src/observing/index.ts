@@ -14,13 +14,14 @@ export {
   isAborted,
   placeKey,
   placeName,
+  type NamedTopic,
   type Place,
   type StoredRecords,
 } from './traffic/stored-records.ts';
 export { libraryOf, type Client, type Link, type SeenRequest } from './traffic/clients.ts';
 export { Exchange, type TopicNames } from './traffic/exchange.ts';
 export { GroupHistory } from './traffic/group-history.ts';
-export { batchIn, partitionResponseOf } from './traffic/produced.ts';
+export { firstBatchIn, partitionsProduced } from './traffic/produced.ts';
 export { nameDoubt, type NameDoubt } from './traffic/wrong-topic.ts';
 export { isApplicationTopic } from './traffic/application-topics.ts';
 export type { ObservedBrokers } from './traffic/observed-brokers.ts';

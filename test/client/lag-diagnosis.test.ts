@@ -74,17 +74,17 @@ const kinds = ({ causes }: { readonly causes: readonly { readonly kind: string }
 test('a group that commits in bursts has a trend, and a time when it is done', async () => {
   const { after, client } = await started(2_000);
   const inBursts = (perSecond: number, second: number) => Math.floor(second / 5) * 5 * perSecond;
-  expect(await after(9, () => ({}))).toMatchObject({ trend: 'unknown', causes: [] });
+  expect(await after(9, () => ({}))).toMatchObject({ verdict: 'behind', causes: [] });
   expect(await after(20, (second) => ({ offset: inBursts(50, second) }))).toMatchObject({
-    trend: 'catching up',
+    verdict: 'catching up',
     doneInMs: 20_000,
     causes: [],
   });
   expect(await after(24, (second) => ({ offset: inBursts(10, second), end: 1_000 + 10 * second }))).toMatchObject({
-    trend: 'steady',
+    verdict: 'steady',
   });
   expect(await after(20, (second) => ({ offset: inBursts(10, second), end: 1_000 + 30 * second }))).toMatchObject({
-    trend: 'falling behind',
+    verdict: 'falling behind',
     doneInMs: null,
   });
   expect(await after(20, (second) => ({ offset: inBursts(10, second), end: 20 + 10 * second }))).toMatchObject({
@@ -143,19 +143,19 @@ test('an open transaction is named, and its marker alone is no lag', async () =>
   expect(await after(3, () => ({ offset: 1 }))).toMatchObject({ verdict: 'behind' });
   await abortTransaction(client, 'checkout-7');
   await until(async () => (await groupLags(client, ['billing']))[0]?.total.lag === 3);
-  expect(await after(10, () => ({ offset: 2 }))).toMatchObject({ trend: 'caught up', behindMs: 0, causes: [] });
+  expect(await after(10, () => ({ offset: 2 }))).toMatchObject({ verdict: 'caught up', behindMs: 0, causes: [] });
   expect(await json('consume orders --filter is:aborted')).toMatchObject({ value: 'b' });
   client.close();
 });
 
 test.each([
   [10, 'caught up', []],
-  [11, 'unknown', ['beyond the end']],
-])('with 10 records and the committed offset %i, the trend is "%s"', async (offset, trend, causes) => {
+  [11, 'beyond the end', ['beyond the end']],
+])('with 10 records and the committed offset %i, the verdict is "%s"', async (offset, verdict, causes) => {
   const { client } = await started(10);
   await commitOffsets(client, 'billing', [{ topic: 'orders', partition: 0, offset }]);
   const [group] = (await groupLags(client, ['billing'])) as [GroupLag];
   const diagnosis = await diagnoseLag(client, group, new LagWatch());
   client.close();
-  expect([diagnosis.trend, kinds(diagnosis)]).toEqual([trend, causes]);
+  expect([diagnosis.verdict, kinds(diagnosis)]).toEqual([verdict, causes]);
 });

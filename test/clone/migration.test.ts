@@ -139,8 +139,8 @@ describe('a later run', () => {
     expect((await commandsFor(copy.bootstrapServers).run('groups describe kitchen')).out).toMatch(/orders +0 +1 +5 /);
   });
 
-  test('accepts --split-segments, and keeps the ids of --voters', async () => {
-    const { clone } = await cloned('--voters 2,0,1 --split-segments');
+  test('keeps the ids of --voters', async () => {
+    const { clone } = await cloned('--voters 2,0,1');
     expect(await clone.run('--brokers 3')).toMatchObject(failure(/was cloned with --voters 0,1,2/));
     await clone.execute();
     expect(await clone.run('--verify')).toMatchObject(EQUAL);

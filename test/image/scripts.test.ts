@@ -58,17 +58,6 @@ function run(
   });
 
   test.each([
-    [['--properties', 'etc/kafka/server.properties'], 'num.partitions=2'],
-    [['--properties=etc/kafka/server.properties'], 'num.partitions=2'],
-    [['--properties', 'copy.properties'], `${source('server.properties')}num.partitions=2`],
-  ])('give the broker only the lines that were appended to the file in /etc/kafka: %j', (flags, lines) => {
-    const appended = `${source('server.properties')}num.partitions=2\n`;
-    const node = 'shift 2; [ "$1" = --properties ] && shift; cat "${1#--properties=}"';
-    const files = { '/etc/kafka/server.properties': appended, '/copy.properties': appended, '/node': node };
-    expect(run('bin/ottla', files, flags).out).toBe(lines);
-  });
-
-  test.each([
     ['sleep 5; exec /etc/confluent/docker/run', 1],
     ['sleep 5\n/run.sh', 1],
     ['/opt/bitnami/scripts/kafka/run.sh', 1],

@@ -27,7 +27,6 @@ export function cloneCommand(commands: typeof Commands, terminal: Commands.Termi
     ),
     new Option('--no-records', 'only topics, configs, schemas, groups, ACLs and quotas'),
     new Option('--keep-records', 'turn retention and compaction off, so that nothing expires'),
-    new Option('--split-segments', 'has no effect').hideHelp(),
     new Option('--skip-denied', 'go on without what the user may not read'),
   ];
   const command = new Command('clone')

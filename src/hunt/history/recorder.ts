@@ -1,13 +1,12 @@
 /** Fills a ledger from the traffic and the logs, until the next reset of the cluster. */
 import { systemClock } from '../../base/index.ts';
 import {
-  batchIn,
   contentOf,
   dataBatches,
   isAborted,
   LATEST,
   mapRecords,
-  partitionResponseOf,
+  partitionsProduced,
   placeKey,
   type Account,
   type Check,
@@ -190,42 +189,39 @@ export class Bookkeeper implements Check {
     });
   }
 
-  #produces({ topicData, acks, timeoutMs }: ProduceRequest, request: SeenRequest): Outcome {
+  #produces(body: ProduceRequest, request: SeenRequest): Outcome {
+    const { acks, timeoutMs } = body;
     const ledger = this.#ledger;
     ledger.longestTimeoutMs = Math.max(ledger.longestTimeoutMs, timeoutMs);
     ledger.unrestMs = request.arrivedMs;
-    const offers = topicData.flatMap((named) => {
-      const topic = this.#stored.topicOf(named);
-      return named.partitionData.flatMap(({ index: partition, records }) => {
-        const batch = batchIn(records);
-        if (topic === undefined || batch === undefined) return [];
-        const { producerId: id, producerEpoch: epoch, baseSequence: sequence } = batch;
-        const producer = id < 0 ? undefined : { id, epoch, sequence };
-        const offer: Offer = { topic, partition, request, acks, producer, isAcknowledged: false };
-        const topicName = stableName(topic.name);
-        ledger.writers.set(topicName, (ledger.writers.get(topicName) ?? new Set()).add(request.link));
-        for (const record of mapRecords(batch, (each) => writtenOf(topicName, each))) {
-          const known = ledger.offers.get(idOf(record));
-          if (known === undefined) ledger.offers.set(idOf(record), { record, attempts: [offer] });
-          else known.attempts.push(offer);
-        }
-        return { offer, answerIn: (response: unknown) => partitionResponseOf(response, named, partition) };
-      });
+    const offers = partitionsProduced(body, this.#stored).flatMap(({ topic, partition, batch, entryIn }) => {
+      if (topic === undefined || batch === undefined) return [];
+      const { producerId: id, producerEpoch: epoch, baseSequence: sequence } = batch;
+      const producer = id < 0 ? undefined : { id, epoch, sequence };
+      const offer: Offer = { topic, partition, request, acks, producer, isAcknowledged: false };
+      const topicName = stableName(topic.name);
+      ledger.writers.set(topicName, (ledger.writers.get(topicName) ?? new Set()).add(request.link));
+      for (const record of mapRecords(batch, (each) => writtenOf(topicName, each))) {
+        const known = ledger.offers.get(idOf(record));
+        if (known === undefined) ledger.offers.set(idOf(record), { record, attempts: [offer] });
+        else known.attempts.push(offer);
+      }
+      return { offer, entryIn };
     });
     let changed: unknown;
     return {
       answered: (result, response) => {
         changed = response;
-        for (const { offer, answerIn } of offers) {
-          const { baseOffset = -1, errorCode = ErrorCode.NONE } = answerIn(result) ?? {};
+        for (const { offer, entryIn } of offers) {
+          const { baseOffset = -1, errorCode = ErrorCode.NONE } = entryIn(result) ?? {};
           if (baseOffset >= 0 && errorCode === ErrorCode.NONE) offer.baseOffset = baseOffset;
         }
       },
       ended: (isDelivered, ofFault) => {
-        for (const { offer, answerIn } of offers) {
+        for (const { offer, entryIn } of offers) {
           offer.endedMs = systemClock.elapsed();
           if (!isDelivered) continue;
-          const answer = answerIn(changed ?? ofFault);
+          const answer = entryIn(changed ?? ofFault);
           const { errorCode = ErrorCode.NONE } = answer ?? {};
           if (errorCode !== ErrorCode.NONE) offer.error = errorName(errorCode);
           else offer.isAcknowledged = answer !== undefined;

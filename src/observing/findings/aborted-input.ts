@@ -11,7 +11,7 @@ import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
-import { partitionResponseOf } from '../traffic/produced.ts';
+import { partitionsProduced } from '../traffic/produced.ts';
 import { contentOf, mapRecords, storedOf } from './record-contents.ts';
 import { dataBatches, placeKey, placeName, type Place } from '../traffic/stored-records.ts';
 
@@ -78,13 +78,10 @@ export class AbortedInput implements Check {
     this.#producers.clear();
   }
 
-  #firstOf({ topicData }: ProduceRequest, result: unknown): At | undefined {
-    for (const named of topicData) {
-      const topic = this.#context.stored.topicOf(named);
-      for (const { index: partition } of named.partitionData) {
-        const offset = partitionResponseOf(result, named, partition)?.baseOffset ?? -1;
-        if (topic !== undefined && offset >= 0) return { topic, partition, offset };
-      }
+  #firstOf(body: ProduceRequest, result: unknown): At | undefined {
+    for (const { topic, partition, entryIn } of partitionsProduced(body, this.#context.stored)) {
+      const offset = entryIn(result)?.baseOffset ?? -1;
+      if (topic !== undefined && offset >= 0) return { topic, partition, offset };
     }
     return undefined;
   }

@@ -1,10 +1,9 @@
 /** `accidental-topic`. */
 import type { Topic } from '../../metadata/index.ts';
-import { CreateTopics, Metadata, ShareFetch } from '../../wire/messages/index.ts';
+import { CreateTopics, ShareFetch } from '../../wire/messages/index.ts';
 import { isMisspelt } from '../traffic/wrong-topic.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
-import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
@@ -14,7 +13,7 @@ import type { Report } from './report.ts';
 const MAX_TOPICS = 1_000;
 
 export class AutomaticTopics implements Check {
-  readonly apis = [Metadata, CreateTopics, ShareFetch];
+  readonly apis = [CreateTopics, ShareFetch];
   readonly #context: CheckContext;
   readonly #readTopicIds: () => ReadonlySet<string>;
   /** The request that has created each topic, by topic id. */
@@ -30,25 +29,18 @@ export class AutomaticTopics implements Check {
     this.#created = new BoundedMap(MAX_TOPICS, () => (this.#hasOverflowed = true));
   }
 
-  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+  requested(exchange: Exchange): undefined {
     const { stored } = this.#context;
     // A client that tries to create a topic intends its name.
     for (const { name } of exchange.bodyOf(CreateTopics.request)?.topics ?? [])
       this.#created.delete(stored.topicOf({ name })?.id ?? '');
     for (const { topicId } of exchange.bodyOf(ShareFetch.request)?.topics ?? [])
       if (stored.topicOf({ topicId }) !== undefined) this.#sharedIds.add(topicId);
-    const metadata = exchange.bodyOf(Metadata.request);
-    if (metadata?.allowAutoTopicCreation !== true || !stored.hasMetadata) return undefined;
-    let missing: readonly { readonly name: string | null }[] = [];
-    return {
-      handled: () => void (missing = (metadata.topics ?? []).filter((named) => stored.topicOf(named) === undefined)),
-      answered: () => {
-        for (const { name } of missing) {
-          const topic = stored.topicOf({ name });
-          if (topic !== undefined) this.#created.ensure(topic.id, () => request);
-        }
-      },
-    };
+  }
+
+  createdAutomatically(name: string, request: SeenRequest): void {
+    const topic = this.#context.stored.topicOf({ name });
+    if (topic !== undefined) this.#created.ensure(topic.id, () => request);
   }
 
   standing(report: Report): void {

@@ -12,7 +12,7 @@ import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
-import { batchIn, partitionResponseOf } from '../traffic/produced.ts';
+import { partitionsProduced } from '../traffic/produced.ts';
 import { contentOf, mapRecords, storedOf } from './record-contents.ts';
 import type { Observed, Report } from './report.ts';
 import { dataBatches, placeKey, placeName, type Place } from '../traffic/stored-records.ts';
@@ -74,25 +74,21 @@ export class LostWrites implements Check {
   }
 
   /** @param response undefined if a fault has closed the connection before the request was handled */
-  #ended({ topicData }: ProduceRequest, request: SeenRequest, response: unknown): void {
+  #ended(body: ProduceRequest, request: SeenRequest, response: unknown): void {
     const { stored } = this.#context;
-    for (const named of topicData) {
-      const topic = stored.topicOf(named);
-      for (const { index: partition, records } of named.partitionData) {
-        const batch = batchIn(records);
-        if (topic === undefined || batch === undefined) continue;
-        const place = { topic, partition };
-        const answer = partitionResponseOf(response, named, partition);
-        const { errorCode = ErrorCode.NONE, baseOffset = -1 } = answer ?? {};
-        if (this.#open.size > 0) for (const content of mapRecords(batch, contentOf)) this.#open.delete(content);
-        if (answer !== undefined && errorCode === ErrorCode.NONE) {
-          this.#lastStored.set(request.client, request.order);
-          if (this.#isMistaken(place, batch, baseOffset))
-            this.#note(batch, { ...place, request, offset: baseOffset, refusal: undefined });
-        } else if (answer === undefined || isPassing(errorCode)) {
-          const refusal = answer === undefined ? 'a closed connection' : errorName(errorCode);
-          this.#note(batch, { ...place, request, offset: stored.logOf(place)?.logEndOffset ?? 0, refusal });
-        }
+    for (const { topic, partition, batch, entryIn } of partitionsProduced(body, stored)) {
+      if (topic === undefined || batch === undefined) continue;
+      const place = { topic, partition };
+      const answer = entryIn(response);
+      const { errorCode = ErrorCode.NONE, baseOffset = -1 } = answer ?? {};
+      if (this.#open.size > 0) for (const content of mapRecords(batch, contentOf)) this.#open.delete(content);
+      if (answer !== undefined && errorCode === ErrorCode.NONE) {
+        this.#lastStored.set(request.client, request.order);
+        if (this.#isMistaken(place, batch, baseOffset))
+          this.#note(batch, { ...place, request, offset: baseOffset, refusal: undefined });
+      } else if (answer === undefined || isPassing(errorCode)) {
+        const refusal = answer === undefined ? 'a closed connection' : errorName(errorCode);
+        this.#note(batch, { ...place, request, offset: stored.logOf(place)?.logEndOffset ?? 0, refusal });
       }
     }
   }

@@ -215,6 +215,7 @@ export class Observation {
       accepted: (commit, source) => tell((check) => check.accepted?.(commit, source)),
       committed: (commit) => tell((check) => check.committed?.(commit)),
       beganAtEnd: (start) => tell((check) => check.beganAtEnd?.(start)),
+      createdAutomatically: (...event) => tell((check) => check.createdAutomatically?.(...event)),
       overflowed: (part, reason) => {
         for (const kind of DEPENDENT_KINDS[part]) this.#report.blind(kind, reason);
       },

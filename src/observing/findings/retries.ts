@@ -14,8 +14,8 @@ import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { Link, SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
-import { batchIn, partitionResponseOf } from '../traffic/produced.ts';
-import { cursorOf, dataBatches, placeName, type Place } from '../traffic/stored-records.ts';
+import { firstBatchIn, partitionsProduced } from '../traffic/produced.ts';
+import { cursorOf, dataBatches, placeName, type Place, type StoredRecords } from '../traffic/stored-records.ts';
 
 const MAX_DOUBTS = 10_000;
 /** The longest default time for which a client retries: `message.timeout.ms` of librdkafka. */
@@ -88,7 +88,7 @@ export class Retries implements Check {
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
     const body = exchange.bodyOf(Produce.request);
     if (body === undefined || body.acks === 0) return undefined;
-    const batch = batchIn(body.topicData[0]?.partitionData[0]?.records ?? null);
+    const batch = firstBatchIn(body);
     if (batch === undefined || batch.isTransactional) return undefined;
     const send: Send = { owner: batch.producerId === -1 ? request.client.id : IDEMPOTENT, request, body };
     this.#unanswered.add(send);
@@ -129,7 +129,7 @@ export class Retries implements Check {
 
   #ended(send: Send, isDelivered: boolean): void {
     this.#unanswered.delete(send);
-    const failure = isDelivered ? errorIn(send) : 'the response was lost';
+    const failure = isDelivered ? errorIn(send, this.#context.stored) : 'the response was lost';
     if (failure === undefined && !this.#open.has(send.owner)) return;
     const batches = this.#batchesOf(send);
     // kafkajs repeats the whole request after an error of one partition.
@@ -208,14 +208,10 @@ export class Retries implements Check {
   }
 
   #batchesOf({ body, result }: Send): SentBatch[] {
-    return body.topicData.flatMap((named) => {
-      const topic = this.#context.stored.topicOf(named);
-      return named.partitionData.flatMap(({ index: partition, records }) => {
-        const batch = batchIn(records);
-        if (topic === undefined || batch === undefined) return [];
-        const { baseOffset = -1 } = partitionResponseOf(result, named, partition) ?? {};
-        return { topic, partition, records: sentRecords(batch), baseOffset: baseOffset < 0 ? undefined : baseOffset };
-      });
+    return partitionsProduced(body, this.#context.stored).flatMap(({ topic, partition, batch, entryIn }) => {
+      if (topic === undefined || batch === undefined) return [];
+      const { baseOffset = -1 } = entryIn(result) ?? {};
+      return { topic, partition, records: sentRecords(batch), baseOffset: baseOffset < 0 ? undefined : baseOffset };
     });
   }
 
@@ -308,14 +304,13 @@ function copyOf(
 }
 
 /** Undefined if the client has got a success for every partition. */
-function errorIn({ body, response }: Send): string | undefined {
-  for (const named of body.topicData)
-    for (const { index } of named.partitionData) {
-      const answer = partitionResponseOf(response, named, index);
-      if (answer === undefined) return 'a fault made the request fail';
-      const { errorCode = ErrorCode.NONE } = answer;
-      if (errorCode !== ErrorCode.NONE) return `the request got ${errorName(errorCode)}`;
-    }
+function errorIn({ body, response }: Send, stored: StoredRecords): string | undefined {
+  for (const { entryIn } of partitionsProduced(body, stored)) {
+    const answer = entryIn(response);
+    if (answer === undefined) return 'a fault made the request fail';
+    const { errorCode = ErrorCode.NONE } = answer;
+    if (errorCode !== ErrorCode.NONE) return `the request got ${errorName(errorCode)}`;
+  }
   return undefined;
 }
 

@@ -16,7 +16,7 @@ import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import type { Link, SeenRequest } from '../traffic/clients.ts';
 import { FIXES } from './fixes.ts';
-import { batchIn, partitionResponseOf } from '../traffic/produced.ts';
+import { partitionsProduced } from '../traffic/produced.ts';
 import type { Observed, Report } from './report.ts';
 import { placeName, type Place } from '../traffic/stored-records.ts';
 
@@ -140,35 +140,23 @@ export class Transactions implements Check {
     producer.open = undefined;
   }
 
-  #written(transactionalId: string, { topicData }: ProduceRequest, result: unknown, request: SeenRequest): void {
+  #written(transactionalId: string, body: ProduceRequest, result: unknown, request: SeenRequest): void {
     const { stored, report } = this.#context;
     const producer = this.#producers.get(transactionalId);
-    for (const named of topicData) {
-      const topic = stored.topicOf(named);
+    for (const { topic, partition, batch, entryIn } of partitionsProduced(body, stored)) {
       if (topic === undefined) continue;
       this.#topicIds.add(topic.id);
-      for (const { index: partition, records } of named.partitionData) {
-        if (producer?.open !== undefined) break;
-        const firstOffset = partitionResponseOf(result, named, partition)?.baseOffset ?? -1;
-        const batch = batchIn(records);
-        if (firstOffset < 0 || batch === undefined) continue;
-        if (producer === undefined) {
-          report.blind('open-transaction', `the start of the producer ${JSON.stringify(transactionalId)} was not seen`);
-          break;
-        }
-        const { producerId } = batch;
-        const open = {
-          topic,
-          partition,
-          transactionalId,
-          producerId,
-          firstOffset,
-          request,
-          timeoutMs: producer.timeoutMs,
-        };
-        // The response to a retry can come after the end of its transaction.
-        if (this.#isOpen(open) === true) producer.open = open;
+      const firstOffset = entryIn(result)?.baseOffset ?? -1;
+      if (producer?.open !== undefined || firstOffset < 0 || batch === undefined) continue;
+      if (producer === undefined) {
+        report.blind('open-transaction', `the start of the producer ${JSON.stringify(transactionalId)} was not seen`);
+        continue;
       }
+      const { producerId } = batch;
+      const { timeoutMs } = producer;
+      const open = { topic, partition, transactionalId, producerId, firstOffset, request, timeoutMs };
+      // The response to a retry can come after the end of its transaction.
+      if (this.#isOpen(open) === true) producer.open = open;
     }
   }
 

@@ -2,13 +2,11 @@
  * `fails-on-kafka`. Apache Kafka answers the request that creates a topic with UNKNOWN_TOPIC_OR_PARTITION, and Ottla with the topic. Most
  * clients ask again. These are the calls that were seen to fail on Apache Kafka 4.4.
  */
-import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ApiVersions, JoinGroup, Metadata, Produce } from '../../wire/messages/index.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
 import type { Link, SeenRequest } from '../traffic/clients.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { subscribedIn } from '../traffic/member-requests.ts';
-import type { Outcome } from '../traffic/outcome.ts';
 import type { Check, CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
 import type { Observed, Report } from './report.ts';
@@ -46,14 +44,18 @@ export class UnknownTopics implements Check {
     );
   }
 
-  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+  requested(exchange: Exchange, request: SeenRequest): undefined {
     const { api, version, link } = request;
-    if (api === 'Metadata') return this.#asks(exchange, request);
     if (api === 'ApiVersions' && version === KAFKA_GO.apiVersions) this.#ofKafkaGo.set(link, 'connected');
     if (api === 'JoinGroup' && version <= KAFKA_GO.maxJoinGroup && this.#ofKafkaGo.has(link))
       this.#ofKafkaGo.set(link, 'joined');
     if (this.#created.size > 0) this.#uses(exchange, request);
-    return undefined;
+  }
+
+  createdAutomatically(name: string, request: SeenRequest, isReported: boolean): void {
+    const call = isReported ? this.#callOf(request) : undefined;
+    if (call === 'subscribe') this.#created.ensure(name, () => ({ request, hasOtherAsker: false, isWritten: false }));
+    else if (call !== undefined) this.#context.report.add(findingOf(name, call, request));
   }
 
   /** A producer would have written. */
@@ -66,27 +68,6 @@ export class UnknownTopics implements Check {
     this.#created.clear();
   }
 
-  #asks(exchange: Exchange, request: SeenRequest): Outcome | undefined {
-    const { stored, report } = this.#context;
-    const metadata = exchange.bodyOf(Metadata.request);
-    const call = this.#callOf(request);
-    if (call === undefined || metadata?.allowAutoTopicCreation !== true || !stored.hasMetadata) return undefined;
-    const names = (metadata.topics ?? []).flatMap(({ name }) => name ?? []);
-    for (const created of names.flatMap((name) => this.#created.get(name) ?? []))
-      created.hasOtherAsker ||= created.request.link !== request.link;
-    let missing: readonly string[] = [];
-    return {
-      handled: () => void (missing = names.filter((name) => stored.anyTopicOf({ name }) === undefined)),
-      answered: (result) => {
-        for (const { name, errorCode = ErrorCode.NONE } of (result as Input<typeof Metadata.response>).topics ?? []) {
-          if (!name || errorCode !== ErrorCode.NONE || !missing.includes(name)) continue;
-          if (call !== 'subscribe') report.add(findingOf(name, call, request));
-          else this.#created.ensure(name, () => ({ request, hasOtherAsker: false, isWritten: false }));
-        }
-      },
-    };
-  }
-
   #callOf({ client, link, version }: SeenRequest): keyof typeof FAILURES | undefined {
     if (client.library === 'kafkajs') return 'subscribe';
     const state = this.#ofKafkaGo.get(link);
@@ -96,7 +77,11 @@ export class UnknownTopics implements Check {
       : undefined;
   }
 
-  #uses(exchange: Exchange, { client }: SeenRequest): void {
+  #uses(exchange: Exchange, { client, link }: SeenRequest): void {
+    const metadata = exchange.bodyOf(Metadata.request);
+    if (client.library === 'kafkajs' && metadata?.allowAutoTopicCreation === true)
+      for (const created of (metadata.topics ?? []).flatMap(({ name }) => this.#created.get(name ?? '') ?? []))
+        created.hasOtherAsker ||= created.request.link !== link;
     for (const { name } of exchange.bodyOf(Produce.request)?.topicData ?? []) {
       const created = this.#created.get(name);
       if (created?.request.client !== client) continue;

@@ -9,7 +9,7 @@ import type { Check, CheckContext } from './check.ts';
 import type { SeenRequest } from '../traffic/clients.ts';
 import type { Encodings } from './encodings.ts';
 import { hasKeyedPartitions, Keys } from './keys.ts';
-import { batchIn, partitionResponseOf } from '../traffic/produced.ts';
+import { partitionsProduced } from '../traffic/produced.ts';
 import type { Report } from './report.ts';
 import { dataBatches } from '../traffic/stored-records.ts';
 import type { Layout, WrittenRange } from './written-range.ts';
@@ -111,31 +111,27 @@ export class Writes implements Check {
   }
 
   /** @param result undefined before the append of a request that gets no response */
-  #written({ topicData }: ProduceRequest, request: SeenRequest, result: unknown): void {
+  #written(body: ProduceRequest, request: SeenRequest, result: unknown): void {
     const { stored } = this.#context;
     const { schemasEnd } = this.#encodings;
-    for (const named of topicData) {
-      const topic = stored.topicOf(named);
+    for (const { topic, partition, batch, entryIn } of partitionsProduced(body, stored)) {
       if (topic === undefined) continue;
       const written = this.#topicOf(topic, topic.partitions.length);
       const layout = written.hasKeys && request.client.sinceMs > written.layout.sinceMs ? written.layout : undefined;
       if (layout === undefined && !this.#encodings.hasRegistry) continue;
-      for (const { index: partition, records } of named.partitionData) {
-        const { baseOffset, logStartOffset = 0 } = partitionResponseOf(result, named, partition) ?? {};
-        const from = result === undefined ? stored.logOf({ topic, partition })?.logEndOffset : baseOffset;
-        const batch = batchIn(records);
-        // The retry of an idempotent producer gets the offsets of the original, which may be deleted.
-        if (from === undefined || from < Math.max(logStartOffset, 0) || batch === undefined) continue;
-        const to = from + batch.recordCount;
-        const last = written.last[partition];
-        const follows =
-          last?.request.link === request.link &&
-          last.layout === layout &&
-          last.schemasEnd === schemasEnd &&
-          from >= last.from;
-        if (follows && from <= last.to) last.to = Math.max(last.to, to);
-        else this.#add(written, { topic, partition, from, to, request, layout, schemasEnd });
-      }
+      const { baseOffset, logStartOffset = 0 } = entryIn(result) ?? {};
+      const from = result === undefined ? stored.logOf({ topic, partition })?.logEndOffset : baseOffset;
+      // The retry of an idempotent producer gets the offsets of the original, which may be deleted.
+      if (from === undefined || from < Math.max(logStartOffset, 0) || batch === undefined) continue;
+      const to = from + batch.recordCount;
+      const last = written.last[partition];
+      const follows =
+        last?.request.link === request.link &&
+        last.layout === layout &&
+        last.schemasEnd === schemasEnd &&
+        from >= last.from;
+      if (follows && from <= last.to) last.to = Math.max(last.to, to);
+      else this.#add(written, { topic, partition, from, to, request, layout, schemasEnd });
     }
   }
 

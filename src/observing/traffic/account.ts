@@ -3,11 +3,11 @@ import type { SeenRequest } from './clients.ts';
 import { Fetches, type FetchListener } from './fetches.ts';
 import { GroupMembers } from './group-members.ts';
 import { GroupOffsets, type OffsetListener } from './group-offsets.ts';
-import { MissingTopics } from './missing-topics.ts';
+import { MissingTopics, type TopicListener } from './missing-topics.ts';
 import type { Outcome } from './outcome.ts';
 import type { StoredRecords } from './stored-records.ts';
 
-export interface AccountListener extends FetchListener, OffsetListener {
+export interface AccountListener extends FetchListener, OffsetListener, TopicListener {
   /** The account has reached a limit, and is incomplete from now on. */
   overflowed(part: 'members' | 'fetches' | 'offsets', reason: string): void;
 }
@@ -23,7 +23,7 @@ export class Account {
   readonly missingTopics: MissingTopics;
 
   constructor(stored: StoredRecords, listener: AccountListener) {
-    this.missingTopics = new MissingTopics(stored);
+    this.missingTopics = new MissingTopics(stored, listener);
     this.members = new GroupMembers(stored, (reason) => listener.overflowed('members', reason));
     this.fetches = new Fetches(stored, listener, (reason) => listener.overflowed('fetches', reason));
     this.offsets = new GroupOffsets({ stored, members: this.members, fetches: this.fetches }, listener, (reason) =>

@@ -15,12 +15,22 @@ export interface MissingTopic {
   count: number;
 }
 
-/** The topics for which clients have asked in vain. */
+export interface TopicListener {
+  /**
+   * The Metadata request of a client has created this topic.
+   * @param isReported whether the response has it without an error
+   */
+  createdAutomatically(name: string, request: SeenRequest, isReported: boolean): void;
+}
+
+/** The topics that did not exist when a client asked for them. */
 export class MissingTopics {
   readonly #stored: StoredRecords;
+  readonly #listener: TopicListener;
   readonly #asked = new BoundedMap<string, MissingTopic>(MAX_TOPICS, () => {});
 
-  constructor(stored: StoredRecords) {
+  constructor(stored: StoredRecords, listener: TopicListener) {
+    this.#listener = listener;
     this.#stored = stored;
   }
 
@@ -29,16 +39,24 @@ export class MissingTopics {
     return [...this.#asked.values()];
   }
 
-  requested(exchange: Exchange, { client }: SeenRequest): Outcome | undefined {
-    const topics = exchange.bodyOf(Metadata.request)?.topics;
-    if (!topics?.some((named) => this.#asked.has(named.name ?? '') || this.#stored.anyTopicOf(named) === undefined))
-      return undefined;
+  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    const { topics, allowAutoTopicCreation } = exchange.bodyOf(Metadata.request) ?? {};
+    const names = (topics ?? []).flatMap(({ name }) => name ?? []);
+    const isMissing = (name: string): boolean => this.#stored.anyTopicOf({ name }) === undefined;
+    if (!names.some((name) => this.#asked.has(name) || isMissing(name))) return undefined;
+    let creatable: ReadonlySet<string> = new Set();
     return {
+      handled: () => {
+        if (allowAutoTopicCreation === true && this.#stored.hasMetadata) creatable = new Set(names.filter(isMissing));
+      },
       answered: (result) => {
-        for (const { name, errorCode } of (result as Input<typeof Metadata.response>).topics ?? []) {
+        for (const { name, errorCode = ErrorCode.NONE } of (result as Input<typeof Metadata.response>).topics ?? []) {
           if (!name) continue;
           if (errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) this.#asked.delete(name);
-          else this.#asked.ensure(name, () => ({ name, clientId: client.id, count: 0 })).count++;
+          else this.#asked.ensure(name, () => ({ name, clientId: request.client.id, count: 0 })).count++;
+          const isReported = errorCode === ErrorCode.NONE;
+          if (creatable.has(name) && (isReported || !isMissing(name)))
+            this.#listener.createdAutomatically(name, request, isReported);
         }
       },
     };

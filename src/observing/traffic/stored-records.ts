@@ -20,7 +20,7 @@ export const cursorOf = (batch: RecordBatch): RecordCursor =>
   openRecords(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' });
 
 /** A topic as requests and responses name it. */
-interface NamedTopic {
+export interface NamedTopic {
   readonly name?: string | null | undefined;
   readonly topic?: string | undefined;
   readonly topicId?: string | undefined;

@@ -84,10 +84,9 @@ export interface ClusterSnapshot extends ClusterState {
   readonly takenAt: number;
 }
 
-/** JSON in gzip, whose checksum shows damage. Release 0.1.0 reads `staticRetention`. */
+/** JSON in gzip, whose checksum shows damage. */
 export async function encodeClusterSnapshot(snapshot: ClusterSnapshot, clock: Clock): Promise<Buffer> {
-  const staticRetention = longestRetention(Object.values(snapshot.brokerRetention ?? {}));
-  const pieces = jsonPieces({ version: VERSION, ...snapshot, staticRetention });
+  const pieces = jsonPieces({ version: VERSION, ...snapshot });
   const text = Buffer.concat(await mapInSlices(clock, pieces, (piece) => Buffer.from(piece)));
   return text.length < SMALL_BYTES ? gzipSync(text) : promisify(gzip)(text);
 }

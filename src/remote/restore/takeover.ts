@@ -60,7 +60,7 @@ export async function prepareTakeover(
   }
   const [heartbeat, waiting] = last;
   return async (claim) => {
-    // Conditions have no effect on some S3 servers, and release 0.1.0 does not write the claim at a start.
+    // Conditions have no effect on some S3 servers.
     if (valueOf(await readHeartbeat(store))?.sentAt !== heartbeat?.sentAt || (await versionOfClaim()) !== version)
       throw running();
     if (valueOf(await readHeartbeat(store, WAITING_KEY))?.sentAt !== waiting?.sentAt) throw running();

@@ -50,7 +50,7 @@ export async function electReplica(
     if (current()?.leader === choice.brokerId) return { leader: choice.brokerId };
   }
   if (refusal !== ErrorCode.INVALID_REQUEST) return refusal;
-  // The controllers of Apache Kafka and of 0.1.0 cannot elect a named replica. They take the next one if this one fails meanwhile.
+  // The controller of Apache Kafka cannot elect a named replica. It takes the next one if this one fails meanwhile.
   const errorCode = await (choice.isFirst ? electFirst(context, replica) : electByOrder(context, replica, choice));
   if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.ELECTION_NOT_NEEDED) return errorCode;
   await untilKnown(context.clock, () => current()?.leader !== NO_LEADER, TIMEOUT_MS);

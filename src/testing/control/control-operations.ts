@@ -26,8 +26,18 @@ import {
 import { turbulenceOperations } from './turbulence-operations.ts';
 
 /** The response to `GET /`. */
+/** The packages for other languages refuse another number. Raise it here and there when they need a new operation or field. */
+export const API_VERSION = 2;
+
 export const overview = object(
-  { bootstrapServers: text, addresses: listOf(text), clusterId: text, missing: listOf(text), hasWarnings: boolean },
+  {
+    apiVersion: integer,
+    bootstrapServers: text,
+    addresses: listOf(text),
+    clusterId: text,
+    missing: listOf(text),
+    hasWarnings: boolean,
+  },
   { schemaRegistryUrl: text, proxyUrl: text },
 );
 
@@ -36,6 +46,7 @@ export function overviewOf(
   hasWarnings: boolean,
 ): TypeOf<typeof overview> {
   return {
+    apiVersion: API_VERSION,
     bootstrapServers,
     addresses,
     clusterId,

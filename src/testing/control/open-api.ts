@@ -1,4 +1,4 @@
-import { operations, overview } from './control-operations.ts';
+import { API_VERSION, operations, overview } from './control-operations.ts';
 import { FAILURES } from './failures.ts';
 import { forkId, type Operation } from './operation.ts';
 import { about, listOf, named, object, oneOf, text, type Schema } from './schema.ts';
@@ -56,7 +56,7 @@ export function openApi({ hasToken }: { readonly hasToken: boolean }): object {
   const schemas = {};
   return {
     openapi: '3.1.0',
-    info: { title: 'Control API of Ottla', version: '1' },
+    info: { title: 'Control API of Ottla', version: String(API_VERSION) },
     security: hasToken ? [{ token: [] }] : [],
     paths: withReferences({ '/': { get }, ...Object.fromEntries(posts) }, schemas),
     components: { schemas, securitySchemes: { token: { type: 'http', scheme: 'bearer' } } },

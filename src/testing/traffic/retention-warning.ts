@@ -1,9 +1,8 @@
 import { isoTime, type Logger } from '../../base/index.ts';
 import { topicConfig, type BrokerConfig } from '../../config/index.ts';
-import { ConfigResourceType, type MetadataImage } from '../../metadata/index.ts';
+import { ConfigResourceType, type MetadataImage, type Topic } from '../../metadata/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
-import { batchesOf } from '../../wire/records/index.ts';
-import type { Exchange } from '../../observing/index.ts';
+import { partitionsProduced, type Exchange, type NamedTopic } from '../../observing/index.ts';
 import { warn } from '../../services/input/index.ts';
 
 /** Warns once for each topic about records that retention will delete soon, such as test data with timestamps of 1970. */
@@ -30,14 +29,11 @@ export class RetentionWarning {
     if (request === undefined) return;
     const { image, now } = this.#clusterNow();
     if (image === undefined) return;
-    for (const { name, topicId, partitionData } of request.topicData) {
-      const topic = name === '' ? image.topics.byId(topicId)?.name : name;
+    const topicOf = ({ name, topicId = '' }: NamedTopic): Topic | undefined =>
+      name ? image.topics.byName(name) : image.topics.byId(topicId);
+    for (const { topic: { name: topic } = {}, batch } of partitionsProduced(request, { topicOf })) {
       if (topic === undefined || this.#warned.has(topic)) continue;
-      const newest = Math.max(
-        ...partitionData.flatMap(({ records }) =>
-          [...batchesOf(records ?? Buffer.alloc(0))].map(({ maxTimestamp }) => maxTimestamp),
-        ),
-      );
+      const newest = batch?.maxTimestamp ?? -1;
       if (newest >= 0 && newest < now - this.#retentionMs(topic, image)) this.#warn(topic, newest, now);
     }
   }

@@ -1,9 +1,8 @@
 import type { Logger } from '../../base/index.ts';
 import type { ConnectionContext } from '../../server/index.ts';
 import { Produce } from '../../wire/messages/index.ts';
-import { batchesOf } from '../../wire/records/index.ts';
 import { warn } from '../../services/input/index.ts';
-import type { Exchange } from '../../observing/index.ts';
+import { firstBatchIn, type Exchange } from '../../observing/index.ts';
 
 /** A new client begins with one of the correlation ids up to this one. */
 const MAX_FIRST_CORRELATION_ID = 1;
@@ -71,8 +70,6 @@ function idIn(message: unknown): string | number | undefined {
 }
 
 function senderOf(exchange: Exchange): string | number | undefined {
-  const records = exchange.bodyOf(Produce.request)?.topicData[0]?.partitionData[0]?.records;
-  if (records === undefined || records === null) return idIn(exchange.body);
-  const [batch] = batchesOf(records);
-  return batch?.producerId;
+  const body = exchange.bodyOf(Produce.request);
+  return body === undefined ? idIn(exchange.body) : firstBatchIn(body)?.producerId;
 }

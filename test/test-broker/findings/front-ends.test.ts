@@ -109,7 +109,7 @@ test('the console shows the findings', async () => {
     ]);
     const xml = readFileSync(path, 'utf8');
     rmSync(folder, { recursive: true });
-    expect(xml).toMatch(/tests="14" failures="1" errors="0" skipped="1"/);
+    expect(xml).toMatch(/tests="16" failures="1" errors="0" skipped="1"/);
     expect(xml).toMatch(/name="unsafe-acks"><failure type="warning".*&#60;shop&#62;/);
   }, 120_000);
 

@@ -56,6 +56,9 @@ class ModuleNames:
                 return getattr(module, name)
             raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
 
+_API_VERSION = 2
+"""That of the control API."""
+
 
 @dataclass(frozen=True)
 class Snapshot:
@@ -92,7 +95,9 @@ class Broker(ModuleNames):
         self._has_begun_stop = False
         self._stopping = threading.RLock()
         overview = control.overview()
-        self._has_warnings_of_start: bool = overview.get("hasWarnings", True)
+        if overview.get("apiVersion") != _API_VERSION:
+            raise OttlaError("the broker is from another release than this package: install the same release of both")
+        self._has_warnings_of_start: bool = overview["hasWarnings"]
         self.bootstrap_servers: str = overview["bootstrapServers"]
         self.addresses: list[str] = overview["addresses"]
         self.cluster_id: str = overview["clusterId"]

@@ -5,34 +5,35 @@ import type { GroupLag } from '../lag.ts';
 import { durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
 import type { LagWatch, Pace } from './lag-watch.ts';
 
-/** The worst first. `trend` is the coarser field of `groups describe --json`. */
+/** The severity of each verdict, the worst first. */
 const VERDICTS = {
-  stuck: { severity: 'trouble', trend: 'standing' },
-  'no commit': { severity: 'trouble', trend: 'unknown' },
-  blocked: { severity: 'trouble', trend: 'standing' },
-  rebalancing: { severity: 'trouble', trend: 'standing' },
-  'no members': { severity: 'trouble', trend: 'standing' },
-  unassigned: { severity: 'trouble', trend: 'standing' },
-  'beyond the end': { severity: 'trouble', trend: 'unknown' },
-  'falling behind': { severity: 'trouble', trend: 'falling behind' },
-  unknown: { severity: 'doubt', trend: 'unknown' },
-  steady: { severity: 'doubt', trend: 'steady' },
-  behind: { severity: 'doubt', trend: 'unknown' },
-  'catching up': { severity: 'fine', trend: 'catching up' },
-  'keeping up': { severity: 'fine', trend: 'keeping up' },
-  'caught up': { severity: 'fine', trend: 'caught up' },
-  'no partitions': { severity: 'fine', trend: 'unknown' },
+  stuck: 'trouble',
+  'no commit': 'trouble',
+  blocked: 'trouble',
+  rebalancing: 'trouble',
+  'no members': 'trouble',
+  unassigned: 'trouble',
+  'beyond the end': 'trouble',
+  'falling behind': 'trouble',
+  unknown: 'doubt',
+  steady: 'doubt',
+  behind: 'doubt',
+  'catching up': 'fine',
+  'keeping up': 'fine',
+  'caught up': 'fine',
+  'no partitions': 'fine',
 } as const;
 type Name = keyof typeof VERDICTS;
 
-export type Verdict = (typeof VERDICTS)[Name] & {
+export interface Verdict {
   readonly verdict: Name;
+  readonly severity: (typeof VERDICTS)[Name];
   /** 0 is the worst. */
   readonly rank: number;
   /** Only while it is catching up. */
   readonly doneInMs: number | null;
   readonly summary: string;
-};
+}
 
 const NAMES = Object.keys(VERDICTS);
 /** Rates that differ by less than this share count as equal. */
@@ -40,7 +41,7 @@ const STEADY_SHARE = 0.1;
 
 const judged = (verdict: Name, summary: string, doneInMs: number | null = null): Verdict => ({
   verdict,
-  ...VERDICTS[verdict],
+  severity: VERDICTS[verdict],
   rank: NAMES.indexOf(verdict),
   doneInMs,
   summary,

@@ -390,7 +390,7 @@ export class StoreOwnership implements Ownership {
 
   /** Succeeds if no copy of this cluster writes to the store. */
   async #checkOthers(claim: Claim | undefined): Promise<Step> {
-    const { store, cluster, nodeId, origin, logger } = this.#options;
+    const { store, cluster, origin, logger } = this.#options;
     const ofOriginal = failure(
       'conflict',
       `${store.name} belongs to another cluster with the same id, of which this data folder is a copy, so this one does not change it. If the original is gone for good, delete ${CLAIM_KEY}`,
@@ -407,10 +407,6 @@ export class StoreOwnership implements Ownership {
       );
     this.#isWatching = state === 'unknown';
     if (state !== 'running') return state === 'ended' ? DONE : 'watching';
-    if (writer === undefined && cluster.image().topics.partition(REMOTE_METADATA_TOPIC, 0)?.leader !== nodeId) {
-      this.#watch.excuse();
-      return failure('conflict', `a broker of release 0.1.0 has ${store.name}, so uploads wait for its upgrade`);
-    }
     // A broker of this cluster that is stopping or cut off is no sign of a copy.
     const fenced = [...cluster.image().brokers.values()].find(({ incarnationId }) => incarnationId === writer);
     if (fenced !== undefined && !origin.isCopy) {

@@ -35,7 +35,6 @@ export interface Group {
 export interface Diagnosis extends Judged {
   /** The age of the oldest record that the group has not committed. */
   readonly behindMs: number | null;
-  readonly trend: string;
   readonly doneInMs: number | null;
   readonly summary: string;
   readonly causes: readonly { readonly kind: string; readonly text: string; readonly record?: RecordPlace }[];

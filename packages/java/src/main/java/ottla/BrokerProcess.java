@@ -40,6 +40,7 @@ final class BrokerProcess {
     private final Deque<String> lines = new ArrayDeque<>();
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String controlUrl;
+    private volatile String executable;
     private volatile boolean isReady;
     private volatile boolean isStopped;
     private volatile boolean isKilled;
@@ -77,6 +78,7 @@ final class BrokerProcess {
                 process.follow();
             }
             if (process.isReady) {
+                process.executable = command.get(command.size() - 1);
                 return process;
             }
         } catch (IOException error) {
@@ -98,6 +100,11 @@ final class BrokerProcess {
         reader.setDaemon(true);
         reader.start();
         return settled.await(START_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** Names the executable, or the address of a broker that another process has started. */
+    String origin() {
+        return executable == null ? controlUrl : executable;
     }
 
     String controlUrl() {

@@ -42,6 +42,9 @@ public final class Ottla implements AutoCloseable {
         }
     }
 
+    /** That of the control API. */
+    private static final int API_VERSION = 2;
+
     private final BrokerProcess process;
     private final Control control;
     private final JsonObject overview;
@@ -53,6 +56,10 @@ public final class Ottla implements AutoCloseable {
         this.process = process;
         this.control = control;
         overview = control.overview();
+        if (overview.getInt("apiVersion") != API_VERSION) {
+            throw new OttlaException(
+                    process.origin() + " is from another release than this library: install the same release of both");
+        }
         if (control.fork() == null) {
             UncheckedReads.OPEN.add(this);
         }
@@ -149,22 +156,14 @@ public final class Ottla implements AutoCloseable {
     }
 
     void logWarningsOfStart() {
-        // An older executable does not say it.
-        if (overview.getBoolean("hasWarnings", true)) {
+        if (overview.getBoolean("hasWarnings")) {
             warnings();
         }
     }
 
     /** All that the broker has said about probable mistakes of the test. The logger {@code ottla} gets them too. */
     public List<String> warnings() {
-        try {
-            control.call("warnings");
-        } catch (OttlaException error) {
-            // An older executable does not have the operation. For a closed fork, the same code is an error.
-            if (control.fork() != null || error.getCause() != null || !error.code().equals("notFound")) {
-                throw error;
-            }
-        }
+        control.call("warnings");
         return List.copyOf(control.warnings());
     }
 
@@ -426,7 +425,7 @@ public final class Ottla implements AutoCloseable {
                 if (error.code().equals("failed")) {
                     throw error;
                 }
-                // An older executable does not have the operation.
+                // A fork ends with the broker from which it was made.
                 return;
             }
         }

@@ -24,13 +24,9 @@ import java.util.regex.Pattern;
  */
 record SharedProcess(Process child, int port, String token) {
     private static final Pattern READY = Pattern.compile("Ottla takes requests on port (\\d+) with the token (\\w+)");
-    /** The exit code of the command for a wrong use. */
-    private static final int UNKNOWN_FLAG = 2;
 
     /** The process for the next start. */
     private static SharedProcess kept;
-    /** Whether the executable has refused the flag. */
-    private static boolean isTooOld;
 
     /** Returns null if no shared process takes the request. */
     static synchronized Channel request(List<String> command, List<String> flags, Map<String, String> variables)
@@ -49,9 +45,7 @@ record SharedProcess(Process child, int port, String token) {
             kept.child.getOutputStream().close();
             kept = null;
         }
-        if (!isTooOld) {
-            kept = start(Channel.launch(command, List.of("--on-request"), variables));
-        }
+        kept = start(Channel.launch(command, List.of("--on-request"), variables));
         return kept == null ? null : kept.open(request);
     }
 
@@ -63,8 +57,6 @@ record SharedProcess(Process child, int port, String token) {
         SharedProcess started = null;
         try {
             started = reading.get(Channel.stopSeconds, TimeUnit.SECONDS);
-            isTooOld = started == null && child.waitFor(Channel.stopSeconds, TimeUnit.SECONDS)
-                    && child.exitValue() == UNKNOWN_FLAG;
             return started;
         } catch (ExecutionException | TimeoutException error) {
             return null;
