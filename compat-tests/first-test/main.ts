@@ -5,11 +5,13 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';
-import { RecordingLogger, Slots } from '../../src/base/index.ts';
+import { diskFileSystem, RecordingLogger, Slots, systemClock, systemRandom } from '../../src/base/index.ts';
+import { Consumer, createClient } from '../../src/client/index.ts';
 import type * as testing from '../../src/testing/index.ts';
 import { Program, type Command } from '../program.ts';
 import { Tally } from '../tally.ts';
 import { APPLICATIONS } from './applications.ts';
+import { READERS, readsSecondTopic } from './second-topic.ts';
 
 const { startBroker } = createRequire(import.meta.url)('ottla/testing') as typeof testing;
 const { values, positionals } = parseArgs({ options: { long: { type: 'boolean' } }, allowPositionals: true });
@@ -55,6 +57,31 @@ async function withTopics({ broker, start, warnings }: Stage): Promise<void> {
   deepStrictEqual(warnings(), []);
 }
 
+/** The test reads the input too, without a group and with the client id of the application. */
+async function besideReader({ broker, start }: Stage): Promise<void> {
+  const first = start();
+  const [{ clientId = '' } = {}] = await broker.waitForGroup('billing', STARTING);
+  await first.kill();
+  await broker.clock.advance('1 minute');
+  await broker.waitForGroup('billing', { members: 0 });
+  const properties = new Map(Object.entries({ 'bootstrap.servers': broker.bootstrapServers, 'client.id': clientId }));
+  const environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, environment: {} };
+  const client = await createClient(properties, environment);
+  const reader = new Consumer(client, { topics: ['orders'], start: 'earliest', random: systemRandom });
+  let isReading = true;
+  const reading = (async () => {
+    while (isReading) await reader.poll(100);
+  })();
+  try {
+    start();
+    await broker.waitForGroup('billing', STARTING);
+    await billsOrders(broker, 'watched', PARTITIONS);
+  } finally {
+    isReading = false;
+    await reading.finally(() => client.close());
+  }
+}
+
 async function withoutTopics({ broker, start }: Stage): Promise<void> {
   start();
   // A client has had its time once it has connected.
@@ -69,7 +96,7 @@ async function withoutTopics({ broker, start }: Stage): Promise<void> {
 
 async function run(test: typeof withTopics, { command, args }: Command, protocol: string): Promise<void> {
   const logger = new RecordingLogger();
-  const topics = test === withTopics ? [{ name: 'orders', partitions: PARTITIONS.length }, 'bills'] : [];
+  const topics = test !== withoutTopics ? [{ name: 'orders', partitions: PARTITIONS.length }, 'bills'] : [];
   const broker = await startBroker({ topics, logger });
   const programs: Program[] = [];
   const start = (): Program => {
@@ -100,11 +127,17 @@ for (const { name, protocols, isWrapper, command } of APPLICATIONS) {
     for (const [where, test] of Object.entries({
       'with its topics': withTopics,
       'on an empty broker': withoutTopics,
+      'beside a reader with its client id': besideReader,
     })) {
       const what = `${name}, ${protocol}, ${where}`;
       if (!what.includes(positionals[0] ?? '')) continue;
       checks.push(slots.run(() => tally.check(what, async () => run(test, await (installed ??= command()), protocol))));
     }
+}
+for (const reader of READERS) {
+  const what = `${reader.join(', ')}, with a second topic`;
+  if (what.includes(positionals[0] ?? ''))
+    checks.push(slots.run(() => tally.check(what, () => readsSecondTopic(startBroker, reader))));
 }
 await Promise.all(checks);
 tally.close();

@@ -50,7 +50,7 @@ function commandOf(page: string, name: string): string[] {
 
 async function runJobs(): Promise<void> {
   const [command = assert.fail('no job'), ofGitLab] =
-    read('testing/ci.md').match(/(?<=- (run: )?)npx ottla run .*/g) ?? [];
+    read('testing/ci.md').match(/(?<=- (run: )?)npx --no-install ottla run .*/g) ?? [];
   assert.equal(ofGitLab, command);
   writeFileSync(join(home, 'suite.cjs'), SUITE);
   writeFileSync(join(home, 'package.json'), JSON.stringify({ scripts: { test: 'node suite.cjs' } }));

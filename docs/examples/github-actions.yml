@@ -13,4 +13,4 @@ jobs:
         with:
           node-version: 24
       - run: npm ci
-      - run: npx ottla run --topics orders --fail-on-findings --findings-junit findings.xml -- npm test
+      - run: npx --no-install ottla run --topics orders --fail-on-findings --findings-junit findings.xml -- npm test

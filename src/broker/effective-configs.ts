@@ -215,6 +215,8 @@ function consumerGroupsConfig(
       downgrade: migration === 'downgrade' || migration === 'bidirectional',
     },
     regexRefreshIntervalMs: broker.get('group.consumer.regex.refresh.interval.ms'),
+    // Apache Kafka has no config for its ten seconds, which is as long as a test waits.
+    minRegexIntervalMs: hasTestPace ? TEST_PACE_MS : 10_000,
     sessionTimeoutMs: (groupId) =>
       own(groupId)?.get('consumer.session.timeout.ms') ?? config().get('group.consumer.session.timeout.ms'),
     heartbeatIntervalMs: (groupId) =>

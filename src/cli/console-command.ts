@@ -26,7 +26,7 @@ export const passwordMechanisms = (given: Properties): string[] => [
 ];
 
 /** @param commands loaded by the caller, because a broker does not need them */
-export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof Commands): Command {
+export function consoleCommand({ defineOn, UsageError }: typeof Commands): Command {
   const command = new Command('console').description('serve the web console').helpGroup('For any Kafka cluster:');
   for (const option of consoleOptions('')) command.addOption(option);
   command.option('--sign-in', 'ask each visitor for a user and a password, even if the client properties have them');
@@ -44,7 +44,7 @@ export function consoleCommand({ defineOn, registryUrlOf, UsageError }: typeof C
     const target = {
       properties: asks ? new Map([...given].filter(([name]) => !CREDENTIALS.test(name))) : given,
       mechanisms: asks ? passwordMechanisms(given) : undefined,
-      registry: { url: registryUrlOf(given), isOwn: false },
+      registry: { ...(await session.registryPlace()), isOwn: false },
     };
     const flags = {
       consolePort: port,

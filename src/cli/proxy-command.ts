@@ -24,7 +24,7 @@ const KEY_STORE = /^ssl\.keystore\.(location|key)$/;
 const HANDSHAKE_MS = 10_000;
 
 /** @param commands loaded by the caller, because a broker does not need them */
-export function proxyCommand({ defineOn, registryUrlOf, UsageError }: typeof Commands): Command {
+export function proxyCommand({ defineOn, UsageError }: typeof Commands): Command {
   const command = new Command('proxy')
     .description("produce and consume over HTTP, with the API of Confluent's REST Proxy")
     .helpGroup('For any Kafka cluster:');
@@ -64,7 +64,7 @@ export function proxyCommand({ defineOn, registryUrlOf, UsageError }: typeof Com
     const target = {
       properties,
       mechanisms: hasSasl ? passwordMechanisms(given) : undefined,
-      registry: { url: registryUrlOf(properties), isOwn: false },
+      registry: { ...(await session.registryPlace()), isOwn: false },
     };
     const isInImage = options.image === true;
     const host = options.host || (rest.host ?? (isInImage ? '' : 'localhost'));

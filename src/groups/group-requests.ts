@@ -65,6 +65,8 @@ export interface ConsumerGroupsConfig extends ModernGroupsConfig {
   readonly migration: { readonly upgrade: boolean; readonly downgrade: boolean };
   /** `group.consumer.regex.refresh.interval.ms` */
   readonly regexRefreshIntervalMs: number;
+  /** Minimum time between two resolutions of a group's regular expressions. */
+  readonly minRegexIntervalMs: number;
 }
 
 export type AssignorName = 'uniform' | 'range';

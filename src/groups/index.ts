@@ -20,3 +20,4 @@ export { groupsMachine, type GroupsMachine } from './groups-machine.ts';
 export type { GroupsSoftState } from './step.ts';
 export { subscriptionIn } from './consumer/consumer-protocol.ts';
 export { StreamsStatus } from './streams/streams-requests.ts';
+export { matching as topicsMatching } from './consumer/topic-regex.ts';

@@ -40,6 +40,7 @@ const defaults: GroupsConfig = {
     maxSize: 2 ** 31 - 1,
     migration: { upgrade: true, downgrade: true },
     regexRefreshIntervalMs: 10 * MINUTE,
+    minRegexIntervalMs: 10_000,
     sessionTimeoutMs: () => 45_000,
     heartbeatIntervalMs: () => 5000,
     assignmentIntervalMs: () => 0,

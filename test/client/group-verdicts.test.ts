@@ -267,7 +267,7 @@ test('a consumer that fetches one offset again and again is stuck after 10 s', a
   ]);
 });
 
-test('a consumer that began at the end is caught up, in the metrics too, until it hangs on a new record', async () => {
+test('a consumer that began at the end raises no alarm, and is not called caught up, until it hangs on a new record', async () => {
   const { own, after, consumer } = await started({
     records: { orders: Array(5_000).fill('a') },
     config: { 'ottla.metrics.listener': '127.0.0.1:0' },
@@ -275,7 +275,7 @@ test('a consumer that began at the end is caught up, in the metrics too, until i
   await consumer({ fromBeginning: false });
   await own.waitForGroup('billing', PATIENT);
   await after(0);
-  expect(await after(600)).toMatchObject({ verdict: 'caught up' });
+  expect(await after(600)).toMatchObject({ verdict: 'uncommitted' });
   const page = await (await fetch(`http://127.0.0.1:${own.metricsPort}/metrics`)).text();
   expect(page).toMatch(/^ottla_group_uncommitted_records\{group="billing".*\} 0$/m);
   await own.produce('orders', 'new');

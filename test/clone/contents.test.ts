@@ -372,7 +372,9 @@ test('what the user may not read is named, and is left out only with --skip-deni
   expect(refused.out).toMatch(/may not read them:\n.*groups: theirs\n.*topics: hidden, locked\n.*configs.*: vague/);
   expect(existsSync(clone.folder)).toBe(false);
   await clone.execute('--skip-denied');
-  const { run } = commandsFor((await broker({ from: clone.folder })).bootstrapServers);
+  const { run } = commandsFor(
+    (await broker({ from: clone.folder, config: { 'ottla.unguarded': true } })).bootstrapServers,
+  );
   expect((await run('topics describe vague')).out).toMatch(/retention.ms +-1/);
 });
 

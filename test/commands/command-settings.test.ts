@@ -72,7 +72,7 @@ describe('environment variables for a single node in a compose file', () => {
     };
     expect(listening({}, environment)).toEqual([
       'PLAINTEXT :29092 broker:29092',
-      'PLAINTEXT_HOST :9092 localhost:9092',
+      'PLAINTEXT_HOST localhost:9092 localhost:9092',
     ]);
     const { notes, config } = settings({}, environment);
     expect(notes).toEqual([expect.stringMatching(/^KAFKA_ZOOKEEPER_CONNECT is not needed/)]);
@@ -81,7 +81,7 @@ describe('environment variables for a single node in a compose file', () => {
 
   test('that set only advertised.listeners do not change the port', () => {
     expect(listening({}, { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:19092' })).toEqual([
-      'PLAINTEXT :9092 localhost:19092',
+      'PLAINTEXT localhost:9092 localhost:19092',
     ]);
   });
 });

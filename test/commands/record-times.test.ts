@@ -50,12 +50,13 @@ test.each([
   [{ 'retention.ms': -1 }, false],
   [{ 'cleanup.policy': 'compact' }, false],
   [{ 'message.timestamp.type': 'LogAppendTime' }, false],
-])('an old record for a topic with the configs %j gets a warning: %s', async (config, warns) => {
+])('an old record for a topic with the configs %j is refused: %s', async (config, isRefused) => {
   const { run } = commandsFor((await broker({ topics: [{ name: 'orders', config }] })).bootstrapServers);
-  const { code, err } = await run('produce orders --json', {
-    input: '{"key": "a", "value": "tea", "timestamp": 1600000000000}',
-  });
-  expect([code, err.includes('beyond retention.ms')]).toEqual([0, warns]);
+  const input = '{"key": "a", "value": "tea", "timestamp": 1600000000000}';
+  const { code, err } = await run('produce orders --json', { input });
+  expect([code, err.includes('beyond retention.ms')]).toEqual([Number(isRefused), isRefused]);
+  expect((await run('consume orders')).out).toBe(isRefused ? '' : 'tea\n');
+  expect(await run('produce orders --json --allow-expired', { input })).toMatchObject({ code: 0, err: '' });
 });
 
 test('produce says so if it cannot read the retention', async () => {
@@ -64,5 +65,5 @@ test('produce says so if it cannot read the retention', async () => {
   const ran = await commandsFor(started.bootstrapServers).run('produce orders --json', {
     input: '{"value": "tea", "timestamp": 1600000000000}',
   });
-  expect(ran).toMatchObject({ code: 0, err: expect.stringContaining('retention.ms of orders is unknown') });
+  expect(ran).toMatchObject({ code: 1, err: expect.stringContaining('retention.ms of orders is unknown') });
 });

@@ -286,11 +286,11 @@ describe('with a schema', () => {
     },
   );
 
-  test('produce warns once of plain text', async () => {
+  test('produce refuses plain text', async () => {
     await register('one-value', 'AVRO', '"string"');
     expect(await run('produce one -k key', { input: 'a\nb' })).toMatchObject({
-      code: 0,
-      err: expect.stringMatching(/^Warning: one-value has a schema, .* --value-schema encodes them.\n$/),
+      code: 1,
+      err: expect.stringMatching(/one-value has a schema, .* --value-schema encodes JSON[^]*0 records were sent/),
     });
   });
 

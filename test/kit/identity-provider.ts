@@ -53,7 +53,7 @@ export class IdentityProvider {
   /** A token that is valid for 1,000 seconds. */
   token(claims: object = {}): string {
     const iat = Math.floor(Date.now() / 1000);
-    const signed = `${part({ alg: 'ES256', kid: String(this.#keyId) })}.${part({ sub: 'app', iat, exp: iat + 1000, ...claims })}`;
+    const signed = `${part({ alg: 'ES256', kid: String(this.#keyId) })}.${part({ sub: 'app', aud: 'kafka', iss: 'shop', iat, exp: iat + 1000, ...claims })}`;
     const signature = sign('sha256', Buffer.from(signed), { key: this.#keys.privateKey, dsaEncoding: 'ieee-p1363' });
     return `${signed}.${signature.toString('base64url')}`;
   }
@@ -64,6 +64,8 @@ export class IdentityProvider {
     return {
       'sasl.enabled.mechanisms': 'OAUTHBEARER',
       'sasl.oauthbearer.jwks.endpoint.url': `${this.url}/keys`,
+      'sasl.oauthbearer.expected.audience': 'kafka',
+      'sasl.oauthbearer.expected.issuer': 'shop',
       'sasl.oauthbearer.token.endpoint.url': `${this.url}/token`,
       [`${prefix}.jaas.config`]: `${OAUTH}LoginModule required clientId="app" clientSecret="sesame" ${this.trust};`,
       [`${prefix}.server.callback.handler.class`]: `${OAUTH}ValidatorCallbackHandler`,

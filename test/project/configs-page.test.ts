@@ -36,6 +36,7 @@ used.delete('sasl.jaas.config');
 // The rules of `config` read these, or the code builds their names.
 for (const name of [
   'remote.log.delete.on.disable',
+  ...['audience', 'issuer'].map((claim) => `sasl.oauthbearer.allow.unverified.${claim}`),
   'remote.log.storage.system.enable',
   ...['class.name', 'class.path', 'impl.prefix'].map((end) => `remote.log.storage.manager.${end}`),
   ...['max.bytes.per.second', 'quota.window.num', 'quota.window.size.seconds'].flatMap((end) =>

@@ -136,3 +136,25 @@ test('brokers sign in to the controller and to each other with tokens', async ()
   await until(() => first.broker.image().topics.partition('orders', 0)?.leader === 1);
   expect(await produceTo(wire, 'orders', batchOf(['a']), { acks: -1 })).toMatchObject({ errorCode: 0 });
 });
+
+test.each([
+  ['audience', 'aud'],
+  ['issuer', 'iss'],
+])('without an expected %s, a listener starts only if any is allowed', async (name, claim) => {
+  const forgotten = { [`sasl.oauthbearer.expected.${name}`]: '' };
+  const foreign = provider.token({ [claim]: 'another tenant' });
+  expect(await accepts(await start(), foreign)).toBe(false);
+  await expect(start(forgotten)).rejects.toThrow(`sasl.oauthbearer.expected.${name} must be set`);
+  const allowing = await start({ ...forgotten, [`sasl.oauthbearer.allow.unverified.${name}`]: 'true' });
+  expect(await accepts(allowing, foreign)).toBe(true);
+});
+
+test('keys without the handler that checks them stop the start', async () => {
+  const configs = Object.entries(provider.configs('sasl_plaintext')).filter(
+    ([name]) => !name.includes('server.callback'),
+  );
+  const listener = { listeners: 'SASL_PLAINTEXT://127.0.0.1:0', 'security.inter.broker.protocol': 'SASL_PLAINTEXT' };
+  await expect(broker({ config: { ...listener, ...Object.fromEntries(configs) } })).rejects.toThrow(
+    'would take tokens without a signature',
+  );
+});

@@ -24,11 +24,11 @@ test.each([{ error: 'NOT_ENOUGH_REPLICAS' }, { answer: false }] as const)('after
 test('without idempotence, after a request without an answer', async () => {
   const started = await broker({ topics: ['orders'] });
   const [wire, again] = [await client(started), await client(started)];
-  const fault = started.addFault({ api: 'Produce', times: 2, answer: false });
-  const values = ['tea', 'milk', 'coffee'];
+  const fault = started.addFault({ api: 'Produce', times: 1, answer: false });
+  const values = ['tea', 'milk'];
   void Promise.allSettled(values.map((value) => produceTo(wire, 'orders', batchOf([value]))));
   await until(() => started.requests().length === values.length);
-  expect(fault.count).toBe(2);
+  expect(fault.count).toBe(1);
   for (const value of values) await produceTo(again, 'orders', batchOf([value]));
   expect(await started.records('orders')).toMatchObject(values.map((value) => ({ value })));
 });

@@ -14,6 +14,7 @@ import { openStore, withRetries } from '../../adapters/object-store/index.ts';
 import { RemoteSegments } from '../../remote/remote-segments/index.ts';
 import {
   executeRestore,
+  expiredRecords,
   planRestore,
   prepareTakeover,
   preview,
@@ -38,6 +39,7 @@ const EXIT = { failed: 1, misused: 2 } as const;
 export interface RestoreOptions extends Pick<StartOptions, 'remoteStorage' | 'dataDir' | 'properties' | 'config'> {
   readonly brokers?: number;
   readonly readOnly?: true;
+  readonly allowExpired?: true;
   readonly keepRecords?: true;
   readonly snapshot?: string;
   readonly execute?: true;
@@ -103,6 +105,12 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   const nameProblem = diskNameProblem(fs, target.folder, plan.topics);
   if (nameProblem !== undefined)
     throw new RestoreError(`${nameProblem}: choose a --data-dir on a disk that respects case`);
+  if (options.allowExpired !== true && expiredRecords(plan, clock.now()).length > 0) {
+    const choice =
+      'Add --keep-records to keep the records that are beyond their retention, or --allow-expired to let them go';
+    if (execute === true) throw new RestoreError(`nothing was changed. ${choice}`);
+    print([`${choice}.`]);
+  }
   if (execute !== true) return print([`Nothing was changed. Add --execute to write ${target.folder}.`]);
   refuseUsedFolder(target.folder);
   const nodes = nodesOf(target, brokers);

@@ -21,6 +21,8 @@ export interface MemberDescription {
   readonly clientId: string;
   readonly clientHost: string;
   readonly topics: readonly string[];
+  /** Only in groups of type `consumer`; other members resolve their patterns themselves. */
+  readonly topicRegex?: string;
   readonly assignment: readonly TopicPartition[];
   /** These two do not exist in classic groups. */
   readonly targetAssignment?: readonly TopicPartition[];

@@ -158,6 +158,7 @@ function consumerGroup(group: ConsumerGroupDescribeResponse['groups'][number]): 
       clientId,
       clientHost,
       topics: member.subscribedTopicNames,
+      ...(member.subscribedTopicRegex ? { topicRegex: member.subscribedTopicRegex } : {}),
       assignment: assigned(member.assignment),
       targetAssignment: assigned(member.targetAssignment),
       epoch: member.memberEpoch,

@@ -12,9 +12,6 @@ import { Refusal } from '../refusal.ts';
 import type { Step } from '../step.ts';
 import { syntaxErrorOf, matching } from './topic-regex.ts';
 
-/** Minimum time between two resolutions of a group's regular expressions. */
-const MIN_REFRESH_INTERVAL_MS = 10_000;
-
 /** A pending resolution: the in-memory state that only consumer groups have. */
 interface Resolution {
   readonly regexes: readonly string[];
@@ -58,7 +55,7 @@ export function updateRegexes(
   const [last] = group.regexes.values();
   const lastMs = last?.timestamp ?? -Infinity;
   const isResolving = step.soft.modern.get(groupId)?.own !== undefined;
-  if (isResolving || step.now <= lastMs + MIN_REFRESH_INTERVAL_MS) return outcome;
+  if (isResolving || step.now <= lastMs + step.config.consumer.minRegexIntervalMs) return outcome;
   const subscribed = [...regexesWith(group, update.before, update.after).keys()];
   const isDue =
     isNew ||

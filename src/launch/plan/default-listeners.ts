@@ -35,3 +35,11 @@ export function defaultListeners(
     .map((listener) => endpointText({ ...listener, host: hostOf(listener.name) }))
     .join(',');
 }
+
+/** For a further port without `--host`: `localhost` if the first listener for clients is on loopback, and otherwise all addresses. */
+export function defaultHost(given: Properties, options: StartOptions): string {
+  const first = splitList(given.get('listeners') ?? defaultListeners(given, options, process.env))
+    .map((text) => parseEndpoint(text))
+    .find((each) => each?.name !== 'CONTROLLER');
+  return isLoopback(first?.host ?? '') ? 'localhost' : '';
+}

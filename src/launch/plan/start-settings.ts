@@ -25,7 +25,7 @@ import {
   type SettingsOfAnyNode,
 } from '../../broker/index.ts';
 import { adviceOn } from '../process/print-error.ts';
-import { defaultListeners } from './default-listeners.ts';
+import { defaultHost, defaultListeners } from './default-listeners.ts';
 import { isAccessible, logDirsOf, MEMORY_FOLDER } from './folders.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
@@ -150,7 +150,8 @@ export function setChoices(given: Map<string, string>, { as, strict, remoteStora
 }
 
 /** By default, metrics are available only on this machine; with `--metrics-port`, on the addresses of the broker. */
-export function metricsListener(given: Properties, { host = '', metricsPort, metrics }: StartOptions): string {
+export function metricsListener(given: Properties, options: StartOptions): string {
+  const { host = defaultHost(given, options), metricsPort, metrics } = options;
   const configured = given.get(metricsConfigs.listener);
   if (metricsPort !== undefined) return withPort(configured || addressText({ host, port: 0 }), metricsPort);
   return metrics ? (configured ?? `localhost:${DEFAULT_METRICS_PORT}`) : '';

@@ -6,6 +6,7 @@ import { GroupOffsets, type OffsetListener } from './group-offsets.ts';
 import { MissingTopics, type TopicListener } from './missing-topics.ts';
 import type { Outcome } from './outcome.ts';
 import type { StoredRecords } from './stored-records.ts';
+import { UnnamedTopics } from './unnamed-topics.ts';
 
 export interface AccountListener extends FetchListener, OffsetListener, TopicListener {
   /** The account has reached a limit, and is incomplete from now on. */
@@ -21,9 +22,11 @@ export class Account {
   readonly fetches: Fetches;
   readonly offsets: GroupOffsets;
   readonly missingTopics: MissingTopics;
+  readonly unnamedTopics: UnnamedTopics;
 
   constructor(stored: StoredRecords, listener: AccountListener) {
     this.missingTopics = new MissingTopics(stored, listener);
+    this.unnamedTopics = new UnnamedTopics(stored);
     this.members = new GroupMembers(stored, (reason) => listener.overflowed('members', reason));
     this.fetches = new Fetches(stored, listener, (reason) => listener.overflowed('fetches', reason));
     this.offsets = new GroupOffsets({ stored, members: this.members, fetches: this.fetches }, listener, (reason) =>
@@ -32,6 +35,7 @@ export class Account {
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+    this.unnamedTopics.note(exchange, request);
     // The offsets come first, because they ask whether this is the first fetch of a connection.
     return (
       this.offsets.requested(exchange, request) ??

@@ -44,6 +44,8 @@ export class Client {
   disturbedAtMs = -Infinity;
   /** Its last request or response of `LOOKUPS`. */
   lookedUpMs = 0;
+  /** Its last ListOffsets request or response. */
+  listedMs = 0;
 
   constructor(id: string, sinceMs: number) {
     this.id = id;
@@ -84,6 +86,7 @@ export class Client {
 
   noteLookup({ api }: Exchange): void {
     if (LOOKUPS.has(api.apiKey)) this.lookedUpMs = systemClock.elapsed();
+    if (api.apiKey === ListOffsets.request.apiKey) this.listedMs = this.lookedUpMs;
   }
 
   identify({ api, version, connection }: Exchange): void {

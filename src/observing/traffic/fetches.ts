@@ -31,6 +31,8 @@ export interface FetchListener {
 export interface Position extends Place {
   readonly link: Link;
   offset: number;
+  /** When the connection first fetched the partition, by `systemClock.elapsed`. */
+  readonly sinceMs: number;
   /** Whether the connection's last request has fetched it. In a fetch session, a request names only changes (KIP-227). */
   isCurrent: boolean;
 }
@@ -159,10 +161,11 @@ export class Fetches {
       const isOfApplication = this.#stored.topicOf(named) !== undefined;
       for (const { partition, fetchOffset: offset } of named.partitions) {
         if (topic?.partitions[partition] === undefined) continue;
-        const position = { topic, partition, link, offset, isCurrent: true };
-        positions.set(placeKey(position), position);
+        const key = placeKey({ topic, partition });
+        const sinceMs = positions.get(key)?.sinceMs ?? request.arrivedMs;
+        positions.set(key, { topic, partition, link, offset, sinceMs, isCurrent: true });
         if (!isOfApplication) continue;
-        this.#firstOffsets.ensure(placeKey(position), () => offset);
+        this.#firstOffsets.ensure(key, () => offset);
         Object.assign(this.#readerOf(request, { topic, partition }), { lastOrder: request.order, offset });
       }
     }

@@ -29,6 +29,8 @@ export interface Member {
   isServed: boolean;
   /** Whether its last request has no response yet. */
   isWaiting: boolean;
+  /** When it got its first assignment, by `systemClock.elapsed`; undefined if that was not seen. */
+  firstAssignedMs?: number;
 }
 
 /** Includes what members that have left have shown. */
@@ -108,6 +110,9 @@ export class GroupMembers {
           member = this.#add(groupId, given, request, joining);
         if (!assignment || request.api === 'StreamsGroupHeartbeat') return;
         this.#groupOf(groupId).assignedMs = systemClock.elapsed();
+        // The first response of the consumer protocol can have an assignment without partitions.
+        const { topicPartitions } = assignment as { readonly topicPartitions?: readonly unknown[] };
+        if (member?.joined !== undefined && topicPartitions?.length !== 0) member.firstAssignedMs ??= request.arrivedMs;
       },
       ended: (isDelivered) => {
         if (member?.last !== request) return;

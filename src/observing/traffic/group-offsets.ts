@@ -81,6 +81,8 @@ export class GroupOffsets {
   readonly #pending: BoundedMap<string, Map<string, Commit>>;
   /** By client id and partition. */
   readonly #starts: BoundedMap<string, Start>;
+  /** By group. */
+  readonly #askedTopics = new BoundedMap<string, Set<string>>(MAX_POSITIONS, () => {});
   /** Those that have asked for the offsets of a group. */
   readonly #groupClients = new WeakSet<Client>();
 
@@ -95,6 +97,11 @@ export class GroupOffsets {
   /** By group. Without the offsets of open and aborted transactions. */
   committedAt(place: Place): ReadonlyMap<string, number> {
     return this.#committed.get(placeKey(place)) ?? new Map();
+  }
+
+  /** The topics whose offsets in the group a client has asked for by name, as a consumer does before it reads them. */
+  askedTopicsOf(groupId: string): ReadonlySet<string> {
+    return this.#askedTopics.get(groupId) ?? new Set();
   }
 
   requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
@@ -178,6 +185,8 @@ export class GroupOffsets {
     for (const { groupId = '', topics = [] } of [...groups, { groupId: question.groupId, topics: ofOnlyGroup }])
       for (const named of topics) {
         const topic = stored.topicOf(named);
+        const name = topic?.name ?? named.name;
+        if (name && !isOfAdmin) this.#askedTopics.ensure(groupId, () => new Set()).add(name);
         for (const {
           partitionIndex: partition = 0,
           committedOffset = -1,

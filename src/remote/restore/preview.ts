@@ -38,7 +38,7 @@ export function preview(plan: RestorePlan, brokers: number, now: number): string
     ...(missing.length === 0 ? ['Nothing is known to be missing.'] : ['Missing:', ...indented(missing)]),
     ...section(
       'Beyond their retention, and deleted when the new cluster starts (--keep-records prevents that):',
-      topics.flatMap((topic) => expiredOfTopic(topic, now)),
+      expiredRecords(plan, now),
     ),
     ...section('Earlier snapshots (--snapshot):', shortened(contents.earlierNames.toReversed())),
   ];
@@ -63,6 +63,10 @@ function describeTopic(topic: PlannedTopic, { snapshot, keepsAll }: RestorePlan)
     keepsAll !== undefined && isTiered(topic) ? '; gets retention.ms=-1 and retention.bytes=-1' : inherited;
   return `topic ${name}: ${counted(partitions.length, 'partition')}, ${records}${retention}`;
 }
+
+/** A line for each partition with records that the new cluster would delete at its start. */
+export const expiredRecords = ({ topics }: RestorePlan, now: number): string[] =>
+  topics.flatMap((topic) => expiredOfTopic(topic, now));
 
 function expiredOfTopic({ name, partitions, configs }: PlannedTopic, now: number): string[] {
   if (configs['cleanup.policy']?.includes('delete') === false) return [];

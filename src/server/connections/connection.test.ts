@@ -225,3 +225,19 @@ describe('a large response', () => {
     expect(state.readBytes).toBe(2 * MIB);
   });
 });
+
+describe('Produce requests of a client that may have gone', () => {
+  test('begin two at a time, and more with each response that is written', async () => {
+    const { begun, receive, take } = connected({ requestMs: 0, isPipelined: true });
+    await receive(frames(100));
+    expect(begun()).toBe(2);
+    await take();
+    expect(begun()).toBe(4);
+  });
+
+  test('all begin if they have no response', async () => {
+    const { begun, receive } = connected({ requestMs: 0, isPipelined: true, reply: [] });
+    await receive(frames(100));
+    expect(begun()).toBe(100);
+  });
+});

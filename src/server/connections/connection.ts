@@ -45,6 +45,9 @@ const PIECE_BYTES = 1024 * 1024;
 const SMALL_PIECE_BYTES = 16 * 1024;
 /** Time that one connection may use the event loop before other connections continue, ms. */
 const TURN_MS = 2;
+/** Produce requests that may begin before a response has been written, at first and after `QUIET_MS` without a response. */
+const FIRST_WINDOW = 2;
+const QUIET_MS = 100;
 
 /**
  * A client's connection. It receives frames, passes them to the pipeline and sends the responses in order.
@@ -52,6 +55,10 @@ const TURN_MS = 2;
  * As in Apache Kafka, a request begins after the previous one is answered. Only Produce requests run concurrently, up to a limit.
  * While no request may begin, the socket is not read, so a slow client fills the socket buffers of the system instead of the
  * broker's memory.
+ *
+ * Only a failed write shows that a client has given up and closed its connection. It will send its queued requests again, so each one
+ * that is still stored becomes a duplicate. The number of unanswered Produce requests therefore starts low, and grows with each
+ * written response.
  */
 export class Connection {
   readonly context: ConnectionContext;
@@ -85,6 +92,10 @@ export class Connection {
   #mutedUntilMs = 0;
   /** Time at which the next complete frame began to wait for the previous request. */
   #waitingSinceMs: number | undefined;
+  /** Produce requests whose response has not been written yet, and the limit for them. */
+  #unconfirmed = 0;
+  #window = FIRST_WINDOW;
+  #confirmedMs = 0;
 
   constructor(
     socket: Socket,
@@ -224,6 +235,8 @@ export class Connection {
   #canBeginNext(): boolean {
     if (this.#mutedUntilMs > 0) return false;
     if (this.#held || this.#isSendingPieces || this.#socket.writableLength >= this.#limits.maxUnsentBytes) return false;
+    if (this.#turnStartMs - this.#confirmedMs > QUIET_MS) this.#window = FIRST_WINDOW;
+    if (this.#unconfirmed >= this.#window) return false;
     const last = this.#slots.last;
     if (last === undefined) return true;
     if (!last.pipelined || this.#slots.length >= this.#limits.maxPipelined || this.#memory.isCrowded) return false;
@@ -293,6 +306,7 @@ export class Connection {
       heldBytes: frame.length,
     };
     this.#slots.push(slot);
+    if (slot.pipelined) this.#unconfirmed++;
     this.#memory.begun(slot.heldBytes);
     const begun = this.#pipeline.begin(frame, this.context, this.#waitingSinceMs ?? this.#lastActiveMs);
     this.#waitingSinceMs = undefined;
@@ -353,21 +367,23 @@ export class Connection {
       if (slot.refusal !== undefined) return this.#closeAfterResponses(slot.refusal);
       if (slot.chunks === undefined) return;
       this.#slots.shift();
-      this.#send(slot.chunks, slot.timing);
+      this.#send(slot.chunks, slot);
       if (slot.closing !== undefined) return this.#closeAfterResponses(slot.closing);
     }
   }
 
-  #send(chunks: readonly Chunk[], timing: RequestTiming | undefined): void {
+  #send(chunks: readonly Chunk[], { timing, pipelined }: Slot): void {
+    // With acks=0, a client may close its connection right after its last request.
+    if (chunks.length === 0 && pipelined) this.#unconfirmed--;
     if (chunks.length === 0) return;
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
     timing?.sending(bytes, this.#clock.elapsed());
-    if (chunks.every(isInMemory)) this.#write(chunks, bytes, timing);
+    if (chunks.every(isInMemory)) this.#write(chunks, bytes, timing, pipelined);
     else this.#sendPieces(new AnswerPieces(chunks, bytes, this.#pool), timing);
   }
 
   /** Responses that complete in the same turn are sent with one system call. */
-  #write(chunks: readonly Buffer[], bytes: number, timing: RequestTiming | undefined): void {
+  #write(chunks: readonly Buffer[], bytes: number, timing: RequestTiming | undefined, isProduce: boolean): void {
     const last = chunks.length - 1;
     if (!this.#corked) {
       this.#corked = true;
@@ -379,14 +395,21 @@ export class Connection {
       });
     }
     const taken = this.#pipeline.outstanding(bytes);
-    const sent = (): void => {
+    const sent = (error: Error | null | undefined): void => {
       taken();
       this.#metrics.sentBytes += bytes;
       timing?.sent(this.#clock.elapsed());
       for (const chunk of chunks) this.#pool.recycle(chunk);
+      if (isProduce && !error) this.#confirmed();
     };
     for (let i = 0; i < last; i++) this.#socket.write(chunks[i] as Buffer);
     this.#socket.write(chunks[last] as Buffer, sent);
+  }
+
+  #confirmed(): void {
+    const wasFull = this.#unconfirmed-- >= this.#window++;
+    this.#confirmedMs = this.#lastActiveMs;
+    if (wasFull) this.#pump();
   }
 
   /** Reads the next piece of the response after the client has received the previous one. */

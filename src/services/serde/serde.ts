@@ -40,6 +40,15 @@ interface Registered {
   readonly schema: string;
   readonly schemaType?: SchemaType;
   readonly references?: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
+  readonly ruleSet?: Partial<Record<'domainRules' | 'encodingRules', readonly Rule[] | null>> | null;
+}
+
+/** A rule of a data contract. */
+interface Rule {
+  readonly name: string;
+  readonly type?: string;
+  readonly mode?: string;
+  readonly disabled?: boolean;
 }
 
 interface Compiled {
@@ -94,6 +103,14 @@ export class Serde {
     const path = 'id' in choice ? `/schemas/ids/${choice.id}` : versionPath(choice.subject, choice.version ?? 'latest');
     const registered = await this.#registry.request<Registered>('GET', path);
     const name = 'id' in choice ? `schema ${choice.id}` : `the schema of ${choice.subject}`;
+    const { domainRules, encodingRules } = registered.ruleSet ?? {};
+    const rule = [...(domainRules ?? []), ...(encodingRules ?? [])].find(
+      ({ mode, disabled }) => disabled !== true && mode !== 'READ',
+    );
+    if (rule !== undefined)
+      throw new Error(
+        `${name} has the rule ${rule.name} of type ${rule.type}, which Ottla cannot run: write its records with a serializer of Confluent`,
+      );
     const { type, codec } = await this.#compile(registered);
     if (choice.message !== undefined && type !== 'PROTOBUF')
       throw new Error(`${name} has no message ${choice.message}, because its type is ${type}`);

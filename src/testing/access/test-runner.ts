@@ -1,10 +1,10 @@
-/** Reads how long the running test may take, so that a wait can fail before its runner does, and say what is missing. */
+/** Reads how long the running test or hook may take, so that a wait can fail before its runner does, and say what is missing. */
 import { systemClock } from '../../base/index.ts';
 
 export interface TestLimit {
   readonly ms: number;
-  /** When its timer began or later, by `systemClock.elapsed`. Undefined if another limit may apply, such as that of a hook. */
-  readonly startedMs: number | undefined;
+  /** When its timer began, by `systemClock.elapsed`. */
+  readonly startedMs: number;
   readonly runner: string;
   readonly howToRaise: string;
 }
@@ -14,31 +14,14 @@ interface JestStep {
   readonly concurrent?: boolean;
 }
 
-interface JestState {
-  readonly testTimeout: number;
-  readonly currentlyRunningTest: JestStep | null;
-}
-
 interface VitestTask {
-  readonly type: string;
-  readonly timeout?: number;
   readonly concurrent?: boolean;
-  readonly result?: {
-    readonly state: string;
-    readonly startTime?: number;
-    readonly retryCount?: number;
-    readonly repeatCount?: number;
-    readonly hooks?: Readonly<Record<string, string>>;
-  };
 }
 
 /** These are undocumented, so each may be missing. */
 const globals = globalThis as Record<symbol, unknown> & {
-  readonly __vitest_worker__?: {
-    readonly current?: VitestTask;
-    readonly config?: { readonly testTimeout: number; readonly hookTimeout: number };
-  };
-  readonly Bun?: { readonly main: string };
+  readonly __vitest_worker__?: { readonly current?: VitestTask };
+  readonly __vitest_index__?: { readonly TestRunner?: { readonly prototype: object } };
 };
 
 /** The hook or the function of a test that Jest 30 runs now. Earlier versions have no such events. */
@@ -53,45 +36,39 @@ if (Array.isArray(jestHandlers))
 
 function jestLimit(): TestLimit | undefined {
   const key = Object.getOwnPropertySymbols(globals).find(({ description }) => description === 'JEST_STATE_SYMBOL');
-  const state = key && (globals[key] as JestState | undefined);
-  if (state === undefined) return undefined;
+  const state = key && (globals[key] as { readonly testTimeout: number } | undefined);
+  if (state === undefined || jestStep === undefined) return undefined;
   return {
-    ms: (jestStep ?? state.currentlyRunningTest)?.timeout || state.testTimeout,
-    startedMs: jestStep?.startedMs,
+    ms: jestStep.timeout || state.testTimeout,
+    startedMs: jestStep.startedMs,
     runner: 'Jest',
     howToRaise: 'set testTimeout: 30_000 in its config, or call jest.setTimeout(30_000)',
   };
 }
 
-/** The first wait in each run of a test whose hooks have taken an unknown time. */
-const firstWaits = new WeakMap<VitestTask, Map<string, number>>();
+/** Vitest 4.1 sets this property of its runner while the timer of a test or hook runs. `aroundEach` and `aroundAll` do not set it. */
+let vitestStep: { readonly ms: number; readonly startedMs: number; readonly task: VitestTask | undefined } | undefined;
+const vitestRunner = globals.__vitest_index__?.TestRunner?.prototype;
+if (vitestRunner !== undefined)
+  Object.defineProperty(vitestRunner, '_currentTaskTimeout', {
+    configurable: true,
+    get: () => vitestStep?.ms,
+    set(ms: number | undefined) {
+      const task = globals.__vitest_worker__?.current;
+      vitestStep = ms === undefined ? undefined : { ms, startedMs: systemClock.elapsed(), task };
+    },
+  });
 
 function vitestLimit(): TestLimit | undefined {
-  const { current: task, config } = globals.__vitest_worker__ ?? {};
-  if (config === undefined) return undefined;
-  const about = { runner: 'Vitest', howToRaise: 'set testTimeout and hookTimeout to 30_000 in its config' };
-  const { state, startTime, retryCount = 0, repeatCount = 0, hooks = {} } = task?.result ?? {};
-  if (task?.type !== 'test' || state !== 'run' || Object.values(hooks).includes('run'))
-    return { ...about, ms: config.hookTimeout, startedMs: undefined };
-  if (task.timeout === undefined || task.concurrent === true)
-    return { ...about, ms: task.timeout ?? config.testTimeout, startedMs: undefined };
-  const nowMs = systemClock.elapsed();
-  if (startTime !== undefined && retryCount + repeatCount + Object.keys(hooks).length === 0)
-    return { ...about, ms: task.timeout, startedMs: nowMs - (systemClock.now() - startTime) };
-  const run = `${retryCount} ${repeatCount}`;
-  const startedMs = firstWaits.get(task)?.get(run) ?? nowMs;
-  firstWaits.set(task, new Map([[run, startedMs]]));
-  return { ...about, ms: task.timeout, startedMs };
+  const task = globals.__vitest_worker__?.current;
+  // The property stays set after a timeout, and concurrent tests overwrite it.
+  if (vitestStep === undefined || vitestStep.task !== task || task?.concurrent === true) return undefined;
+  const { ms, startedMs } = vitestStep;
+  return { ms, startedMs, runner: 'Vitest', howToRaise: 'set testTimeout and hookTimeout to 30_000 in its config' };
 }
 
-/** Bun does not tell its limit, so this is its default. */
-const bunLimit = (): TestLimit | undefined =>
-  /[._](test|spec)\.[cm]?[jt]sx?$/.test(globals.Bun?.main ?? '')
-    ? { ms: 5_000, startedMs: undefined, runner: 'By default, Bun', howToRaise: 'run bun test --timeout 30000' }
-    : undefined;
-
-/** Undefined under other runners, and without a limit. */
+/** Undefined without a limit, and if the runner does not tell it. */
 export function testLimit(): TestLimit | undefined {
-  const limit = vitestLimit() ?? jestLimit() ?? bunLimit();
+  const limit = vitestLimit() ?? jestLimit();
   return limit !== undefined && limit.ms > 0 ? limit : undefined;
 }

@@ -3,7 +3,7 @@ import { testLimit } from './test-runner.ts';
 
 /** Twice the 5 s after which most clients commit. */
 const DEFAULT_MS = 10_000;
-/** Leaves time for a test's other steps under the 5 s of Jest, Vitest and Bun. */
+/** Leaves time for a test's other steps under the 5 s of Jest and Vitest. */
 const SHORT_DEFAULT_MS = 4_000;
 const OTHER_STEPS_MS = 1_000;
 /** For the description of what is missing. */
@@ -29,7 +29,7 @@ export function waitTime(timeout: string | number | undefined): WaitTime {
   if (limit === undefined) return exactTime(askedMs);
   const { startedMs, runner, howToRaise } = limit;
   const usualMs = timeout === undefined ? Math.max(limit.ms - OTHER_STEPS_MS, SHORT_DEFAULT_MS) : Infinity;
-  const leftMs = startedMs === undefined ? Infinity : startedMs + limit.ms - LAST_CHECK_MS - systemClock.elapsed();
+  const leftMs = startedMs + limit.ms - LAST_CHECK_MS - systemClock.elapsed();
   const ms = Math.max(Math.floor(Math.min(askedMs, usualMs, leftMs)), 0);
   if (ms === askedMs) return exactTime(ms);
   const hint =

@@ -6,7 +6,7 @@ import {
   hasRegistry,
   NO_REGISTRY,
   RECORD_PROPERTIES,
-  schemaWarnings,
+  refuseUnencoded,
   unencodedParts,
 } from '../../tools/target/index.ts';
 import { checkType, warn, warnOfUnknown, type PropertyTypes } from '../../services/input/index.ts';
@@ -64,9 +64,8 @@ export function recordMethods(kit: Kit): RecordMethods {
       const all = records.flat();
       const encoded = await encodeRecords(target, topic, all);
       warnOfUnknown(logger, all, RECORD_PROPERTIES, (name) => `produce ignores ${name} in records`);
-      const stored = await appendRecords(target, topic, encoded);
-      for (const warning of await schemaWarnings(target, topic, unencodedParts(all))) warn(logger, warning);
-      return stored;
+      await refuseUnencoded(target, topic, unencodedParts(all));
+      return appendRecords(target, topic, encoded);
     },
     async records(topic) {
       const isSameTest = activity.currentTest();

@@ -4,6 +4,7 @@ import { byPartition, partitionName, type GroupDescription, type TopicPartition 
 import { nameDoubt } from '../../observing/index.ts';
 import { partitionsOfTopic } from '../access/reading.ts';
 import type { Kit } from '../kit/kit.ts';
+import { subscribedBy } from './subscriptions.ts';
 
 const MAX_NAMED = 5;
 
@@ -47,16 +48,14 @@ export const howToCreate = (kit: Kit, names: readonly string[]): string =>
 export const consumes = ({ type, protocolType }: GroupDescription): boolean =>
   type === 'share' || protocolType === 'consumer';
 
-const subscribedBy = ({ members }: GroupDescription): string[] => [...new Set(members.flatMap(({ topics }) => topics))];
-
-export const missingSubscriptions = ({ nodes }: Kit, group: GroupDescription): string[] =>
-  subscribedBy(group).filter((topic) => nodes.image().topics.byName(topic) === undefined);
+export const missingSubscriptions = (kit: Kit, group: GroupDescription): string[] =>
+  subscribedBy(kit, group).filter((topic) => kit.nodes.image().topics.byName(topic) === undefined);
 
 /** The subscribed partitions that no member owns. */
-export function unownedPartitions({ nodes }: Kit, group: GroupDescription): TopicPartition[] {
+export function unownedPartitions(kit: Kit, group: GroupDescription): TopicPartition[] {
   const ownedOf = byPartition(group.members.flatMap(({ assignment }) => assignment));
-  return subscribedBy(group)
-    .flatMap((topic) => partitionsOfTopic(nodes, topic))
+  return subscribedBy(kit, group)
+    .flatMap((topic) => partitionsOfTopic(kit.nodes, topic))
     .filter((each) => ownedOf(each) === undefined);
 }
 

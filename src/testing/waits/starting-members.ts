@@ -15,6 +15,8 @@ interface StartingMember {
   readonly memberId: string;
   /** The partitions that it has not fetched, and that have no committed offset to begin at. */
   readonly unknown: readonly TopicPartition[];
+  /** Whether it has a partition without a committed offset for which it has not shown where it begins. */
+  readonly needsLookup: boolean;
 }
 
 /** A leader can assign nothing before it has the metadata of its topics, and a cooperative rebalance takes two rounds. */
@@ -58,12 +60,12 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
   if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
 }
 
-function isIdle({ traffic }: Kit, groupId: string, { memberId, unknown }: StartingMember): boolean {
+function isIdle({ traffic }: Kit, groupId: string, { memberId, needsLookup }: StartingMember): boolean {
   const { members } = traffic.account;
   const member = members.get(groupId, memberId);
   const assignedMs = members.assignedMs(groupId);
   const lookedUpMs = member?.last.client.lookedUpMs ?? 0;
-  const mayBeAsleep = unknown.length > 0 && member?.last.api === 'ConsumerGroupHeartbeat' && lookedUpMs < assignedMs;
+  const mayBeAsleep = needsLookup && member?.last.api === 'ConsumerGroupHeartbeat' && lookedUpMs < assignedMs;
   return systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= (mayBeAsleep ? ASLEEP_MS : IDLE_MS);
 }
 
@@ -82,18 +84,27 @@ async function startingMembers(
     // Many clients have one default id, so the fetches of another group can look like those of this member.
     const own = connected.filter(({ last }) => last.client.id === clientId);
     const others = [...new Set(own.map((each) => each.groupId))].filter((each) => each !== groupId);
-    const isFetched = ({ topic: name, partition }: TopicPartition): boolean => {
+    const { firstAssignedMs = 0, last } = account.members.get(groupId, memberId) ?? {};
+    const positionsOf = ({ topic: name, partition }: TopicPartition) => {
       const topic = nodes.image().topics.byName(name);
       const positions = topic === undefined ? [] : account.fetches.positions({ topic, partition });
-      const found = positions.filter(({ link, isCurrent }) => isCurrent && link.client.id === clientId);
-      const readers = 1 + others.filter((each) => account.members.topicsOf(each).has(name)).length;
+      return positions.filter(({ link, isCurrent }) => isCurrent && link.client.id === clientId);
+    };
+    const isFetched = (each: TopicPartition): boolean => {
+      const found = positionsOf(each);
+      const readers = 1 + others.filter((other) => account.members.topicsOf(other).has(each.topic)).length;
       return (
         found.length >= readers &&
         found.some(({ link }) => (account.fetches.lastOf(link)?.arrivedMs ?? 0) >= assignedMs)
       );
     };
     const hasNoOffset = (each: TopicPartition): boolean => storedOf(each) === undefined;
-    const waiting = assignment.filter((each) => (isShare ? hasNoOffset(each) : !isFetched(each)));
-    return waiting.length === 0 ? [] : { memberId, unknown: waiting.filter(hasNoOffset) };
+    // A reader without a group can have the same id too. The member fetches only after it has the partition, and has asked where it begins.
+    const isOwnFetch = (each: TopicPartition): boolean =>
+      positionsOf(each).some(({ sinceMs }) => sinceMs >= firstAssignedMs) &&
+      (!hasNoOffset(each) || (last?.client.listedMs ?? 0) >= firstAssignedMs);
+    const waiting = assignment.filter((each) => (isShare ? hasNoOffset(each) : !(isFetched(each) && isOwnFetch(each))));
+    const unknown = waiting.filter((each) => hasNoOffset(each) && (isShare || !isFetched(each)));
+    return waiting.length === 0 ? [] : { memberId, unknown, needsLookup: waiting.some(hasNoOffset) };
   });
 }

@@ -8,6 +8,7 @@ import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
 import { withCheckedNames } from './misspelt-names.ts';
 import { obstacles } from './obstacles.ts';
 import { shareLag } from './share-lag.ts';
+import { subscribedBy } from './subscriptions.ts';
 import { checkWaitOptions } from '../access/waiting.ts';
 
 /** The default of `auto.commit.interval.ms` in the Java client and in librdkafka. */
@@ -77,14 +78,15 @@ async function progressOf(kit: Kit, groupId: string, given: readonly string[] | 
   };
 }
 
-/** The coordinator names no topics during a rebalance, or after a consumer has crashed and left. */
-function subscriptionOf({ traffic }: Kit, group: GroupDescription | undefined): readonly string[] {
+/** The coordinator names no topics during a rebalance, after a consumer has crashed and left, or if consumers use `assign()`. */
+function subscriptionOf(kit: Kit, group: GroupDescription | undefined): readonly string[] {
   if (group === undefined) return [];
-  const current = group.members.flatMap(({ topics, targetAssignment = [] }) => [
-    ...topics,
-    ...targetAssignment.map(({ topic }) => topic),
-  ]);
-  return group.state === 'Stable' ? current : [...current, ...traffic.account.members.topicsOf(group.groupId)];
+  const { members, offsets } = kit.traffic.account;
+  const targets = group.members.flatMap(({ targetAssignment = [] }) => targetAssignment.map(({ topic }) => topic));
+  const current = [...subscribedBy(kit, group), ...targets];
+  if (group.state === 'Stable') return current;
+  const earlier = members.topicsOf(group.groupId);
+  return [...current, ...(earlier.size > 0 ? earlier : offsets.askedTopicsOf(group.groupId))];
 }
 
 async function describeLag(

@@ -133,7 +133,8 @@ export async function registryOf({ registry, properties }: Target, identity: Ide
   const tls = registry.isOwn
     ? { rejectUnauthorized: false }
     : await registryTls(registry.url, properties, diskFileSystem);
-  const send = httpTransport({ url: registry.url, credentials, tls });
+  const direct = httpTransport({ url: registry.url, credentials, tls });
+  const send = registry.checked?.(direct) ?? direct;
   const bearer = token === undefined ? {} : { authorization: `Bearer ${token}` };
   return new RegistryClient((path, request) =>
     send(path, { ...request, headers: { ...request.headers, ...bearer } }).catch(({ message }: Error) => {

@@ -1,3 +1,4 @@
+import type { RegistryTransport } from '../../services/serde/index.ts';
 import type { LocalBroker } from '../../client/index.ts';
 import type { Properties } from '../../config/index.ts';
 import type { HttpSecurity } from '../../adapters/http/index.ts';
@@ -16,7 +17,14 @@ export interface Target {
   /** The running brokers in child processes. Users with a certificate reach them through this process, which has checked it. */
   readonly children?: () => readonly LocalBroker[];
   /** `isOwn` if this process listens on the URL. */
-  readonly registry: { readonly url: string; readonly isOwn: boolean } | undefined;
+  readonly registry:
+    | {
+        readonly url: string;
+        readonly isOwn: boolean;
+        /** Wraps the transport to an address that is only a default. */
+        readonly checked?: (send: RegistryTransport) => RegistryTransport;
+      }
+    | undefined;
   /** Whether all brokers belong to this process, also those that do not run. */
   readonly isAllLocal?: boolean;
 }

@@ -23,7 +23,6 @@ export { defineOn } from './session/action.ts';
 export { topicPattern } from './admin/matching-topics.ts';
 export { pointInTime, repeated, UsageError, wholeNumber } from './session/arguments.ts';
 export type { Session } from './session/session.ts';
-export { registryUrlOf } from './session/registry.ts';
 
 const COMMANDS = [
   topicsCommand,

@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../base/index.ts';
 import { headersNamed, textOf } from './filter/conditions.ts';
-import { FilterError, readPath, valuesAt } from './filter/field-path.ts';
+import { FilterError, readPath, valuesAt, type FieldPath } from './filter/field-path.ts';
 import { contentOf, type ShownRecord } from './shown-record.ts';
 
 const MAX_COLUMNS = 20;
@@ -13,9 +13,11 @@ export interface Column {
   readonly title: string;
   /** Null if the record lacks the field. */
   readonly cell: (record: ShownRecord) => string | null;
+  /** Set if it shows a field of this part. */
+  readonly part?: FieldPath['part'] | undefined;
 }
 
-function readColumn(text: string): [cell: Column['cell'], rest: string] {
+function readColumn(text: string): [cell: Column['cell'], rest: string, part?: Column['part']] {
   const [header, quoted, plain] = /^header:(?:"([^"]+)"|([^\s,"]+))?/i.exec(text) ?? [];
   if (header !== undefined) {
     const name = quoted ?? plain;
@@ -29,15 +31,15 @@ function readColumn(text: string): [cell: Column['cell'], rest: string] {
     const values = valuesAt(record, path);
     return values.length === 0 ? null : (textOf(values.length === 1 ? values[0] : values) ?? null);
   };
-  return [cell, rest];
+  return [cell, rest, path.part];
 }
 
 /** Reads fields and headers that are separated by commas or spaces, such as `$.items[0].sku, header:trace`. Throws FilterError. */
 export function parseColumns(list: string): Column[] {
   const columns: Column[] = [];
   for (let text = list; (text = text.replace(/^[\s,]+/, '')) !== '';) {
-    const [cell, rest] = readColumn(text);
-    if (columns.push({ title: text.slice(0, text.length - rest.length), cell }) > MAX_COLUMNS)
+    const [cell, rest, part] = readColumn(text);
+    if (columns.push({ title: text.slice(0, text.length - rest.length), cell, part }) > MAX_COLUMNS)
       throw new FilterError(`there can be at most ${MAX_COLUMNS} columns`);
     text = rest;
   }

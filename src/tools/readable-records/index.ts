@@ -1,6 +1,7 @@
 /** Records for people: files of them, their JSON form, filters, and the search for the newest. */
 export { csvOf, parseColumns, type Column } from './columns.ts';
 export { deadLetterOf, originOf, reasonOf, revived } from './dead-letters.ts';
+export { expiryCheck, expiryCheckOf, type ExpiryCheck } from './expiry.ts';
 export { parseFilter } from './filter/filter.ts';
 export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
 export { sieveOf } from './filter/sieve.ts';
@@ -13,6 +14,6 @@ export { needsSchema } from './needs-schema.ts';
 export { formOf, itemsOfFile, strayFieldsOf } from './record-file.ts';
 export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
-export { selection, type Filters, type Select } from './selection.ts';
+export { selection, UNREAD_FIELDS, type Filters, type Select } from './selection.ts';
 export { knownStateOf, SENT_BACK_TOPIC, statesOf, type TopicState } from './state-topics.ts';
 export { contentOf, type ShownRecord } from './shown-record.ts';

@@ -1,5 +1,7 @@
 import type { ConsumedRecord } from '../../client/index.ts';
 import { schemaHeaderOf } from '../../services/serde/index.ts';
+import type { Column } from './columns.ts';
+import { hasUnreadFields } from './filter/field-path.ts';
 import type { Filter } from './filter/filter.ts';
 import { checkPlainKey, type KeyHash } from './filter/key-partitions.ts';
 import type { Schemas } from './schemas.ts';
@@ -12,6 +14,7 @@ export interface Filters {
   /** `name` or `name=value`. */
   readonly header?: readonly string[];
   readonly filter?: Filter;
+  readonly columns?: readonly Column[];
   /** Set if only the partition of a key is read. */
   readonly keyPartition?: KeyHash | undefined;
 }
@@ -19,9 +22,19 @@ export interface Filters {
 /** Decodes records, and returns those that pass all filters. */
 export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly ShownRecord[]>;
 
-/** @param schemas undefined to decode nothing */
-export function selection(filters: Filters, schemas: Schemas | undefined): Select {
-  const tests = testsOf(filters);
+/** Why a filter or a column has no result for some records. */
+export const UNREAD_FIELDS = 'their keys or values are neither JSON nor have a known schema';
+
+/**
+ * @param schemas undefined to decode nothing
+ * @param onUnread gets each record of which the filter or a column needs a field that cannot be read
+ */
+export function selection(
+  filters: Filters,
+  schemas: Schemas | undefined,
+  onUnread: (record: ShownRecord) => void = () => {},
+): Select {
+  const tests = testsOf(filters, onUnread);
   return async (records) => {
     const hasSchemas =
       schemas !== undefined &&
@@ -49,7 +62,17 @@ async function decodeAll(records: readonly ConsumedRecord[], schemas: Schemas): 
 
 type Test = (record: ShownRecord) => boolean;
 
-function testsOf({ key, value = [], match, header = [], filter }: Filters): Test[] {
+function testsOf(
+  { key, value = [], match, header = [], filter, columns = [] }: Filters,
+  onUnread: (record: ShownRecord) => void,
+): Test[] {
+  const parts = [...new Set(columns.flatMap(({ part }) => part ?? []))];
+  const lastTest: Test = (record) => {
+    const passes = filter?.passes(record) ?? true;
+    if (filter?.isUndecided(record) || (passes && parts.some((part) => hasUnreadFields(record, part))))
+      onUnread(record);
+    return passes;
+  };
   const valueTest =
     (passes: (content: Buffer) => boolean): Test =>
     (record) => {
@@ -59,9 +82,9 @@ function testsOf({ key, value = [], match, header = [], filter }: Filters): Test
   return [
     ...(key === undefined ? [] : [keyTest(key)]),
     ...header.map(headerTest),
-    ...(filter === undefined ? [] : [filter.passes]),
     ...value.map((text) => valueTest((content) => content.includes(text))),
     ...(match === undefined ? [] : [valueTest((content) => match.test(content.toString()))]),
+    ...(filter === undefined && parts.length === 0 ? [] : [lastTest]),
   ];
 }
 

@@ -21,4 +21,4 @@ export { hasRegistry, NO_REGISTRY, registryOf } from './registry-access.ts';
 export { brokerBehind, inTime, settle, spreadMetadata } from './settling.ts';
 export { helperClient, type Target } from './target.ts';
 export { createMissingTopics, createTopics, ensureTopic, newTopic, TOPIC_PROPERTIES } from './topics.ts';
-export { schemaWarnings, unencodedParts } from './unencoded.ts';
+export { refuseUnencoded, unencodedParts } from './unencoded.ts';

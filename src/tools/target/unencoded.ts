@@ -5,32 +5,24 @@ import { needsSchema } from '../readable-records/index.ts';
 import type { Target } from './target.ts';
 import { hasRegistry, registryOf } from './registry-access.ts';
 
-/** The warning must not hold up a test whose registry is down, ms. */
+/** The check must not hold up a test whose registry is down, ms. */
 const LOOKUP_MS = 2_000;
 
 const OPTIONS = { key: 'keySchema', value: 'schema' } as const;
 
-/** A warning for each part that is stored as plain JSON although its subject has a schema. */
-export async function schemaWarnings(target: Target, topic: string, parts: readonly Part[]): Promise<string[]> {
-  const warnings: string[] = [];
+/** Rejects if one of the parts would be stored as plain JSON although its subject has a schema. */
+export async function refuseUnencoded(target: Target, topic: string, parts: readonly Part[]): Promise<void> {
   for (const part of parts) {
-    if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) break;
+    if (target.image().topics.byName(SCHEMAS_TOPIC) === undefined) return;
     // A registry without a running broker throws.
     const asking = (async () => hasRegistry(target) && needsSchema(target.client, registryOf(target), topic, part))();
-    if (
-      await within(
-        systemClock,
-        LOOKUP_MS,
-        asking.catch(() => false),
-        false,
-      )
-    )
-      warnings.push(
-        `${topic}-${part} has a schema, but ${part}s are stored as plain JSON, which deserializers refuse; ` +
-          `${OPTIONS[part]}: true encodes them`,
+    const isNeeded = asking.catch(() => false);
+    if (await within(systemClock, LOOKUP_MS, isNeeded, false))
+      throw new Error(
+        `${topic}-${part} has a schema, so deserializers would stop at a ${part} in plain JSON. ` +
+          `${OPTIONS[part]}: true encodes it, and a ${part} that is given as text is stored as it is`,
       );
   }
-  return warnings;
 }
 
 /** The parts in which a record has an object but no schema. Text and bytes do not count, because a test sends those on purpose. */

@@ -6,7 +6,15 @@ import { beginnings } from '../beginnings.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
 import { listOffsets, type Isolation } from '../log-offsets.ts';
 import { describeProducers, listTransactions } from '../transactions.ts';
-import { causesOf, durationText, isBehind, positionOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import {
+  causesOf,
+  durationText,
+  isBehind,
+  isPastUncommitted,
+  positionOf,
+  type ExaminedPartition,
+  type LagCause,
+} from './lag-causes.ts';
 import type { LagWatch } from './lag-watch.ts';
 import { nextRecords } from './next-records.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
@@ -74,7 +82,8 @@ export async function judgeGroups(
   const distinct = new Map<string, TopicPartition>();
   const waiting = await mapInSlices(client.clock, groups, (group) => {
     const lagging = group.partitions.filter((each) => (each.lag ?? each.uncommitted) > 0);
-    for (const each of lagging) distinct.set(partitionName(each), each);
+    for (const each of [...lagging, ...group.partitions.filter(isPastUncommitted)])
+      distinct.set(partitionName(each), each);
     return { group, lagging, watch: watchOf(group) };
   });
   const bounds = await boundsOf(client, [...distinct.values()], LIST_MS);

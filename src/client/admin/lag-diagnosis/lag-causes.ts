@@ -67,6 +67,10 @@ export const positionOf = ({ committed, end = 0, uncommitted }: PartitionLag): n
 export const isBehind = ({ lag, uncommitted, next }: ExaminedPartition): boolean =>
   (lag ?? uncommitted) > 0 && next !== null;
 
+/** Whether the group has no commit in the partition, and its member fetches at an end that is not 0. */
+export const isPastUncommitted = ({ committed, uncommitted, end = 0 }: PartitionLag): boolean =>
+  committed === undefined && uncommitted === 0 && end > 0;
+
 const nextPlace = (each: ExaminedPartition): PartitionOffset => ({
   topic: each.topic,
   partition: each.partition,

@@ -2,7 +2,14 @@
 import { counted } from '../../../base/index.ts';
 import { partitionName } from '../../partitions.ts';
 import type { GroupLag } from '../lag.ts';
-import { durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import {
+  durationText,
+  isBehind,
+  isPastUncommitted,
+  stuckMsOf,
+  type ExaminedPartition,
+  type LagCause,
+} from './lag-causes.ts';
 import type { LagWatch, Pace } from './lag-watch.ts';
 
 /** The severity of each verdict, the worst first. */
@@ -16,6 +23,7 @@ const VERDICTS = {
   'beyond the end': 'trouble',
   'falling behind': 'trouble',
   unknown: 'doubt',
+  uncommitted: 'doubt',
   steady: 'doubt',
   behind: 'doubt',
   'catching up': 'fine',
@@ -62,7 +70,7 @@ export function verdictOf(
   if (has('no commit')) return judged('no commit', 'The group may be stuck before its first commit.');
   if (standing.some(({ transaction }) => transaction !== undefined))
     return judged('blocked', 'The group waits for an open transaction.');
-  const course = courseOf(group, behind, watch);
+  const course = behind.length === 0 ? stateAtEnd(partitions) : courseOf(group, behind, watch);
   // The rebalances of a restart stay in the watch after the group has recovered.
   if (has('rebalance loop') && (course.verdict === 'behind' || course.verdict === 'no partitions'))
     return judged('rebalancing', 'Rebalances keep the group from reading.');
@@ -83,10 +91,19 @@ function doubtOf(each: ExaminedPartition, watch: LagWatch): string {
   return watch.unoccupiedForMs(each) < standsMs ? `${text} Its member has committed in another partition.` : text;
 }
 
+/** A member that fetches at the end may have begun there, or may have read all records without a commit and then reconnected. */
+function stateAtEnd(partitions: readonly ExaminedPartition[]): Verdict {
+  if (partitions.length === 0) return judged('no partitions', 'The group has no offsets and no assignment.');
+  const unproven = partitions.find((each) => isPastUncommitted(each) && (each.start ?? 0) < (each.end ?? 0));
+  if (unproven === undefined) return judged('caught up', 'The group has read all records.');
+  return judged(
+    'uncommitted',
+    `The group has no commit in ${partitionName(unproven)}, and fetches at its end. It is unknown whether it has processed the earlier records.`,
+  );
+}
+
 /** Judges by the pace of each partition, because a sum hides one that does not advance. */
 function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: LagWatch): Verdict {
-  if (group.partitions.length === 0) return judged('no partitions', 'The group has no offsets and no assignment.');
-  if (behind.length === 0) return judged('caught up', 'The group has read all records.');
   const commitMs = stuckMsOf(group);
   const late: (Pace & { readonly name: string; readonly lag: number })[] = [];
   for (const each of behind) {

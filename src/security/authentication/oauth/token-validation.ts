@@ -10,6 +10,12 @@ const invalid = (reason: string): InvalidToken => ({ reason: `the token ${reason
 
 const KEYS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 
+/** As in Apache Kafka 4.4, each needs its expected value, or a config that allows any. */
+const REQUIRED_CLAIMS = [
+  ['audience', 'sasl.oauthbearer.expected.audience', 'sasl.oauthbearer.allow.unverified.audience'],
+  ['issuer', 'sasl.oauthbearer.expected.issuer', 'sasl.oauthbearer.allow.unverified.issuer'],
+] as const;
+
 const VALIDATOR = 'sasl.oauthbearer.jwt.validator.class';
 /** Apache Kafka's classes with the rules of `checkClaims`. */
 const VALIDATORS = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(Default|Broker)JwtValidator$/;
@@ -38,11 +44,7 @@ export function signedTokens(
     );
   const url = get(KEYS_URL);
   if (url === null) throw new SecuritySettingsError(`${KEYS_URL} must be set, for the keys that verify tokens`);
-  for (const claim of ['audience', 'issuer'] as const) {
-    const [expected, allow] = [
-      `sasl.oauthbearer.expected.${claim}`,
-      `sasl.oauthbearer.allow.unverified.${claim}`,
-    ] as const;
+  for (const [claim, expected, allow] of REQUIRED_CLAIMS) {
     if (!get(expected)?.length && !get(allow))
       throw new SecuritySettingsError(
         `${expected} must be set for listener ${listener}, or it takes tokens of any ${claim} that these keys sign. To allow that, set ${allow}=true`,

@@ -14,6 +14,7 @@ import {
   type TopicPartition,
 } from '../../../client/index.ts';
 import { MissingRecords, parsePartitionDirectoryName, SavedRecords, type SavedRecord } from '../../../storage/index.ts';
+import { expiryCheck } from '../../readable-records/index.ts';
 import { counted } from '../output/text.ts';
 import { PREVIEW } from '../session/action.ts';
 import { UsageError } from '../session/arguments.ts';
@@ -25,7 +26,7 @@ interface ResendOptions {
 }
 
 /** `replaced`: a compacted topic has a newer record of the key. */
-type Verdict = 'present' | 'replaced' | 'uncertain' | 'missing';
+type Verdict = 'present' | 'replaced' | 'uncertain' | 'expired' | 'missing';
 
 export async function resend(
   session: Session,
@@ -44,11 +45,14 @@ export async function resend(
   const verdictOf = await compare(client, target, saved, kind);
   const producer = new Producer(client, { ...producerOptions(await session.properties()), onIncident: session.report });
   if (execute) await producer.open(target.topic);
-  const counts: Record<Verdict, number> = { present: 0, replaced: 0, uncertain: 0, missing: 0 };
+  const counts: Record<Verdict, number> = { present: 0, replaced: 0, uncertain: 0, expired: 0, missing: 0 };
+  const configs = new Map(described?.configs.map(({ name, value }) => [name, value]));
+  const expiry = expiryCheck(target.topic, configs, client.clock.now());
   for await (const records of saved.read())
     for (const record of records) {
       const found = verdictOf(record);
-      const verdict = found === 'uncertain' && uncertain ? 'missing' : found;
+      const isWanted = found === 'missing' || (found === 'uncertain' && uncertain);
+      const verdict = isWanted ? (expiry(record.timestampMs) === undefined ? 'missing' : 'expired') : found;
       counts[verdict]++;
       const { key, value, headers, timestampMs } = record;
       if (execute && verdict === 'missing' && !producer.write({ ...target, key, value, headers, timestampMs }))
@@ -57,9 +61,13 @@ export async function resend(
   await producer.flush();
   await producer.confirm();
   for (const path of saved.damaged) session.output.fail(`${path} has damaged batches, which cannot be sent`);
+  if (counts.expired > 0)
+    session.output.fail(
+      `left out: ${counted(counts.expired, 'record')} beyond retention.ms of ${target.topic}. Raise that config, and run the command again`,
+    );
   const name = partitionName(target);
   const lines = [
-    `${name} has ${counted(counts.present, 'saved record')} already, and lacks ${counts.missing}.`,
+    `${name} has ${counted(counts.present, 'saved record')} already, and lacks ${counts.missing + counts.expired}.`,
     kind.setsTimes
       ? 'The topic has LogAppendTime, so a record with the same key, value and headers counts as the saved one.'
       : [],

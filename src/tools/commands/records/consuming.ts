@@ -27,6 +27,7 @@ import {
   MAX_FURTHER_READS,
   Schemas,
   selection,
+  UNREAD_FIELDS,
   type Select,
   type ShownRecord,
 } from '../../readable-records/index.ts';
@@ -65,6 +66,7 @@ export class Consuming {
   readonly #replacements = new Replacements();
   #furtherReads = 0;
   #showsProgress = true;
+  #hasUnreadFields = false;
   #read = 0;
   #printed = 0;
 
@@ -103,7 +105,7 @@ export class Consuming {
           );
       },
     );
-    this.#selection = selection(options, raw === true ? undefined : schemas);
+    this.#selection = selection(options, raw === true ? undefined : schemas, this.#reportUnreadFields);
     if (group === undefined && properties.has('group.id'))
       session.output.note('The property group.id is not used; --group joins a group.');
   }
@@ -346,6 +348,14 @@ export class Consuming {
     this.#printed += count;
     return this.#session.output.write(output);
   }
+
+  readonly #reportUnreadFields = (record: ShownRecord): void => {
+    if (this.#hasUnreadFields) return;
+    this.#hasUnreadFields = true;
+    const first = `${partitionName(record)} at offset ${record.offset}`;
+    this.#session.progress.clear();
+    this.#session.output.fail(`the fields of some records, such as ${first}, are unknown: ${UNREAD_FIELDS}`);
+  };
 
   #warn(kind: string, text: string): void {
     const now = this.#client.clock.elapsed();

@@ -10,12 +10,11 @@ import type { Define } from '../session/action.ts';
 import { assignment, oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { Input } from './input.ts';
+import { RecordChecks, type CheckOptions } from './record-checks.ts';
 import { unescaped } from './record-formats.ts';
 import { framingOf, recordParser, type ParseRecord, type ParserOptions } from './record-parser.ts';
-import { RetentionWarning } from './retention-warning.ts';
-import { SchemaWarning } from './schema-warning.ts';
 
-interface ProduceOptions extends ParserOptions {
+interface ProduceOptions extends ParserOptions, CheckOptions {
   readonly compression?: CompressionType;
 }
 
@@ -52,7 +51,9 @@ export function produceCommand(define: Define): Command {
     )
     .option('--key-schema [subject]', 'likewise for keys (default TOPIC-key)')
     .option('--value-message <name>', 'the Protobuf message (default: the first)')
-    .option('--key-message <name>', 'likewise for keys');
+    .option('--key-message <name>', 'likewise for keys')
+    .option('--without-schema', 'send keys and values as they are, although the topic has a schema')
+    .option('--allow-expired', 'send records whose timestamps are beyond the retention of the topic');
   return define(command, produce);
 }
 
@@ -78,17 +79,15 @@ async function produce(
     throw new Error(
       `${topic} has no partition ${options.partition}: it has ${counted(partitions, 'partition')}, from 0`,
     );
-  const warning = new SchemaWarning(session, topic);
-  const retention = new RetentionWarning(session, topic);
-  const run = { session, producer, parse, warning, retention, partitions, options, stop: session.stopSignal() };
+  const checks = new RecordChecks(session, topic, options);
+  const run = { session, producer, parse, checks, partitions, options, stop: session.stopSignal() };
   try {
     for (const path of files.length === 0 ? ['-'] : files) if (!run.stop.aborted) await sendFile(run, path);
   } finally {
-    await Promise.all([warning.finish(), producer.confirm()]);
+    await producer.confirm();
   }
   session.progress.clear();
   session.reportInterruption();
-  if (!run.stop.aborted) await retention.finish();
   await session.output.result(
     { topic, records: producer.delivered },
     `Sent ${counted(producer.delivered, 'record')} to ${topic}.`,
@@ -122,8 +121,7 @@ interface Run {
   readonly session: Session;
   readonly producer: Producer;
   readonly parse: ParseRecord;
-  readonly warning: SchemaWarning;
-  readonly retention: RetentionWarning;
+  readonly checks: RecordChecks;
   readonly partitions: number;
   readonly options: ProduceOptions;
   readonly stop: AbortSignal;
@@ -145,7 +143,7 @@ async function sendFile(run: Run, path: string): Promise<void> {
 
 /** Resolves to the first error with its line. */
 async function writeRecords(
-  { session, producer, parse, warning, retention, partitions, options, stop }: Run,
+  { session, producer, parse, checks, partitions, options, stop }: Run,
   path: string,
 ): Promise<Producer['failure']> {
   const isTyped = path === '-' && session.terminal.stdin.isTTY === true;
@@ -165,8 +163,8 @@ async function writeRecords(
         }
         const parsed = parse(item.bytes, partitions);
         const record = 'then' in parsed ? await parsed : parsed;
-        warning.check(record);
-        retention.check(record);
+        const checking = checks.check(record);
+        if (checking !== undefined) await checking;
         if (!producer.write(record, line)) await producer.drained();
       }
       line = undefined;

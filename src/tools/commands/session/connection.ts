@@ -31,7 +31,10 @@ export const connectionOptions = (): Option[] =>
     ),
     new Option('-X, --property <name=value>', 'one client property; can be repeated').argParser(repeated(assignment)),
     new Option('--profile <profile>', 'a connection that `ottla profiles set` has saved'),
-    new Option('--schema-registry <url>', 'schema registry (default: port 8081 of the first broker)'),
+    new Option(
+      '--schema-registry <url>',
+      'schema registry (default: port 8081 of the first broker, if it serves this cluster)',
+    ),
     new Option('--timeout <duration>', 'limit for a request with its retries (default 30s)').argParser(duration),
   ].map((option) => option.helpGroup('Connection:'));
 

@@ -16,7 +16,7 @@ import type { RegistryClient } from '../../../services/serde/index.ts';
 import { Output } from '../output/output.ts';
 import type { Terminal } from '../output/terminal.ts';
 import { readConnection, type ConnectionOptions } from './connection.ts';
-import { registryOf } from './registry.ts';
+import { registryOf, registryPlace, type RegistryPlace } from './registry.ts';
 
 export interface SessionOptions extends ConnectionOptions {
   readonly json?: boolean;
@@ -38,6 +38,7 @@ export class Session {
   readonly #notedDelays = new Set<number>();
   #properties: Promise<Properties> | undefined;
   #client: Client | undefined;
+  #registryPlace: RegistryPlace | undefined;
 
   constructor(terminal: Terminal, options: SessionOptions) {
     this.terminal = terminal;
@@ -58,7 +59,12 @@ export class Session {
   }
 
   async registry(timeoutMs?: number): Promise<RegistryClient> {
-    return registryOf(await this.properties(), this.environment, timeoutMs);
+    return registryOf(await this.properties(), this.environment, await this.registryPlace(), timeoutMs);
+  }
+
+  async registryPlace(): Promise<RegistryPlace> {
+    const properties = await this.properties();
+    return (this.#registryPlace ??= registryPlace(properties, () => this.client()));
   }
 
   /** Reads a whole file, or stdin for `-`. */

@@ -18,6 +18,7 @@ import {
   partitionsOfKeys,
   selection,
   sieveOf,
+  UNREAD_FIELDS,
   sizeOf,
   type RecordSource,
   type ShownRecord,
@@ -93,6 +94,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
       let bytes = 0;
       for (const record of shown) {
         if (filter.passes(record)) selected.push(record);
+        if (filter.isUndecided(record)) gaps.add(`The fields of some records are unknown: ${UNREAD_FIELDS}.`);
         if ((bytes += sizeOf(record)) < paceBytes) continue;
         bytes = 0;
         await pace();

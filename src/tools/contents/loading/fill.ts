@@ -15,12 +15,13 @@ import {
 import type { ContentsSource, ContentsTarget } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
+import { expiryCheckOf } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import {
   appendRecords,
   createMissingTopics,
   offsetsOfGroup,
-  schemaWarnings,
+  refuseUnencoded,
   unencodedParts,
   type RecordToAppend,
   type Target,
@@ -96,9 +97,25 @@ async function addTopics(
   const problems: string[] = [];
   await createMissingTopics(target, missing, ({ message }) => problems.push(message));
   if (problems.length > 0) throw new Error(problems.join('\n'));
+  for (const { topic, records, parts } of encoded) {
+    await refuseUnencoded(target, topic, parts);
+    await refuseExpired(target, topic, records);
+  }
   for (const { topic, records } of encoded) await appendRecords(target, topic, records);
-  const warnings = await Promise.all(encoded.map(({ topic, parts }) => schemaWarnings(target, topic, parts)));
-  warnings.flat().forEach(onWarning);
+}
+
+async function refuseExpired(
+  { client, clock }: Target,
+  topic: string,
+  records: readonly RecordToAppend[],
+): Promise<void> {
+  if (records.length === 0) return;
+  const oldestMs = records.reduce(
+    (oldest, { timestampMs }) => (timestampMs < 0 ? oldest : Math.min(oldest, timestampMs)),
+    Infinity,
+  );
+  const problem = (await expiryCheckOf(client, topic, clock.now()))(oldestMs);
+  if (problem !== undefined) throw new Error(`${problem}. Give the topic the config retention.ms: -1`);
 }
 
 const partsWithoutSchemaId = (records: readonly RecordToAppend[]): Part[] =>

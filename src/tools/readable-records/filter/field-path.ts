@@ -50,7 +50,9 @@ function jsonOf(record: ShownRecord, part: FieldPath['part']): unknown {
 }
 
 const SPACE = 0x20;
-const BRACKETS = [0x7b, 0x5b];
+const OPENING_BRACE = 0x7b;
+const CLOSING_BRACE = 0x7d;
+const BRACKETS = [OPENING_BRACE, 0x5b];
 
 function parsed(bytes: Buffer): unknown {
   // An exception for each record of a topic with plain text would take most of the time.
@@ -60,6 +62,23 @@ function parsed(bytes: Buffer): unknown {
   } catch {
     return undefined;
   }
+}
+
+/** Null and single values of JSON have no fields. Of an object or a list, only the ends are checked, because parsing takes too long. */
+const READABLE = /^\s*(?:\{[^]*\}|\[[^]*\]|"[^]*"|-?\d[\d.eE+-]*|true|false|null|)\s*$/;
+
+/** @param content with one character for each byte */
+function mayHaveUnreadFields(content: string): boolean {
+  return !(content.startsWith('{') && content.endsWith('}')) && !READABLE.test(content);
+}
+
+/** Whether this part of a record has neither a known schema nor JSON, so that its fields are unknown. */
+export function hasUnreadFields(record: ShownRecord, part: FieldPath['part']): boolean {
+  const bytes = record[part];
+  if (bytes === null || (part === 'key' ? record.decodedKey : record.decodedValue) !== undefined) return false;
+  return (
+    !(bytes[0] === OPENING_BRACE && bytes.at(-1) === CLOSING_BRACE) && mayHaveUnreadFields(bytes.toString('latin1'))
+  );
 }
 
 /** The values at a path. A name after a list applies to each of its elements. */
@@ -105,8 +124,8 @@ export function mayPass(
     'g',
   );
   return (json) => {
-    // Escapes can hide a name, or change a value.
-    if (json.includes('\\')) return true;
+    // Escapes can hide a name, or change a value. A record that cannot be read is counted later.
+    if (json.includes('\\') || mayHaveUnreadFields(json)) return true;
     if (!json.includes(needed)) return false;
     member.lastIndex = 0;
     for (let found; (found = member.exec(json)) !== null;) {

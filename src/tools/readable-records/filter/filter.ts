@@ -3,7 +3,7 @@
  * CEL or JSONata, because bare words are text here, and numbers keep all their digits.
  */
 import type { Test } from './conditions.ts';
-import { FilterError } from './field-path.ts';
+import { FilterError, hasUnreadFields } from './field-path.ts';
 import type { Probe } from './sieve.ts';
 import { Tokenizer, type Token } from './tokens.ts';
 
@@ -13,6 +13,8 @@ const MAX_CONDITIONS = 20;
 export interface Filter {
   /** Throws FilterError if a regular expression takes too long. */
   readonly passes: Test;
+  /** Whether the result depends on a field of a key or value that cannot be read. */
+  readonly isUndecided: Test;
   /** Set if only records with one of these keys can pass. */
   readonly keys: readonly string[] | undefined;
   /** Set if the bytes of a record can show that it does not pass. */
@@ -23,7 +25,14 @@ export interface Filter {
   readonly hints: readonly string[];
 }
 
-type Node = Pick<Filter, 'passes' | 'keys' | 'probe'>;
+type Node = Pick<Filter, 'passes' | 'isUndecided' | 'keys' | 'probe'>;
+
+/** @param decisive the result of one condition that decides all: true for `or`, false for `and` */
+const undecidedOf =
+  (nodes: readonly Node[], decisive: boolean): Test =>
+  (record) =>
+    nodes.some((node) => node.isUndecided(record)) &&
+    !nodes.some((node) => !node.isUndecided(record) && node.passes(record) === decisive);
 
 const isLogic = ({ kind }: Token): boolean => kind === 'and' || kind === 'or' || kind === 'not';
 const LOGIC_WORD = /^(and|or|not)$/i;
@@ -34,7 +43,10 @@ export function parseFilter(search: string): Filter {
   const tokens = tokensOf(search);
   if (tokens.filter((token) => 'test' in token).length > MAX_CONDITIONS)
     throw new FilterError(`a search has at most ${MAX_CONDITIONS} words`);
-  const node = tokens.length === 0 ? { passes: () => true, keys: undefined } : new Parser(tokens).whole();
+  const node =
+    tokens.length === 0
+      ? { passes: () => true, isUndecided: () => false, keys: undefined }
+      : new Parser(tokens).whole();
   const asksForAborted = tokens.some(({ text }) => text.toLowerCase() === 'is:aborted');
   return {
     ...node,
@@ -116,7 +128,12 @@ class Parser {
     const probes = nodes.flatMap(({ probe }) => probe ?? []);
     const probe: Probe | undefined =
       probes.length < nodes.length ? undefined : (record) => probes.some((each) => each(record));
-    return { passes: (record) => nodes.some(({ passes }) => passes(record)), keys, probe };
+    return {
+      passes: (record) => nodes.some(({ passes }) => passes(record)),
+      isUndecided: undecidedOf(nodes, true),
+      keys,
+      probe,
+    };
   }
 
   #all(): Node {
@@ -127,13 +144,18 @@ class Parser {
     const keys = nodes.find((node) => node.keys !== undefined)?.keys;
     const probes = nodes.flatMap(({ probe }) => probe ?? []);
     const probe: Probe | undefined = probes.length === 0 ? undefined : (record) => probes.every((each) => each(record));
-    return { passes: (record) => nodes.every(({ passes }) => passes(record)), keys, probe };
+    return {
+      passes: (record) => nodes.every(({ passes }) => passes(record)),
+      isUndecided: undecidedOf(nodes, false),
+      keys,
+      probe,
+    };
   }
 
   #one(): Node {
     if (this.#skips('not')) {
-      const { passes } = this.#one();
-      return { passes: (record) => !passes(record), keys: undefined };
+      const { passes, isUndecided } = this.#one();
+      return { passes: (record) => !passes(record), isUndecided, keys: undefined };
     }
     if (this.#skips('(')) {
       const node = this.#any();
@@ -144,6 +166,7 @@ class Parser {
     if (token !== undefined && 'test' in token)
       return {
         passes: token.test,
+        isUndecided: (record) => token.part !== undefined && hasUnreadFields(record, token.part),
         probe: token.test.probe,
         keys: token.exactKey === undefined ? undefined : [token.exactKey],
       };

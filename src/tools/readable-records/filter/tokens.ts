@@ -10,12 +10,19 @@ import {
   type Subject,
   type Test,
 } from './conditions.ts';
-import { FilterError, PATH_START, readPath } from './field-path.ts';
+import { FilterError, PATH_START, readPath, type FieldPath } from './field-path.ts';
 
 export type Token =
   | { readonly kind: '(' | ')' | 'and' | 'or' | 'not'; readonly text: string }
   /** A word is text without quotes or a prefix. */
-  | { readonly kind: 'word' | 'condition'; readonly text: string; readonly test: Test; readonly exactKey?: string };
+  | {
+      readonly kind: 'word' | 'condition';
+      readonly text: string;
+      readonly test: Test;
+      readonly exactKey?: string;
+      /** Set if it reads a field of this part. */
+      readonly part?: FieldPath['part'];
+    };
 
 const OPERATOR = /^(\s*)(==|!=|<=|>=|=~|!~|<|>|=|~)/;
 const ALIASES: Readonly<Record<string, Operator>> = { '=': '==', '~': '=~' };
@@ -64,14 +71,17 @@ export class Tokenizer {
     const [name] = this.#take(this.#hasGroups ? /^(and|or|not)(?=[\s(]|$)/i : /^(and|or|not)(?=\s|$)/i) ?? [];
     if (name !== undefined) return { kind: 'word', text: '', test: textTest(name) };
     if (PATH_START.test(this.#rest)) return this.#comparison(this.#path());
-    if (this.#take(/^has:(?=\$)/i)) return { kind: 'condition', text: '', test: hasTest(this.#path()) };
+    if (this.#take(/^has:(?=\$)/i)) {
+      const path = this.#path();
+      return { kind: 'condition', text: '', test: hasTest(path), part: path.part };
+    }
     const [, part] = this.#take(/^(key|value)(?=\s*(==|!=|=~|!~))/i) ?? [];
     if (part !== undefined) return this.#comparison(part.toLowerCase() as 'key' | 'value');
     const [, header] = this.#take(/^header:("[^"]*"|[^\s"=!<>]+)(?=\s*(==|!=|=~|!~|<|>))/i) ?? [];
     return header === undefined ? this.#word() : this.#comparison({ header: unquoted(header) });
   }
 
-  #path(): ReturnType<typeof readPath>[0] {
+  #path(): FieldPath {
     const [path, rest] = readPath(this.#rest);
     this.#rest = rest;
     return path;
@@ -118,6 +128,7 @@ export class Tokenizer {
       kind: 'condition',
       text: '',
       test,
+      ...(typeof subject === 'object' && 'part' in subject && { part: subject.part }),
       ...(subject === 'key' && operator === '==' && { exactKey: operand.text }),
     };
   }

@@ -2,6 +2,7 @@ import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/
 import {
   cleanText,
   ENCODINGS,
+  expiryCheckOf,
   jsonIn,
   JsonSplitter,
   readJsonRecord,
@@ -95,6 +96,7 @@ export async function importRecords(session: Session, options: Fields, file: Buf
   const [schemas, pace] = [session.schemas(new Set()), pacing()];
   const follows = options.all['schemas'] !== undefined && options.oneOf('schemas', ['follow', 'ignore']) === 'follow';
   const withSchemas = follows ? await followingSchemas(session, topic, schemas) : undefined;
+  const expiry = keepsTimes ? await expiryCheckOf(session.actionClient, topic) : undefined;
   let line = 1;
   async function* items(): AsyncGenerator<Item> {
     const splitter = new JsonSplitter();
@@ -108,6 +110,8 @@ export async function importRecords(session: Session, options: Fields, file: Buf
       const record = (await withSchemas?.(given, item.bytes)) ?? given;
       const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
+      const expired = expiry?.(record.timestampMs);
+      if (expired !== undefined) throw new Error(`${expired}. Raise the retention, or choose the timestamps "Now"`);
       await use({ ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined });
       await pace();
     }

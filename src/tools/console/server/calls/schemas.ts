@@ -48,7 +48,6 @@ async function sampleOf(session: Session, subject: string): Promise<string | nul
     registry.request('GET', `${pathOf(name)}/versions/${version}`);
   if (!(await hasSubject(session, subject))) return null;
   const { id, schema, schemaType = 'AVRO', references = [] } = await versionOf(subject, 'latest');
-  const encode = await schemas.encoder({ id });
   const ofAvro = async (): Promise<unknown> => {
     const referenced = await Promise.all(references.map((each) => versionOf(each.subject, each.version)));
     return avroSample(
@@ -64,6 +63,7 @@ async function sampleOf(session: Session, subject: string): Promise<string | nul
         [schemaType === 'AVRO' ? ofAvro : () => ({})];
   for (const attempt of attempts)
     try {
+      const encode = await schemas.encoder({ id });
       const decoded = await schemas.decode(encode(await attempt()), undefined);
       if (decoded !== undefined) return decodedJson(decoded);
     } catch {

@@ -1,0 +1,127 @@
+/** Nothing is open that the user did not open. */
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { readStartSettings } from '../../src/launch/plan/start-settings.ts';
+import { broker } from '../kit/broker.ts';
+import { runCommand } from '../kit/client-command.ts';
+import { endAll, ottla, printed, ready } from '../kit/command.ts';
+
+let folder: string;
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'ottla-closed-'));
+});
+afterEach(async () => {
+  await endAll();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+const START = ['start', '--no-schema-registry', '--no-console', '--port', '0', '--metrics-port', '0'];
+const secure = (): string[] => ['--secure', join(folder, 'keys')];
+const data = (): string => join(folder, 'data');
+const start = (...flags: string[]) => ottla([...START, '--data-dir', data(), ...flags]);
+
+async function serveOnce(...flags: string[]): Promise<void> {
+  const run = start(...flags);
+  await printed(run, /Ottla is ready/);
+  run.process.kill();
+  await run.ended;
+}
+
+async function refusalOf(...flags: string[]): Promise<string> {
+  const run = start(...flags);
+  expect(await run.ended).not.toBe(0);
+  return run.output();
+}
+
+describe('a listener', () => {
+  test.each([
+    ['localhost', {}, {}],
+    ['localhost', {}, { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://127.0.0.1:9092' }],
+    ['', {}, { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka1:9092' }],
+    ['', {}, { KAFKA_LISTENERS: 'PLAINTEXT://:9092' }],
+    [
+      '',
+      {},
+      { KAFKA_PROCESS_ROLES: 'broker', KAFKA_NODE_ID: '1', KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: 'kafka1:9093' },
+    ],
+    ['', { host: '0.0.0.0' }, {}],
+    ['', { image: true as const }, {}],
+    ['', {}, { OTTLA_DEFAULT_HOST: '0.0.0.0' }],
+    ['localhost', {}, { OTTLA_DEFAULT_HOST: '0.0.0.0', KAFKA_LISTENERS: 'PLAINTEXT://localhost:9092' }],
+  ])('has the host %j with %j and %j', (host, options, variables) => {
+    const { listeners } = readStartSettings({ metrics: false, schemaRegistry: false, ...options }, variables);
+    expect(listeners.map((each) => each.host)).toEqual([host]);
+  });
+
+  test.each([[[]], [['--brokers', '2']]])('of a plain start %j says how to let others in', async (flags) => {
+    const run = start(...flags);
+    await printed(run, /Only this machine can connect; .* --host/);
+    expect(run.output()).not.toContain('Other machines');
+  });
+});
+
+describe.each([[[]], [['--brokers', '2']]])('a guarded folder %j', (layout) => {
+  test('is refused to a start that forgets a flag, until it is opened on purpose', async () => {
+    await serveOnce(...layout, ...secure(), '--acls');
+    expect(await refusalOf(...layout)).toContain('Add --secure --acls');
+    expect(await refusalOf(...layout, ...secure())).toContain('Add --acls');
+    await serveOnce(...layout, '--config', 'ottla.unguarded=true');
+    await serveOnce(...layout);
+  }, 60_000);
+});
+
+test('a clone with ACLs starts only with an authorizer', async () => {
+  const source = await broker({
+    config: {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+    },
+    acls: [{ principal: 'hr', operations: ['Read'], topic: 'payroll' }],
+  });
+  await printed(ottla(['clone', '-b', source.bootstrapServers, '-d', data(), '--execute']), /start .* --secure --acls/);
+  expect(statSync(data()).mode & 0o077).toBe(0);
+  expect(await refusalOf()).toContain('has 1 ACL');
+  await expect(broker({ from: data() })).rejects.toThrow('has 1 ACL');
+  await serveOnce(...secure(), '--acls');
+});
+
+describe('other users of the machine cannot read the data of --secure', () => {
+  test('in a folder that the user has made', async () => {
+    mkdirSync(data());
+    await serveOnce(...secure());
+    expect(readdirSync(data()).filter((name) => (statSync(join(data(), name)).mode & 0o077) !== 0)).toEqual([]);
+  });
+
+  test('in the folder of an earlier plain start', async () => {
+    await serveOnce();
+    await serveOnce(...secure());
+    expect(statSync(data()).mode & 0o077).toBe(0);
+  });
+});
+
+test('with --secure, the metrics need a password and the probes do not', async () => {
+  const run = start(...secure());
+  const [, url] = await printed(run, /Metrics and health are on (\S+)[^]*Every user/);
+  const [, account = ''] = /password=(.*)/.exec(readFileSync(join(folder, 'keys/librdkafka.conf'), 'utf8')) ?? [];
+  const statusOf = async (path: string, headers = {}): Promise<number> => (await fetch(url + path, { headers })).status;
+  expect(await Promise.all(['/metrics', '/health', '/ready', '/live'].map((path) => statusOf(path)))).toEqual([
+    401, 200, 200, 200,
+  ]);
+  expect(await statusOf('/metrics', { authorization: `Basic ${btoa(`admin:${account}`)}` })).toBe(200);
+});
+
+test.each(['create.topic.policy.class.name', 'alter.config.policy.class.name', 'client.quota.callback.class'])(
+  '%s is refused',
+  async (name) => {
+    await expect(broker({ config: { [name]: 'com.example.Rules' } })).rejects.toThrow(`${name} is com.example.Rules`);
+  },
+);
+
+test('a properties file without listeners stays on loopback, under the name localhost', async () => {
+  writeFileSync(join(folder, 'server.properties'), 'num.partitions=2\n');
+  const run = start('--properties', join(folder, 'server.properties'));
+  const port = await ready(run);
+  expect((await runCommand(`cluster -b 127.0.0.1:${port}`)).out).toContain(`localhost:${port}`);
+});
