@@ -91,7 +91,12 @@ test('metrics are only available on this machine, unless --metrics-port or a con
     settings(options, environment).metrics.listener;
   const local = { host: 'localhost', hasTls: false, hasUsers: false };
   expect(metrics({})).toEqual({ ...local, port: 9404 });
-  expect(metrics({ metricsPort: 0 })).toEqual({ ...local, host: '', port: 0 });
+  expect(metrics({ metricsPort: 0 })).toEqual({ ...local, port: 0 });
+  expect(metrics({ metricsPort: 0 }, { KAFKA_LISTENERS: 'PLAINTEXT://:9092' })).toEqual({
+    ...local,
+    host: '',
+    port: 0,
+  });
   expect(metrics({ metricsPort: 7, host: '::1' })).toEqual({ ...local, host: '::1', port: 7 });
   const others = { OTTLA_METRICS_LISTENER: ':9404', OTTLA_METRICS_AUTHENTICATION: 'required' };
   expect(metrics({}, others)).toEqual({ host: '', port: 9404, hasTls: false, hasUsers: true });
