@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { shellWord } from '../base/index.ts';
 import {
+  contentsSources,
   DEFAULT_DATA_DIR,
   DEFAULT_METRICS_PORT,
   DEFAULT_PORT,
@@ -14,7 +15,7 @@ import {
   type LaunchOptions,
   type TestKit,
 } from '../launch/index.ts';
-import { loadContents, warnOfDifferences } from '../tools/contents/index.ts';
+import { loadContents, readContents, warnOfDifferences } from '../tools/contents/index.ts';
 import { consoleOptions, parsePort } from './console-options.ts';
 import { controlAddress, controlEndpoint, controlTokenOption } from './control-options.ts';
 import { proxyOptions } from './proxy-options.ts';
@@ -25,6 +26,13 @@ import { unknownVariables } from './unknown-variables.ts';
 /** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {
   startControlled: async (...args) => (await import('../testing/index.ts')).startControlled(...args),
+  async readContents(options) {
+    const sources = contentsSources(options);
+    if (sources.length === 0) return [];
+    // A start of the test kit needs no second bundle with this code.
+    if ((options.control ?? options.compose) === undefined) return readContents(sources);
+    return (await import('../testing/index.ts')).readAllContents(sources);
+  },
   loadContents,
   async warnOfDifferences(target, files, flags, logger) {
     const command = ['ottla', 'apply', ...files, ...flags, '--execute'].map(shellWord).join(' ');
@@ -191,13 +199,8 @@ export function launchOptions(command: Command): LaunchOptions {
     command.error(`error: ${ofProxy.long} needs --proxy-port`);
   const control = controlEndpoint(command);
   // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
-  const mayNeedRegistry =
-    options.startedBy !== undefined &&
-    options.contents !== undefined &&
-    !options.schemaRegistry &&
-    options.schemaRegistryPort === undefined;
-  const registry = mayNeedRegistry && { schemaRegistry: true, schemaRegistryPort: 0, isRegistryForSchemas: true };
-  return { ...options, ...registry, ...(control && { control }) };
+  const isRegistryForSchemas = options.startedBy !== undefined && !options.schemaRegistry;
+  return { ...options, isRegistryForSchemas, ...(control && { control }) };
 }
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */

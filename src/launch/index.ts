@@ -1,4 +1,4 @@
-/** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same plans. */
+/** Starts nodes: a plan says what to start, a runner starts it, and one ending follows. The test kit uses the same planner. */
 export { clientVariables } from './ending/client-variables.ts';
 export { writeProxyState } from './container/image-state.ts';
 export { DEFAULT_PROXY_PORT, listenForCallers, startProxy } from './ending/start-proxy.ts';
@@ -16,26 +16,18 @@ export {
   refuseFile,
   voterFolder,
 } from './plan/folders.ts';
-export {
-  CONFIGS_OF_ONE_NODE,
-  MAX_BROKERS,
-  singleNode,
-  withPorts,
-  withPortsOf,
-  type PlannedNodes,
-  type Plan,
-} from './plan/plan.ts';
-export { checkPreloadedFolder } from './plan/preloaded-folder.ts';
+export { MAX_BROKERS, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
 export { refuseRemoteStorage } from './plan/remote-storage.ts';
 export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
 export * from './plan/start-options.ts';
-export { gatherConfigs, METADATA_PARTITIONS, setChoices } from './plan/start-settings.ts';
-export { MAX_CONTROLLERS, TEST_CONTROLLER, testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+export { gatherConfigs } from './plan/start-settings.ts';
+export { MAX_CONTROLLERS, TEST_CONTROLLER } from './plan/test-nodes.ts';
 export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
 export { UserCommand } from './process/user-command.ts';
+export { readStartPlan } from './start-plan.ts';
 export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
 export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, TestKit } from './running.ts';
-export type { ContentsSource, TopicFlag } from './plan/start-options.ts';
+export type { TopicFlag } from './plan/start-options.ts';

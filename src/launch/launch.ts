@@ -39,9 +39,9 @@ export async function launch(
   try {
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
-    const plan = await (options.compose === undefined
-      ? readStartPlan(options, container, logger)
-      : readComposePlan(options.compose, options, logger));
+    const contents = await testKit.readContents(options);
+    const input = { logger, variables: process.env, contents, container, planCompose: readComposePlan };
+    const plan = await readStartPlan(options, input);
     if (options.check === true) return;
     // The command of `ottla run` would inherit that.
     if (onReady === undefined) protectNewFiles(plan);

@@ -6,14 +6,9 @@ import type { ConsoleTarget } from '../tools/console/index.ts';
 import type { HttpEndpoint, HttpSecurity } from '../adapters/http/index.ts';
 import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
-import type {
-  ContentsSource,
-  ControlEndpoint,
-  FindingFlags,
-  ProxyEndpoint,
-  StartOptions,
-} from './plan/start-options.ts';
+import type { ControlEndpoint, FindingFlags, ProxyEndpoint, StartOptions } from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
+import type { Contents } from '../tools/target/index.ts';
 
 /** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
 export interface Host {
@@ -63,11 +58,13 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
 
 /** The modules `testing` and `contents`, which are in higher layers. Each function loads its code on the first call. */
 export interface TestKit {
+  /** Those of `--contents` and `--topics`. Rejects with ContentsError. */
+  readContents(options: StartOptions): Promise<Contents[]>;
   /** Runs all nodes in this process, with these contents, to which a reset returns. */
   startControlled(
     plan: ControlledPlan,
     control: ControlEndpoint,
-    sources: readonly ContentsSource[],
+    contents: readonly Contents[],
   ): Promise<RunningBrokers>;
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
@@ -87,7 +84,6 @@ export interface ControlledPlan extends Plan {
   readonly notes?: readonly string[];
   /** Undefined for a broker in the test's own process. */
   readonly startedBy?: StartOptions['startedBy'] | 'command';
-  readonly isRegistryForSchemas?: boolean | undefined;
   readonly turbulenceSeed?: number | undefined;
   readonly proxy?: ProxyEndpoint | undefined;
   readonly faultsFile?: string | undefined;
@@ -108,7 +104,7 @@ export interface ContentsTarget extends Pick<Broker, 'schemaRegistry'> {
 
 export interface InitialContents {
   /** Those of `--contents` and `--topics`. */
-  readonly sources: readonly ContentsSource[];
+  readonly sources: readonly Contents[];
   /** Those of a container's variables. */
   readonly topics: readonly NewTopic[];
   readonly users: readonly ScramUser[];

@@ -1,4 +1,4 @@
-/** Turns flags, files and variables into the plan of `ottla start`. */
+/** The planner of every start. A front end only translates its spelling into `StartOptions`. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import {
@@ -25,6 +25,8 @@ import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
 import type { InitialContents } from './running.ts';
+import { withImpliedOptions, type PlanInput } from './plan/plan-input.ts';
+import type { Contents } from '../tools/target/index.ts';
 
 export interface StartPlan extends Plan {
   /** The console, the control API and the contents are as the flags say. */
@@ -42,6 +44,8 @@ export interface StartPlan extends Plan {
   readonly leftOut?: readonly string[];
   /** The topics and users of a compose file. */
   readonly ofVariables?: InitialContents;
+  /** Whoever loads them empties the list, so that their records do not stay in memory. */
+  readonly contents?: Contents[] | undefined;
   readonly secure: SecureFolder | undefined;
   readonly fs: FileSystem;
   /** The absolute paths of the data. */
@@ -53,18 +57,28 @@ export interface StartPlan extends Plan {
 type Planned = Omit<StartPlan, 'options' | 'fs' | 'isInMemory'>;
 
 /** Logs the warnings, and prepares the folders. Rejects with an error whose message is meant for the user. */
-export async function readStartPlan(
-  options: LaunchOptions,
-  container: ImageStart | undefined,
-  logger: Logger,
-): Promise<StartPlan> {
+export async function readStartPlan(given: LaunchOptions, input: StartInput): Promise<StartPlan> {
+  const options = withImpliedOptions(given, input);
+  const plan = await (options.compose === undefined || input.planCompose === undefined
+    ? planNodes(options, input)
+    : input.planCompose(options.compose, options, input.logger));
+  return { ...plan, contents: input.contents };
+}
+
+export interface StartInput extends PlanInput {
+  readonly container?: ImageStart | undefined;
+  /** A parameter, so that the bundle of the test kit has no code for compose files. */
+  readonly planCompose?: (files: readonly string[], options: LaunchOptions, logger: Logger) => Promise<StartPlan>;
+}
+
+async function planNodes(options: LaunchOptions, input: StartInput): Promise<StartPlan> {
   const { brokers, from, memory: isInMemory = false } = options;
-  if (from !== undefined) return planPreloaded(from, options, container, logger);
+  if (from !== undefined) return planPreloaded(from, options, input);
   refuseControllers(options);
   const fs = isInMemory ? new MemoryFileSystem() : diskFileSystem;
   const planned = await (brokers === undefined
-    ? planNode(options, container, fs, logger)
-    : planCluster({ ...options, brokers }, fs, logger));
+    ? planNode(options, input, fs)
+    : planCluster({ ...options, brokers }, input, fs));
   return { ...planned, options, fs, isInMemory };
 }
 
@@ -72,40 +86,38 @@ export async function readStartPlan(
 async function planPreloaded(
   path: string,
   { from: _from, memory: _memory, ...options }: LaunchOptions,
-  container: ImageStart | undefined,
-  logger: Logger,
+  input: StartInput,
 ): Promise<StartPlan> {
+  if (options.dataDir !== undefined)
+    throw new UnusableConfigError([{ name: '--from', message: '--from keeps all data in memory: remove --data-dir' }]);
   if (options.brokers !== undefined && options.control === undefined)
     throw new UnusableConfigError([{ name: '--from', message: '--from with --brokers needs --control' }]);
   if ((options.controllers ?? 1) > 1)
     throw new UnusableConfigError([{ name: '--from', message: '--from starts one controller: remove --controllers' }]);
   const dataDir = resolve(path);
   checkPreloadedFolder(diskFileSystem, dataDir, options.brokers);
-  const plan = await readStartPlan({ ...options, dataDir }, container, logger);
+  const plan = await planNodes({ ...options, dataDir }, input);
   const fs = new MemoryFileSystem();
   // The test kit copies the folder of each node itself.
   if (options.control === undefined) copyTree({ files: diskFileSystem, path: dataDir }, { files: fs, path: dataDir });
   return { ...plan, fs, isInMemory: true, isPreloaded: true };
 }
 
-async function planNode(
-  options: LaunchOptions,
-  container: ImageStart | undefined,
-  fs: FileSystem,
-  logger: Logger,
-): Promise<Planned> {
+async function planNode(options: LaunchOptions, input: StartInput, fs: FileSystem): Promise<Planned> {
+  const { container, logger, variables } = input;
   const secure = await secureFolder(options);
+  const ofSecurity = (secure ?? input.security)?.properties;
   const ofTest = options.control === undefined ? new Map() : testDefaults(options);
-  const defaults = mergeProperties(ofTest, secure?.properties ?? new Map());
+  const defaults = mergeProperties(ofTest, ofSecurity ?? new Map());
   await container?.chooseStore(defaults);
   const read = (machine: string): StartSettings =>
-    container?.readSettings(defaults, machine) ?? readStartSettings(options, process.env, defaults, machine);
+    container?.readSettings(defaults, machine) ?? readStartSettings(options, variables, defaults, machine);
   let settings = read(hostname());
   // The certificate of --secure has the plain name.
   if (secure === undefined && settings.listeners.some(({ advertised }) => advertised?.host === hostname()))
     settings = read(await canonicalHostName(systemClock));
   const { config } = settings;
-  if (secure !== undefined) refuseUndoneSecurity(settings, options);
+  if (ofSecurity !== undefined) refuseUndoneSecurity(settings, options);
   for (const note of settings.notes) logger.warn(note);
   refuseUnusableFolders(fs, config);
   refuseDynamicQuorum(fs, config, logger);
@@ -120,15 +132,16 @@ async function planNode(
 
 async function planCluster(
   options: LaunchOptions & { readonly brokers: number },
+  input: PlanInput,
   fs: FileSystem,
-  logger: Logger,
 ): Promise<Planned> {
-  const cluster = await readClusterConfigs(options);
+  const { logger, variables } = input;
+  const cluster = await readClusterConfigs(options, input);
   const { given, common, path, layout, secure, firstBroker: settings } = cluster;
   await refuseBusyPorts(layout.listeners, options.brokers);
   for (const note of settings.notes) logger.warn(note);
   if (options.image !== undefined && path !== undefined)
-    for (const note of clusterFolderNotes(resolve(path), options, process.env)) logger.warn(note);
+    for (const note of clusterFolderNotes(resolve(path), options, variables)) logger.warn(note);
   const newFolders = path === undefined || isAccessible(path) ? [] : [resolve(path)];
   const folders =
     path === undefined

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
 import { operations, overview } from '../../src/testing/control/control-operations.ts';
 import { operation, type Operations } from '../../src/testing/control/operation.ts';
-import { formsOf, object, text, type Schema } from '../../src/testing/control/schema.ts';
+import { formsOf, object, text, type Schema } from '../../src/services/input/index.ts';
 
 function sourcesIn(path: string): string {
   const folder = fileURLToPath(new URL(`../../packages/${path}`, import.meta.url));

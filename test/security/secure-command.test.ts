@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
+import { silentLogger } from '../../src/base/index.ts';
 import { readClusterConfigs } from '../../src/launch/plan/cluster-configs.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
@@ -103,18 +104,24 @@ test('the restart command of --brokers keeps an authorizer from the environment,
 
 test('--brokers passes the configs of --secrets on to its brokers', async () => {
   const secrets = propertiesFile(AUTHORIZER);
-  const { forChildren } = await readClusterConfigs({ brokers: 3, secrets, metrics: false, schemaRegistry: false });
+  const { forChildren } = await readClusterConfigs(
+    { brokers: 3, secrets, metrics: false, schemaRegistry: false },
+    { logger: silentLogger, variables: process.env },
+  );
   expect(forChildren.get('authorizer.class.name')).toContain('StandardAuthorizer');
 });
 
 test('--brokers opens no address that a single node would not', async () => {
   const properties = propertiesFile('listeners=SSL://:7000,PLAINTEXT://localhost:7001');
-  const { firstBroker, layout } = await readClusterConfigs({
-    brokers: 3,
-    properties,
-    metrics: true,
-    schemaRegistry: true,
-  });
+  const { firstBroker, layout } = await readClusterConfigs(
+    {
+      brokers: 3,
+      properties,
+      metrics: true,
+      schemaRegistry: true,
+    },
+    { logger: silentLogger, variables: process.env },
+  );
   expect(firstBroker.metrics.listener).toMatchObject({ host: 'localhost', port: 9404 });
   expect(firstBroker.listeners).toMatchObject([
     { name: 'SSL', host: '', port: 7000 },

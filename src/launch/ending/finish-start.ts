@@ -9,7 +9,6 @@ import { keepOutOfGit } from '../../storage/index.ts';
 import { followController, writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
-import { contentsSources } from '../plan/start-options.ts';
 import type { Host, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
@@ -104,12 +103,12 @@ async function serveProxy(
 }
 
 async function loadContents(
-  { options, container }: StartPlan,
+  { contents, container }: StartPlan,
   running: RunningBrokers,
   { testKit, stopping, logger }: Host,
 ): Promise<void> {
-  // The test kit has loaded them itself.
-  const sources = options.control === undefined ? contentsSources(options) : [];
+  // Empty if the test kit has loaded them.
+  const sources = contents?.splice(0) ?? [];
   const { topics = [], users = [], isOfCluster = false } = container?.contents ?? {};
   if (sources.length + topics.length + users.length === 0) return;
   const loading = Promise.resolve(running.contentsTarget()).then(async (target) => {

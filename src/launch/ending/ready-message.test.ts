@@ -15,8 +15,7 @@ async function lines(
   ];
   const plan = await readStartPlan(
     { config, metrics, schemaRegistry, memory: true, logLevel: 'info' },
-    undefined,
-    silentLogger,
+    { logger: silentLogger, variables: {} },
   );
   const openPorts = new Map(Object.entries(ports));
   const addresses = plan.settings.listeners.flatMap(({ name: listener, advertised }) =>

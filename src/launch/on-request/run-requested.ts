@@ -96,7 +96,11 @@ export async function runRequested(requested: Requested): Promise<boolean> {
   for (const warning of warnings) logger.warn(warning);
   let isReady = false;
   try {
-    const plan = await readStartPlan(options, undefined, logger);
+    const plan = await readStartPlan(options, {
+      logger,
+      variables: process.env,
+      contents: await testKit.readContents(options),
+    });
     if (!planCanShare(plan)) return true;
     const host: Host = {
       environment: { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker },

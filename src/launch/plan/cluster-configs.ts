@@ -23,6 +23,7 @@ import {
   ZOOKEEPER,
   type StartSettings,
 } from './start-settings.ts';
+import type { PlanInput } from './plan-input.ts';
 
 /** The valid configs of `--brokers`. */
 export interface ClusterConfigs {
@@ -43,11 +44,13 @@ export interface ClusterConfigs {
 /** Rejects with UnusableConfigError. */
 export async function readClusterConfigs(
   options: StartOptions & { readonly brokers: number },
+  { variables, security }: PlanInput,
 ): Promise<ClusterConfigs> {
-  const { given: ofUser, clusterId, notes } = gatherConfigs(options, process.env);
+  const { given: ofUser, clusterId, notes } = gatherConfigs(options, variables);
   refuseContradictions(options);
   const secure = await secureFolder(options);
-  const defaults = mergeProperties(clusterProperties(options.brokers), secure?.properties ?? new Map());
+  const ofSecurity = (secure ?? security)?.properties;
+  const defaults = mergeProperties(clusterProperties(options.brokers), ofSecurity ?? new Map());
   const given = mergeProperties(defaults, ofUser);
   const layout = clusterLayout(options, given, secure?.properties);
   refuseForCluster(options, given, layout.listeners, options.brokers);
@@ -59,10 +62,15 @@ export async function readClusterConfigs(
   // With the control API, all brokers are in this process and can share a store in memory.
   const inMemory = options.control === undefined ? [] : undefined;
   refuseRemoteStorage(first.remoteStorage, path === undefined ? inMemory : [path]);
-  if (secure !== undefined) refuseUndoneSecurity(first, options);
+  if (ofSecurity !== undefined) refuseUndoneSecurity(first, options);
 
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
-  const forChildren = new Map([...unset, ...outsideOfArguments(options), ...(options.config ?? []), ...layout.configs]);
+  const forChildren = new Map([
+    ...unset,
+    ...outsideOfArguments(options, variables),
+    ...(options.config ?? []),
+    ...layout.configs,
+  ]);
   if (options.remoteStorage !== undefined) forChildren.set(REMOTE_STORAGE, options.remoteStorage);
   // The command that restarts a broker may run in another folder.
   if (first.remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
@@ -75,7 +83,7 @@ export async function readClusterConfigs(
     voter: undefined,
     candidate: undefined,
     schemaRegistry: first.schemaRegistry && { ...first.schemaRegistry, isOptional },
-    notes: [...notes, ...quorumNotes(ofUser), ...layout.notes, ...ofBrokers],
+    notes: [...notes, ...quorumNotes(ofUser, variables), ...layout.notes, ...ofBrokers],
   };
   return { given, common, forChildren, layout, path, secure, firstBroker };
 }
@@ -99,11 +107,11 @@ function addressConfigs(options: StartOptions, given: Properties, { listeners }:
 }
 
 /** The configs of a single node name itself as the only voter, and are not worth a warning unless a variable has them. */
-function quorumNotes(ofUser: Properties): string[] {
+function quorumNotes(ofUser: Properties, variables: NodeJS.ProcessEnv): string[] {
   return ['voters', 'bootstrap.servers'].flatMap((end) => {
     const name = `controller.quorum.${end}`;
     const suffix = name.toUpperCase().replaceAll('.', '_');
-    const variable = [`KAFKA_CFG_${suffix}`, `KAFKA_${suffix}`].find((each) => process.env[each]?.trim());
+    const variable = [`KAFKA_CFG_${suffix}`, `KAFKA_${suffix}`].find((each) => variables[each]?.trim());
     if (variable === undefined && ofUser.get(name)?.includes(',') !== true) return [];
     return [
       `${variable ?? name} has no effect with --brokers, which starts a cluster with a controller of its own: ` +
@@ -116,7 +124,10 @@ function quorumNotes(ofUser: Properties): string[] {
  * The configs of environment variables and of `--secrets`. Brokers get them as arguments, because the command that restarts one
  * runs in another shell, where it would start without an authorizer, for example.
  */
-function outsideOfArguments({ metrics, schemaRegistry, secrets }: StartOptions): [string, string][] {
-  const { given } = gatherConfigs({ metrics, schemaRegistry, ...(secrets !== undefined && { secrets }) }, process.env);
+function outsideOfArguments(
+  { metrics, schemaRegistry, secrets }: StartOptions,
+  variables: NodeJS.ProcessEnv,
+): [string, string][] {
+  const { given } = gatherConfigs({ metrics, schemaRegistry, ...(secrets !== undefined && { secrets }) }, variables);
   return [...given].filter(([name]) => !BY_NODE.includes(name) && name !== registryConfigs.listener);
 }

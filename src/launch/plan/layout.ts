@@ -46,7 +46,9 @@ export function clusterLayout(
   const controller = configuredController(config);
   const protocols = new Map([...listeners, controller].map(({ name, securityProtocol }) => [name, securityProtocol]));
   const superUsers = readAuthorizerSettings(given).settings?.superUsers;
-  if (superUsers === undefined && [...protocols.values()].every((each) => each === 'PLAINTEXT'))
+  const isOpen = superUsers === undefined && [...protocols.values()].every((each) => each === 'PLAINTEXT');
+  // The nodes of a test reach each other in the process, without signing in.
+  if (isOpen || options.control !== undefined)
     return { listeners, controller, configs: new Map([protocolMap(protocols)]), notes };
 
   const { interBrokerName } = readListeners(config).listeners;

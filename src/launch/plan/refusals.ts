@@ -40,11 +40,15 @@ export function refuseForCluster(
   listeners: readonly ClusterListener[],
   count: number,
 ): void {
+  // The options of tests have no other way to ask for metrics.
+  const chosen = BY_NODE.filter((name) => name !== metricsConfigs.listener || options.control === undefined);
   const problems = [
-    ...BY_NODE.filter((name) => options.config?.has(name)).map((name) => ({
-      name,
-      message: `--brokers chooses ${name} for each broker: leave out --config ${name}, or use --port, --host, --metrics-port and --data-dir`,
-    })),
+    ...chosen
+      .filter((name) => options.config?.has(name))
+      .map((name) => ({
+        name,
+        message: `--brokers chooses ${name} for each broker: leave out --config ${name}, or use --port, --host, --metrics-port and --data-dir`,
+      })),
     ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count).map((name) => ({
       name,
       message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with --brokers ${given.get(name)}`,
@@ -66,8 +70,10 @@ export function refuseForCluster(
 export function refuseControllers({ controllers = 1, brokers, control, memory }: StartOptions): void {
   if (controllers === 1 || (brokers !== undefined && control !== undefined && memory === true)) return;
   const message =
-    '--controllers is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see ' +
-    'docs/operating/controllers.md';
+    brokers !== undefined && control !== undefined
+      ? 'several controllers share a store in memory, which would not last as --data-dir does: use --memory'
+      : '--controllers is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see ' +
+        'docs/operating/controllers.md';
   throw new UnusableConfigError([{ name: '--controllers', message }]);
 }
 

@@ -1,4 +1,4 @@
-/** The parsed flags of `ottla start`, and their defaults. */
+/** The input of the planner, named as the flags of `ottla start`, and their defaults. */
 import type { Properties } from '../../config/index.ts';
 import type { HttpAddress } from '../../adapters/http/index.ts';
 import type { LogOptions } from '../process/open-log.ts';
@@ -48,7 +48,6 @@ export interface FindingFlags {
   /** Prints each finding instead of one for each kind. */
   readonly allFindings?: true;
   readonly allowFindings?: readonly string[];
-  /** The path of a file. */
   /** Gets the kinds that were found, for `--repeat`. */
   readonly findingKindsFile?: string;
   readonly findingsJunit?: string;
@@ -57,11 +56,11 @@ export interface FindingFlags {
 export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly host?: string;
   readonly port?: number;
-  readonly dataDir?: string;
-  readonly memory?: true;
+  readonly dataDir?: string | undefined;
+  readonly memory?: true | undefined;
   /** A data folder, of which the nodes get a copy in memory. */
-  readonly from?: string;
-  readonly remoteStorage?: string;
+  readonly from?: string | undefined;
+  readonly remoteStorage?: string | undefined;
   readonly properties?: string;
   /** Compose files, of which later ones override earlier ones. */
   readonly compose?: readonly string[];
@@ -84,13 +83,13 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   /** A properties file with the precedence of `config`. */
   readonly secrets?: string;
   /** The release of Apache Kafka whose APIs and versions are offered to clients. */
-  readonly as?: string;
-  readonly strict?: true;
+  readonly as?: string | undefined;
+  readonly strict?: true | undefined;
   readonly stopWithStdin?: true;
   /** YAML or JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
   readonly topics?: readonly TopicFlag[];
-  /** Whether the registry starts only if the contents have schemas. Only with `control`. */
+  /** Whether schemas in the contents turn the registry on, because it is only off by default. */
   readonly isRegistryForSchemas?: boolean;
   /** The package that has started the broker. Advice is in its language. */
   readonly startedBy?: 'python' | 'java' | 'go';
@@ -100,9 +99,9 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly turbulence?: number;
   /** A JSON file with fault rules. */
   readonly faults?: string;
-  readonly brokers?: number;
+  readonly brokers?: number | undefined;
   /** Only with `brokers` and `control`; more than one also needs `memory`. */
-  readonly controllers?: number;
+  readonly controllers?: number | undefined;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
   readonly writeProperties?: string;

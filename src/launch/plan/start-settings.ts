@@ -137,16 +137,15 @@ export function gatherConfigs(
 }
 
 /** Apache Kafka's 50 would make the start and the reset of a test slower. */
-export const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
+const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
 
-type Choices = Partial<Record<'as' | 'remoteStorage', string | undefined> & { strict: boolean | undefined }>;
-
-/** Sets the configs that both a flag and an option of the test kit stand for. */
-export function setChoices(given: Map<string, string>, { as, strict, remoteStorage }: Choices): void {
+/** Sets the configs that options stand for. */
+function setChoices(given: Map<string, string>, { as, strict, remoteStorage, control }: StartOptions): void {
   if (as !== undefined) given.set(imitationConfigs.release, as);
   if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
-  else if (remoteStorage === 'memory' && !given.has(METADATA_PARTITIONS)) given.set(METADATA_PARTITIONS, '1');
+  else if ((remoteStorage === 'memory' || (control && given.has(REMOTE_STORAGE))) && !given.has(METADATA_PARTITIONS))
+    given.set(METADATA_PARTITIONS, '1');
 }
 
 /** By default, metrics are available only on this machine; with `--metrics-port`, on the addresses of the broker. */

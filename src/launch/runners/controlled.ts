@@ -1,6 +1,6 @@
 import { isError } from '../../base/index.ts';
 import { proxyEndpointOf } from '../ending/start-proxy.ts';
-import { contentsSources, type ControlEndpoint } from '../plan/start-options.ts';
+import type { ControlEndpoint } from '../plan/start-options.ts';
 import type { ControlledPlan, Host, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { updateMinIsr } from './cluster-controller.ts';
@@ -27,14 +27,13 @@ function startNodes(plan: StartPlan, control: ControlEndpoint, host: Host): Prom
       prepare,
       addContents: ofVariables && ((target) => host.testKit.loadContents(target, ofVariables, host.logger)),
       notes: settings.notes,
-      isRegistryForSchemas: options.isRegistryForSchemas,
       startedBy: options.startedBy ?? 'command',
       turbulenceSeed: options.turbulence,
       faultsFile: options.faults,
       proxy: proxyEndpointOf(options),
     },
     control,
-    contentsSources(options),
+    plan.contents?.splice(0) ?? [],
   );
 }
 

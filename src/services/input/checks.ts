@@ -1,7 +1,5 @@
 /** Checks the types of values from JavaScript and JSON, which no compiler has checked. */
-import * as v from 'valibot';
 import { similarNames } from '../../base/index.ts';
-import { check, JSON_TYPES, typeOf } from './json-types.ts';
 
 export type JsonType = 'string' | 'number' | 'boolean' | 'array' | 'object';
 
@@ -10,18 +8,15 @@ export type PropertyTypes<Name extends string = string> = Readonly<Record<Name, 
 
 export const ANY: readonly JsonType[] = ['string', 'number', 'boolean', 'array', 'object'];
 
-/** NaN and Infinity pass, because the check of a range has a better message for them. */
-const SCHEMAS = { ...JSON_TYPES, number: v.union([v.number('number'), v.nan('number')]) };
-
-/** Each property of each produced record is checked, so a schema is built only once. */
-const unions = new Map<string, v.GenericSchema>();
+export function typeOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}
 
 /** Throws an error that contains `what` if the value has another type. */
 export function checkType(what: string, value: unknown, types: readonly JsonType[]): void {
-  const key = types.join();
-  let schema = unions.get(key);
-  if (schema === undefined) unions.set(key, (schema = v.union(types.map((type) => SCHEMAS[type]))));
-  check(what, schema, value);
+  if (!types.includes(typeOf(value) as JsonType))
+    throw new Error(`${what} must be of type ${types.join(' or ')}, not ${typeOf(value)}`);
 }
 
 export function checkWholeNumber(what: string, value: unknown): void {
@@ -40,19 +35,9 @@ export function checkProperties(what: string, value: unknown, types: PropertyTyp
   checkObject(what, value, types, () => true);
 }
 
-/**
- * Like `checkProperties`, but rejects unknown properties only if they look like a known one, because the objects can come from
- * other libraries. Returns the names of the other unknown properties.
- * @param exact known properties that no other is taken for
- */
-export function checkSpelling(
-  what: string,
-  value: unknown,
-  types: PropertyTypes,
-  exact: readonly string[] = [],
-): readonly string[] {
-  const names = Object.keys(types).filter((name) => !exact.includes(name));
-  return checkObject(what, value, types, (unknown) => names.some((name) => isSimilar(unknown, name)));
+/** Like `checkProperties`, but rejects only unknown properties that look like a known one, for objects from other libraries. */
+export function checkSpelling(what: string, value: unknown, types: PropertyTypes): void {
+  checkObject(what, value, types, (unknown) => Object.keys(types).some((name) => isSimilar(unknown, name)));
 }
 
 export function isSimilar(unknown: string, name: string): boolean {
@@ -62,22 +47,18 @@ export function isSimilar(unknown: string, name: string): boolean {
   );
 }
 
-/** Returns the names of the unknown properties that are not refused. */
 function checkObject(
   what: string,
   value: unknown,
   types: PropertyTypes,
   isRefused: (unknown: string) => boolean,
-): readonly string[] {
+): void {
   if (typeOf(value) !== 'object') throw new Error(`${what} must be an object, not ${typeOf(value)}`);
-  const ignored: string[] = [];
   for (const [name, given] of Object.entries(value as object)) {
     if (given === undefined) continue;
     const known = Object.hasOwn(types, name) ? types[name] : undefined;
     if (known === undefined) {
       if (isRefused(name)) throw new Error(`${what} has no ${name}, only ${Object.keys(types).join(', ')}`);
-      ignored.push(name);
     } else if (known !== ANY) checkType(name, given, known);
   }
-  return ignored;
 }

@@ -9,7 +9,8 @@ export {
   isSimilar,
   type PropertyTypes,
 } from './checks.ts';
-export { check, JSON_TYPES } from './json-types.ts';
+export { check, mistakesIn, type Mistake, type Path } from './mistakes.ts';
+export * from './schema.ts';
 export { propertiesOf } from './properties.ts';
 export { MAX_JSON_BYTES, readFile, readJson, repeatedProperty } from './saved-json.ts';
 export { keepWarnings, warn, warnOfUnknown } from './warnings.ts';

@@ -20,7 +20,7 @@ const lineAt = (text: string, position: number): number => text.slice(0, positio
 export function repeatedProperty(name: string, text: string): string[] {
   const found: string[] = [];
   parseJsonWithNumbersAsText(text, (property, position) => {
-    found[0] ??= `${name}, line ${lineAt(text, position)}: ${property} is there twice, and only the last one counts`;
+    found[0] ??= `${name}, line ${lineAt(text, position)}: ${property} is there twice: remove one`;
   });
   return found;
 }

@@ -4,16 +4,6 @@ import { storedSource, type SchemaParser } from './schema-parser.ts';
 import type { SchemaSource } from './schema-process/index.ts';
 import type { RegistryState, Version } from './state.ts';
 
-export const COMPATIBILITY_LEVELS = [
-  'NONE',
-  'BACKWARD',
-  'BACKWARD_TRANSITIVE',
-  'FORWARD',
-  'FORWARD_TRANSITIVE',
-  'FULL',
-  'FULL_TRANSITIVE',
-] as const;
-
 /** The metadata property with the comma-separated names of reserved fields. */
 const RESERVED_PROPERTY = 'confluent:reserved';
 /** Characters of an old schema that a message contains at most. */

@@ -1,3 +1,4 @@
+export { COMPATIBILITY_LEVELS } from './compatibility-levels.ts';
 export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './exported-contents.ts';
 export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';

@@ -1,5 +1,4 @@
-import type { Configs, TopicToCreate } from '../../tools/target/index.ts';
-import type { Contents } from '../../tools/contents/index.ts';
+import type { Configs, Contents, TopicToCreate } from '../../tools/target/index.ts';
 import type { Fault, FaultDecision, FaultRule } from './faults.ts';
 import type { FindingMethods } from '../../observing/index.ts';
 import type { RecordedRequest } from './recording.ts';

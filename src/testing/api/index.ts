@@ -9,13 +9,12 @@ export type {
   FindingRequest,
 } from '../../observing/index.ts';
 export type {
+  SchemaToRegister,
+  RecordFile,
+  OffsetsToCommit,
   AclToCreate,
   Contents,
-  OffsetsToCommit,
-  RecordFile,
-  SchemaToRegister,
-} from '../../tools/contents/index.ts';
-export type {
+  CompatibilityLevel,
   Bytes,
   Configs,
   Content,

@@ -14,7 +14,7 @@ import {
   text,
   whole,
   type ObjectOf,
-} from './schema.ts';
+} from '../../services/input/index.ts';
 
 const brokerProperties = { nodeId: whole, address: text, state: oneOf('running', 'paused', 'stopped') };
 const controllerProperties = { nodeId: whole, state: brokerProperties.state, isActive: boolean };

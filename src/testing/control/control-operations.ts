@@ -1,10 +1,10 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
 import { clusterOperations } from './cluster-operations.ts';
-import { faultRule } from './fault-rule.ts';
 import { findingOperations } from './finding-operations.ts';
 import { MAIN_BROKER, type Subject } from './ids.ts';
 import { operation, type Operations } from './operation.ts';
 import { recordOperations } from './record-operations.ts';
+import { turbulenceOperations } from './turbulence-operations.ts';
 import {
   about,
   anyJson,
@@ -22,8 +22,8 @@ import {
   text,
   whole,
   type TypeOf,
-} from './schema.ts';
-import { turbulenceOperations } from './turbulence-operations.ts';
+} from '../../services/input/index.ts';
+import { faultRule } from '../faults/fault-schema.ts';
 
 /** The response to `GET /`. */
 /** The packages for other languages refuse another number. Raise it here and there when they need a new operation or field. */

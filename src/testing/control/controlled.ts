@@ -1,13 +1,12 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
 import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
-import type { ContentsSource, ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
+import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { imitationConfigs, ListenError } from '../../server/index.ts';
 import { registryConfigs } from '../../services/registry/index.ts';
-import type { FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
+import type { Contents, FaultRule, TestBroker, TestClusterOptions } from '../api/index.ts';
 import { consoleTarget } from '../brokers/console.ts';
 import { keepWarnings } from '../../services/input/index.ts';
-import { readAllContents } from '../../tools/contents/index.ts';
 import { readFaults } from '../faults/faults-file.ts';
 import { watchFindings } from '../../observing/index.ts';
 import { clusterSettings } from '../brokers/options.ts';
@@ -26,22 +25,16 @@ const SNAPSHOT_IDS = 1_000_000_000;
 
 /**
  * Rejects with the errors of `startBroker`.
- * @param sources initial contents, to which `reset` returns
+ * @param contents initial contents, to which `reset` returns
  */
 export async function startControlled(
   settings: ControlledPlan,
   endpoint: ControlEndpoint,
-  sources: readonly ContentsSource[],
+  contents: readonly Contents[],
 ): Promise<RunningBrokers> {
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
-  const contents = await readAllContents(sources);
-  const withoutRegistry = settings.isRegistryForSchemas === true &&
-    contents.every(({ schemas }) => schemas === undefined) && {
-      schemaRegistry: undefined,
-      brokers: settings.brokers.map((broker) => ({ ...broker, schemaRegistry: undefined })),
-    };
-  const kit = await Kit.start({ ...settings, ...withoutRegistry, initialFaults }, contents);
+  const kit = await Kit.start({ ...settings, initialFaults }, contents);
   return withControl(kit, endpoint, pendingWarnings);
 }
 

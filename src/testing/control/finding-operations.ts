@@ -1,6 +1,6 @@
 import { describeFindings, FINDING_KINDS } from '../../observing/index.ts';
 import { operation, type Operations } from './operation.ts';
-import { about, integer, listOf, named, object, oneOf, orNull, text, whole } from './schema.ts';
+import { about, integer, listOf, named, object, oneOf, orNull, text, whole } from '../../services/input/index.ts';
 
 const kind = named('FindingKind', oneOf(...FINDING_KINDS));
 

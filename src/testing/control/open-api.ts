@@ -1,7 +1,7 @@
 import { API_VERSION, operations, overview } from './control-operations.ts';
 import { FAILURES } from './failures.ts';
 import { forkId, type Operation } from './operation.ts';
-import { about, listOf, named, object, oneOf, text, type Schema } from './schema.ts';
+import { about, listOf, named, object, oneOf, text, type Schema } from '../../services/input/index.ts';
 
 const code = about(
   'Missing if the request is refused because it comes from a web page',

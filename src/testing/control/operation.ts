@@ -1,7 +1,16 @@
 import type { Snapshot } from '../api/index.ts';
 import type { Brokers, FaultIds, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';
-import { about, either, object, text, whole, type ObjectOf, type Properties, type Schema } from './schema.ts';
+import {
+  about,
+  either,
+  object,
+  text,
+  whole,
+  type ObjectOf,
+  type Properties,
+  type Schema,
+} from '../../services/input/index.ts';
 
 export interface KnownObjects {
   readonly brokers: Brokers;

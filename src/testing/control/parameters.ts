@@ -3,11 +3,9 @@
  * the target is refused, and any other gets a warning.
  */
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
-import { check, checkType, isSimilar } from '../../services/input/index.ts';
+import { check, checkType, formsOf, isSimilar, type Properties, type Schema } from '../../services/input/index.ts';
 import { operations } from './control-operations.ts';
 import type { Operation, Parameters } from './operation.ts';
-import { formsOf, type Properties, type Schema } from './schema.ts';
-import { validatorOf } from './validation.ts';
 
 /** Names for remarks, and `timeout`, which helper classes send with every request. */
 const HARMLESS = /^([_$]|x-|(comment|description|note|label|reason|test|test_?name|(request|trace)_?id|timeout)$)/i;
@@ -50,7 +48,7 @@ export function readParameters(
     } else if (isRemark(key) || !(hasConditions || couldMatter(key, [...known.keys()]))) ignored.push(key);
     else throw new Error(`${name} has no ${key}, only ${[...known.keys()].join(', ')}`);
   }
-  check('', validatorOf(request), parameters);
+  check(request, parameters);
   return { parameters, warnings: ignored.map((key) => `${name} ignores ${key}`) };
 }
 

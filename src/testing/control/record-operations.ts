@@ -1,13 +1,12 @@
 import { mapInSlices, systemClock } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
-import type { Content, ReceivedRecord, RecordToProduce } from '../api/index.ts';
+import type { ReceivedRecord, RecordToProduce } from '../api/index.ts';
 import { MAIN_BROKER } from './ids.ts';
 import { operation, type Operations, type Parameters } from './operation.ts';
 import { startWait, type Step } from './predicates.ts';
 import {
   about,
   anyJson,
-  base64,
   boolean,
   closed,
   duration,
@@ -18,66 +17,23 @@ import {
   named,
   object,
   oneOf,
-  only,
   orNull,
   text,
   whole,
-  type Schema,
   type TypeOf,
-} from './schema.ts';
-
-const content = anyJson<Content>('Text stands for its UTF-8, null for null, and anything else for its JSON');
-const bytes = orNull(base64);
-const header = named('Header', closed(object({ key: text }, { value: content, valueBytes: bytes })));
-const pair = about('Name and value', listOf(content)) as Schema<readonly [string, Content]>;
-
-const schema = named(
-  'RecordSchema',
-  about(
-    'A schema in the registry: `true` for the subject of the topic, another subject, or an id',
-    either(only(true), text, whole, closed(object({}, { subject: text, version: whole, id: whole, message: text }))),
-  ),
-);
-
-const decoded = {
-  decodedKey: anyJson('The key, if it has a schema'),
-  decodedValue: anyJson('The value, if it has a schema; decimals are text, and bytes are base64'),
-  keySchemaId: whole,
-  schemaId: whole,
-  decodeError: text,
-};
-
-const shared = {
-  key: content,
-  keyBytes: bytes,
-  keySchema: schema,
-  schema,
-  headers: either(mapOf(content), listOf(either(header, pair))),
-  partition: whole,
-  timestamp: about('Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`', either(integer, text)),
-};
-
-/** Includes the properties of a received record, which can be produced again or serve as a match. */
-const properties = {
-  value: content,
-  valueBytes: bytes,
-  ...shared,
-  headerList: listOf(header),
-  topic: text,
-  offset: whole,
-  ...decoded,
-};
+} from '../../services/input/index.ts';
+import { decodedProperties, recordBytes, recordProperties, sharedProperties } from '../../tools/target/index.ts';
 
 const recordToProduce = named(
   'RecordToProduce',
-  either(text, about('Needs `value` or `valueBytes`', object({}, properties))),
+  either(text, about('Needs `value` or `valueBytes`', object({}, recordProperties))),
 );
 const where = about('The text that stands for a predicate of the kind `record`', text);
 const match = named(
   'RecordMatch',
   about(
     'The value, or the properties that a record must have',
-    either(text, closed(object({}, { ...properties, where }))),
+    either(text, closed(object({}, { ...recordProperties, where }))),
   ),
 );
 
@@ -92,11 +48,11 @@ const receivedRecord = named(
       key: orNull(text),
       value: orNull(text),
       headers: about('The last value of each header', mapOf(text)),
-      headerList: listOf(named('ReceivedHeader', object({ key: text, value: orNull(text), valueBytes: bytes }))),
-      keyBytes: bytes,
-      valueBytes: bytes,
+      headerList: listOf(named('ReceivedHeader', object({ key: text, value: orNull(text), valueBytes: recordBytes }))),
+      keyBytes: recordBytes,
+      valueBytes: recordBytes,
     },
-    decoded,
+    decodedProperties,
   ),
 );
 
@@ -165,7 +121,7 @@ async function stepInJson(step: Step): Promise<{ records: TypeOf<typeof received
 const reading = {
   ...results,
   needs: { topic: text },
-  rearrange: (given: Parameters) => moveInto('match', properties, given),
+  rearrange: (given: Parameters) => moveInto('match', recordProperties, given),
 } as const;
 
 export const recordOperations: Operations = {
@@ -173,7 +129,7 @@ export const recordOperations: Operations = {
     does: 'Appends records',
     needs: { topic: text, records: listOf(recordToProduce) },
     gives: { records: listOf(named('ProducedRecord', object({ partition: whole, offset: whole }))) },
-    rearrange: (given) => ('records' in given ? moveInto('records', shared, given) : given),
+    rearrange: (given) => ('records' in given ? moveInto('records', sharedProperties, given) : given),
     run: async (broker, { topic, records }) => ({
       records: await broker.produce(topic, records as readonly RecordToProduce[]),
     }),

@@ -1,6 +1,6 @@
-import { faultRule } from './fault-rule.ts';
 import { operation, type Operations } from './operation.ts';
-import { about, listOf, named, object, whole } from './schema.ts';
+import { about, listOf, named, object, whole } from '../../services/input/index.ts';
+import { faultRule } from '../faults/fault-schema.ts';
 
 export const turbulenceOperations: Operations = {
   startTurbulence: operation({

@@ -2,33 +2,10 @@
 import { isError, milliseconds } from '../../base/index.ts';
 import { encodeMessage, ErrorCode } from '../../wire/index.ts';
 import { apis, type Api } from '../../wire/messages/index.ts';
-import { ANY, checkProperties, type PropertyTypes } from '../../services/input/index.ts';
+import { check } from '../../services/input/index.ts';
 import type { FaultEffect, FaultRule } from '../api/index.ts';
-
-export const faultProperties: PropertyTypes<Exclude<keyof FaultRule, 'when'>> = {
-  nodeId: ['number'],
-  api: ['string', 'array'],
-  version: ['number'],
-  clientId: ['string'],
-  topic: ['string'],
-  partition: ['number'],
-  group: ['string'],
-  transactionalId: ['string'],
-  call: ['number'],
-  times: ['number'],
-  probability: ['number'],
-  seed: ['number'],
-  error: ['string', 'number'],
-  delay: ['string', 'number'],
-  close: ['string'],
-  truncate: ['number'],
-  answer: ['boolean', 'object'],
-  throttle: ['string', 'number'],
-  maxBytes: ['number'],
-  event: ['string'],
-  disk: ['string'],
-  remoteStorage: ['string'],
-};
+import { decisionSchema, ruleSchema } from './fault-schema.ts';
+import { obstacleTo } from './selecting.ts';
 
 /** The properties that a fault rule with `disk` can have. */
 const OF_DISK: ReadonlySet<string> = new Set([
@@ -47,9 +24,6 @@ const OF_REMOTE_STORAGE: ReadonlySet<string> = new Set(
   [...OF_DISK, 'remoteStorage', 'delay'].filter((name) => name !== 'nodeId'),
 );
 
-/** Minimum values of integers. */
-const MINIMUMS = { call: 1, times: 1, truncate: 0, maxBytes: 1 } as const;
-
 /** A rule can have only one of these effects. */
 const EXCLUSIVE: readonly (keyof FaultEffect)[] = [
   'error',
@@ -63,10 +37,6 @@ const EXCLUSIVE: readonly (keyof FaultEffect)[] = [
 ];
 const EFFECTS: readonly (keyof FaultEffect)[] = [...EXCLUSIVE, 'delay', 'throttle'];
 
-export const REMOTE_STORAGE_FAULTS = ['unreachable', 'denied', 'full', 'slow', 'absent', 'damaged'] as const;
-
-export const EVENTS = ['leaderMoves', 'coordinatorMoves', 'memberExpires'] as const;
-
 const OF_TRANSACTIONS = ['AddPartitionsToTxn', 'AddOffsetsToTxn', 'EndTxn'];
 const OF_MEMBERS = ['OffsetCommit', 'TxnOffsetCommit', 'Heartbeat', 'ConsumerGroupHeartbeat', 'JoinGroup', 'SyncGroup'];
 /** The APIs that an effect can change. */
@@ -77,18 +47,26 @@ const APIS_OF = {
   memberExpires: OF_MEMBERS,
 };
 
-const VALUES = {
-  event: EVENTS,
-  close: ['before', 'after'],
-  disk: ['read', 'write', 'sync'],
-  remoteStorage: REMOTE_STORAGE_FAULTS,
-} as const;
-
-/** Throws an error with the reason if a rule is invalid. */
+/** Throws an error with the reason if a rule is invalid, or can never match. */
 export function checkRule(rule: FaultRule): void {
-  checkProperties('a fault', rule, { ...faultProperties, when: ANY });
+  check(ruleSchema, rule, typeof rule === 'object' ? '' : 'a fault');
   if (rule.when !== undefined && typeof rule.when !== 'function') throw new Error('when must be a function');
-  const { api, error, delay, throttle, probability = 1, disk, answer } = rule;
+  checkEffect(rule);
+  if (rule.probability === 0) throw new Error('a fault with the probability 0 would change nothing');
+  if (rule.disk !== undefined) return refuseOthers('a disk fault', rule, OF_DISK);
+  if (rule.remoteStorage !== undefined) return refuseOthers('a fault of remote storage', rule, OF_REMOTE_STORAGE);
+  const candidates = rule.api === undefined ? [...apis.values()] : [rule.api].flat().map(apiCalled);
+  const obstacles = candidates.map((api) => obstacleTo(rule, api));
+  if (obstacles.includes(undefined)) return;
+  throw new Error(
+    rule.api === undefined
+      ? 'no API has all that the fault selects by: remove one of its filters'
+      : obstacles.join('; '),
+  );
+}
+
+function checkEffect(rule: FaultRule): void {
+  const { api, error, delay, throttle, answer } = rule;
   const effects = EFFECTS.filter((name) => rule[name] !== undefined);
   const exclusive = EXCLUSIVE.filter((name) => rule[name] !== undefined);
   if (effects.length === 0) throw new Error(`a fault needs an effect: ${EFFECTS.join(', ')}`);
@@ -97,24 +75,10 @@ export function checkRule(rule: FaultRule): void {
   const chosen = [api ?? []].flat().map(apiCalled);
   if (error !== undefined) errorCodeOf(error);
   for (const duration of [delay, throttle]) if (duration !== undefined) milliseconds(duration);
-  if (!(probability >= 0 && probability <= 1)) throw new Error(`probability is ${probability}: it must be from 0 to 1`);
-  for (const name of ['close', 'event', 'disk', 'remoteStorage'] as const) {
-    const values: readonly string[] = VALUES[name];
-    if (rule[name] !== undefined && !values.includes(rule[name]))
-      throw new Error(`${name} must be ${values.join(' or ')}`);
-  }
-  for (const [name, least] of Object.entries(MINIMUMS)) {
-    const value = rule[name as keyof typeof MINIMUMS] ?? least;
-    if (!Number.isInteger(value) || value < least)
-      throw new Error(`${name} is ${value}: it must be a whole number of at least ${least}`);
-  }
   const limited = rule.maxBytes === undefined ? rule.event : 'maxBytes';
   if (limited !== undefined && (api === undefined || chosen.some(({ name }) => !APIS_OF[limited].includes(name))))
     throw new Error(`a fault with ${limited} needs the api ${APIS_OF[limited].join(' or ')}`);
-  if (disk !== undefined) refuseOthers('a disk fault', rule, OF_DISK);
-  if (rule.remoteStorage !== undefined) refuseOthers('a fault of remote storage', rule, OF_REMOTE_STORAGE);
   if (typeof answer === 'object') checkAnswer(answer, chosen);
-  else if (Boolean(answer)) throw new Error('answer must be false or an object');
 }
 
 function refuseOthers(what: string, rule: FaultRule, supported: ReadonlySet<string>): void {
@@ -124,10 +88,8 @@ function refuseOthers(what: string, rule: FaultRule, supported: ReadonlySet<stri
 
 /** Checks what the function of a fault has returned for a request. */
 export function checkDecided(effect: FaultRule, api: string): void {
-  const { error, delay, close, truncate, answer, throttle, maxBytes, event, topic, partition } = faultProperties;
-  const allowed = { error, delay, close, truncate, answer, throttle, maxBytes, event, topic, partition };
-  checkProperties('its result', effect, allowed);
-  checkRule({ ...effect, api });
+  check(decisionSchema, effect, typeof effect === 'object' ? '' : 'its result');
+  checkEffect({ ...effect, api });
 }
 
 export function apiCalled(name: string): Api {

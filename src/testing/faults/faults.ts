@@ -1,4 +1,4 @@
-import { milliseconds, FileError, systemClock, type FaultHook, type Logger } from '../../base/index.ts';
+import { counted, FileError, milliseconds, systemClock, type FaultHook, type Logger } from '../../base/index.ts';
 import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
@@ -13,9 +13,10 @@ import type { Events } from './events.ts';
 import { FetchedPartitions } from './fetched-partitions.ts';
 import { LongPolls } from './long-polls.ts';
 import { groupsIn, isAt, partitionsIn, type TopicPartition } from './partitions.ts';
-import { futileFilters, isIn } from './selecting.ts';
+import { isIn, obstacleTo } from './selecting.ts';
 import { ShareFetches } from './share-fetches.ts';
 import { selectsOperation, storeFaultOf } from './store-faults.ts';
+import { apiCalled } from './fault-checks.ts';
 
 interface RuleSource {
   readonly isOn: boolean;
@@ -27,6 +28,8 @@ export interface FaultsOptions {
   readonly activity: Activity;
   readonly events: Events;
   readonly names: TopicNames;
+  /** Undefined for a topic that does not exist. */
+  readonly partitionCount: (topic: string) => number | undefined;
   readonly nodeIds: readonly number[];
   readonly isInMemory: boolean;
   readonly hasMemoryStore: boolean;
@@ -79,7 +82,12 @@ export class Faults {
     if (fault.rule.remoteStorage !== undefined && !hasMemoryStore)
       throw new Error('only remote storage in memory can fail: start the broker with remoteStorage: true');
     this.#options.checkNames(fault.rule);
-    for (const text of futileFilters(fault.rule)) warn(this.#options.logger, text);
+    const lack = this.#missingPartition(fault.rule);
+    if (lack !== undefined) throw new Error(lack);
+    for (const api of [fault.rule.api ?? []].flat()) {
+      const obstacle = obstacleTo(fault.rule, apiCalled(api));
+      if (obstacle !== undefined) warn(this.#options.logger, obstacle);
+    }
     this.#active.add(fault);
     this.#longPolls.endFor(fault);
     const changed = (): number => {
@@ -105,6 +113,12 @@ export class Faults {
     };
   }
 
+  #missingPartition({ topic, partition }: FaultRule): string | undefined {
+    const count = topic === undefined ? undefined : this.#options.partitionCount(topic);
+    if (count === undefined || partition === undefined || partition < count) return undefined;
+    return `a fault selects partition ${partition} of ${topic}, which has ${counted(count, 'partition')}, numbered from 0`;
+  }
+
   /** The active faults, which the caller may remove. */
   get active(): Set<ActiveFault> {
     return this.#active;
@@ -121,6 +135,11 @@ export class Faults {
 
   /** Removes all faults at the end of a test, and releases the requests that they hold. */
   end(): void {
+    // The topic may have been created after its fault.
+    for (const { rule, count } of this.#active) {
+      const lack = count === 0 ? this.#missingPartition(rule) : undefined;
+      if (lack !== undefined) warn(this.#options.logger, lack);
+    }
     this.#active.clear();
     this.#options.turbulence()?.stop();
     this.#ends++;

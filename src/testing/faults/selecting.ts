@@ -1,9 +1,9 @@
 /** Decides whether the filter of a rule selects a request or a file. */
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../../observing/index.ts';
-import { apiCalled } from './fault-checks.ts';
 import { isAt, TOPIC_LISTS, type TopicPartition } from './partitions.ts';
 import { fitsName } from './varying-names.ts';
+import type { Api } from '../../wire/messages/index.ts';
 
 const COORDINATOR_KEYS = ['key', 'coordinatorKeys'];
 /** The fields of requests in which each filter looks. */
@@ -46,20 +46,19 @@ export function matches(rule: FaultRule, exchange: Exchange, partitions: readonl
   return transactionalId === undefined || names(exchange.body, transactionalId, FIELDS.transactionalId);
 }
 
-/** A text for each filter of the rule that no request of one of its APIs can match. */
-export function futileFilters(rule: FaultRule): string[] {
-  return [rule.api ?? []].flat().flatMap((api) => {
-    const { shape } = apiCalled(api).request;
-    const present = { ...shape, ...shape['groups']?.spec.element?.spec.shape };
-    return Object.entries(FIELDS)
-      .filter(
-        ([filter, fields]) =>
-          rule[filter as keyof typeof FIELDS] !== undefined && !fields.some((name) => name in present),
-      )
-      .map(
-        ([filter]) => `a fault with ${filter} selects no request of ${api}; remove ${filter}, or select by clientId`,
-      );
-  });
+/** Why the rule can select no request of this API; undefined if it can. */
+export function obstacleTo(rule: FaultRule, { name, request, listeners }: Api): string | undefined {
+  if (!listeners.includes('broker')) return `clients send no request of ${name} to a broker`;
+  const [lowest, highest] = request.versions;
+  const { version = lowest } = rule;
+  if (version < lowest || version > highest)
+    return `a fault can select the versions ${lowest} to ${highest} of ${name}, not ${version}`;
+  const present = { ...request.shape, ...request.shape['groups']?.spec.element?.spec.shape };
+  const [filter] =
+    Object.entries(FIELDS).find(
+      ([each, fields]) => rule[each as keyof typeof FIELDS] !== undefined && !fields.some((field) => field in present),
+    ) ?? [];
+  return filter && `a fault with ${filter} selects no request of ${name}; remove ${filter}, or select by clientId`;
 }
 
 /** Whether one of these fields contains the name, directly or in a list. */

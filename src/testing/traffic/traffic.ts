@@ -68,6 +68,7 @@ export class Traffic implements BrokerHooks {
       activity,
       events,
       names,
+      partitionCount: (topic) => image()?.topics.byName(topic)?.partitions.length,
       nodeIds,
       isInMemory,
       hasMemoryStore: hasMemoryStore(settings),

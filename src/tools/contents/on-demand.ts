@@ -1,6 +1,10 @@
 /** What the command calls. The build puts each imported file into a bundle of its own, so that a start without contents loads none. */
 import type * as Apply from './apply/apply-files.ts';
+import type * as Filling from './loading/fill.ts';
 import type * as Loading from './loading/initial-contents.ts';
+
+export const readContents: typeof Filling.readAllContents = async (...args) =>
+  (await import('./loading/fill.ts')).readAllContents(...args);
 
 export const loadContents: typeof Loading.loadContents = async (...args) =>
   (await import('./loading/initial-contents.ts')).loadContents(...args);

@@ -20,5 +20,6 @@ export {
 export { hasRegistry, NO_REGISTRY, registryOf } from './registry-access.ts';
 export { brokerBehind, inTime, settle, spreadMetadata } from './settling.ts';
 export { helperClient, type Target } from './target.ts';
-export { createMissingTopics, createTopics, ensureTopic, newTopic, TOPIC_PROPERTIES } from './topics.ts';
 export { refuseUnencoded, unencodedParts } from './unencoded.ts';
+export { createMissingTopics, createTopics, ensureTopic, TOPIC_PROPERTIES } from './topics.ts';
+export { decodedProperties, recordBytes, recordProperties, recordSchema, sharedProperties } from './record-schema.ts';

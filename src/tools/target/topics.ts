@@ -56,7 +56,7 @@ export async function ensureTopic(target: Target, name: string): Promise<void> {
   await spreadMetadata(target);
 }
 
-export function newTopic(topic: TopicToCreate): NewTopic {
+function newTopic(topic: TopicToCreate): NewTopic {
   const given = typeof topic === 'string' ? { name: topic } : topic;
   checkSpelling('a topic', given, TOPIC_PROPERTIES);
   const { name, partitions, config } = given;

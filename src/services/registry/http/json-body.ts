@@ -3,7 +3,6 @@ import type { Config, Mode, Reference } from '../records.ts';
 import type { SchemaRequest } from '../registration.ts';
 import type { TagRequest } from '../tagging.ts';
 import { RegistryError } from '../registry-error.ts';
-import { COMPATIBILITY_LEVELS } from '../compatibility.ts';
 import { SCHEMA_TYPE_NAMES, type SchemaTag } from '../schemas/schema-type.ts';
 import {
   asObject,
@@ -18,6 +17,7 @@ import {
   type Body,
 } from './fields.ts';
 import { metadataAt, ruleSetAt } from './metadata-body.ts';
+import { COMPATIBILITY_LEVELS } from '../compatibility-levels.ts';
 
 const MODES: readonly Mode[] = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'];
 const POLICIES: readonly string[] = ['STRICT', 'LENIENT'];

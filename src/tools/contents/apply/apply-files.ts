@@ -2,17 +2,19 @@
 import { messageOf, type Logger } from '../../../base/index.ts';
 import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Session } from '../../commands/index.ts';
-import { ContentsError, readAllContents } from '../files/contents-input.ts';
+import { readAllContents } from '../files/contents-input.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
 import { registryOf } from '../../target/index.ts';
 import type { Cluster, Difference } from './difference.ts';
-import { aclDifferences, NO_AUTHORIZER, userDifferences } from './rights-differences.ts';
+import { aclDifferences, userDifferences } from './rights-differences.ts';
 import { schemaDifferences } from './schema-differences.ts';
 import { topicDifferences } from './topic-differences.ts';
 import { withTargetOf } from '../loading/running-target.ts';
 
 /** The exit code of a preview that has found a difference. 1 and 2 mean that nothing was compared. */
 const EXIT_DIFFERENT = 3;
+/** The same if `--execute` could not remove a difference, such as a schema that the registry refuses. */
+const EXIT_IMPOSSIBLE = 4;
 
 const MARKS = { change: '+', impossible: '!', kept: ' ' } as const;
 
@@ -39,7 +41,6 @@ export async function applyFiles(session: Session, files: readonly string[], opt
   const { execute: isExecuted = false, resetPasswords } = options;
   const all = await readAllContents(files, terminal.env);
   const wanted = wantedBy(all);
-  if (wanted.mistakes.length > 0) throw new ContentsError(wanted.mistakes.join('\n'));
   const note = (text: string): void => output.note(text);
   for (const warning of wanted.warnings) note(`Warning: ${warning}`);
   const reservations = new Set<string>();
@@ -77,7 +78,8 @@ export async function applyFiles(session: Session, files: readonly string[], opt
   if (has('change') && all.some(({ records, groups }) => (records ?? groups) !== undefined))
     output.note('The records and groups of the file are left out; only a start loads them, into new topics.');
   if (isExecuted && has('impossible')) output.fail('the cluster still differs from the file in the lines with !');
-  else if (!isExecuted && (has('change') || has('impossible'))) terminal.exitCode = EXIT_DIFFERENT;
+  else if (has('impossible')) terminal.exitCode = EXIT_IMPOSSIBLE;
+  else if (!isExecuted && has('change')) terminal.exitCode = EXIT_DIFFERENT;
 }
 
 /**
@@ -94,8 +96,7 @@ export function warnOfDifferences(
   return withTargetOf(running, async (target) => {
     const cluster = { client: target.client, registry: async () => registryOf(target), note: () => {} };
     const wanted = wantedBy(await readAllContents(files));
-    // The start has said already that it skips the ACLs.
-    const differences = (await differencesOf(cluster, wanted)).filter((each) => each !== NO_AUTHORIZER);
+    const differences = await differencesOf(cluster, wanted);
     for (const each of differences) logger.warn(`the data differ from ${names}: ${lineOf(each)}`);
     if (differences.some(({ kind }) => kind === 'change')) logger.warn(`to apply ${names}, run: ${command}`);
   }).catch((error: unknown) => logger.warn(`whether the data differ from ${names} is unknown: ${messageOf(error)}`));

@@ -83,7 +83,7 @@ function concernOf({ acls = [], users, topics }: Wanted): (acl: Acl) => boolean 
     (acl.resourceType === AclResource.Topic && coversTopic(acl));
 }
 
-export const NO_AUTHORIZER: Difference = {
+const NO_AUTHORIZER: Difference = {
   resource: 'ACLs',
   kind: 'impossible',
   text: `the brokers have no authorizer; ${HOW_TO_ENABLE_ACLS}`,

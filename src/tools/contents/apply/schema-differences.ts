@@ -1,11 +1,9 @@
 import { isError } from '../../../base/index.ts';
 import { subjectPath, type RegistryClient, type RegistryRequestError } from '../../../services/serde/index.ts';
-import { LATEST, type Registration } from '../files/schemas.ts';
+import { configPath, LATEST, levelAt, unlessMissing, type Registration, type Subject } from '../files/schemas.ts';
 import type { Wanted } from '../files/wanted.ts';
 import type { Cluster, Difference } from './difference.ts';
 
-/** The registry's codes for a missing subject, version or schema. Any other 404 is from a wrong address. */
-const NOT_FOUND = [40401, 40402, 40403];
 const INVALID_SCHEMA = 422;
 
 interface Compatibility {
@@ -13,21 +11,18 @@ interface Compatibility {
   readonly messages?: readonly string[];
 }
 
-function unlessMissing(error: unknown): undefined {
-  if (isError(error, 'RegistryRequestError') && NOT_FOUND.includes((error as RegistryRequestError).code))
-    return undefined;
-  throw error;
-}
-
 export async function schemaDifferences(cluster: Cluster, subjects: Wanted['subjects']): Promise<Difference[]> {
   const differences = new Map<string, Difference>();
   if (subjects.size === 0) return [];
   const registry = await cluster.registry();
-  for (const [subject, versions] of subjects) {
+  const levels: Difference[] = [];
+  for (const [subject, { versions, compatibility }] of subjects) {
+    const change = await levelChange(registry, subject, compatibility);
+    if (change !== undefined) levels.push(change.difference);
     const changedFirst = versions
       .flatMap(({ references }) => references)
       .filter((each) => differences.get(each.subject)?.kind === 'change');
-    const difference = await differenceOf(registry, subject, versions, changedFirst).catch(
+    const difference = await differenceOf(registry, subject, versions, changedFirst, change).catch(
       (error: unknown): Difference => {
         if (!isError(error, 'RegistryRequestError') || (error as RegistryRequestError).status !== INVALID_SCHEMA)
           throw error;
@@ -36,7 +31,37 @@ export async function schemaDifferences(cluster: Cluster, subjects: Wanted['subj
     );
     if (difference !== undefined) differences.set(subject, difference);
   }
-  return [...differences.values()];
+  return [...levels, ...differences.values()];
+}
+
+interface LevelChange {
+  readonly difference: Difference;
+  /** The registry checks schemas with this level until the change. */
+  readonly from: string;
+  readonly to: string;
+}
+
+async function levelChange(
+  registry: RegistryClient,
+  subject: string,
+  to: Subject['compatibility'],
+): Promise<LevelChange | undefined> {
+  const path = configPath(subject);
+  if (to === undefined || (await levelAt(registry, path)) === to) return undefined;
+  const from = (await levelAt(registry, `${path}?defaultToGlobal=true`)) ?? 'BACKWARD';
+  const text = `set the compatibility level to ${to}${from === to ? '' : ` instead of ${from}`}`;
+  const apply = (): Promise<unknown> => registry.request('PUT', path, { compatibility: to });
+  return { from, to, difference: { resource: `subject ${subject}`, kind: 'change', text, apply } };
+}
+
+/** Whether each schema that passes one level passes the other too. */
+function implies(level: string, other: string): boolean {
+  const [direction, reach] = level.split('_');
+  const [otherDirection, otherReach] = other.split('_');
+  return (
+    other === 'NONE' ||
+    ((direction === 'FULL' || direction === otherDirection) && (!otherReach || reach === otherReach))
+  );
 }
 
 /** @param changedFirst the references to subjects that get a new version before this one */
@@ -45,6 +70,7 @@ async function differenceOf(
   subject: string,
   versions: readonly Registration[],
   changedFirst: Registration['references'],
+  change: LevelChange | undefined,
 ): Promise<Difference | undefined> {
   const resource = `subject ${subject}`;
   const path = subjectPath(subject);
@@ -81,16 +107,23 @@ async function differenceOf(
     const text = `the file has version ${found}, and the registry keeps the newer version ${latest}`;
     return found === latest ? undefined : { resource, kind: 'impossible', text };
   }
+  const { from = 'NONE', to = 'NONE' } = latest === undefined ? {} : (change ?? {});
+  let isChecked = implies(from, to);
   for (const each of open) {
     const isFirst = each === open[0];
     // Later versions follow one that is not registered yet. Without `verbose`, an invalid one is an error.
     const answer = await registry
-      .request<Compatibility>('POST', `/compatibility${path}/versions?verbose=${isFirst}`, each)
+      .request<Compatibility>('POST', `/compatibility${path}/versions?verbose=${isFirst && implies(to, from)}`, each)
       .catch((error: unknown) => (latest === undefined ? unlessMissing(error) : Promise.reject(error as Error)));
     if (!isFirst || answer?.is_compatible !== false) continue;
+    isChecked = to === 'NONE';
+    if (!implies(to, from)) continue;
     const problem = latest === undefined ? 'invalid' : `incompatible with version ${latest}`;
     return { resource, kind: 'impossible', text: `the schema is ${problem}: ${answer.messages?.[0] ?? ''}` };
   }
-  if (latest === undefined) return registration(open, 'register');
-  return registration(open, open.length === 1 ? 'register a new version' : `register ${open.length} new versions`);
+  const count = latest === undefined ? '' : open.length === 1 ? ' a new version' : ` ${open.length} new versions`;
+  return registration(
+    open,
+    `register${count}${isChecked ? '' : `, which the registry can check only with the level ${to}`}`,
+  );
 }

@@ -6,20 +6,7 @@ import {
   AclResource,
   type Acl,
 } from '../../../metadata/index.ts';
-import type { AclToCreate } from '../api/index.ts';
-import { checkProperties, checkType, checkValues, type PropertyTypes } from '../../../services/input/index.ts';
-
-export const ACL_PROPERTIES: PropertyTypes<keyof AclToCreate> = {
-  principal: ['string'],
-  operations: ['array'],
-  topic: ['string'],
-  group: ['string'],
-  transactionalId: ['string'],
-  cluster: ['boolean'],
-  prefixed: ['boolean'],
-  deny: ['boolean'],
-  host: ['string'],
-};
+import type { AclToCreate } from '../../target/index.ts';
 
 /** Accepts `DescribeConfigs` and `DESCRIBE_CONFIGS`. */
 function operationCode(name: string): number {
@@ -32,11 +19,7 @@ function operationCode(name: string): number {
 
 /** One of Kafka's ACLs for each resource and operation. */
 export function aclsOf(given: AclToCreate): Acl[] {
-  checkProperties('an ACL', given, ACL_PROPERTIES);
   const { principal, operations, cluster = false, prefixed = false, deny = false, host = ACL_WILDCARD } = given;
-  checkType('the principal of an ACL', principal, ['string']);
-  checkType('the operations of an ACL', operations, ['array']);
-  checkValues('operations', operations, ['string']);
   const resources = [
     [AclResource.Topic, given.topic],
     [AclResource.Group, given.group],

@@ -7,32 +7,30 @@ import {
   parseExactJson,
   parseJsonWithNumbersAsText,
 } from '../../../services/serde/index.ts';
-import type { Contents, RecordFile } from '../api/index.ts';
 import {
-  checkProperties,
   checkType,
-  checkValues,
+  mistakesIn,
   readFile,
   readJson,
   repeatedProperty,
-} from '../../../services/input/index.ts';
-import {
-  FILE_PROPERTIES,
-  mistakesIn,
-  RECORD_FILE_PROPERTIES,
-  type ContentsDocument,
   type Mistake,
-} from './contents-document.ts';
+  type Path,
+} from '../../../services/input/index.ts';
+import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
+import type { Contents, RecordFile } from '../../target/index.ts';
+import { wantedBy } from './wanted.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
 const MAX_YAML_BYTES = 8 * 1024 * 1024;
 /** Repeated properties and the lines of mistakes need further, slower parsers. A larger JSON file consists of records. */
 const MAX_EXAMINED_JSON_BYTES = 1024 * 1024;
+const MAX_MISTAKES = 20;
 
-export interface ReadContents extends Contents {
-  /** What the contents state in vain, with file and line. `ottla apply` refuses it, and a start warns of it. */
-  readonly mistakes?: readonly string[];
+interface ContentsDocument {
+  readonly value: unknown;
+  readonly withNumbersAsText: () => unknown;
+  readonly lineOf?: (path: Path) => number;
 }
 
 export const isRecordFile = (records: readonly unknown[] | RecordFile): records is RecordFile =>
@@ -41,21 +39,6 @@ export const isRecordFile = (records: readonly unknown[] | RecordFile): records 
 /** The contents for a broker cannot be read or created. */
 export class ContentsError extends Error {
   override name = 'ContentsError';
-}
-
-export function checkContents({ topics = [], records = {}, users = {}, groups = {}, schemas = {} }: Contents): void {
-  checkValues('topics', topics, ['string', 'object']);
-  checkValues('records', records, ['array', 'object']);
-  for (const [topic, each] of Object.entries(records).filter(([, given]) => isRecordFile(given))) {
-    checkProperties(`records.${topic}`, each, RECORD_FILE_PROPERTIES);
-    checkType(`records.${topic}.file`, (each as RecordFile).file, ['string']);
-  }
-  // Without a space after the colon, YAML takes the password for a part of the name.
-  for (const [user, password] of Object.entries(users))
-    checkType(`users.${user.replace(/:.*/s, ':…')}`, password, ['string']);
-  checkValues('groups', groups, ['object']);
-  checkValues('schemas', schemas, ['object', 'array']);
-  if (Object.hasOwn(users, '')) throw new Error('a user has an empty name');
 }
 
 /** Numbers mean what they mean in JSON, so a long id keeps its digits. */
@@ -87,54 +70,72 @@ async function documentsOf(path: string, bytes: Buffer): Promise<ContentsDocumen
 }
 
 /**
- * Reads JSON or YAML files, with one result for each document. Rejects with ContentsError, which has the path and the reason.
+ * Reads and checks JSON or YAML files, with one result for each document. Rejects with ContentsError, which has the path and the reason.
  * @param sources paths, or contents that need no reading
  */
 export async function readAllContents(
   sources: readonly (string | Contents)[],
   variables: Variables = process.env,
-): Promise<ReadContents[]> {
-  const all: ReadContents[] = [];
+): Promise<Contents[]> {
+  const all: Contents[] = [];
   try {
     for (const source of sources)
-      if (typeof source !== 'string') all.push({ ...source, mistakes: toleratedIn(source) });
+      if (typeof source !== 'string')
+        all.push(
+          checked(
+            source,
+            mistakesOf(source).map(({ text }) => text),
+          ),
+        );
       else {
         const bytes = readFile(source);
         const documents = await documentsOf(source, bytes);
-        if (documents.length === 0) all.push({ mistakes: [`${source} is empty`] });
+        if (documents.length === 0) throw new Error(`${source} is empty`);
         for (const each of documents) all.push(await contentsOf(source, bytes, each, variables));
       }
+    // Finds contradictions, so that a start is refused before it changes a folder.
+    wantedBy(all);
   } catch (cause) {
     throw new ContentsError((cause as Error).message, { cause });
   }
   return all;
 }
 
-/** The other mistakes of options are refused where the options are used. */
-const toleratedIn = (options: Contents): string[] =>
-  mistakesIn(options, false).flatMap(({ text, isTolerated }) => (isTolerated ? text : []));
+/** Without a space after the colon, YAML takes a password for a part of the name. */
+const mistakesOf = (contents: unknown): Mistake[] =>
+  mistakesIn(contentsFile, contents).map(({ path, text }) => ({
+    path,
+    text: text.replace(/^(users\.[^:]*:).*(?= must be )/s, '$1…'),
+  }));
+
+/** Throws the mistakes. Replaces the parts that are null by empty ones. */
+function checked(contents: Contents, mistakes: readonly string[]): Contents {
+  const more = mistakes.length > MAX_MISTAKES ? [`and ${mistakes.length - MAX_MISTAKES} more`] : [];
+  if (mistakes.length > 0) throw new Error([...mistakes.slice(0, MAX_MISTAKES), ...more].join('\n'));
+  const empty = (name: string): object => (name === 'topics' || name === 'acls' ? [] : {});
+  return Object.fromEntries(Object.entries(contents).map(([name, part]) => [name, part === null ? empty(name) : part]));
+}
 
 async function contentsOf(
   path: string,
   bytes: Buffer,
   document: ContentsDocument,
   variables: Variables,
-): Promise<ReadContents> {
+): Promise<Contents> {
   checkType(path, document.value, ['object']);
-  const contents = document.value as Contents;
-  const found = mistakesIn(contents, true);
-  const users = withPasswords(contents.users, variables, (mistake) => found.push(mistake));
+  const given = document.value as Contents;
+  const found = mistakesOf(given);
+  const users = withPasswords(given.users, variables, (mistake) => found.push(mistake));
   const isSmallJson = document.lineOf === undefined && bytes.length <= MAX_EXAMINED_JSON_BYTES;
   const needsLines = found.length > 0 && isSmallJson;
   const { lineOf } = (needsLines ? (await yamlOf(path, bytes).catch(() => []))[0] : undefined) ?? document;
   const textOf = ({ path: place, text }: Mistake): string =>
     `${path}${lineOf ? `, line ${lineOf(place)}` : ''}: ${text}`;
-  if (found.some(({ isTolerated }) => !isTolerated)) throw new Error(found.map(textOf).join('\n'));
+  const repeated = isSmallJson ? repeatedProperty(path, decodeTextFile(bytes, path)) : [];
+  const contents = checked(given, [...found.map(textOf), ...repeated]);
   try {
-    checkProperties('a contents file', contents, FILE_PROPERTIES);
-    checkContents(contents);
     const { records = {}, schemas = {} } = contents;
-    for (const [topic, given] of Object.entries(records)) if (!isRecordFile(given)) checkTimes(topic, given);
+    for (const [topic, list] of Object.entries(records)) if (!isRecordFile(list)) checkTimes(topic, list);
     keepWrittenNumbers(records, document);
     for (const part of [...Object.values<unknown>(schemas).flat(), ...Object.values(records)])
       if (isPlainObject(part) && typeof part['file'] === 'string')
@@ -142,8 +143,7 @@ async function contentsOf(
   } catch (cause) {
     throw new Error(`${path}: ${(cause as Error).message}`, { cause });
   }
-  const repeated = isSmallJson ? repeatedProperty(path, decodeTextFile(bytes, path)) : [];
-  return { ...contents, ...(users && { users }), mistakes: [...found.map(textOf), ...repeated] };
+  return { ...contents, ...(users && { users }) };
 }
 
 /** A key, value or header without a schema is stored as text, and `1.10` is another text than `1.1`. */

@@ -1,6 +1,6 @@
 import { isPlainObject } from '../../../services/serde/index.ts';
-import type { Contents } from '../api/index.ts';
-import type { Mistake } from './contents-document.ts';
+import type { Contents } from '../../target/index.ts';
+import type { Mistake } from '../../../services/input/index.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
@@ -15,11 +15,11 @@ export function withPasswords(
 ): Contents['users'] {
   if (!isPlainObject(users)) return users;
   const passwordOf = (user: string, given: string): string => {
-    const report = (text: string, isTolerated = false): string => {
-      onMistake({ path: ['users', user], text: `the password of ${user} ${text}`, isTolerated });
+    const report = (text: string): string => {
+      onMistake({ path: ['users', user], text: `the password of ${user} ${text}` });
       return '';
     };
-    if (/^\$[A-Z_][A-Z\d_]*$/.test(given)) report('looks like a variable: write it with braces, as ${NAME}', true);
+    if (/^\$[A-Z_][A-Z\d_]*$/.test(given)) report('looks like a variable: write it with braces, as ${NAME}');
     return given.replace(VARIABLE, (text, name?: string, fallback?: string) => {
       if (text === '$${') return '${';
       if (name === undefined) return report('has a wrong variable: write ${NAME}, ${NAME:-default}, or $${ for ${');

@@ -12,12 +12,12 @@ import {
   encodeRecords,
   registryOf,
   schemaChoice,
+  type RecordFile,
   type RecordSchema,
   type RecordToAppend,
   type RecordToProduce,
   type Target,
 } from '../../target/index.ts';
-import type { RecordFile } from '../api/index.ts';
 import { readFile } from '../../../services/input/index.ts';
 import { isRecordFile } from './contents-input.ts';
 

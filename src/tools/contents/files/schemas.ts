@@ -1,8 +1,18 @@
-import { decodeTextFile } from '../../../base/index.ts';
-import { exactJson, subjectPath } from '../../../services/serde/index.ts';
-import { registryOf, type Target } from '../../target/index.ts';
-import type { Contents, SchemaToRegister } from '../api/index.ts';
-import { checkProperties, readFile, type PropertyTypes } from '../../../services/input/index.ts';
+import { decodeTextFile, isError } from '../../../base/index.ts';
+import {
+  exactJson,
+  subjectPath,
+  type RegistryClient,
+  type RegistryRequestError,
+} from '../../../services/serde/index.ts';
+import {
+  registryOf,
+  type CompatibilityLevel,
+  type Contents,
+  type SchemaToRegister,
+  type Target,
+} from '../../target/index.ts';
+import { readFile } from '../../../services/input/index.ts';
 
 /** Steps that take back the changes so far, in the order of the changes. */
 export type Undo = (() => Promise<unknown>)[];
@@ -15,61 +25,84 @@ export interface Registration {
 
 export const LATEST = -1;
 
-export const SCHEMA_PROPERTIES: PropertyTypes = {
-  schema: ['string', 'object', 'array'],
-  file: ['string'],
-  schemaType: ['string'],
-  references: ['array'],
-};
-export const REFERENCE_PROPERTIES: PropertyTypes = { name: ['string'], subject: ['string'], version: ['number'] };
-
-function registrationOf(subject: string, given: SchemaToRegister): Registration {
-  const what = `the schema of ${subject}`;
-  checkProperties(what, given, SCHEMA_PROPERTIES);
-  const { file, schema } = given as { readonly file?: string; readonly schema?: unknown };
-  if ((file === undefined) === (schema === undefined)) throw new Error(`${what} needs either schema or file`);
-  const { schemaType = /\.proto$/i.test(file ?? '') ? 'PROTOBUF' : 'AVRO', references = [] } = given;
-  for (const each of references) checkProperties(`a reference of ${subject}`, each, REFERENCE_PROPERTIES);
-  const content = file === undefined ? schema : decodeTextFile(readFile(file), file);
-  return {
-    schema: typeof content === 'string' ? content : exactJson(content),
-    schemaType: schemaType.toUpperCase(),
-    references: references.map((each) => ({ ...each, version: each.version ?? LATEST })),
-  };
+export interface Subject {
+  readonly versions: readonly Registration[];
+  readonly compatibility: CompatibilityLevel | undefined;
 }
 
-/** The versions of each subject. A subject comes after those that it refers to. */
-export function subjectsOf(all: readonly Contents[]): Map<string, readonly Registration[]> {
-  const open = new Map<string, readonly Registration[]>();
-  for (const [subject, versions] of all.flatMap(({ schemas = {} }) => Object.entries(schemas))) {
-    const stated = [...(open.get(subject) ?? []), ...[versions].flat().map((each) => registrationOf(subject, each))];
-    open.set(subject, [...new Map(stated.map((each) => [JSON.stringify(each), each])).values()]);
-  }
-  const ordered = new Map<string, readonly Registration[]>();
+/** Empty for an entry that has only a level. */
+function registrationsOf(subject: string, given: SchemaToRegister): Registration[] {
+  const { file, schema } = given as { readonly file?: string; readonly schema?: unknown };
+  if (Object.keys(given).join() === 'compatibility') return [];
+  if ((file === undefined) === (schema === undefined))
+    throw new Error(`the schema of ${subject} needs either schema or file`);
+  const { schemaType = /\.proto$/i.test(file ?? '') ? 'PROTOBUF' : 'AVRO' } = given;
+  const content = file === undefined ? schema : decodeTextFile(readFile(file), file);
+  const references = (given.references ?? []).map(({ name, subject, version = LATEST }) => ({
+    name,
+    subject,
+    version,
+  }));
+  return [
+    {
+      schema: typeof content === 'string' ? content : exactJson(content),
+      schemaType: schemaType.toUpperCase(),
+      references,
+    },
+  ];
+}
+
+/** A subject comes after those that it refers to. */
+export function subjectsOf(all: readonly Contents[]): Map<string, Subject> {
+  const open = new Map<string, readonly SchemaToRegister[]>();
+  for (const [subject, given] of all.flatMap(({ schemas = {} }) => Object.entries(schemas)))
+    open.set(subject, [open.get(subject) ?? [], given].flat());
+  const ordered = new Map<string, Subject>();
   const add = (subject: string): void => {
-    const versions = open.get(subject);
-    if (versions === undefined) return;
+    const entries = open.get(subject);
+    if (entries === undefined) return;
     open.delete(subject);
+    const stated = entries.flatMap((each) => registrationsOf(subject, each));
+    const versions = [...new Map(stated.map((each) => [JSON.stringify(each), each])).values()];
+    const [compatibility, other] = new Set(entries.flatMap((each) => each.compatibility ?? []));
+    if (other !== undefined)
+      throw new Error(`the contents have two different values for compatibility of the subject ${subject}: remove one`);
     for (const reference of versions.flatMap(({ references }) => references)) add(reference.subject);
-    ordered.set(subject, versions);
+    ordered.set(subject, { versions, compatibility });
   };
   for (const subject of open.keys()) add(subject);
   return ordered;
 }
 
+export const configPath = (subject: string): string => `/config/${encodeURIComponent(subject)}`;
+
+/** The registry's codes for a missing subject, version, schema or level. Any other 404 is from a wrong address. */
+const NOT_FOUND = [40401, 40402, 40403, 40408];
+
+export function unlessMissing(error: unknown): undefined {
+  if (isError(error, 'RegistryRequestError') && NOT_FOUND.includes((error as RegistryRequestError).code))
+    return undefined;
+  throw error;
+}
+
+/** Undefined if the subject has no level of its own. */
+export const levelAt = async (registry: RegistryClient, path: string): Promise<string | undefined> =>
+  (await registry.request<{ compatibilityLevel?: string }>('GET', path).catch(unlessMissing))?.compatibilityLevel;
+
 /** Registers the subjects that do not exist. */
-export async function addSchemas(
-  target: Target,
-  wanted: ReadonlyMap<string, readonly Registration[]>,
-  undo: Undo,
-): Promise<void> {
+export async function addSchemas(target: Target, wanted: ReadonlyMap<string, Subject>, undo: Undo): Promise<void> {
   const subjects = new Map(wanted);
   if (subjects.size === 0) return;
   const registry = registryOf(target);
   for (const existing of await registry.request<string[]>('GET', '/subjects?subjectPrefix=:*:&deleted=true'))
     subjects.delete(existing);
-  for (const [subject, versions] of subjects) {
+  for (const [subject, { versions, compatibility }] of subjects) {
     const path = subjectPath(subject);
+    if (compatibility !== undefined && (await levelAt(registry, configPath(subject))) === undefined) {
+      await registry.request('PUT', configPath(subject), { compatibility });
+      // The deletion of a subject has removed its level too.
+      undo.push(() => registry.request('DELETE', configPath(subject)).catch(unlessMissing));
+    }
     for (const version of versions) {
       await registry.request('POST', `${path}/versions`, version).catch((cause: unknown) => {
         throw new Error(`the ${version.schemaType} schema of ${subject}: ${(cause as Error).message}`, { cause });

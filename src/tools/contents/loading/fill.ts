@@ -12,7 +12,7 @@ import {
   type NewTopic,
   type PartitionOffset,
 } from '../../../client/index.ts';
-import type { ContentsSource, ContentsTarget } from '../../../launch/index.ts';
+import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
 import { expiryCheckOf } from '../../readable-records/index.ts';
@@ -23,12 +23,12 @@ import {
   offsetsOfGroup,
   refuseUnencoded,
   unencodedParts,
+  type Contents,
+  type OffsetsToCommit,
   type RecordToAppend,
   type Target,
 } from '../../target/index.ts';
-import type { Contents, OffsetsToCommit } from '../api/index.ts';
-import { checkValues, checkWholeNumber } from '../../../services/input/index.ts';
-import { ContentsError, isRecordFile, readAllContents, type ReadContents } from '../files/contents-input.ts';
+import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
 import { recordsOf } from '../files/record-file.ts';
 import { addSchemas, type Undo } from '../files/schemas.ts';
 import { wantedBy } from '../files/wanted.ts';
@@ -38,16 +38,16 @@ import { withTargetOf } from './running-target.ts';
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
  * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
  */
-export async function fill(target: Target, all: readonly ReadContents[]): Promise<string[]> {
+export async function fill(target: Target, all: readonly Contents[]): Promise<string[]> {
   const undo: Undo = [];
   try {
     const wanted = wantedBy(all);
-    const warnings = [...wanted.mistakes, ...wanted.warnings];
+    const warnings = [...wanted.warnings];
     const onWarning = (text: string): void => void warnings.push(text);
     await addSchemas(target, wanted.subjects, undo);
     await addTopics(target, wanted.topics, all, undo, onWarning);
     for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
-    await addAcls(target, wanted.acls ?? [], undo, onWarning);
+    await addAcls(target, wanted.acls ?? [], undo);
     // Last, because a replaced password cannot be restored.
     await setPasswords(target.client, wanted.users, systemRandom);
     return warnings;
@@ -61,13 +61,11 @@ export async function fill(target: Target, all: readonly ReadContents[]): Promis
   }
 }
 
-export const fillFromSources = (
-  running: ContentsTarget,
-  sources: readonly ContentsSource[],
-  logger: Logger,
-): Promise<void> =>
+export { readAllContents };
+
+export const fillRunning = (running: ContentsTarget, all: readonly Contents[], logger: Logger): Promise<void> =>
   withTargetOf(running, async (target) => {
-    for (const warning of await fill(target, await readAllContents(sources))) logger.warn(warning);
+    for (const warning of await fill(target, all)) logger.warn(warning);
   });
 
 async function addTopics(
@@ -126,13 +124,10 @@ const partsWithoutSchemaId = (records: readonly RecordToAppend[]): Part[] =>
   );
 
 function offsetsOf(target: Target, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
-  checkValues(`groups.${groupId}`, offsets, ['number', 'array']);
   return Object.entries(offsets).flatMap(([topic, given]) => {
     const partitions = target.image().topics.byName(topic)?.partitions;
     if (partitions === undefined) throw new Error(`group ${groupId} has offsets of ${topic}, which does not exist`);
     return (typeof given === 'number' ? partitions.map(() => given) : given).map((offset, partition) => {
-      // -1 stands for no offset.
-      if (offset !== -1) checkWholeNumber(`groups.${groupId}.${topic}.${partition}`, offset);
       if (partition >= partitions.length)
         throw new Error(`group ${groupId} has an offset of ${topic}-${partition}, which does not exist`);
       return { topic, partition, offset };
@@ -149,18 +144,12 @@ async function addGroup(target: Target, groupId: string, given: OffsetsToCommit,
   allSucceeded(results);
 }
 
-async function addAcls(
-  target: Target,
-  acls: readonly Acl[],
-  undo: Undo,
-  onWarning: (text: string) => void,
-): Promise<void> {
+async function addAcls(target: Target, acls: readonly Acl[], undo: Undo): Promise<void> {
   const missing = acls.filter((acl) => !target.image().acls.has(acl));
   if (missing.length === 0) return;
   const results = await createAcls(target.client, missing).catch((cause: unknown) => {
     if (!isKafkaError(cause) || cause.code !== ErrorCode.SECURITY_DISABLED) throw cause;
-    onWarning(`the ACLs of the contents are skipped, because there is no authorizer: ${HOW_TO_ENABLE_ACLS}`);
-    return [];
+    throw new Error(`the contents have ACLs, but there is no authorizer: ${HOW_TO_ENABLE_ACLS}`, { cause });
   });
   const created = results.filter(({ error }) => error === undefined);
   if (created.length > 0) undo.push(async () => allSucceeded(await deleteAcls(target.client, created)));

@@ -1,4 +1,4 @@
-/** JSON Schemas with their TypeScript types. The same schemas validate requests and make up the OpenAPI description. */
+/** JSON Schemas with their TypeScript types. The same schemas check input, and are published for editors and in OpenAPI. */
 
 declare const described: unique symbol;
 
@@ -10,12 +10,20 @@ export interface Schema<T = unknown> {
   readonly type?: 'string' | 'integer' | 'number' | 'boolean' | 'null' | 'array' | 'object';
   readonly format?: string;
   readonly enum?: readonly unknown[];
+  readonly examples?: readonly unknown[];
   readonly minimum?: number;
+  readonly maximum?: number;
   readonly items?: Schema;
   readonly properties?: Properties;
   readonly required?: readonly string[];
   readonly additionalProperties?: Schema | false;
+  /** Further names that an object without additional properties may have, with any value. */
+  readonly patternProperties?: Properties;
   readonly anyOf?: readonly Schema[];
+  /** Names an object in messages, instead of its path. Functions are not published. */
+  readonly noun?: (value: Readonly<Record<string, unknown>>) => string;
+  /** What to write instead of an unknown property, if that is more than a similar name. */
+  readonly adviceOn?: (name: string) => string | undefined;
 }
 
 export type Properties = Readonly<Record<string, Schema>>;
@@ -24,10 +32,14 @@ export type ObjectOf<Needed, Optional = unknown> = { readonly [K in keyof Needed
   readonly [K in keyof Optional]?: TypeOf<Optional[K]>;
 };
 
+/** Ties a schema to a published type: the compiler refuses a property that only one of them has. */
+export type PropertiesOf<T> = Readonly<Record<keyof T, Schema>>;
+
 export const text: Schema<string> = { type: 'string' };
 export const base64: Schema<string> = { type: 'string', format: 'byte' };
 export const integer: Schema<number> = { type: 'integer', format: 'int64' };
 export const whole: Schema<number> = { ...integer, minimum: 0 };
+export const positive: Schema<number> = { ...integer, minimum: 1 };
 export const number: Schema<number> = { type: 'number' };
 export const boolean: Schema<boolean> = { type: 'boolean' };
 
@@ -36,6 +48,7 @@ export const named = <T>(title: string, schema: Schema<T>): Schema<T> => ({ ...s
 export const anyJson = <T = unknown>(description: string): Schema<T> => ({ description });
 export const oneOf = <const T extends string>(...values: T[]): Schema<T> => ({ type: 'string', enum: values });
 export const only = <const T extends boolean>(value: T): Schema<T> => ({ type: 'boolean', enum: [value] });
+export const between = (minimum: number, maximum: number): Schema<number> => ({ ...integer, minimum, maximum });
 export const listOf = <T>(items: Schema<T>): Schema<readonly T[]> => ({ type: 'array', items });
 export const either = <S extends Schema[]>(...anyOf: S): Schema<TypeOf<S[number]>> => ({ anyOf });
 export const orNull = <T>(schema: Schema<T>): Schema<T | null> => ({ anyOf: [schema, { type: 'null' }] });
@@ -53,7 +66,11 @@ export function object<Needed extends Properties, Optional = unknown>(
 }
 
 /** An object without other properties. */
-export const closed = <T>(schema: Schema<T>): Schema<T> => ({ ...schema, additionalProperties: false });
+export const closed = <T>(schema: Schema<T>, noun?: string): Schema<T> => ({
+  ...schema,
+  additionalProperties: false,
+  ...(noun !== undefined && { noun: () => noun }),
+});
 
 /** The alternatives of a schema, or the schema itself. */
 export const formsOf = (schema: Schema): readonly Schema[] => schema.anyOf?.flatMap(formsOf) ?? [schema];

@@ -1,4 +1,5 @@
-import type { RecordSchema, RecordToProduce, TopicToCreate } from '../../target/index.ts';
+import type { RecordSchema, RecordToProduce } from './records.ts';
+import type { TopicToCreate } from './topics.ts';
 
 /** A topic of contents. If a cluster has fewer brokers than `replicationFactor`, the topic starts with the default number of replicas. */
 export type DeclaredTopic = string | (Exclude<TopicToCreate, string> & { readonly replicationFactor?: number });
@@ -6,8 +7,18 @@ export type DeclaredTopic = string | (Exclude<TopicToCreate, string> & { readonl
 /** Committed offsets by topic: a list with the offset of each partition, or one offset for all partitions. */
 export type OffsetsToCommit = Readonly<Record<string, number | readonly number[]>>;
 
-/** A schema, as in a request to the registry, or the path of its file. In a contents file, the path is relative to that file. */
-export type SchemaToRegister = ({ readonly schema: string | object } | { readonly file: string }) & {
+/** The compatibility levels of Confluent's registry. */
+export type CompatibilityLevel = 'NONE' | `${'BACKWARD' | 'FORWARD' | 'FULL'}${'' | '_TRANSITIVE'}`;
+
+/**
+ * A schema, as in a request to the registry, the path of its file, or only the level of a subject. In a contents file, the path is
+ * relative to that file.
+ */
+export type SchemaToRegister = (
+  { readonly schema: string | object } | { readonly file: string } | { readonly compatibility: CompatibilityLevel }
+) & {
+  /** The level of the subject, which is set before its versions are registered. By default, the registry's level applies. */
+  readonly compatibility?: CompatibilityLevel;
   /** The default is `PROTOBUF` for a file that ends in `.proto`, otherwise `AVRO`. */
   readonly schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON';
   /** The default version is the latest. */
@@ -55,7 +66,7 @@ export interface Contents {
   readonly records?: Readonly<Record<string, readonly RecordToProduce[] | RecordFile>>;
   /** Passwords by user, for SCRAM-SHA-256 and SCRAM-SHA-512. */
   readonly users?: Readonly<Record<string, string>>;
-  /** They turn on the authorizer of a test broker, with the user of `security` as a super user. */
+  /** They turn on the authorizer, with the user of `security` as a super user. */
   readonly acls?: readonly AclToCreate[];
   /** Committed offsets by consumer group. */
   readonly groups?: Readonly<Record<string, OffsetsToCommit>>;

@@ -1,0 +1,151 @@
+/** The form of contents. `npm run docs` publishes it for editors. */
+import { topicConfigs } from '../../../config/index.ts';
+import { AclOperation } from '../../../metadata/index.ts';
+import {
+  about,
+  anyJson,
+  boolean,
+  closed,
+  either,
+  integer,
+  listOf,
+  mapOf,
+  object,
+  oneOf,
+  text,
+  type Properties,
+  type PropertiesOf,
+  type Schema,
+} from '../../../services/input/index.ts';
+import { COMPATIBILITY_LEVELS } from '../../../services/registry/index.ts';
+import { recordProperties, recordSchema, type AclToCreate, type Contents } from '../../target/index.ts';
+
+/** What topicctl, Terraform, Strimzi and admin clients call our properties, in lower case and without `_`, `-` and `.`. */
+const OTHER_NAMES: Readonly<Record<string, RegExp>> = {
+  name: /^(topic|topicname)$/,
+  partitions: /partition(s|s?count)$/,
+  replicationFactor: /^(replicas|replication|rf)$/,
+  config: /^(settings|configentries|configuration|properties)$/,
+  principal: /^(aclprincipal|user)$/,
+  operations: /^acloperation$/,
+  host: /^aclhost$/,
+  prefixed: /patterntype/,
+  deny: /^(type|(acl)?permission(type)?)$/,
+  topic: /^resource(name|type)?$/,
+  file: /^path$/,
+  topics: /^(spec|meta|metadata|apiversion|kind)$/,
+};
+
+/** For these, the value of the other name would mean something else. */
+const SPELLINGS: Readonly<Record<string, string>> = {
+  deny: 'deny: true to deny, and nothing to allow',
+  prefixed: 'prefixed: true for a prefix, and nothing for an exact name',
+  topic: 'the name after topic, group or transactionalId, or cluster: true',
+  topics: 'each topic under topics, with name, partitions, replicationFactor and config',
+};
+
+const plain = (name: string): string => name.toLowerCase().replace(/[_.-]/g, '');
+
+/** An object that has no other properties, except those that begin with `x-`, such as the anchors of YAML. */
+function part(noun: string | undefined, needed: Properties, optional: Properties): Schema {
+  const adviceOn = (name: string): string | undefined => {
+    const meant = Object.keys({ ...needed, ...optional }).find((each) => OTHER_NAMES[each]?.test(plain(name)));
+    return meant && (SPELLINGS[meant] ?? meant);
+  };
+  return { ...closed(object(needed, optional), noun), patternProperties: { '^x-': {} }, adviceOn };
+}
+
+function adviceOnConfig(name: string): string | undefined {
+  const wanted = plain(name).replace(/(minutes|hours|days)$/, 'ms');
+  const config = [...topicConfigs.keys()].find((each) => plain(each) === wanted);
+  if (config !== undefined) return `${config} under config${wanted === plain(name) ? '' : ', in milliseconds'}`;
+  return name.includes('.') ? `${name} under config` : undefined;
+}
+
+export const configs = mapOf(either(text, { type: 'number' }, boolean));
+
+/** YAML reads a property whose entries are all commented out as null. */
+const orEmpty = (schema: Schema): Schema => either(schema, { type: 'null' });
+
+const topicPart = part(
+  undefined,
+  { name: text },
+  {
+    partitions: about('By default, num.partitions of the broker', integer),
+    replicationFactor: about('A cluster with fewer brokers keeps fewer replicas', { ...integer, minimum: -1 }),
+    config: about('Topic configs of Apache Kafka', orEmpty(configs)),
+  },
+);
+const topic: Schema = {
+  ...topicPart,
+  noun: ({ name }) => (typeof name === 'string' ? `the topic ${name}` : 'a topic'),
+  adviceOn: (name) => adviceOnConfig(name) ?? topicPart.adviceOn?.(name),
+};
+
+const reference = part(
+  'a reference',
+  { name: text, subject: text },
+  { version: about('By default, the latest', integer) },
+);
+const schema = part(
+  undefined,
+  {},
+  {
+    schema: about('The schema as text or JSON', either(text, { type: 'object' }, { type: 'array' })),
+    file: about('The path of the schema, relative to this file', text),
+    schemaType: {
+      ...about('The default is PROTOBUF for a .proto file, otherwise AVRO', text),
+      examples: ['AVRO', 'PROTOBUF', 'JSON'],
+    },
+    references: orEmpty(listOf(reference)),
+    compatibility: about('The level of the subject', oneOf(...COMPATIBILITY_LEVELS)),
+  },
+);
+
+/** Their values are checked when they are encoded, because JavaScript also has bytes and dates. */
+const recordNames = Object.entries(recordProperties).map(
+  ([name, { description = name }]) => [name, anyJson(description)] as const,
+);
+const record = part(undefined, {}, Object.fromEntries(recordNames));
+const recordFile = part(
+  undefined,
+  { file: about('The path of the records, relative to this file', text) },
+  { schema: recordSchema, keySchema: recordSchema },
+);
+
+const acl = part(
+  'an ACL',
+  {
+    principal: about('Such as User:alice, or only alice', text),
+    operations: listOf({ ...text, examples: Object.keys(AclOperation) }),
+  },
+  {
+    topic: text,
+    group: text,
+    transactionalId: text,
+    cluster: boolean,
+    prefixed: about('Whether the names are prefixes', boolean),
+    deny: boolean,
+    host: about('The IP address of the client; the default is *', text),
+  } satisfies PropertiesOf<Omit<AclToCreate, 'principal' | 'operations'>>,
+);
+
+const offset = about('-1 stands for no offset', { ...integer, minimum: -1 });
+
+export const contentsProperties = {
+  topics: about('Names, or names with partitions and configs', orEmpty(listOf(either(text, topic)))),
+  schemas: about('By subject: a schema, or a list of its versions', orEmpty(mapOf(either(schema, listOf(schema))))),
+  records: about(
+    'By topic: records, or a file of them',
+    orEmpty(mapOf(either(listOf(either({ ...text, format: 'binary' }, record)), recordFile))),
+  ),
+  groups: about(
+    'By group and topic: one committed offset, or one for each partition',
+    orEmpty(mapOf(mapOf(either(offset, listOf(offset))))),
+  ),
+  users: about('Passwords by name; ${NAME} stands for an environment variable', orEmpty(mapOf(text))),
+  acls: orEmpty(listOf(acl)),
+} satisfies PropertiesOf<Contents>;
+
+/** Editors find the JSON Schema of a file by `$schema`. */
+export const contentsFile = part('a contents file', {}, { ...contentsProperties, $schema: text });

@@ -1,0 +1,61 @@
+/** The JSON form of records, in contents and in the control API. */
+import type { Content } from './api/index.ts';
+import {
+  about,
+  anyJson,
+  base64,
+  closed,
+  either,
+  integer,
+  listOf,
+  mapOf,
+  named,
+  object,
+  only,
+  orNull,
+  text,
+  whole,
+  type Schema,
+} from '../../services/input/index.ts';
+
+const content = anyJson<Content>('Text stands for its UTF-8, null for null, and anything else for its JSON');
+export const recordBytes = orNull(base64);
+const header = named('Header', closed(object({ key: text }, { value: content, valueBytes: recordBytes })));
+const pair = about('Name and value', listOf(content)) as Schema<readonly [string, Content]>;
+
+export const recordSchema = named(
+  'RecordSchema',
+  about(
+    'A schema in the registry: `true` for the subject of the topic, another subject, or an id',
+    either(only(true), text, whole, closed(object({}, { subject: text, version: whole, id: whole, message: text }))),
+  ),
+);
+
+export const decodedProperties = {
+  decodedKey: anyJson('The key, if it has a schema'),
+  decodedValue: anyJson('The value, if it has a schema; decimals are text, and bytes are base64'),
+  keySchemaId: whole,
+  schemaId: whole,
+  decodeError: text,
+};
+
+export const sharedProperties = {
+  key: content,
+  keyBytes: recordBytes,
+  keySchema: recordSchema,
+  schema: recordSchema,
+  headers: either(mapOf(content), listOf(either(header, pair))),
+  partition: whole,
+  timestamp: about('Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`', either(integer, text)),
+};
+
+/** Includes the properties of a received record, which can be produced again or serve as a match. */
+export const recordProperties = {
+  value: content,
+  valueBytes: recordBytes,
+  ...sharedProperties,
+  headerList: listOf(header),
+  topic: text,
+  offset: whole,
+  ...decodedProperties,
+};
