@@ -7,7 +7,10 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"io"
+	"net/http"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -24,7 +27,10 @@ type row struct {
 		Config                  map[string]string
 		Brokers, Controllers    int
 		Security, RemoteStorage bool
+		Proxy                   bool
 	}
+	Contents        json.RawMessage
+	HTTP            *struct{ Of, Path, Body, Has string }
 	TopicConfig     map[string]string
 	Records, Later  []map[string]any
 	KillsController *struct{ TimeoutMs time.Duration }
@@ -97,7 +103,13 @@ func when[T any](list []T, isWanted bool, element T) []T {
 	return list
 }
 
-func (r row) options() (options []ottla.Option) {
+func (r row) options(t *testing.T) (options []ottla.Option) {
+	if r.Contents != nil {
+		file := filepath.Join(t.TempDir(), "contents.json")
+		check(os.WriteFile(file, r.Contents, 0o600))
+		options = append(options, ottla.WithContents(file))
+	}
+	options = when(options, r.Start.Proxy, ottla.WithProxy())
 	for name, value := range r.Start.Config {
 		options = append(options, ottla.WithConfig(name, value))
 	}
@@ -126,6 +138,19 @@ func (r row) wait(ctx context.Context, broker *ottla.Broker) ([]ottla.ReceivedRe
 	return broker.WaitForRecords(ctx, "orders", recordsOf(r.Wait.Match)[0], options...)
 }
 
+func (r row) response(broker *ottla.Broker) string {
+	url := map[string]string{"proxy": broker.ProxyURL, "registry": broker.SchemaRegistryURL}[r.HTTP.Of] + r.HTTP.Path
+	request := must(http.NewRequest(http.MethodGet, url, strings.NewReader(r.HTTP.Body)))
+	if r.HTTP.Body != "" {
+		request.Method = http.MethodPost
+		request.Header.Set("content-type", "application/vnd.kafka.json.v2+json")
+	}
+	request.Close = true
+	response := must(http.DefaultClient.Do(request))
+	defer response.Body.Close()
+	return string(must(io.ReadAll(response.Body)))
+}
+
 func (r row) act(ctx context.Context, broker *ottla.Broker) (offsets []int64, failure error) {
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -133,6 +158,11 @@ func (r row) act(ctx context.Context, broker *ottla.Broker) (offsets []int64, fa
 			failure = cmp.Or(failure, fmt.Errorf("%v", cause))
 		}
 	}()
+	if r.HTTP != nil {
+		if text := r.response(broker); !strings.Contains(text, r.HTTP.Has) {
+			panic(text)
+		}
+	}
 	if r.KillsController != nil {
 		killed := must(broker.ActiveController(ctx, long)).NodeID
 		check(broker.KillController(ctx, killed))
@@ -173,7 +203,15 @@ func TestBehaviours(t *testing.T) {
 		t.Run(r.Name, func(t *testing.T) {
 			broker := shared
 			if r.Start != nil {
-				broker = ottla.Start(t, r.options()...)
+				var err error
+				if broker, err = ottla.Run(t.Context(), r.options(t)...); err != nil {
+					if r.Outcome != "refused" || !strings.Contains(err.Error(), r.Says) {
+						t.Error(err)
+					}
+					return
+				}
+				t.Cleanup(func() { check(broker.Close()) })
+				broker.ReportTo(t)
 				equal(t, broker.Security != nil, r.Start.Security)
 			} else {
 				// The context of the test has ended by then.

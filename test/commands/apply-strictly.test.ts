@@ -55,13 +55,12 @@ describe('an unknown property', () => {
     ['settings: {}', 'settings: write config'],
     ['retention.ms: 1', 'retention.ms: write retention.ms under config'],
     ['retentionMinutes: 1', 'retentionMinutes: write retention.ms under config, in milliseconds'],
-    ['owner: me', 'owner: it has only name, partitions, config, replicationFactor'],
-  ])('%s is refused by apply, and is a warning of a start', async (line, advice) => {
+    ['owner: me', 'owner, only name, partitions, replicationFactor, config'],
+  ])('%s is refused by apply and by a start', async (line, advice) => {
     const file = saved(`topics:\n  - other\n  - name: orders\n    ${line}\n`);
     const text = `${file}, line 4: the topic orders has no ${advice}`;
-    const logger = new RecordingLogger();
-    const started = await broker({ files: [file], logger });
-    expect(JSON.stringify(logger)).toContain(text);
+    await expect(broker({ files: [file] })).rejects.toThrow(text);
+    const started = await broker();
     expect(await apply(started, [file])).toEqual({ code: 1, out: '', err: expect.stringContaining(text) });
   });
 
@@ -95,9 +94,9 @@ test.each(['', '---\n# topics: [a]\n'])(
 );
 
 test.each([
-  ['topics:\n  - name: a\n    partitions: "3"', 'line 3: partitions must be of type number'],
-  ['acls:\n  - principal: a\n    topic: [a, b]', 'line 3: topic must be of type string'],
-  ['schemas:\n  s:\n    file: 1', 'line 3: file must be of type string'],
+  ['topics:\n  - name: a\n    partitions: "3"', 'line 3: topics.0.partitions must be of type integer'],
+  ['acls:\n  - principal: a\n    topic: [a, b]', 'line 3: acls.0.topic must be of type string'],
+  ['schemas:\n  s:\n    file: 1', 'line 3: schemas.s.file must be of type string'],
 ])('the wrong type in %j has its file and line', async (text, reason) => {
   await expect(broker({ files: [saved(text)] })).rejects.toThrow(`kafka.yaml, ${reason}`);
 });
@@ -414,4 +413,39 @@ describe('any generated file', () => {
     });
     await fc.assert(property, { numRuns: 12 });
   }, 120_000);
+});
+
+describe('the compatibility level of a subject', () => {
+  const record = (...fields: string[]): object => ({
+    type: 'record',
+    name: 'A',
+    fields: fields.map((name) => ({ name, type: 'int' })),
+  });
+  const fileOf = (subject: object): string => saved(JSON.stringify({ schemas: { s: subject } }));
+
+  test('lets a start register versions that the default level refuses', async () => {
+    const versions = [{ schema: record('a') }, { schema: record('a', 'b'), compatibility: 'FORWARD' }] as const;
+    const started = await broker({ schemas: { s: versions } });
+    expect(await (await fetch(`${started.schemaRegistryUrl}/config/s`)).json()).toMatchObject({
+      compatibilityLevel: 'FORWARD',
+    });
+    expect(await apply(started, [fileOf(versions)])).toEqual(EVERYTHING);
+  });
+
+  test.each([
+    [undefined, 4, /^! subject s: the schema is incompatible with version 1/m],
+    ['FULL', 4, /^! subject s: the schema is incompatible with version 1/m],
+    ['NONE', 3, /level to NONE instead of BACKWARD\n\+ subject s: register a new version\n/],
+    ['FORWARD', 3, /register a new version, which the registry can check only with the level FORWARD/],
+  ])('%s gives the preview of a new required field the exit code %i', async (compatibility, code, out) => {
+    const started = await broker({ schemas: { s: { schema: record('a') } } });
+    const file = fileOf({ schema: record('a', 'b'), compatibility });
+    expect(await apply(started, [file])).toMatchObject({ code, out: expect.stringMatching(out) });
+    expect(await apply(started, [file, '--execute'])).toMatchObject({ code: code === 3 ? 0 : 1 });
+  });
+
+  test('must be the same in all its entries', async () => {
+    const schemas = { s: [{ compatibility: 'FULL' }, { compatibility: 'NONE' }] } as const;
+    await expect(broker({ schemas })).rejects.toThrow('two different values for compatibility of the subject s');
+  });
 });

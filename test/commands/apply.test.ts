@@ -179,7 +179,7 @@ describe('ottla apply', () => {
       '+ subject a-value: register a new version',
     ]);
     const again = await apply(broker, file);
-    expect([again.code, again.out.match(/^[!+] .*/gm)]).toEqual([3, impossible]);
+    expect([again.code, again.out.match(/^[!+] .*/gm)]).toEqual([4, impossible]);
     expect((await commandsFor(broker.bootstrapServers).run('topics list')).out).toContain('other');
   });
 
@@ -252,11 +252,11 @@ describe.each([[[]], [['--brokers', '2']]])('a start with %j', (flags: string[])
   });
 });
 
-test('a start without an authorizer skips the ACLs of its file, and says what they need', async () => {
+test('a start whose authorizer is turned off refuses the ACLs of its file, and says what they need', async () => {
   const file = saved('kafka.yaml', 'acls: [{ principal: alice, operations: [Read], topic: orders }]');
-  const run = ottla(['run', '--contents', file, '--', 'true']);
+  const run = ottla(['run', '--contents', file, '--config', 'authorizer.class.name=', '--', 'true']);
   expect([await run.ended, run.output()]).toEqual([
-    0,
-    expect.stringMatching(/ACLs of the contents are skipped.*`--secure --acls`/),
+    1,
+    expect.stringMatching(/the contents have ACLs, but there is no authorizer.*`--secure --acls`/),
   ]);
 });

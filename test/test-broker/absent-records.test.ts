@@ -331,10 +331,10 @@ test('an unknown property of a record or topic gets a warning', async () => {
   const logger = new RecordingLogger();
   const record = { value: 'tea', drink: 'tea' };
   const topic = { name: 'p', replicationFactor: 3 };
-  const started = await broker({ logger, records: { o: [record] } });
+  const started = await broker({ logger });
   await started.produce('o', record);
   await started.createTopics(topic);
-  for (const text of ['a record for o has no drink', 'produce ignores drink', 'ignores replicationFactor'])
+  for (const text of ['produce ignores drink', 'ignores replicationFactor'])
     expect(JSON.stringify(logger)).toContain(text);
 });
 

@@ -1,10 +1,13 @@
 /**
- * Runs packages/behaviours.json, as the tests of the packages for Python, Java and Go do. A row starts a broker, creates the topic
- * `orders` if it has `topicConfig`, produces `records`, and then reads, expires a group or waits, while `later` is produced. The `outcome`
- * is `passes`, `fails` (the condition is false) or `refused` (any other error).
+ * Runs packages/behaviours.json, as the tests of the packages for Python, Java and Go do. A row starts a broker with the options
+ * `start` and a file with the `contents`, creates the topic `orders` if it has `topicConfig`, produces `records`, and then reads, expires a
+ * group or waits, while `later` is produced. The `outcome` is `passes`, `fails` (the condition is false) or `refused` (any other error, also
+ * of the start).
  */
-import { readFileSync } from 'node:fs';
-import { expect, test } from '@jest/globals';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, expect, test } from '@jest/globals';
 import { RecordingLogger, messageOf, isError, sleep, systemClock } from '../../src/base/index.ts';
 import {
   startBroker,
@@ -20,6 +23,9 @@ import {
 interface Row {
   readonly name: string;
   readonly start?: TestClusterOptions;
+  readonly contents?: object;
+  /** A request to the HTTP proxy or the registry, and a part of its response. With a body, it is a POST. */
+  readonly http?: { of: 'proxy' | 'registry'; path: string; body?: string; has: string };
   /** Kills the active controller, and waits for the next one. */
   readonly killsController?: { timeoutMs: number };
   readonly topicConfig?: Record<string, string>;
@@ -57,6 +63,12 @@ const table = readFileSync(new URL('../../packages/behaviours.json', import.meta
 const rows = JSON.parse(table, revive) as Row[];
 
 async function act(broker: TestBroker, row: Row): Promise<number[] | undefined> {
+  if (row.http !== undefined) {
+    const { of, path, body, has } = row.http;
+    const post = body && { method: 'POST', headers: { 'content-type': 'application/vnd.kafka.json.v2+json' }, body };
+    const response = await fetch(`${of === 'proxy' ? broker.proxyUrl : broker.schemaRegistryUrl}${path}`, { ...post });
+    expect(await response.text()).toContain(has);
+  }
   if (row.killsController !== undefined) {
     const cluster = broker as TestCluster;
     await (await cluster.activeController({ timeout: '1 m' })).kill();
@@ -81,10 +93,24 @@ async function act(broker: TestBroker, row: Row): Promise<number[] | undefined> 
   return found.map(({ offset }) => offset);
 }
 
+const folder = mkdtempSync(join(tmpdir(), 'ottla-behaviours-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function startAndAct(row: Row, logger: RecordingLogger): Promise<number[] | undefined> {
+  const files = row.contents === undefined ? [] : [join(folder, 'contents.json')];
+  for (const file of files) writeFileSync(file, JSON.stringify(row.contents));
+  await using broker = await (row.start?.brokers === undefined ? startBroker : startCluster)({
+    ...row.start,
+    files,
+    logger,
+  });
+  expect(broker.security !== undefined).toBe(row.start?.security === true);
+  return await act(broker, row);
+}
+
 test.each(rows.map((row) => [row.name, row] as const))('%s', async (_, row) => {
   const logger = new RecordingLogger();
-  await using broker = await (row.start?.brokers === undefined ? startBroker : startCluster)({ ...row.start, logger });
-  const result = await act(broker, row).then(
+  const result = await startAndAct(row, logger).then(
     (offsets) => ({ outcome: 'passes', offsets, error: '' }),
     (error: unknown) => ({
       outcome: isError(error, 'WaitTimeoutError', 'TooManyRecordsError') ? 'fails' : 'refused',
@@ -97,7 +123,6 @@ test.each(rows.map((row) => [row.name, row] as const))('%s', async (_, row) => {
     error: expect.stringContaining(row.says ?? ''),
   });
   expect(JSON.stringify(logger)).toContain(row.warns ?? '');
-  expect(broker.security !== undefined).toBe(row.start?.security === true);
 });
 
 test('values whose data JSON would lose are neither produced nor compared', async () => {

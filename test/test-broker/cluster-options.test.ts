@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test } from '@jest/globals';
-import { RecordingLogger, silentLogger } from '../../src/base/index.ts';
+import { silentLogger } from '../../src/base/index.ts';
 import {
   matchers,
   startCluster,
@@ -129,15 +129,14 @@ test('a wait that cannot look, or has a wrong argument, is no verdict', async ()
   expect(await matchers.toHaveRecord.call({}, running, 'orders', 'cake')).toMatchObject({ pass: true });
 });
 
-test('a setting that has no effect is named in a warning', async () => {
-  const logger = new RecordingLogger();
-  await cluster({ logger, brokers: 1, config: { 'node.id': 7 } });
-  await broker({ logger, port: 1, config: { 'log.dirs': '/unused', listeners: 'PLAINTEXT://127.0.0.1:0' } });
-  expect(logger.lines.map(({ message }) => message).filter((text) => text.includes('has no effect'))).toEqual([
-    'the config node.id has no effect: a test cluster chooses it for each node',
-    'the config log.dirs has no effect: use the option dataDir',
-    'the option port has no effect, because the config listeners has the ports',
-  ]);
+test('a setting that could have no effect is refused, in the words of the options', async () => {
+  await expect(cluster({ brokers: 1, config: { 'node.id': 7 } })).rejects.toThrow('leave out the config node.id');
+  await expect(broker({ config: { 'log.dirs': '/unused' } })).rejects.toThrow(
+    'the config log.dirs both set the data folder',
+  );
+  await expect(broker({ port: 1, config: { listeners: 'PLAINTEXT://127.0.0.1:0' } })).rejects.toThrow(
+    'the option port and the config listeners',
+  );
 });
 
 test('calls of produce share a producer id, also after a reset', async () => {

@@ -1,7 +1,6 @@
 /** `startCluster`: several brokers in a test process, each of which can fail. */
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
-import { RecordingLogger } from '../../src/base/index.ts';
 import { startCluster, type TestCluster, type TestClusterOptions } from '../../src/testing/index.ts';
 
 let opened: TestCluster | undefined;
@@ -87,14 +86,12 @@ describe('a cluster in a test process', () => {
   });
 
   test('rejects invalid options with the reason', async () => {
-    await expect(startCluster({ brokers: 0 })).rejects.toThrow('a cluster has 1 to 99 brokers, not 0');
+    await expect(startCluster({ brokers: 0 })).rejects.toThrow('brokers is 0: it must be from 1 to 99');
     await expect(startCluster({ config: { 'num.partitions': 'many' } })).rejects.toThrow(/num.partitions/);
   });
 
-  test('warns about an unknown option', async () => {
-    const logger = new RecordingLogger();
-    const options: object = { brokers: 1, logger, zookeeper: true };
-    await cluster(options);
-    expect(logger.lines.map(({ message }) => message)).toContain('startCluster ignores the option zookeeper');
+  test('refuses an unknown option', async () => {
+    const options: object = { brokers: 1, zookeeper: true };
+    await expect(startCluster(options)).rejects.toThrow('a test cluster has no zookeeper');
   });
 });

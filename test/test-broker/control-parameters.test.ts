@@ -34,15 +34,10 @@ async function api(options: TestBrokerOptions = { records: { o: ['coffee'] } }) 
   return { started, post };
 }
 
-describe('a parameter with a plain meaning is obeyed', () => {
+describe('a parameter in the body or the query is obeyed', () => {
   test.each<[string, object, object]>([
-    ['/waitForRecords', { value: 'nope', timeout: 0 }, { code: 'timeout' }],
-    ['/waitForRecords', { value: 'coffee' }, { records: [{ offset: 0 }] }],
-    ['/waitForRecords', { options: { count: 2, timeout: 0 } }, { code: 'timeout' }],
     ['/waitForRecords?count=2&timeout=0', {}, { code: 'timeout' }],
     ['/waitForRecords', { match: [] }, { code: 'tooManyRecords' }],
-    ['/records', { partition: 1 }, { records: [] }],
-    ['/produce', { records: ['tea'], partition: 1 }, { code: 'failed' }],
   ])('%s with %j', async (path, body, response) => {
     expect(await (await api()).post(path, { topic: 'o', ...body })).toMatchObject(response);
   });
@@ -69,8 +64,8 @@ test.each<[string, unknown, string]>([
   ['/createTopics', { topics: [{}] }, 'topics.0.name is missing'],
   ['/waitForRecords', { topic: 'o', drink: 'cola' }, 'waitForRecords has no drink'],
   ['/waitForRecords', { topic: 'o', match: { drink: 'cola' } }, 'match has no drink'],
-  ['/waitForRecords', { topic: 'o', match: 'a', value: 'b' }, 'value is given twice'],
-  ['/waitForRecords', { topic: 'o', count: -1 }, 'count must be >= 0'],
+  ['/waitForRecords', { topic: 'o', match: 'a', value: 'b' }, 'waitForRecords has no value'],
+  ['/waitForRecords', { topic: 'o', count: -1 }, 'count is -1: it must be at least 0'],
   ['/addFault', { close: 'now' }, 'close must be before or after'],
 ])('%s refuses %j', async (path, body, message) => {
   expect(await (await api()).post(path, body)).toMatchObject({
@@ -80,15 +75,11 @@ test.each<[string, unknown, string]>([
   });
 });
 
-test('other parameters get a warning', async () => {
+test('an unknown property of a record gets a warning, as in JavaScript', async () => {
   const { post } = await api();
-  expect(await post('/waitForTopic', { topic: 'o', comment: 'x' })).toMatchObject({
-    warnings: ['waitForTopic ignores comment'],
+  expect(await post('/produce', { topic: 'o', records: [{ value: 1, attributes: 0 }] })).toMatchObject({
+    warnings: ['produce ignores attributes in records'],
   });
-  expect(await post('/produce', { topic: 'o', records: [{ value: 1, attributes: 0 }], acks: 1 })).toMatchObject({
-    warnings: ['produce ignores attributes in records', 'produce ignores acks'],
-  });
-  expect(await post('/snapshot', { name: 'filled' })).toMatchObject({ warnings: ['snapshot ignores name'] });
 });
 
 test('the overview tells whether warnings wait, and the next operation carries them', async () => {
@@ -112,8 +103,8 @@ test('bytes, repeated headers and long numbers are exact in both directions', as
   expect(await post('/waitForRecords', { topic: 'copy', match: records })).toMatchObject({
     records: [{ valueBytes: '/wAB', headerList }],
   });
-  await post('/produce', '\ufeff{"topic": "n", "schema": true, "records": [{"value": 9007199254740993}]}');
-  expect((await post('/records', '{"topic": "n", "value": 9007199254740993}'))['raw']).toContain(
+  await post('/produce', '\ufeff{"topic": "n", "records": [{"schema": true, "value": 9007199254740993}]}');
+  expect((await post('/records', '{"topic": "n", "match": {"value": 9007199254740993}}'))['raw']).toContain(
     '"decodedValue":9007199254740993',
   );
 });

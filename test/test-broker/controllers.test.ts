@@ -98,7 +98,7 @@ test('the only controller can be killed and restarted, and has no store', async 
 });
 
 test.each([
-  [{ controllers: 0 }, 'a cluster has 1 to 9 controllers, not 0'],
+  [{ controllers: 0 }, 'controllers is 0: it must be from 1 to 9'],
   [{ controllers: 3, dataDir: 'data' }, 'several controllers share a store in memory'],
 ])('refuses %j', async (options, message) => {
   await expect(startCluster(options)).rejects.toThrow(message);

@@ -26,7 +26,7 @@ test('a function chooses the effect on each request', async () => {
 test.each<[string, unknown]>([
   ['SyntaxError', (): unknown => JSON.parse('{')],
   ['its result has no eror', () => ({ eror: 'REQUEST_TIMED_OUT' })],
-  ['must be an object, not boolean', () => true],
+  ['must be of type object, not boolean', () => true],
   ['when must return true or false', { when: () => Promise.resolve(false), close: 'before' }],
 ])('a wrong function fails the test, not the request: %s', async (message, wrong) => {
   const started = await broker({ topics: ['orders'] });

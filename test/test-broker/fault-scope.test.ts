@@ -126,11 +126,11 @@ test.each([
 });
 
 test.each([
-  [{ api: 'Fetch', group: 'kitchen' }, true],
-  [{ api: 'JoinGroup', topic: 'orders' }, true],
+  [{ api: ['Fetch', 'Heartbeat'], group: 'kitchen' }, true],
+  [{ api: ['JoinGroup', 'Produce'], topic: 'orders' }, true],
   [{ api: 'ShareFetch', group: 'kitchen', topic: 'orders' }, false],
   [{ api: 'DescribeShareGroupOffsets', group: 'kitchen', topic: 'orders' }, false],
-])('the filter %j gets a warning that it selects nothing: %s', async (filter, isWarned) => {
+])('the filter %j gets a warning that it selects nothing of one API: %s', async (filter, isWarned) => {
   const logger = new RecordingLogger();
   (await broker({ logger, topics: ['orders'] })).addFault({ ...filter, close: 'before' });
   expect(JSON.stringify(logger.lines).includes('selects no request')).toBe(isWarned);

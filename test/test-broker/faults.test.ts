@@ -1,4 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
+import { RecordingLogger } from '../../src/base/index.ts';
 import { Fetch, FindCoordinator, Metadata, OffsetCommit, Produce } from '../../src/wire/messages/index.ts';
 import { batchOf, broker, client, fetchFrom, produceTo } from '../kit/broker.ts';
 
@@ -159,8 +160,31 @@ test('a mistake in a rule is refused', async () => {
   expect(() => started.addFault({ delay: 'soon' })).toThrow('soon is not a duration');
   expect(() => started.addFault({ error: 1, probability: 50 })).toThrow('from 0 to 1');
   expect(() => started.addFault({ api: 'Metadata', answer: { brokrs: [] } })).toThrow('has no brokrs');
-  expect(() => started.addFault({ error: 1, call: 0 })).toThrow('whole number of at least 1');
+  expect(() => started.addFault({ error: 1, call: 0 })).toThrow('call is 0: it must be at least 1');
   expect(() => started.addFault({ disk: 'write', group: 'kitchen' })).toThrow('a disk fault does not support group');
   const misspelled = { tpoic: 'orders', error: 1 };
   expect(() => started.addFault(misspelled)).toThrow('a fault has no tpoic');
+});
+
+test.each([
+  [{ partition: -1 }, 'partition is -1'],
+  [{ partition: 1.5 }, 'partition must be of type integer'],
+  [{ topic: 'orders', partition: 3 }, 'selects partition 3 of orders, which has 3 partitions'],
+  [{ api: 'Produce', version: 99 }, 'of Produce, not 99'],
+  [{ version: 99 }, 'no API has all that the fault selects by'],
+  [{ api: 'Fetch', group: 'kitchen' }, 'a fault with group selects no request of Fetch'],
+  [{ api: 'BrokerHeartbeat' }, 'clients send no request of BrokerHeartbeat'],
+  [{ probability: 0 }, 'would change nothing'],
+])('a rule with %j can never match, and is refused', async (filter, message) => {
+  const started = await broker({ topics: [{ name: 'orders', partitions: 3 }] });
+  expect(() => started.addFault({ ...filter, delay: 1 })).toThrow(message);
+});
+
+test('a fault for a partition that its later topic lacks is named at the end of the test', async () => {
+  const logger = new RecordingLogger();
+  const started = await broker({ logger });
+  started.addFault({ topic: 'orders', partition: 3, delay: 1 });
+  await started.createTopics('orders');
+  await started.clear();
+  expect(JSON.stringify(logger)).toContain('selects partition 3 of orders, which has 1 partition');
 });

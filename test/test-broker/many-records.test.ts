@@ -50,7 +50,7 @@ test('the control API returns a long list whole, and names an invalid item of on
     app.request(path, { method: 'POST', headers, body: JSON.stringify({ topic: 'lines', ...body }) });
   const values = numbers(6_000).map((number) => `"${number}" ☕🍵`);
   const refused = await post('/produce', { records: [...values, { value: '', partition: -1 }] });
-  expect(await refused.json()).toMatchObject({ error: 'records.6000.partition must be >= 0' });
+  expect(await refused.json()).toMatchObject({ error: 'records.6000.partition is -1: it must be at least 0' });
   await post('/produce', { records: values });
   const response = await post('/records', {});
   const text = await response.text();

@@ -102,7 +102,7 @@ describe('a fault of remote storage', () => {
     expect(() => broker.addFault({ remoteStorage: 'full' })).toThrow('start the broker with remoteStorage: true');
     expect(() => broker.addFault({ remoteStorage: 'full', api: 'Fetch' })).toThrow('does not support api');
     const dataDir = join(tmpdir(), 'ottla-never-created');
-    await expect(startBroker({ remoteStorage: true, dataDir })).rejects.toThrow('give remoteStorage a folder');
+    await expect(startBroker({ remoteStorage: true, dataDir })).rejects.toThrow('name a folder');
   });
 });
 

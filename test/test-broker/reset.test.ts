@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { RecordingLogger } from '../../src/base/index.ts';
 import type { TestBroker } from '../../src/testing/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { DescribeUserScramCredentials, ListOffsets, Metadata, OffsetFetch } from '../../src/wire/messages/index.ts';
@@ -158,20 +157,16 @@ describe('contents at the start', () => {
     await expect(broker({ files: ['/nowhere.json'] })).rejects.toThrow(/nowhere\.json/);
   });
 
-  test('an unknown option that resembles no other is ignored, with a warning', async () => {
-    const logger = new RecordingLogger();
-    const options: object = { prot: 19092, logger };
-    await broker(options);
-    expect(logger.lines.map(({ message }) => message)).toContain('startBroker ignores the option prot');
-  });
-
   test('are checked for wrong types and unknown properties; configs can be numbers', async () => {
     const given = (options: object): Promise<unknown> => broker(options);
-    await expect(given({ topic: ['orders'] })).rejects.toThrow('a test broker has no topic, only topics,');
-    await expect(given({ topics: [{ topic: 'orders' }] })).rejects.toThrow('a topic has no name');
+    await expect(given({ topic: ['orders'] })).rejects.toThrow('a test broker has no topic: write topics');
+    await expect(given({ prot: 19092 })).rejects.toThrow('a test broker has no prot: write port');
+    await expect(given({ topics: [{ topic: 'orders' }] })).rejects.toThrow('a topic has no topic: write name');
     await expect(given({ strict: 'yes' })).rejects.toThrow('strict must be of type boolean, not string');
-    await expect(given({ topics: [{ name: 'orders', partition: 3 }] })).rejects.toThrow('a topic has no partition');
-    await expect(given({ records: { orders: [{ drink: 'tea' }] } })).rejects.toThrow('a record has no value');
+    await expect(given({ topics: [{ name: 'orders', partition: 3 }] })).rejects.toThrow(
+      'the topic orders has no partition',
+    );
+    await expect(given({ records: { orders: [{ drink: 'tea' }] } })).rejects.toThrow('records.orders.0 has no drink');
     for (const [wrong, message] of [
       [{ topics: [null] }, 'topics.0 must be of type string or object, not null'],
       [{ records: { orders: 'tea' } }, 'records.orders must be of type array or object, not string'],
@@ -179,7 +174,7 @@ describe('contents at the start', () => {
       [{ groups: { kitchen: 5 } }, 'groups.kitchen must be of type object, not number'],
       [
         { topics: ['orders'], groups: { kitchen: { orders: ['5'] } } },
-        'groups.kitchen.orders.0 must be of type number',
+        'groups.kitchen.orders.0 must be of type integer',
       ],
     ] as const)
       await expect(given(wrong)).rejects.toThrow(message);

@@ -9,6 +9,8 @@ from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path
 from typing import Any
+from urllib.error import HTTPError
+from urllib.request import ProxyHandler, Request, build_opener
 
 import pytest
 
@@ -31,7 +33,33 @@ def revive(value: dict[str, Any]) -> object:
 ROWS = json.loads(Path(TABLE).read_text(), object_hook=revive)
 
 
+def response_to(url: str, body: str | None) -> str:
+    headers = {"content-type": "application/vnd.kafka.json.v2+json"} if body else {}
+    try:
+        response = build_opener(ProxyHandler({})).open(Request(url, body.encode() if body else None, headers))
+    except HTTPError as refusal:
+        response = refusal
+    with response:
+        return str(response.read().decode())
+
+
+def broker_of(row: Any, request: pytest.FixtureRequest) -> Any:
+    if "start" not in row:
+        return request.getfixturevalue("ottla")
+    options: Any = {name.replace("remoteS", "remote_s"): value for name, value in row["start"].items()}
+    if "contents" in row:
+        options["contents"] = request.getfixturevalue("tmp_path") / "contents.json"
+        options["contents"].write_text(json.dumps(row["contents"]))
+    broker = start(**options)
+    request.addfinalizer(broker.stop)
+    assert (broker.security is not None) == options.get("security", False)
+    return broker
+
+
 def act(broker: Broker, row: Any) -> list[int] | None:
+    if http := row.get("http"):
+        url = broker.proxy_url if http["of"] == "proxy" else broker.schema_registry_url
+        assert http["has"] in response_to(f"{url}{http['path']}", http.get("body"))
     if "killsController" in row:
         broker.kill_controller(broker.active_controller(timeout="1 m").node_id)
         assert broker.active_controller(timeout=timedelta(milliseconds=row["killsController"]["timeoutMs"])).is_active
@@ -73,16 +101,9 @@ def caught() -> Iterator[list[warnings.WarningMessage]]:
 
 @pytest.mark.parametrize("row", ROWS, ids=[row["name"] for row in ROWS])
 def test_behaviour(row: Any, request: pytest.FixtureRequest, caught: list[warnings.WarningMessage]) -> None:
-    if "start" in row:
-        options: Any = {name.replace("remoteS", "remote_s"): value for name, value in row["start"].items()}
-        broker = start(**options)
-        request.addfinalizer(broker.stop)
-        assert (broker.security is not None) == options.get("security", False)
-    else:
-        broker = request.getfixturevalue("ottla")
     outcome, offsets, message = "passes", None, ""
     try:
-        offsets = act(broker, row)
+        offsets = act(broker_of(row, request), row)
     except Exception as error:
         outcome, message = "fails" if isinstance(error, ConditionError) else "refused", str(error)
     assert (outcome, offsets) == (row["outcome"], row.get("offsets")), message

@@ -47,7 +47,7 @@ export function refuseForCluster(
       .filter((name) => options.config?.has(name))
       .map((name) => ({
         name,
-        message: `--brokers chooses ${name} for each broker: leave out --config ${name}, or use --port, --host, --metrics-port and --data-dir`,
+        message: `--brokers chooses ${name} for each broker: leave out --config ${name}, or use ${options.control === undefined ? '--port, --host, --metrics-port' : '--port'} and --data-dir`,
       })),
     ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count).map((name) => ({
       name,

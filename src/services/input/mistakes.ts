@@ -95,9 +95,13 @@ function objectValidator(schema: Schema): v.GenericSchema {
 const missing = (name: string, noun: string | undefined): string =>
   noun === undefined ? `${PLACE}.${name} is missing` : `${noun} needs ${name}`;
 
+/** Two exchanged letters are too many edits for a short name, such as `prot` for `port`. */
+const isReordered = (one: string, other: string): boolean =>
+  Array.from(one).sort().join() === Array.from(other).sort().join();
+
 function adviceOn(name: string, { properties = {}, adviceOn: own }: Schema): string {
   const names = Object.keys(properties);
-  const similar = names.filter((each) => isSimilar(name.replace(/[_.-]/g, ''), each));
+  const similar = names.filter((each) => isSimilar(name.replace(/[_.-]/g, ''), each) || isReordered(name, each));
   const advice = own?.(name) ?? similarNames(name, similar, () => Infinity)[0];
   return advice === undefined ? `, only ${names.join(', ')}` : `: write ${advice}`;
 }

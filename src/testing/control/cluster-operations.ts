@@ -75,14 +75,12 @@ export const clusterOperations: Operations = {
     needs: { topic: text },
     takes: { partition: whole, timeout: duration },
     gives: brokerProperties,
-    hasConditions: true,
     run: async (subject, { topic, partition, ...options }) =>
       described(await clusterOf(subject).leader(topic, partition, options)),
   }),
   waitForReplicas: operation({
     does: 'Waits until all replicas of a topic are in sync; by default, of all topics',
     takes: { topic: text, timeout: duration },
-    hasConditions: true,
     run: (subject, { topic, ...options }) => clusterOf(subject).waitForReplicas(topic, options),
   }),
   'broker/kill': onBroker('kill', 'Ends a broker at once, like kill -9'),
@@ -98,7 +96,6 @@ export const clusterOperations: Operations = {
   activeController: operation({
     does: 'Waits until a controller leads, and returns it',
     takes: { timeout: duration },
-    hasConditions: true,
     run: async (subject, options) => describedController(await clusterOf(subject).activeController(options)),
     gives: controllerProperties,
   }),
@@ -111,7 +108,6 @@ export const clusterOperations: Operations = {
     does: 'Stops the traffic between nodes; clients still reach every broker',
     needs: { nodes: side },
     takes: { from: about('By default, all other nodes and the store', side) },
-    hasConditions: true,
     run: (subject, { nodes, from }) => clusterOf(subject).cut(nodes, from),
   }),
   heal: operation({ does: 'Ends all cuts', run: (subject) => clusterOf(subject).heal() }),

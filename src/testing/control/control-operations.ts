@@ -65,14 +65,12 @@ const topicToCreate = named(
 const state: Operations = {
   clear: operation({
     does: 'Removes records, faults and recorded requests; clients stay connected',
-    hasConditions: true,
     run: (broker) => broker.clear(),
   }),
   reset: operation({ does: 'Returns to the state after the start', run: (broker) => broker.reset() }),
   snapshot: operation({
     does: 'Saves the current state as a snapshot',
     gives: { snapshot: text },
-    onlyAdds: true,
     run: async (broker, _, { snapshots }) => ({ snapshot: snapshots.add(await broker.snapshot()) }),
   }),
   restore: operation({
@@ -128,7 +126,6 @@ const waits: Operations = {
     does: 'Waits until the topic exists',
     needs: { topic: text },
     takes: { timeout: duration },
-    hasConditions: true,
     run: (broker, { topic, ...options }) => broker.waitForTopic(topic, options),
   }),
   waitForGroup: operation({
@@ -136,14 +133,12 @@ const waits: Operations = {
     needs: { group: text },
     takes: { members: whole, timeout: duration },
     gives: { members: listOf(named('GroupMember', object({ memberId: text, clientId: text }))) },
-    hasConditions: true,
     run: async (broker, { group, ...options }) => ({ members: await broker.waitForGroup(group, options) }),
   }),
   waitForZeroLag: operation({
     does: 'Waits until the group has read and committed everything',
     needs: { group: text },
     takes: { topics: listOf(text), timeout: duration },
-    hasConditions: true,
     run: (broker, { group, ...options }) => broker.waitForZeroLag(group, options),
   }),
   waitForTransaction: operation({
@@ -151,7 +146,6 @@ const waits: Operations = {
     needs: { transactionalId: text },
     takes: { timeout: duration },
     gives: { result: oneOf('committed', 'aborted') },
-    hasConditions: true,
     run: async (broker, { transactionalId, ...options }) => ({
       result: await broker.waitForTransaction(transactionalId, options),
     }),
@@ -163,7 +157,6 @@ const faults: Operations = {
     does: 'Makes requests fail; the parameters are the fault rule',
     takes: faultRule,
     gives: { fault: text },
-    hasConditions: true,
     run: (broker, rule, known) => ({ fault: known.faults.addOf(broker, broker.addFault(rule)) }),
   }),
   'fault/wait': operation({
@@ -171,7 +164,6 @@ const faults: Operations = {
     needs: { fault: text },
     takes: { count: whole, timeout: duration },
     gives: { count: whole },
-    hasConditions: true,
     run: async (_, { fault: id, count, ...options }, known) => {
       const fault = known.faults.find(id);
       await fault.wait(count, options);
@@ -210,7 +202,6 @@ const debugging: Operations = {
     does: 'Returns the last requests with their answers',
     takes: { last: whole },
     gives: { requests: listOf(recordedRequest) },
-    hasConditions: true,
     run: (broker, { last }) => ({ requests: broker.requests(last) }),
   }),
   clearRequests: operation({ does: 'Removes the recorded requests', run: (broker) => broker.clearRequests() }),

@@ -30,7 +30,6 @@ export const findingOperations: Operations = {
     does: 'Returns what clients have done that would hurt in production',
     takes: { allow: about('Leaves out these kinds', listOf(kind)) },
     gives: { findings: listOf(finding), text: about('The findings for the output of a failed test', text) },
-    hasConditions: true,
     run: async (broker, { allow = [] }) => {
       const findings = await broker.findings({ allow });
       return { findings, text: describeFindings(findings) };

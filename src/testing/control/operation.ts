@@ -31,12 +31,6 @@ interface Definition<Needed, Optional, Result> {
   readonly gives?: Result & Properties;
   /** The properties that only some responses have. */
   readonly mayGive?: Properties;
-  /** Whether any unknown parameter could be meant as a condition, and is therefore refused. */
-  readonly hasConditions?: true;
-  /** Whether the operation only adds a snapshot, so that a `name` is a remark and cannot select a target. */
-  readonly onlyAdds?: true;
-  /** Moves parameters that are in the wrong place, but have only one possible meaning. */
-  readonly rearrange?: (given: Parameters) => Parameters;
   readonly run: (
     broker: Subject,
     parameters: NoInfer<ObjectOf<Needed, Optional>>,
@@ -46,10 +40,7 @@ interface Definition<Needed, Optional, Result> {
 
 type Returned<Result> = unknown extends Result ? void | Promise<void> : ObjectOf<Result> | Promise<ObjectOf<Result>>;
 
-export interface Operation extends Pick<
-  Definition<unknown, unknown, unknown>,
-  'does' | 'mayGive' | 'hasConditions' | 'onlyAdds' | 'rearrange'
-> {
+export interface Operation extends Pick<Definition<unknown, unknown, unknown>, 'does' | 'mayGive'> {
   readonly request: Schema;
   readonly gives: Properties;
   readonly run: (broker: Subject, parameters: Parameters, known: KnownObjects) => unknown;

@@ -1,27 +1,10 @@
-/**
- * Reads the parameters of a request. A misplaced one with a plain meaning is obeyed, an unknown one that could change the verdict or
- * the target is refused, and any other gets a warning.
- */
+/** Reads the parameters of a request from its body and its query. */
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
-import { check, checkType, formsOf, isSimilar, type Properties, type Schema } from '../../services/input/index.ts';
-import { operations } from './control-operations.ts';
+import { check, checkType, closed, formsOf, type Properties, type Schema } from '../../services/input/index.ts';
 import type { Operation, Parameters } from './operation.ts';
-
-/** Names for remarks, and `timeout`, which helper classes send with every request. */
-const HARMLESS = /^([_$]|x-|(comment|description|note|label|reason|test|test_?name|(request|trace)_?id|timeout)$)/i;
-/** Names that could select what an operation changes. */
-const SELECTING =
-  /broker|fork|node|cluster|topic|partition|group|snapshot|fault|^(id|name|target|port|bootstrap|keep|only|except|dry)/i;
 
 const objectIn = (list: Schema | undefined): Properties | undefined =>
   formsOf(list?.items ?? {}).find(({ properties }) => properties !== undefined)?.properties;
-
-/** The names that have a meaning in some operation. */
-const MEANINGFUL: ReadonlySet<string> = new Set(
-  Object.values(operations)
-    .flatMap(({ request }) => Object.entries(request.properties ?? {}))
-    .flatMap(([name, schema]) => [name, ...Object.keys(objectIn(schema) ?? {})]),
-);
 
 export interface ReadParameters {
   readonly parameters: Parameters;
@@ -30,45 +13,29 @@ export interface ReadParameters {
 
 export function readParameters(
   name: string,
-  operation: Operation,
+  { request }: Operation,
   body: unknown,
   query: URLSearchParams,
 ): ReadParameters {
-  const { request, hasConditions = false, onlyAdds = false, rearrange = (given) => given } = operation;
-  const known = new Map(Object.entries(request.properties ?? {}));
-  const parameters: Record<string, unknown> = {};
-  const ignored: string[] = [];
-  const isRemark = (key: string): boolean => HARMLESS.test(key) || (onlyAdds && key === 'name');
-  for (const [key, value] of Object.entries(rearrange(collect(body, query, known)))) {
-    const schema = known.get(key);
-    if (schema !== undefined) {
-      // Only records need more digits than a double has.
-      parameters[key] = numberText(value) === undefined ? value : Number(numberText(value));
-      for (const inner of unknownInList(schema, value)) ignored.push(`${inner} in ${key}`);
-    } else if (isRemark(key) || !(hasConditions || couldMatter(key, [...known.keys()]))) ignored.push(key);
-    else throw new Error(`${name} has no ${key}, only ${[...known.keys()].join(', ')}`);
-  }
-  check(request, parameters);
-  return { parameters, warnings: ignored.map((key) => `${name} ignores ${key}`) };
-}
-
-const couldMatter = (key: string, known: readonly string[]): boolean =>
-  MEANINGFUL.has(key) || SELECTING.test(key) || known.some((each) => isSimilar(key, each));
-
-/** Joins the body, its `options` as in JavaScript, and the query. */
-function collect(body: unknown, query: URLSearchParams, known: ReadonlyMap<string, Schema>): Parameters {
   checkType('the body', body, ['object']);
-  const { options = {}, ...rest } = body as Parameters;
-  checkType('options', options, ['object']);
-  const all = new Map(Object.entries(rest));
-  const ofQuery = [...query].map(([key, value]) => [key, queryValue(key, value, known.get(key))] as const);
+  const { properties = {} } = request;
+  const all = new Map(Object.entries(body as Parameters));
   const textOf = (value: unknown): string => (typeof value === 'string' ? value : exactJson(value));
-  for (const [key, value] of [...Object.entries(options as Parameters), ...ofQuery]) {
+  for (const [key, text] of query) {
+    const value = queryValue(key, text, properties[key]);
     if (all.has(key) && textOf(all.get(key)) !== textOf(value))
       throw new Error(`${key} is given twice, with different values`);
     all.set(key, value);
   }
-  return Object.fromEntries(all);
+  // Only records need more digits than a double has.
+  const parameters = Object.fromEntries(
+    [...all].map(([key, value]) => [key, numberText(value) === undefined ? value : Number(numberText(value))]),
+  );
+  check(closed(request, name), parameters);
+  const warnings = Object.entries(properties).flatMap(([key, schema]) =>
+    [...unknownInList(schema, parameters[key])].map((inner) => `${name} ignores ${inner} in ${key}`),
+  );
+  return { parameters, warnings };
 }
 
 /** A value in the query is JSON, unless the parameter only accepts it as text. */

@@ -1,8 +1,7 @@
 import { mapInSlices, systemClock } from '../../base/index.ts';
-import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordToProduce } from '../api/index.ts';
 import { MAIN_BROKER } from './ids.ts';
-import { operation, type Operations, type Parameters } from './operation.ts';
+import { operation, type Operations } from './operation.ts';
 import { startWait, type Step } from './predicates.ts';
 import {
   about,
@@ -22,7 +21,7 @@ import {
   whole,
   type TypeOf,
 } from '../../services/input/index.ts';
-import { decodedProperties, recordBytes, recordProperties, sharedProperties } from '../../tools/target/index.ts';
+import { decodedProperties, recordBytes, recordProperties } from '../../tools/target/index.ts';
 
 const recordToProduce = named(
   'RecordToProduce',
@@ -65,24 +64,6 @@ const inJson = (record: ReceivedRecord): TypeOf<typeof receivedRecord> => ({
   headerList: record.headerList.map((each) => ({ ...each, valueBytes: inBase64(each.valueBytes) })),
 });
 
-/** Moves the properties of records from the parameters into `target`: a record or match, or a list of them. */
-function moveInto(target: string, movable: object, given: Parameters): Parameters {
-  const isMoved = ([name]: [string, unknown]): boolean => name !== 'topic' && Object.hasOwn(movable, name);
-  const moved = Object.fromEntries(Object.entries(given).filter(isMoved));
-  if (Object.keys(moved).length === 0) return given;
-  const merged = (one: unknown): unknown => {
-    const own = typeof one === 'string' ? { value: one } : one;
-    if (!isPlainObject(own)) return own;
-    const twice = Object.keys(moved).find((name) => Object.hasOwn(own, name));
-    if (twice !== undefined) throw new Error(`${twice} is given twice: as a parameter and in ${target}`);
-    return { ...own, ...moved };
-  };
-  const { [target]: inner = {}, ...rest } = Object.fromEntries(
-    Object.entries(given).filter((entry) => !isMoved(entry)),
-  );
-  return { ...rest, [target]: Array.isArray(inner) ? inner.map(merged) : merged(inner) };
-}
-
 const predicates = about(
   'Conditions that the caller evaluates, by the text that stands for each in `match`',
   mapOf(
@@ -107,7 +88,6 @@ const results = {
     ),
     wait: text,
   },
-  hasConditions: true,
 } as const;
 
 async function stepInJson(step: Step): Promise<{ records: TypeOf<typeof receivedRecord>[] }> {
@@ -121,7 +101,6 @@ async function stepInJson(step: Step): Promise<{ records: TypeOf<typeof received
 const reading = {
   ...results,
   needs: { topic: text },
-  rearrange: (given: Parameters) => moveInto('match', recordProperties, given),
 } as const;
 
 export const recordOperations: Operations = {
@@ -129,7 +108,6 @@ export const recordOperations: Operations = {
     does: 'Appends records',
     needs: { topic: text, records: listOf(recordToProduce) },
     gives: { records: listOf(named('ProducedRecord', object({ partition: whole, offset: whole }))) },
-    rearrange: (given) => ('records' in given ? moveInto('records', sharedProperties, given) : given),
     run: async (broker, { topic, records }) => ({
       records: await broker.produce(topic, records as readonly RecordToProduce[]),
     }),

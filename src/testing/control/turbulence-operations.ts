@@ -7,7 +7,6 @@ export const turbulenceOperations: Operations = {
     does: 'Often does what a healthy cluster does rarely, such as losing responses and rebalancing groups',
     takes: { seed: about('By default, a random one', whole) },
     gives: { seed: whole },
-    hasConditions: true,
     run: (broker, options) => ({ seed: broker.startTurbulence(options) }),
   }),
   stopTurbulence: operation({

@@ -22,4 +22,4 @@ export { brokerBehind, inTime, settle, spreadMetadata } from './settling.ts';
 export { helperClient, type Target } from './target.ts';
 export { refuseUnencoded, unencodedParts } from './unencoded.ts';
 export { createMissingTopics, createTopics, ensureTopic, TOPIC_PROPERTIES } from './topics.ts';
-export { decodedProperties, recordBytes, recordProperties, recordSchema, sharedProperties } from './record-schema.ts';
+export { decodedProperties, recordBytes, recordProperties, recordSchema } from './record-schema.ts';

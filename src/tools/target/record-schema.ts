@@ -39,7 +39,10 @@ export const decodedProperties = {
   decodeError: text,
 };
 
-export const sharedProperties = {
+/** Includes the properties of a received record, which can be produced again or serve as a match. */
+export const recordProperties = {
+  value: content,
+  valueBytes: recordBytes,
   key: content,
   keyBytes: recordBytes,
   keySchema: recordSchema,
@@ -47,13 +50,6 @@ export const sharedProperties = {
   headers: either(mapOf(content), listOf(either(header, pair))),
   partition: whole,
   timestamp: about('Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`', either(integer, text)),
-};
-
-/** Includes the properties of a received record, which can be produced again or serve as a match. */
-export const recordProperties = {
-  value: content,
-  valueBytes: recordBytes,
-  ...sharedProperties,
   headerList: listOf(header),
   topic: text,
   offset: whole,

@@ -56,6 +56,7 @@ class ModuleNames:
                 return getattr(module, name)
             raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}")
 
+
 _API_VERSION = 2
 """That of the control API."""
 

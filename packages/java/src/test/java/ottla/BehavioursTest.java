@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.grack.nanojson.JsonObject;
 import com.grack.nanojson.JsonParser;
+import com.grack.nanojson.JsonWriter;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,12 +26,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs packages/behaviours.json, which test/test-broker/behaviours.test.ts describes. */
 @ExtendWith(OttlaExtension.class)
 class BehavioursTest {
     @TestFactory
-    Stream<DynamicTest> behaviours(Ottla shared) throws Exception {
+    Stream<DynamicTest> behaviours(Ottla shared, @TempDir Path folder) throws Exception {
         Path table = Path.of(System.getenv().getOrDefault("OTTLA_TEST_BEHAVIOURS", "../behaviours.json"));
         return JsonParser.array().from(Files.readString(table)).stream()
                 .map(JsonObject.class::cast)
@@ -35,19 +42,28 @@ class BehavioursTest {
                         check(shared, row);
                         return;
                     }
-                    try (Ottla own = start(row.getObject("start"))) {
+                    try (Ottla own = start(row, folder)) {
                         check(own, row);
+                    } catch (OttlaException refusal) {
+                        assertEquals(row.getString("outcome"), "refused", refusal.getMessage());
+                        assertTrue(refusal.getMessage().contains(row.getString("says")), refusal.getMessage());
                     }
                 }));
     }
 
-    private static Ottla start(JsonObject options) {
+    private static Ottla start(JsonObject row, Path folder) throws IOException {
+        JsonObject options = row.getObject("start");
         OttlaBuilder builder = Ottla.builder();
+        if (row.has("contents")) {
+            String text = JsonWriter.string(row.getObject("contents"));
+            builder.contents(Files.writeString(folder.resolve("contents.json"), text));
+        }
         options.keySet().forEach(name -> {
             switch (name) {
                 case "config" -> options.getObject(name).forEach(builder::config);
                 case "brokers" -> builder.brokers(options.getInt(name));
                 case "controllers" -> builder.controllers(options.getInt(name));
+                case "proxy" -> builder.proxy();
                 case "security" -> builder.security();
                 case "remoteStorage" -> builder.remoteStorage();
                 default -> throw new IllegalArgumentException(name);
@@ -74,7 +90,22 @@ class BehavioursTest {
         assertTrue(ottla.warnings().toString().contains(row.getString("warns", "")), about);
     }
 
+    private static String responseTo(Ottla ottla, JsonObject http) {
+        String url = http.getString("of").equals("proxy") ? ottla.proxyUrl() : ottla.schemaRegistryUrl();
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url + http.getString("path")));
+        if (http.has("body")) {
+            request.header("content-type", "application/vnd.kafka.json.v2+json")
+                    .POST(HttpRequest.BodyPublishers.ofString(http.getString("body")));
+        }
+        HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+        return client.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString()).join().body();
+    }
+
     private static List<Integer> act(Ottla ottla, JsonObject row) {
+        if (row.has("http")) {
+            String response = responseTo(ottla, row.getObject("http"));
+            assertTrue(response.contains(row.getObject("http").getString("has")), response);
+        }
         if (row.has("killsController")) {
             Cluster cluster = ottla.cluster();
             cluster.killController(cluster.activeController(Wait.timeout(Duration.ofMinutes(1))).nodeId());
