@@ -77,7 +77,7 @@ test('a removed snapshot is unknown', async () => {
 
 test('mistakes, and requests that a web page could send, are refused', async () => {
   const post = api(await broker());
-  expect(await post('/records')).toEqual({ status: 400, code: 'invalid', error: 'topic is missing' });
+  expect(await post('/records')).toEqual({ status: 400, code: 'invalid', error: 'records needs topic' });
   expect(await post('/records', { topic: 1 })).toEqual({
     status: 400,
     code: 'invalid',

@@ -27,11 +27,7 @@ async function hasLeaderAtLoad(topic: string): Promise<boolean | undefined> {
     // Skips the console and the ready message.
     stopping.isRequested = true;
   };
-<<<<<<< HEAD
-  const plan = { options: { contents: ['kafka.json'] }, newFolders: [], isInMemory: true } as unknown as StartPlan;
-=======
-  const plan = { options: {}, contents: [{ topics: ['a'] }], newFolders: [] } as unknown as StartPlan;
->>>>>>> f231830b (Hold four languages to one table of starts, and refuse unknown parameters)
+  const plan = { options: {}, contents: [{ topics: ['a'] }], newFolders: [], isInMemory: true } as unknown as StartPlan;
   const running = { brokers: [], contentsTarget: () => ({ image }) } as unknown as Running;
   const host = { logger: silentLogger, stopping, testKit: { loadContents } } as unknown as Host;
   await finishStart(plan, running, host, undefined, () => {});
