@@ -31,6 +31,8 @@ const shared = {
   target: 'node20',
   format: 'cjs',
   external,
+  // esbuild cannot follow the `require` calls of this package's default build.
+  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
   define: { 'import.meta.url': '__url' },
   banner: { js: PROLOGUE },
   // `import()` becomes `require`. Jest does not support it, nor does Node 20 in a script from a code cache.

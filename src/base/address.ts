@@ -31,3 +31,10 @@ export function addressBytes(address: string): Buffer {
   const [head = '', tail = ''] = new URL(`http://[${text}]`).hostname.slice(1, -1).split('::').map(hexOf);
   return Buffer.from(head.padEnd(32 - tail.length, '0') + tail, 'hex');
 }
+
+/** Java's text for 4 or 16 bytes, in which `::1` is `0:0:0:0:0:0:0:1`. Undefined for another length. */
+export function addressOfBytes(bytes: Buffer): string | undefined {
+  if (bytes.length === 4) return bytes.join('.');
+  if (bytes.length !== 16) return undefined;
+  return Array.from({ length: 8 }, (_, group) => bytes.readUInt16BE(2 * group).toString(16)).join(':');
+}

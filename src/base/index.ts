@@ -1,4 +1,4 @@
-export { addressBytes, addressText, isLoopback, MAX_PORT, parseAddress } from './address.ts';
+export { addressBytes, addressOfBytes, addressText, isLoopback, MAX_PORT, parseAddress } from './address.ts';
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { Backoff } from './backoff.ts';

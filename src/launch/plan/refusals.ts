@@ -1,5 +1,5 @@
 /** Checks settings before a cluster on this machine starts, because otherwise each broker would start and fail. */
-import { MAX_PORT, probePort } from '../../base/index.ts';
+import { MAX_PORT, parseAddress, probePort } from '../../base/index.ts';
 import { UnusableConfigError } from '../../broker/index.ts';
 import {
   controllerStoreConfigs,
@@ -96,10 +96,15 @@ function portProblems(
   given: Properties,
 ): ConfigProblem[] {
   const { control, schemaRegistry, schemaRegistryPort = DEFAULT_REGISTRY_PORT } = options;
-  const [, metricsPort = 0] = /:(\d+)\/?$/.exec(metricsListener(given, options).trim()) ?? [];
+  const { port: metricsPort = 0 } =
+    parseAddress(
+      metricsListener(given, options)
+        .trim()
+        .replace(/^\w+:\/\/|\/$/g, ''),
+    ) ?? {};
   const wanted: Ports[] = [
     ...listeners.map(({ name, port }, at) => ({ flag: at === 0 ? '--port' : `listener ${name}`, first: port, count })),
-    { flag: '--metrics-port', first: Number(metricsPort), count },
+    { flag: '--metrics-port', first: metricsPort, count },
     ...(schemaRegistry && !given.has(registryConfigs.listener)
       ? [{ flag: '--schema-registry-port', first: schemaRegistryPort, count: 1 }]
       : []),

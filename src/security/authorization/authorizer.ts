@@ -1,4 +1,4 @@
-import { addressBytes, isSubnet, parseSubnet } from '../../base/index.ts';
+import { addressBytes, addressOfBytes, isSubnet, parseSubnet } from '../../base/index.ts';
 import {
   ACL_WILDCARD,
   AclOperation,
@@ -168,12 +168,8 @@ function coversHost(acl: Acl, host: string): boolean {
 }
 
 /** An address in the format of Java, because ACLs compare addresses as text: `::1` is `0:0:0:0:0:0:0:1`. */
-export function hostInAcls(address: string): string {
-  if (!address.includes(':')) return address;
-  const bytes = addressBytes(address);
-  if (bytes.length === 4) return bytes.join('.');
-  return Array.from({ length: 8 }, (_, group) => bytes.readUInt16BE(2 * group).toString(16)).join(':');
-}
+export const hostInAcls = (address: string): string =>
+  address.includes(':') ? (addressOfBytes(addressBytes(address)) ?? address) : address;
 
 const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>
   constantName(Object.entries(codes).find(([, each]) => each === code)?.[0] ?? 'Unknown');

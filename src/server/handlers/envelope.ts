@@ -3,7 +3,7 @@
  *
  * The inner request may be any that a broker forwards. Errors of the envelope are errors of the broker, not of the client.
  */
-import { isError } from '../../base/index.ts';
+import { addressOfBytes, isError } from '../../base/index.ts';
 import type { Principal } from '../../metadata/index.ts';
 import { decodeMessage, ErrorCode, Reader, readRequestHeader } from '../../wire/index.ts';
 import { DefaultPrincipalData, Envelope } from '../../wire/messages/index.ts';
@@ -25,7 +25,7 @@ export function envelope(services: {
     async ({ requestData, requestPrincipal, clientHostAddress }, { connection }) => {
       const sender = principalIn(requestPrincipal);
       if (sender === undefined) return { errorCode: ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE };
-      const clientAddress = clientAddressOf(clientHostAddress);
+      const clientAddress = addressOfBytes(clientHostAddress);
       if (clientAddress === undefined) return { errorCode: ErrorCode.INVALID_REQUEST };
       const { listener, id } = connection;
       const client = new ConnectionContext({ id, listener, clientAddress, principal: sender.principal });
@@ -65,11 +65,4 @@ function principalIn(bytes: Buffer | null): { readonly principal: Principal; rea
     if (isError(error, 'WireError')) return undefined;
     throw error;
   }
-}
-
-/** The text of an IPv4 or IPv6 address. */
-function clientAddressOf(bytes: Buffer): string | undefined {
-  if (bytes.length === 4) return [...bytes].join('.');
-  if (bytes.length !== 16) return undefined;
-  return Array.from({ length: 8 }, (_, at) => bytes.readUInt16BE(at * 2).toString(16)).join(':');
 }

@@ -2,6 +2,7 @@
  * JSON for the stored text of schemas: objects keep the order of all keys, numbers keep their text. JSON.parse does neither, and
  * the ids of schemas depend on the text. Limits are those of Jackson, which Confluent's registry uses.
  */
+import { printParseErrorCode, visit, type JSONVisitor } from 'jsonc-parser';
 
 export type Json = null | boolean | string | JsonNumber | readonly Json[] | JsonObject;
 export type JsonObject = ReadonlyMap<string, Json>;
@@ -39,146 +40,48 @@ export class JsonSyntaxError extends Error {
 
 const MAX_DEPTH = 1000;
 const MAX_NUMBER_LENGTH = 1000;
-const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
-const WORD = /(?:null|true|false)\b/y;
-const SPACE = /[ \t\r\n]*/y;
-const SPACE_AND_COMMENTS = /(?:[ \t\r\n]|\/\/[^\r\n]*|\/\*[^]*?\*\/)*/y;
-const SPACE_CODE = 0x20;
-const SLASH_CODE = 0x2f;
-/** Characters of a string that stand for themselves. */
-const PLAIN = /[^"\\\u0000-\u001f]*/y;
-const ESCAPES: Readonly<Record<string, string>> = { b: '\b', f: '\f', n: '\n', r: '\r', t: '\t' };
 
 /**
  * Parses a text with exactly one value. Throws JsonSyntaxError. A repeated key keeps its first position and gets the last value.
  */
 export function parseJson(text: string, { comments = false }: { readonly comments?: boolean } = {}): Json {
-  const parser = new Parser(text, comments ? SPACE_AND_COMMENTS : SPACE);
-  const value = parser.value(0);
-  parser.end();
-  return value;
+  const root: Json[] = [];
+  const open: (Json[] | Map<string, Json>)[] = [root];
+  let key = '';
+  const add = (value: Json): void => {
+    if (open.length - 1 > MAX_DEPTH) throw new JsonSyntaxError(`nested more than ${MAX_DEPTH} levels deep`);
+    const parent = open.at(-1);
+    if (Array.isArray(parent)) parent.push(value);
+    else parent?.set(key, value);
+  };
+  const begin = (container: Json[] | Map<string, Json>): void => {
+    add(container);
+    open.push(container);
+  };
+  const visitor: JSONVisitor = {
+    onObjectBegin: () => begin(new Map()),
+    onArrayBegin: () => begin([]),
+    onObjectEnd: () => void open.pop(),
+    onArrayEnd: () => void open.pop(),
+    onObjectProperty: (name) => void (key = name),
+    onLiteralValue: (value: string | number | boolean | null, offset, length) =>
+      add(typeof value === 'number' ? numberOf(text.slice(offset, offset + length)) : value),
+    onError(code, offset, _, line, column) {
+      const found = offset < text.length ? `character ('${text.charAt(offset)}')` : 'end-of-input';
+      const reason = printParseErrorCode(code)
+        .replace(/(?<=.)[A-Z]/g, ' $&')
+        .toLowerCase();
+      throw new JsonSyntaxError(`Unexpected ${found}: ${reason} at [line: ${line + 1}, column: ${column + 1}]`);
+    },
+  };
+  visit(text, visitor, { disallowComments: !comments });
+  return root[0] ?? null;
 }
 
-class Parser {
-  readonly #text: string;
-  readonly #space: RegExp;
-  #at = 0;
-
-  constructor(text: string, space: RegExp) {
-    this.#text = text;
-    this.#space = space;
-  }
-
-  value(depth: number): Json {
-    if (depth > MAX_DEPTH) throw new JsonSyntaxError(`nested more than ${MAX_DEPTH} levels deep`);
-    switch (this.#next()) {
-      case '{':
-        return this.#object(depth + 1);
-      case '[':
-        return this.#array(depth + 1);
-      case '"':
-        return this.#string();
-      default:
-        return this.#wordOrNumber();
-    }
-  }
-
-  end(): void {
-    if (this.#next() !== undefined) throw this.#unexpected('the end');
-  }
-
-  #object(depth: number): JsonObject {
-    const object = new Map<string, Json>();
-    this.#at++;
-    if (this.#takes('}')) return object;
-    do {
-      if (this.#next() !== '"') throw this.#unexpected('a field name');
-      const key = this.#string();
-      if (!this.#takes(':')) throw this.#unexpected("':'");
-      object.set(key, this.value(depth));
-    } while (this.#takes(','));
-    if (!this.#takes('}')) throw this.#unexpected("',' or '}'");
-    return object;
-  }
-
-  #array(depth: number): Json[] {
-    const array: Json[] = [];
-    this.#at++;
-    if (this.#takes(']')) return array;
-    do array.push(this.value(depth));
-    while (this.#takes(','));
-    if (!this.#takes(']')) throw this.#unexpected("',' or ']'");
-    return array;
-  }
-
-  #string(): string {
-    this.#at++;
-    let value = '';
-    for (;;) {
-      value += this.#match(PLAIN);
-      const end = this.#text[this.#at];
-      if (end === '"') {
-        this.#at++;
-        return value;
-      }
-      if (end !== '\\') throw this.#unexpected("'\"'");
-      value += this.#escape();
-    }
-  }
-
-  #escape(): string {
-    const kind = this.#text[this.#at + 1] ?? '';
-    if (kind === 'u') {
-      const hex = this.#text.slice(this.#at + 2, this.#at + 6);
-      if (!/^[\da-fA-F]{4}$/.test(hex)) throw this.#unexpected('an escape');
-      this.#at += 6;
-      return String.fromCharCode(parseInt(hex, 16));
-    }
-    if (!'"\\/bfnrt'.includes(kind) || kind === '') throw this.#unexpected('an escape');
-    this.#at += 2;
-    return ESCAPES[kind] ?? kind;
-  }
-
-  #wordOrNumber(): Json {
-    const word = this.#match(WORD);
-    if (word !== '') return word === 'null' ? null : word === 'true';
-    const text = this.#match(NUMBER);
-    if (text === '' || /[\w.]/.test(this.#text[this.#at] ?? '')) throw this.#unexpected('a value');
-    if (text.length > MAX_NUMBER_LENGTH)
-      throw new JsonSyntaxError(`a number has more than ${MAX_NUMBER_LENGTH} characters`);
-    return new JsonNumber(text);
-  }
-
-  /** The next character after white space; undefined at the end. */
-  #next(): string | undefined {
-    // White space and comments begin with one of these characters; compact text contains neither.
-    const code = this.#text.charCodeAt(this.#at);
-    if (code <= SPACE_CODE || code === SLASH_CODE) this.#match(this.#space);
-    return this.#text[this.#at];
-  }
-
-  #takes(character: string): boolean {
-    if (this.#next() !== character) return false;
-    this.#at++;
-    return true;
-  }
-
-  #match(pattern: RegExp): string {
-    pattern.lastIndex = this.#at;
-    if (!pattern.test(this.#text)) return '';
-    const start = this.#at;
-    this.#at = pattern.lastIndex;
-    return this.#text.slice(start, this.#at);
-  }
-
-  #unexpected(wanted: string): JsonSyntaxError {
-    const found = this.#text[this.#at];
-    const before = this.#text.slice(0, this.#at).split('\n');
-    const place = `line: ${before.length}, column: ${(before.at(-1) ?? '').length + 1}`;
-    return new JsonSyntaxError(
-      `${found === undefined ? 'Unexpected end-of-input' : `Unexpected character ('${found}')`}: expected ${wanted} at [${place}]`,
-    );
-  }
+function numberOf(text: string): JsonNumber {
+  if (text.length > MAX_NUMBER_LENGTH)
+    throw new JsonSyntaxError(`a number has more than ${MAX_NUMBER_LENGTH} characters`);
+  return new JsonNumber(text);
 }
 
 /** A copy in which all objects have sorted keys. */

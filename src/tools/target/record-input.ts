@@ -3,28 +3,20 @@ import { types } from 'node:util';
 import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../services/serde/index.ts';
 import type { RecordProperties, RecordSchema } from './api/index.ts';
 import { ANY, checkProperties, checkType, type PropertyTypes } from '../../services/input/index.ts';
+import { recordProperties } from './record-schema.ts';
 
 export type Side = 'key' | 'value';
 
 /** The properties of a received record are included, so that it can be produced again or serve as a match. */
 export const RECORD_PROPERTIES: PropertyTypes = {
-  key: ANY,
-  value: ANY,
+  // JavaScript also has bytes and dates.
+  ...Object.fromEntries(Object.keys(recordProperties).map((name) => [name, ANY])),
   headers: ['object', 'array'],
   partition: ['number'],
   timestamp: ['number', 'string', 'object'],
-  keyBytes: ANY,
-  valueBytes: ANY,
   headerList: ['array'],
   schema: ['boolean', 'string', 'number', 'object'],
   keySchema: ['boolean', 'string', 'number', 'object'],
-  topic: ANY,
-  offset: ANY,
-  decodedKey: ANY,
-  decodedValue: ANY,
-  schemaId: ANY,
-  keySchemaId: ANY,
-  decodeError: ANY,
 };
 
 /** A matcher of `expect`, which is no data. */
