@@ -2,7 +2,7 @@
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 /** Packages without a CommonJS build. Jest converts them like the sources. */
-const ES_MODULES = ['hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
+const ES_MODULES = ['unbash', 'hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
 
 /** All tests. The configs in test/ select the quick or the slow ones. */
 export default {

@@ -503,6 +503,11 @@ export const actionlint = once(() =>
   orMissing('actionlint (micromamba with conda-forge)', () => condaProgram('actionlint', '1.7.12', 'actionlint')),
 );
 
+/** Path of Docker Compose, whose command `config` needs no engine. */
+export const dockerCompose = once(() =>
+  orMissing('Docker Compose (micromamba with conda-forge)', () => condaProgram('docker-compose', '5.5.1', 'docker-compose')),
+);
+
 /** Builds a program of a Go module and caches it by the module's content. Returns its path. */
 export async function compiledGo(module: string, program: string): Promise<string> {
   return orMissing('Go 1.26, and the Go module proxy', () =>

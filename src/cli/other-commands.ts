@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { applyCommand } from './apply-command.ts';
 import { cloneCommand } from './clone/clone-command.ts';
+import { composeOverrideCommand } from './compose-override-command.ts';
 import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
 import { explainCommand } from './explain-command.ts';
@@ -18,6 +19,7 @@ export async function addOtherCommands(program: Command): Promise<void> {
   };
   // The help lists everyday commands first.
   program.addCommand(huntCommand());
+  program.addCommand(composeOverrideCommand());
   commands.addClientCommands(program, process);
   add('For any Kafka cluster:', applyCommand(commands, process), consoleCommand(commands), proxyCommand(commands));
   add('For any Kafka cluster:', cloneCommand(commands, process));

@@ -34,6 +34,8 @@ export const testKit: TestKit = {
     return (await import('../testing/index.ts')).readAllContents(sources);
   },
   loadContents,
+  runScript: async ({ access }, name, args) =>
+    (await import('../tools/kafka-scripts/index.ts')).runScriptOn(access, name, args),
   async warnOfDifferences(target, files, flags, logger) {
     const command = ['ottla', 'apply', ...files, ...flags, '--execute'].map(shellWord).join(' ');
     await warnOfDifferences(target, files, command, logger);
@@ -80,6 +82,10 @@ export function startCommand(): Command {
       )
         .argParser((file, before: readonly string[] = []) => [...before, file])
         .conflicts(['port', 'brokers', 'controllers', 'from', 'secure', 'acls', 'image']),
+    )
+    .option(
+      '--with-services',
+      'with --compose: Docker Compose starts the services that do not need Kafka, until the end',
     )
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
     .option(
@@ -197,6 +203,8 @@ export function launchOptions(command: Command): LaunchOptions {
   );
   if ((options.proxyPort ?? options.compose) === undefined && ofProxy !== undefined)
     command.error(`error: ${ofProxy.long} needs --proxy-port`);
+  if (options.withServices === true && options.compose === undefined)
+    command.error('error: --with-services needs --compose');
   const control = controlEndpoint(command);
   // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
   const isRegistryForSchemas = options.startedBy !== undefined && !options.schemaRegistry;

@@ -20,6 +20,8 @@ import {
 import { CONFIGS_OF_ONE_NODE, singleNode, type PlannedNodes } from './plan/plan.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+import { exitWith, isUserError } from './process/print-error.ts';
+import type { Stopping } from './process/stopping.ts';
 import type { StartPlan } from './start-plan.ts';
 
 /** Apache Kafka's defaults, which the file expects instead of those of `--brokers`. */
@@ -28,33 +30,53 @@ const AS_IN_KAFKA: Properties = new Map([
   ['min.insync.replicas', '1'],
 ]);
 
-/** Logs the warnings. Rejects with an error whose message is meant for the user. */
+/** Logs the warnings, and starts the services of `--with-services`. Rejects with an error whose message is meant for the user. */
 export async function readComposePlan(
   files: readonly string[],
   options: LaunchOptions,
   logger: Logger,
+  stopping: Pick<Stopping, 'atEnd'>,
 ): Promise<StartPlan> {
   const fixed = Object.values(CONFIGS_OF_ONE_NODE)
     .flat()
     .find((name) => options.config?.has(name));
   if (fixed !== undefined)
     refuse(`--config ${fixed}`, 'cannot be used with --compose: the file names the nodes, and --data-dir their folder');
-  const { readCompose } = await import('./compose/read-compose.ts');
-  const { clusters, lines, warnings } = readCompose(files, options, process.env);
+  const { readCompose, startServices } = await import('./compose/read-compose.ts');
+  const { clusters, others: services, lines, warnings } = readCompose(files, options, process.env);
   // Brokers would read the JAAS file that it names.
   delete process.env['KAFKA_OPTS'];
-  if (options.dataDir !== undefined) refuseOtherData(options.dataDir, clusters, logger);
+  const { host, dataDir, memory, strict, logLevel } = options;
+  const folderOf = ({ volumeFolder }: ComposeCluster): string | undefined =>
+    dataDir ?? (memory === true ? undefined : volumeFolder);
+  for (const folder of new Set(clusters.map(folderOf)))
+    if (folder !== undefined) refuseOtherData(folder, clusters, logger);
   const [first, ...others] = clusters;
-  const plan = planCluster(first, options);
+  const plan = planCluster(first, options, folderOf(first));
   // The flags for further ports and for contents apply to the first cluster.
-  const { host, dataDir, strict, logLevel } = options;
-  const ofOthers = { ...(host && { host }), ...(dataDir && { dataDir }), ...(strict && { strict }), logLevel };
+  const ofOthers = { ...(host && { host }), ...(strict && { strict }), logLevel };
   const otherPlans = others.map((each) =>
-    planCluster(each, { ...ofOthers, metrics: false, schemaRegistry: options.schemaRegistry }),
+    planCluster(each, { ...ofOthers, metrics: false, schemaRegistry: options.schemaRegistry }, folderOf(each)),
   );
   const notes = [plan, ...otherPlans].flatMap((each) => [...each.settings.notes, ...proxyNotes(each)]);
   for (const warning of new Set([...warnings, ...notes])) logger.warn(warning);
-  return { ...plan, others: otherPlans, leftOut: lines };
+  if (options.withServices === true && services.names.length > 0)
+    await startServices(services, memory === true, (takeDown) => stopping.atEnd(takeDown));
+  const newFolders = [...new Set([plan, ...otherPlans].flatMap((each) => each.newFolders))];
+  return { ...plan, newFolders, others: otherPlans, leftOut: lines };
+}
+
+/** `ottla compose-override`. */
+export async function printOverrideFile(files: readonly string[], image: string): Promise<void> {
+  const { overrideFile } = await import('./compose/read-compose.ts');
+  try {
+    const { text, warnings } = overrideFile(files, image, process.env);
+    for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);
+    process.stdout.write(text);
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    exitWith(error);
+  }
 }
 
 function proxyNotes({ options, settings: { config } }: StartPlan): string[] {
@@ -75,12 +97,13 @@ function refuseOtherData(folder: string, clusters: readonly ComposeCluster[], lo
     );
 }
 
-function planCluster(cluster: ComposeCluster, given: LaunchOptions): StartPlan {
-  const { dataDir, host = 'localhost', proxyPort = cluster.proxyPort } = given;
+function planCluster(cluster: ComposeCluster, given: LaunchOptions, dataDir: string | undefined): StartPlan {
+  const { host = 'localhost', proxyPort = cluster.proxyPort } = given;
   const options: LaunchOptions = {
     control: { host: '127.0.0.1', port: 0 },
     proxyHost: host,
     ...given,
+    ...(dataDir !== undefined && { dataDir }),
     ...(proxyPort !== undefined && { proxyPort }),
   };
   const path = dataDir && resolve(dataDir);
@@ -93,8 +116,13 @@ function planCluster(cluster: ComposeCluster, given: LaunchOptions): StartPlan {
       options,
       settings: { ...first, schemaRegistry: nodes.schemaRegistry, clusterId, voter: undefined, candidate: undefined },
       newClusterId: clusterId,
-      ofVariables: { sources: [], topics, users, compatibility, isOfCluster: false },
-      taken: cluster.line,
+      async fillFromCompose(target, { testKit, logger }) {
+        await testKit.loadContents(target, { sources: [], topics, users, compatibility, isOfCluster: false }, logger);
+        return cluster.initialize(
+          (name, args) => testKit.runScript(target, name, args),
+          (name) => [...target.image().topics].some((topic) => topic.name === name),
+        );
+      },
       secure: undefined,
       isInMemory: !path,
       fs: path ? diskFileSystem : new MemoryFileSystem(),

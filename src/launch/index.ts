@@ -3,6 +3,7 @@ export { clientVariables } from './ending/client-variables.ts';
 export { writeProxyState } from './container/image-state.ts';
 export { DEFAULT_PROXY_PORT, listenForCallers, startProxy } from './ending/start-proxy.ts';
 export { DEFAULT_CONSOLE_PORT, listenForBrowsers } from './ending/start-console.ts';
+export { printOverrideFile } from './compose-plan.ts';
 export { launch } from './launch.ts';
 export { serveRequests } from './on-request/serve-requests.ts';
 export {

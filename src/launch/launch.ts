@@ -5,7 +5,7 @@ import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
 import { protectNewFiles } from './ending/private-data.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
-import { readStartPlan, type StartPlan } from './start-plan.ts';
+import { readStartPlan, type StartInput, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
 import { exitWith, isUserError } from './process/print-error.ts';
 import { Stopping } from './process/stopping.ts';
@@ -40,7 +40,8 @@ export async function launch(
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const contents = await testKit.readContents(options);
-    const input = { logger, variables: process.env, contents, container, planCompose: readComposePlan };
+    const planCompose: StartInput['planCompose'] = (...args) => readComposePlan(...args, stopping);
+    const input = { logger, variables: process.env, contents, container, planCompose };
     const plan = await readStartPlan(options, input);
     if (options.check === true) return;
     // The command of `ottla run` would inherit that.

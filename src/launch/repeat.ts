@@ -3,7 +3,7 @@ import { constants } from 'node:os';
 import { diskFileSystem, readFileIfThere } from '../base/index.ts';
 import { MAX_TURBULENCE_SEED, type LaunchOptions } from './plan/start-options.ts';
 import { UserCommand } from './process/user-command.ts';
-import { temporaryFolder } from './run.ts';
+import { temporaryFolder } from './process/temporary-folder.ts';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 

@@ -1,7 +1,5 @@
 /** `ottla run`: a start whose ending runs a command of the user. */
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { diskFileSystem, systemRandom } from '../base/index.ts';
+import { resolve } from 'node:path';
 import { formatAddress } from '../adapters/http/index.ts';
 import { metricsConfigs } from '../services/metrics/index.ts';
 import { registryConfigs } from '../services/registry/index.ts';
@@ -10,6 +8,7 @@ import { clientAddresses, composeLines } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
 import { launch } from './launch.ts';
 import type { ControlEndpoint, LaunchOptions } from './plan/start-options.ts';
+import { temporaryFolder } from './process/temporary-folder.ts';
 import { UserCommand } from './process/user-command.ts';
 import type { TestKit } from './running.ts';
 
@@ -62,13 +61,4 @@ function withDefaults(options: LaunchOptions): LaunchOptions & { readonly contro
     console: options.console !== false && (options.consolePort ?? options.consoleHost) !== undefined,
     ...(secure === true && { secure: temporaryFolder() }),
   };
-}
-
-/** Names a folder that is removed at the exit. */
-export function temporaryFolder(): string {
-  const path = join(tmpdir(), `ottla-run-${systemRandom.bytes(12).toString('hex')}`);
-  process.once('exit', () => {
-    if (diskFileSystem.info(path) !== undefined) diskFileSystem.removeTree(path);
-  });
-  return path;
 }

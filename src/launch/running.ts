@@ -47,8 +47,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   /** The rules of `--faults` that have changed nothing. */
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
-  /** A line for each further cluster of a compose file that runs. */
-  readonly alsoTaken?: readonly string[];
+  /** For the user: what the clusters of a compose file have of it. */
+  readonly taken?: readonly string[];
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
@@ -56,7 +56,7 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly watchFindings?: (flags: FindingFlags) => (code: number) => Promise<number>;
 }
 
-/** The modules `testing` and `contents`, which are in higher layers. Each function loads its code on the first call. */
+/** The modules `testing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {
   /** Those of `--contents` and `--topics`. Rejects with ContentsError. */
   readContents(options: StartOptions): Promise<Contents[]>;
@@ -68,6 +68,8 @@ export interface TestKit {
   ): Promise<RunningBrokers>;
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
+  /** Runs a script of Apache Kafka against the target, whichever address its arguments have. */
+  runScript(target: ContentsTarget, name: string, args: readonly string[]): Promise<ScriptResult>;
   /** @param flags those with which `ottla apply` reaches the brokers */
   warnOfDifferences(
     target: ContentsTarget,
@@ -75,6 +77,12 @@ export interface TestKit {
     flags: readonly string[],
     logger: Logger,
   ): Promise<void>;
+}
+
+export interface ScriptResult {
+  readonly status: number;
+  readonly stdout: string;
+  readonly stderr: string;
 }
 
 export interface ControlledPlan extends Plan {

@@ -24,7 +24,7 @@ import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/se
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
 import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
-import type { InitialContents } from './running.ts';
+import type { ContentsTarget, Host } from './running.ts';
 import { withImpliedOptions, type PlanInput } from './plan/plan-input.ts';
 import type { Contents } from '../tools/target/index.ts';
 
@@ -39,11 +39,10 @@ export interface StartPlan extends Plan {
   readonly container?: ImageStart | undefined;
   /** The further clusters of a compose file. */
   readonly others?: readonly StartPlan[];
-  /** For the user: what this cluster has of a compose file, and what no cluster has. */
-  readonly taken?: string;
+  /** For the user: what no cluster has of a compose file. */
   readonly leftOut?: readonly string[];
-  /** The topics and users of a compose file. */
-  readonly ofVariables?: InitialContents;
+  /** Adds the contents of a compose file. Resolves to the lines that tell the user what the cluster has of the file. */
+  readonly fillFromCompose?: (target: ContentsTarget, host: Host) => Promise<string[]>;
   /** Whoever loads them empties the list, so that their records do not stay in memory. */
   readonly contents?: Contents[] | undefined;
   readonly secure: SecureFolder | undefined;

@@ -27,6 +27,11 @@ async function started(...flags: string[]): Promise<Run> {
   return run;
 }
 
+async function stopped(run: Run): Promise<void> {
+  run.process.kill('SIGTERM');
+  await run.ended;
+}
+
 async function topicsAt(
   port: number | undefined,
   config: Partial<KafkaConfig> = {},
@@ -92,7 +97,7 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
   const run = await started();
   expect(run.output()).toContain(
     `Taken: kafka5 (port ${first} with SASL_PLAINTEXT), kafka7 (port ${second} with SASL_PLAINTEXT) as Apache Kafka 3.6; the schema registry (port ${registry}); the topics orders\n` +
-      'Not needed: zookeeper\nLeft out: init\nNot run: the command of init: touch',
+      'Not needed: zookeeper\nLeft out: init; to start them with Docker, add --with-services\n',
   );
   const withPassword = (password: string) => ({ sasl: { mechanism: 'plain', username: 'ann', password } as const });
   expect(await topicsAt(second, withPassword('tea'))).toMatchObject({ orders: [[5, 7]] });
@@ -100,6 +105,67 @@ test('starts the brokers, users, topics and registry of a file, and runs none of
   expect(await (await fetch(`http://localhost:${registry}/subjects`)).json()).toEqual([]);
   expect(await (await fetch(`http://localhost:${registry}/config`)).json()).toEqual({ compatibilityLevel: 'FULL' });
   expect(existsSync(join(folder, 'ran'))).toBe(false);
+});
+
+test('an init container creates topics, configs, users and ACLs, and only the topics that exist count as taken', async () => {
+  const [first, second] = await freePorts(2);
+  const broker = (port: number | undefined): object => ({
+    image: 'confluentinc/cp-kafka:7.6.0',
+    ports: [`${port}:${port}`],
+    environment: {
+      KAFKA_ZOOKEEPER_CONNECT: 'zookeeper:2181',
+      KAFKA_ADVERTISED_LISTENERS: `PLAINTEXT://localhost:${port}`,
+      KAFKA_AUTHORIZER_CLASS_NAME: 'kafka.security.authorizer.AclAuthorizer',
+      KAFKA_SUPER_USERS: 'User:ANONYMOUS',
+      KAFKA_CREATE_TOPICS: 'wide:1:5',
+    },
+  });
+  writeFileSync(
+    join(folder, 'init.sh'),
+    `B='--bootstrap-server a:9092'
+    for topic in orders stock orders; do
+      kafka-topics $B --list | grep -qx $topic && continue
+      kafka-topics $B --create --topic $topic --partitions 1 --replication-factor 2
+      kafka-configs $B --alter --topic $topic --add-config retention.ms=1234
+    done
+    kafka-topics $B --create --topic wider --replication-factor 3
+    kafka-configs $B --alter --user ann --add-config 'SCRAM-SHA-256=[password=tea]'
+    kafka-acls $B --add --allow-principal User:ann --operation Read --topic orders`,
+  );
+  const init = { image: 'confluentinc/cp-kafka', volumes: ['./init.sh:/init.sh'], command: 'bash /init.sh' };
+  writeFileSync(file, JSON.stringify({ services: { a: broker(first), b: broker(second), init } }));
+  const run = await started();
+  expect(run.output()).toMatch(
+    /; the topics orders, stock\nFailed: a line of init: .* wider .*replication factor.*\nRead: the commands of init\n/i,
+  );
+  expect(await topicsAt(first)).toMatchObject({ orders: [[1001, 1002]], stock: [[1001, 1002]] });
+  for (const [words, expected] of [
+    ['kafka-configs --describe --topic stock', 'retention.ms=1234'],
+    ['kafka-configs --describe --user ann', 'SCRAM-SHA-256'],
+    ['kafka-acls --list', 'principal=User:ann'],
+  ] as const) {
+    const script = ottla([...words.split(' '), '--bootstrap-server', `localhost:${second}`]);
+    await script.ended;
+    expect(script.output()).toContain(expected);
+  }
+});
+
+test('a start keeps the data where the file has a volume for it, and a run begins without them', async () => {
+  const [port] = await freePorts(1);
+  const write = (topics: string): void =>
+    writeFileSync(
+      file,
+      JSON.stringify({ services: { kafka: { ...single(port, topics), volumes: ['records:/kafka'] } } }),
+    );
+  write('orders:1:1');
+  await stopped(await started());
+  write('');
+  const second = await started();
+  expect(await topicsAt(port)).toEqual({ orders: [[1]] });
+  await stopped(second);
+  const run = ottla(['run', '--compose', file, '--', process.execPath, COMMAND, 'topics', 'list']);
+  expect(await run.ended).toBe(0);
+  expect(run.output()).not.toContain('orders');
 });
 
 test('starts each cluster of a file, and keeps their data in a folder', async () => {

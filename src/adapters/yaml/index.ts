@@ -8,6 +8,9 @@ import {
   isScalar,
   LineCounter,
   parseAllDocuments,
+  Pair,
+  stringify,
+  YAMLMap,
   type Scalar,
 } from 'yaml';
 
@@ -26,20 +29,23 @@ const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
 const MAX_EXPANSION_MIB = 64;
 const BYTES_OF_VALUE = 16;
 
-/** Leaves out empty documents. Throws an error with the line of a mistake, and without its text, which can be a password. */
-export function parseYaml(name: string, text: string): YamlDocument[] {
+/**
+ * Leaves out empty documents. Throws an error with the line of a mistake, and without its text, which can be a password.
+ * @param tags those that the file may have. `!tag value` is read as `{ '!tag': value }`
+ */
+export function parseYaml(name: string, text: string, tags: readonly string[] = []): YamlDocument[] {
   const lineCounter = new LineCounter();
   const refuse = (reason: string, offset = 0): never => {
     throw new Error(`${name} is not YAML: ${reason} at line ${lineCounter.linePos(offset).line}`);
   };
   const options = { merge: true, prettyErrors: false, lineCounter };
   return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).flatMap((document) => {
-    const [problem] = [...document.errors, ...document.warnings];
-    if (problem?.code === 'TAG_RESOLVE_FAILED' && /^!(reset|override)$/.test(text.slice(...problem.pos)))
-      throw new Error(`${name} uses the tag ${text.slice(...problem.pos)}, which Ottla does not read`);
+    const problem = [...document.errors, ...document.warnings].find(
+      ({ code, pos }) => code !== 'TAG_RESOLVE_FAILED' || !tags.includes(text.slice(...pos)),
+    );
     if (problem !== undefined) refuse(problem.message.replace(/(: | \S*["\\!]).*/s, ''), problem.pos[0]);
     if (isScalar(document.contents) && document.contents.value === null) return [];
-    const scalars = expandAliases(document.contents, refuse);
+    const scalars = expandAliases(document.contents, tags, refuse);
     return {
       value(convert) {
         for (const [node, type] of scalars) node.value = convert(node.source ?? '', type);
@@ -50,8 +56,19 @@ export function parseYaml(name: string, text: string): YamlDocument[] {
   });
 }
 
+/** Quotes what YAML 1.1 would not read as text. `{ '!reset': null }` is written as that tag. */
+export const yamlText = (value: object): string =>
+  stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false }).replace(
+    /\n +"!reset": null$/gm,
+    ' !reset null',
+  );
+
 /** Replaces each alias by the node of its anchor, because the library limits only their number. Returns the numbers and booleans. */
-function expandAliases(root: unknown, refuse: (reason: string, offset?: number) => never): Converted[] {
+function expandAliases(
+  root: unknown,
+  tags: readonly string[],
+  refuse: (reason: string, offset?: number) => never,
+): Converted[] {
   const anchors = new Map<string, { readonly node: unknown; readonly bytes: number }>();
   const scalars: Converted[] = [];
   let [bytes, addedBytes] = [0, 0];
@@ -71,8 +88,11 @@ function expandAliases(root: unknown, refuse: (reason: string, offset?: number) 
       if (!isKey && JSON_NUMBER.test(node.source ?? '')) scalars.push([node, 'number']);
       else node.value = node.source;
     if (isScalar(node) && typeof node.value === 'boolean') scalars.push([node, 'boolean']);
-    if (isNode(node) && node.anchor !== undefined) anchors.set(node.anchor, { node, bytes: bytes - before });
-    return node;
+    if (!isNode(node)) return node;
+    const isTagged = node.tag !== undefined && tags.includes(node.tag);
+    const result = isTagged ? Object.assign(new YAMLMap(), { items: [new Pair(node.tag, node)] }) : node;
+    if (node.anchor !== undefined) anchors.set(node.anchor, { node: result, bytes: bytes - before });
+    return result;
   };
   expand(root);
   return scalars;

@@ -1,7 +1,7 @@
 /** Moves the listeners of a container to this machine. */
 import { diskFileSystem, isLoopback, readFileIfThere } from '../../base/index.ts';
 import { protocolsOf, type Properties } from '../../config/index.ts';
-import type { PublishedPort, Service } from './compose-file.ts';
+import type { PublishedPort, Service } from './service.ts';
 
 interface Address {
   readonly host: string;

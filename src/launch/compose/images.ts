@@ -1,6 +1,11 @@
 /** What a service is, by its image and its variables. */
+import { splitList, type Properties } from '../../config/index.ts';
 import { LATEST_RELEASE, RELEASES } from '../../server/index.ts';
-import type { Service } from './compose-file.ts';
+import { refuse } from '../container/variables.ts';
+import { ZOOKEEPER } from '../plan/start-settings.ts';
+import { isRedpandaImage, mainTrace, usesAdminProgram } from './programs.ts';
+import { portsIn, type Redpanda } from './redpanda.ts';
+import type { Service } from './service.ts';
 
 export type Role = 'kafka' | 'redpanda' | 'registry' | 'proxy' | 'zookeeper' | 'other';
 
@@ -8,6 +13,20 @@ const KAFKA_IMAGE =
   /(^|\/)(apache\/kafka(-native)?|confluentinc\/(cp-(enterprise-)?kafka|cp-server|confluent-local)|bitnami\w*\/kafka|wurstmeister\/kafka|ottla)$/;
 /** Applications have variables that begin with KAFKA_ too, but not these. */
 const OF_BROKERS = /^KAFKA_(CFG_)?((ADVERTISED_)?LISTENERS|ADVERTISED_HOST_NAME|PROCESS_ROLES)$/;
+
+/** The first id that brokers get from ZooKeeper. */
+export const FIRST_GENERATED_ID = 1001;
+export const HTTP_SERVICES = {
+  registry: { prefix: 'SCHEMA_REGISTRY_', port: 8081 },
+  proxy: { prefix: 'KAFKA_REST_', port: 8082 },
+} as const;
+/** Confluent's name, its older name, and Bitnami's, which has that spelling. */
+export const COMPATIBILITY_VARIABLES = [
+  'SCHEMA_COMPATIBILITY_LEVEL',
+  'AVRO_COMPATIBILITY_LEVEL',
+  'AVRO_COMPATIBILY_LEVEL',
+].map((name) => HTTP_SERVICES.registry.prefix + name);
+const COMPATIBILITY_LEVEL = /^(NONE|(BACKWARD|FORWARD|FULL)(_TRANSITIVE)?)$/;
 
 function partsOf(image: string): { readonly repository: string; readonly tag: string } {
   const [, repository = '', tag = ''] = /^(.*?)(?::([^:/@]*))?(?:@.*)?$/.exec(image) ?? [];
@@ -21,22 +40,65 @@ export const isConfluentLocal = ({ image }: Service): boolean => image.includes(
 
 export function roleOf(service: Service): Role {
   const { repository } = partsOf(service.image);
-  const { environment, entrypoint, command, ports } = service;
-  const isProgram = (entrypoint ?? command) !== undefined;
+  const { environment, program, ports } = service;
+  const isProgram = program.length > 0;
   const has = (pattern: RegExp): boolean => Object.keys(environment).some((name) => pattern.test(name));
-  if (/(^|\/)(redpandadata|vectorized)\/redpanda$/.test(repository))
-    return !isProgram || /\b(redpanda|^)\s*start\b/.test(`${entrypoint ?? ''} ${command ?? ''}`) ? 'redpanda' : 'other';
+  const trace = mainTrace(service);
+  if (isRedpandaImage(service))
+    return !isProgram || trace.server !== undefined || /\bredpanda\s+start\b/.test(program.join(' '))
+      ? 'redpanda'
+      : 'other';
   if (/schema-registry$/.test(repository) && (!isProgram || ports.length > 0)) return 'registry';
   if (/kafka-rest$/.test(repository)) return 'proxy';
-  if (/zookeeper$/.test(repository)) return 'zookeeper';
+  if (/zookeeper$/.test(repository) || trace.server?.name === 'zookeeper-server-start') return 'zookeeper';
+  if (trace.server?.name === 'kafka-server-start') return 'kafka';
+  // An init container may share the variables of its broker.
+  if (trace.server === undefined && ports.length === 0 && usesAdminProgram(trace)) return 'other';
   if (has(OF_BROKERS)) return 'kafka';
   // Init containers run the scripts of a broker's image.
   return isKnownImage(service) && (!isProgram || ports.length > 0) ? 'kafka' : 'other';
 }
 
+export const isBroker = (service: Service): boolean => ['kafka', 'redpanda'].includes(roleOf(service));
+
+export interface Member {
+  readonly service: Service;
+  /** The configs as in the container. */
+  readonly given: Properties;
+  readonly redpanda: Redpanda | undefined;
+}
+
+/** Equal for the brokers of one cluster. */
+export function clusterKey({ service, given, redpanda }: Member, all: readonly Member[]): string {
+  if (redpanda !== undefined) return all.some((each) => each.redpanda?.hasSeeds) ? '' : service.name;
+  const quorum =
+    given.get('controller.quorum.voters') ?? given.get('controller.quorum.bootstrap.servers') ?? given.get(ZOOKEEPER);
+  const isAlone =
+    quorum === undefined || (/(^|@)(localhost|127\.0\.0\.1):\d+\s*$/.test(quorum) && service.networkMode !== 'host');
+  return isAlone ? service.name : splitList(quorum.toLowerCase()).sort().join();
+}
+
+/** The ports in the container of a schema registry or a REST Proxy. */
+export function httpPortsOf({ environment }: Service, role: keyof typeof HTTP_SERVICES): number[] {
+  const { prefix, port } = HTTP_SERVICES[role];
+  return portsIn(environment[`${prefix}LISTENERS`] || `:${environment[`${prefix}PORT`] || port}`);
+}
+
+/** Throws UnusableConfigError. */
+export function compatibilityOf({ name, environment }: Service): string | undefined {
+  const variable = COMPATIBILITY_VARIABLES.find((each) => environment[each]);
+  if (variable === undefined) return undefined;
+  const level = environment[variable]?.trim().toUpperCase() ?? '';
+  return COMPATIBILITY_LEVEL.test(level)
+    ? level
+    : refuse(`${name}:`, `${variable} is ${level}, which is no compatibility level such as NONE, BACKWARD or FULL`);
+}
+
 /** The release of Apache Kafka in the image, as major and minor number. Undefined if the tag does not tell. */
 function releaseOfTag(service: Service): readonly [number, number] | undefined {
   const { repository, tag } = partsOf(service.image);
+  const [, ofStrimzi, minorOfStrimzi] = /strimzi\/kafka:.*kafka-(\d+)\.(\d+)/.exec(service.image) ?? [];
+  if (ofStrimzi !== undefined) return [Number(ofStrimzi), Number(minorOfStrimzi)];
   if (!isKnownImage(service) || repository.endsWith('ottla')) return undefined;
   // wurstmeister's tags begin with the version of Scala. Its last image has Kafka 2.8.
   const isOfWurstmeister = repository.includes('wurstmeister');

@@ -9,6 +9,7 @@ export interface Scope {
 
 const REFERENCE = /\$(?:\$|([A-Za-z_]\w*)|\{([A-Za-z_]\w*)(?:\}|(:?)([-+?]))|\{)/g;
 const MAX_DEPTH = 20;
+const MAX_VALUE_LENGTH = 1024 * 1024;
 
 /**
  * Replaces `$NAME`, `${NAME}`, `${NAME:-default}`, `${NAME:+other}`, `${NAME:?error}`, and the same without a colon. Throws
@@ -38,6 +39,7 @@ export function interpolate(text: string, scope: Scope, file: string, depth = 0)
       result += isSet === (operator === '+') ? interpolate(operand, scope, file, depth + 1) : (value ?? '');
       at = references.lastIndex = end + 1;
     }
+    if (result.length > MAX_VALUE_LENGTH) refuse(file, 'has a value that its variables make longer than 1 MiB');
   }
   return result + text.slice(at);
 }
@@ -50,20 +52,37 @@ function closingBrace(text: string, from: number): number | undefined {
   return undefined;
 }
 
-/** A name, and a value in double quotes, in single quotes or without quotes. */
+/** A name alone, or with a value in double quotes, in single quotes or without quotes. */
 const ASSIGNMENT =
-  /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:](?:[ \t]*"((?:\\[^]|[^"\\])*)"|[ \t]*'((?:\\[^]|[^'\\])*)'|(.*))/gm;
+  /^[ \t]*(?:export[ \t]+)?([\w.[\]-]+)[ \t]*(?:$|[=:][ \t]*(?:"((?:\\[^]|[^"\\])*)"|'((?:\\[^]|[^'\\])*)'|(.*)))/gm;
+const RAW_ASSIGNMENT = /^[ \t]*([^\s#=]+)(?:$|=(.*))/gm;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\', $: '$$' };
 
-/** Reads `.env` or an `env_file`. A value can use the variables of `scope` and of earlier lines. Throws UnusableConfigError. */
-export function readEnvFile(text: string, scope: Scope, file: string): Record<string, string> {
-  const own: Record<string, string> = {};
-  const variables = { ...scope.variables };
-  for (const [, name = '', quoted, literal, plain = ''] of text.matchAll(ASSIGNMENT)) {
+/**
+ * Reads `.env` or an `env_file`. A value can use the variables of `scope`, and else those of earlier lines. A name alone gets its
+ * value from `scope`. Throws UnusableConfigError.
+ * @param earlier the variables of earlier files, which the result includes
+ */
+export function readEnvFile(text: string, scope: Scope, file: string, earlier: Variables = {}): Variables {
+  const own = { ...earlier };
+  const variables = { ...earlier, ...scope.variables };
+  for (const [, name = '', quoted, literal, plain] of text.matchAll(ASSIGNMENT)) {
     const template =
-      quoted?.replace(/\\(.)/g, (escape, sign: string) => ESCAPES[sign] ?? escape) ?? plain.replace(/\s#.*/, '').trim();
-    own[name] = literal?.replaceAll("\\'", "'") ?? interpolate(template, { ...scope, variables }, file);
-    variables[name] = scope.variables[name] ?? own[name];
+      quoted?.replace(/\\(.)/g, (escape, sign: string) => ESCAPES[sign] ?? escape) ?? plain?.replace(/ #.*/, '').trim();
+    const value =
+      literal?.replaceAll("\\'", "'") ??
+      (template === undefined ? scope.variables[name] : interpolate(template, { ...scope, variables }, file));
+    if (value === undefined) continue;
+    own[name] = value;
+    variables[name] = scope.variables[name] ?? value;
   }
   return own;
 }
+
+/** Reads an `env_file` with `format: raw`, whose values have no quotes and no variables. */
+export const readRawEnvFile = (text: string, { variables }: Scope): Variables =>
+  Object.fromEntries(
+    [...text.matchAll(RAW_ASSIGNMENT)]
+      .map(([, name = '', value = variables[name]]) => [name, value] as const)
+      .filter(([, value]) => value !== undefined),
+  );

@@ -37,6 +37,19 @@ function read(
   );
 }
 
+/** The calls of Kafka's scripts that the file's commands lead to, and the lines after the one with "Taken". */
+async function initialized(services: object, given?: Given): Promise<{ calls: string[]; lines: string[] }> {
+  const calls: string[] = [];
+  const [, ...lines] = await read(services, given).clusters[0].initialize(
+    async (name, args) => {
+      calls.push([name, ...args.slice(0, -2)].join(' '));
+      return { status: 0, stdout: '', stderr: '' };
+    },
+    () => true,
+  );
+  return { calls, lines };
+}
+
 const configsOf = ({ clusters }: Composition): Record<string, string> =>
   Object.fromEntries(clusters[0].brokers[0]?.configs ?? []);
 
@@ -62,7 +75,7 @@ describe('variables', () => {
 
   test('a file of variables has comments, quotes, and references to earlier lines', () => {
     const text = `# A=0\nexport A=1 # one\nB="\${A}\\n#2"\nC='\${A}'\n\nD = x#y \nE= # none`;
-    expect(readEnvFile(text, scope(), '.env')).toEqual({ A: '1', B: '1\n#2', C: '${A}', D: 'x#y', E: '' });
+    expect(readEnvFile(text, scope(), '.env')).toEqual({ A: '1', B: '1\n#2', C: '${A}', D: 'x#y', E: '# none' });
   });
 
   test('any text is either read or refused with a message', () => {
@@ -130,23 +143,54 @@ services:
     });
   });
 
+  test('can remove and replace what an earlier file has', () => {
+    const files = {
+      'a.env': 'KAFKA_MESSAGE_MAX_BYTES=2048',
+      'b.env': 'KAFKA_BROKER_RACK=${COMPOSE_PROJECT_NAME}',
+      'override.yaml':
+        'name: Shop\nservices: { db: !reset null, kafka: { env_file: !override [b.env], environment: { KAFKA_NUM_PARTITIONS: !reset null } } }',
+    };
+    const composition = read({ kafka: kafka({ KAFKA_NUM_PARTITIONS: 7 }, { env_file: 'a.env' }), db: {} }, { files });
+    expect(Object.entries(configsOf(composition)).filter(([name]) => !/listeners|ottla/.test(name))).toEqual([
+      ['broker.rack', 'shop'],
+    ]);
+    expect(composition.lines).toEqual([]);
+  });
+
+  test('is refused if the variables of an env_file double forty times', () => {
+    const lines = Array.from({ length: 40 }, (_, at) => `V${at + 1}=\${V${at}}\${V${at}}`);
+    const files = { 'kafka.env': ['V0=x', ...lines].join('\n') };
+    expect(() => read({ kafka: kafka({}, { env_file: 'kafka.env' }) }, { files })).toThrow(
+      /kafka\.env has a value .* longer than 1 MiB/,
+    );
+  });
+
   test('may have other services that are incomplete', () => {
     const shop = { build: '.', env_file: 'missing.env', ports: ['${PORT:?}:${PORT}'] };
-    expect(read({ kafka: kafka(), shop }).lines).toEqual(['Left out: shop']);
+    expect(read({ kafka: kafka(), shop }).lines).toEqual([
+      'Left out: shop; to start them with Docker, add --with-services',
+    ]);
   });
 
   test.each<[string, string | object]>([
     ['it has no services', ''],
     ['is not YAML', 'services: ['],
     ['ports of the service kafka has a form', { kafka: kafka({}, { ports: 9092 }) }],
-    ['uses the tag !reset', 'services: { kafka: { ports: !reset [] } }'],
+    ['is not YAML', 'services: { kafka: { ports: !other [] } }'],
+    [
+      'publishes more than 65535 ports',
+      { kafka: kafka(), a: { ports: ['1-65535:1-65535'] }, b: { ports: ['1-65535'] } },
+    ],
     ['includes itself', 'include: [compose.yaml]'],
     ['extends itself', { kafka: kafka({}, { extends: 'kafka' }) }],
     ['needs the variable HOST: set it', { kafka: kafka({ KAFKA_BROKER_RACK: '${HOST:?set it}' }) }],
     ['has the invalid port "99999:9092"', { kafka: kafka({}, { ports: ['99999:9092'] }) }],
     ['has 3 replicas', { kafka: kafka({}, { deploy: { replicas: 3 } }) }],
     ['has no Kafka broker', { db: { image: 'postgres' } }],
-    ['names none of their profiles: kafka', { kafka: kafka({}, { profiles: ['test'] }) }],
+    [
+      'has its broker kafka in a profile that is not active: set COMPOSE_PROFILES=test',
+      { kafka: kafka({}, { profiles: ['test'] }) },
+    ],
     ['PLAINTEXT has port 9092, which is not published', { kafka: kafka({}, { ports: [] }) }],
     [
       'advertises kafka-1, a name that only containers know',
@@ -177,6 +221,7 @@ describe('a broker', () => {
     ['confluentinc/cp-server:6.2.0', '2.8'],
     ['confluentinc/cp-kafka:5.4.2', '2.8'],
     ['wurstmeister/kafka:2.13-2.8.1', '2.8'],
+    ['quay.io/strimzi/kafka:0.43.0-kafka-3.8.0', '3.8'],
     ['apache/kafka:latest', '4.4'],
     ['example/kafka:1.0', '4.4'],
   ])('with the image %s imitates %s, unless the user names a release', (image, release) => {
@@ -218,6 +263,50 @@ describe('a broker', () => {
     ]);
   });
 
+  test('has the settings of its start command, and of a config in the file', () => {
+    const script =
+      'export KAFKA_BROKER_RACK=east; kafka-storage.sh format -t $$(kafka-storage.sh random-uuid) --add-scram "SCRAM-SHA-512=[name=ann,password=tea]" && bin/kafka-server-start.sh /broker --override num.partitions=$${COUNT}';
+    const services = {
+      kafka: kafka({ COUNT: 7, KAFKA_NUM_PARTITIONS: 2 }, { command: ['sh', '-c', script], configs: ['broker'] }),
+    };
+    const composition = read(
+      JSON.stringify({ services, configs: { broker: { content: 'log.retention.hours=${HOURS:-5}' } } }),
+    );
+    expect(configsOf(composition)).toMatchObject({
+      'num.partitions': '7',
+      'broker.rack': 'east',
+      'log.retention.hours': '5',
+    });
+    expect(composition.clusters[0].users).toEqual([{ user: 'ann', password: 'tea', mechanism: 'SCRAM-SHA-512' }]);
+  });
+
+  test.each([
+    [['records:/var/lib/kafka/data'], /ottla-volumes.project-\w+_records$/],
+    [['./kafka:/bitnami'], /ottla-volumes.project-\w+_kafka$/],
+    [['./keys:/etc/kafka/secrets'], /^undefined$/],
+  ])('with the volumes %s has a folder like %s', (volumes, folder) => {
+    expect(String(read({ kafka: kafka({}, { volumes }) }).clusters[0].volumeFolder)).toMatch(folder);
+  });
+
+  test.each([
+    [{ environment: { REDPANDA_ADVERTISE_KAFKA_ADDRESS: 'localhost:1234' } }],
+    [{ command: 'redpanda start --kafka-addr 0.0.0.0 --advertise-kafka-addr localhost:1234' }],
+    [
+      {
+        command: [
+          'redpanda start',
+          '--kafka-addr a://:9092',
+          '--kafka-addr b://:1',
+          '--advertise-kafka-addr a://localhost:1234',
+          '--advertise-kafka-addr b://panda:1',
+        ],
+      },
+    ],
+  ])('of Redpanda with %j advertises its published port', (more) => {
+    const panda = { image: 'redpandadata/redpanda', ports: ['1234:9092'], ...more };
+    expect(configsOf(read({ panda }))['advertised.listeners']).toMatch(/^\w+:\/\/localhost:1234/);
+  });
+
   test('of Redpanda has its ports', () => {
     const command =
       'redpanda start --kafka-addr in://0.0.0.0:9092,out://0.0.0.0:19092 --advertise-kafka-addr=in://panda:9092,out://localhost:19092';
@@ -225,6 +314,80 @@ describe('a broker', () => {
     expect(read({ panda }).clusters[0].line).toBe(
       'Taken: panda (port 19092) as Apache Kafka 4.4; the schema registry (port 18081); the HTTP proxy (port 18082)',
     );
+  });
+});
+
+describe('init commands', () => {
+  const CREATE = 'kafka-topics --create --topic orders';
+  const init = (script: string, more: object = {}): object => ({
+    image: 'apache/kafka',
+    entrypoint: ['sh', '-c', script],
+    ...more,
+  });
+
+  test.each<[string, object]>([
+    ['a hook', { post_start: [{ command: `${CREATE} --bootstrap-server localhost:9092` }] }],
+    ['a health check', { healthcheck: { test: `${CREATE} --bootstrap-server=:9092 || exit 1` } }],
+    [
+      'the start command',
+      { command: `bash -c "/etc/kafka/docker/run & sleep 9; ${CREATE} --bootstrap-server kafka:9092; wait"` },
+    ],
+    ["Bitnami's folder", { volumes: ['./scripts:/docker-entrypoint-initdb.d'] }],
+  ])('can be in %s of the broker', async (_, more) => {
+    const files = { 'scripts/topics.sh': `#!/bin/bash\r\n${CREATE} --bootstrap-server localhost:9092\r\n` };
+    expect(await initialized({ kafka: kafka({}, more) }, { files })).toEqual({ calls: [CREATE], lines: [] });
+  });
+
+  test('run in the order of their dependencies, also with ZooKeeper and with a password', async () => {
+    const services = {
+      acls: init('kafka-acls.sh --bootstrap-server kafka:9092 --command-config /admin.properties --add', {
+        depends_on: ['topics'],
+      }),
+      topics: init(`cub kafka-ready -b kafka:9092 1 20 && ${CREATE} --zookeeper zk:2181`),
+      kafka: kafka({ KAFKA_ZOOKEEPER_CONNECT: 'zk:2181' }),
+      zk: { image: 'zookeeper' },
+    };
+    expect(await initialized(services)).toEqual({ calls: [CREATE, 'kafka-acls --add'], lines: [] });
+  });
+
+  test.each([
+    [
+      'topic create a -p 3 -r 1 -c cleanup.policy=compact -X brokers=kafka:9092',
+      'kafka-topics --topic a --create --partitions 3 --replication-factor 1 --config cleanup.policy=compact',
+    ],
+    [
+      '--brokers kafka:9092 topic alter-config a --set cleanup.policy=compact,delete',
+      'kafka-configs --alter --topic a --add-config cleanup.policy=[compact,delete]',
+    ],
+    [
+      'security user create ann -p tea --mechanism scram-sha-512',
+      'kafka-configs --alter --user ann --add-config SCRAM-SHA-512=[password=tea]',
+    ],
+    [
+      'acl create --allow-principal ann --operation read,describe_configs --topic a',
+      'kafka-acls --add --allow-principal User:ann --operation read --operation describeconfigs --topic a',
+    ],
+  ])('rpk %s', async (command, call) => {
+    const services = { kafka: kafka(), init: { image: 'redpandadata/redpanda', command } };
+    expect(await initialized(services)).toEqual({ calls: [call], lines: [] });
+  });
+
+  test.each([
+    ['psql --password=tea', 'Not run: a line of init: psql --password=…'],
+    [
+      'kafka-topics --create --topic t-$$(date) --bootstrap-server kafka:9092',
+      'Not run: a line of init: kafka-topics --create --topic t-$(date)',
+    ],
+    [
+      'kafka-topics --create --topic x --bootstrap-server example.com:9092',
+      "Not run: the commands of init for 'example.com:9092'",
+    ],
+    ['if [ $$(date) = 1 ]; then exit; fi', 'Not run: a line of init: if [ $(date) = 1 ]'],
+    ['until [ -f /flag ]; do sleep 1; done', 'Stopped: the command of init'],
+    ['exit 3', 'Failed: the command of init ended with code 3'],
+  ])('name the line %s', async (line, expected) => {
+    const services = { kafka: kafka(), init: init(`${CREATE} --bootstrap-server kafka:9092\n${line}`) };
+    expect(await initialized(services)).toEqual({ calls: [CREATE], lines: [expect.stringContaining(expected)] });
   });
 });
 
@@ -240,12 +403,19 @@ describe('the start tells of', () => {
     expect(read({ service }).warnings).toEqual([expect.stringContaining('advertises localhost instead of 192.0.2.1')]);
   });
 
-  test('the hooks that prepare a broker, and not of a health check that only reads', () => {
-    const linesOf = (more: object): readonly string[] => read({ kafka: kafka({}, more) }).lines;
-    const create = 'kafka-topics --create --topic orders';
-    expect(linesOf({ post_start: [{ command: create }] })).toEqual([`Not run: a hook of kafka: ${create}`]);
-    expect(linesOf({ healthcheck: { test: ['CMD-SHELL', create] } })).toEqual([`Not run: a hook of kafka: ${create}`]);
-    expect(linesOf({ healthcheck: { test: 'kafka-topics --list' } })).toEqual([]);
+  test('the services that need Kafka, also through others, apart from those that Compose can start', () => {
+    const composition = read({
+      kafka: kafka(),
+      web: { depends_on: ['shop'] },
+      shop: {
+        environment: { BROKERS: 'kafka:9092' },
+        depends_on: { migrate: { condition: 'service_completed_successfully' } },
+      },
+      migrate: { depends_on: ['postgres'] },
+      postgres: { environment: { POSTGRES_USER: 'kafka' } },
+    });
+    expect(composition.others).toMatchObject({ names: ['postgres', 'migrate'], completing: ['migrate'] });
+    expect(composition.lines[1]).toContain('need Kafka in a container: web, shop;');
   });
 
   test('the release in an image that is too old to imitate', () => {
@@ -274,7 +444,7 @@ describe('the start tells of', () => {
     const without = read(withLevel('none'), { options: { schemaRegistry: false } });
     expect([without.clusters[0].line, ...without.lines]).toEqual([
       'Taken: kafka (port 9092) as Apache Kafka 4.4',
-      'Left out: registry',
+      'Left out, because they need Kafka in a container: registry; see ottla compose-override',
     ]);
   });
 });

@@ -1,17 +1,37 @@
 /** Finds the Kafka of a compose file. The command loads this file as a bundle of its own. */
-import { resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { groupBy, isError } from '../../base/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
+import { thisContainer } from '../container/container.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
 import type { InitialContents } from '../running.ts';
-import { readServices, type Service } from './compose-file.ts';
+import { readProject, type Project } from './compose-file.ts';
+import { independentOf, inStartOrder, namedHosts, namesOfHost } from './dependencies.ts';
 import { publishedAs } from './host-listeners.ts';
-import { isConfluentLocal, releaseOf, roleOf } from './images.ts';
-import { portsIn, readRedpanda, type Redpanda } from './redpanda.ts';
-import { readBroker, type ServiceBroker } from './service-broker.ts';
+import {
+  clusterKey,
+  compatibilityOf,
+  COMPATIBILITY_VARIABLES,
+  FIRST_GENERATED_ID,
+  HTTP_SERVICES,
+  httpPortsOf,
+  isBroker,
+  isConfluentLocal,
+  releaseOf,
+  roleOf,
+} from './images.ts';
+import { CHANGES, reaches, runInitCommand, shortened, type InitCommand, type InitTarget } from './init-containers.ts';
+import type { OtherServices } from './other-services.ts';
+import { mainCommand, mainTrace, traceOf, usesAdminProgram } from './programs.ts';
+import { readRedpanda, type Redpanda } from './redpanda.ts';
+import { dataMount, INIT_SCRIPTS, readBroker, type ServiceBroker } from './service-broker.ts';
+import { pathOnHost, type Service } from './service.ts';
+
+export { startServices } from './other-services.ts';
+export { overrideFile } from './override-file.ts';
 
 export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users' | 'compatibility'> {
   readonly brokers: readonly { readonly service: string; readonly nodeId: number; readonly configs: Properties }[];
@@ -20,12 +40,18 @@ export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users'
   /** The published ports. */
   readonly registryPort: number | undefined;
   readonly proxyPort: number | undefined;
+  /** The folder that stands for the volumes of its data; undefined if the file has none. */
+  readonly volumeFolder: string | undefined;
   /** What was taken, for the user. */
   readonly line: string;
+  /** Applies the init commands of the file. Resolves to `line` with the topics that exist, and to what had no effect. */
+  readonly initialize: (runScript: InitTarget['runScript'], hasTopic: (name: string) => boolean) => Promise<string[]>;
 }
 
 export interface Composition {
   readonly clusters: readonly [ComposeCluster, ...ComposeCluster[]];
+  /** Those that do not need Kafka. */
+  readonly others: OtherServices;
   /** What was left out, for the user. */
   readonly lines: readonly string[];
   readonly warnings: readonly string[];
@@ -40,36 +66,32 @@ type Notes = Map<string, Set<string>>;
 
 const note = (notes: Notes, { name }: Service, text: string): void =>
   void notes.set(text, (notes.get(text) ?? new Set<string>()).add(name));
+const listed = (all: readonly (string | number)[]): string =>
+  all.slice(0, MAX_LISTED).join(', ') + (all.length > MAX_LISTED ? ` and ${all.length - MAX_LISTED} more` : '');
 const namesOf = (services: readonly Service[]): string => services.map(({ name }) => name).join(', ');
 
-/** The first id that brokers get from ZooKeeper. */
-const FIRST_GENERATED_ID = 1001;
+/** In the folder of the compose file. */
+const VOLUMES_FOLDER = 'ottla-volumes';
+const MAX_LISTED = 20;
+/** Redpanda without SASL stores ACLs, and allows everything. */
+const UNENFORCED_ACLS = {
+  KAFKA_AUTHORIZER_CLASS_NAME: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  KAFKA_SUPER_USERS: 'User:ANONYMOUS',
+};
 const PREPARING = /kafka-(configs|acls|console)|\b(rpk|kcat|kafkacat)\b|topic|^\S*(init|setup|create)/i;
-const MAX_COMMAND_CHARACTERS = 100;
-const HTTP_SERVICES = {
-  registry: { prefix: 'SCHEMA_REGISTRY_', port: 8081 },
-  proxy: { prefix: 'KAFKA_REST_', port: 8082 },
-} as const;
 /** Variables of the registry and the proxy that only connect them, or are for Java. */
 const OF_PLUMBING =
   /_(HOST_NAME|LISTENERS|PORT|DEBUG|BOOTSTRAP_SERVERS|KAFKA_BROKERS|ZOOKEEPER_CONNECT|SCHEMA_REGISTRY_URL|OPTS)$|_(KAFKASTORE|LOG4J|JMX)_/;
 
-/** Confluent's name, its older name, and Bitnami's, which has that spelling. */
-const COMPATIBILITY_VARIABLES = [
-  'SCHEMA_COMPATIBILITY_LEVEL',
-  'AVRO_COMPATIBILITY_LEVEL',
-  'AVRO_COMPATIBILY_LEVEL',
-].map((name) => HTTP_SERVICES.registry.prefix + name);
-const COMPATIBILITY_LEVEL = /^(NONE|(BACKWARD|FORWARD|FULL)(_TRANSITIVE)?)$/;
-
 /** Throws UnusableConfigError. */
 export function readCompose(files: readonly string[], options: StartOptions, environment: Variables): Composition {
   const file = files.join(', ');
-  const { services, variables } = readServices(files, environment);
+  const project = readProject(files, environment);
+  const { services, variables } = project;
   const profiles = splitList(variables['COMPOSE_PROFILES'] ?? '');
   const isActive = (service: Service): boolean =>
     service.profiles.length === 0 || service.profiles.some((each) => profiles.includes(each) || profiles.includes('*'));
-  const active = services.filter(isActive);
+  const active = services.filter((each) => isActive(each) && each.replicas !== '0');
   // A service that is left out need not be complete.
   for (const each of active)
     if (each.problems.length > 0 && !['other', 'zookeeper'].includes(roleOf(each)))
@@ -82,12 +104,17 @@ export function readCompose(files: readonly string[], options: StartOptions, env
     inactive.length === 0
       ? []
       : [`Left out, because COMPOSE_PROFILES names none of their profiles: ${namesOf(inactive)}`];
+  const hidden = brokers.length === 0 ? inactive.find(isBroker) : undefined;
+  if (hidden !== undefined)
+    refuse(
+      file,
+      `has its broker ${hidden.name} in a profile that is not active: set COMPOSE_PROFILES=${hidden.profiles[0]}`,
+    );
   if (brokers.length === 0)
     refuse(
       file,
       [
         'has no Kafka broker: no service has an image that Ottla replaces, or variables such as KAFKA_LISTENERS',
-        ...ofProfiles,
         ...new Set(active.flatMap(({ problems }) => problems)),
       ].join('\n'),
     );
@@ -96,16 +123,32 @@ export function readCompose(files: readonly string[], options: StartOptions, env
     group.some(({ listeners }) => listeners.some(({ obstacle }) => obstacle === undefined)),
   );
   const taken = new Set<string>();
+  const commands = inStartOrder(active).flatMap(initCommandsOf);
+  const members = (group: readonly Node[]): Service[] => {
+    const zooKeeper = group[0]?.given.get(ZOOKEEPER) ?? '';
+    const isMember = (each: Service): boolean =>
+      group.some(({ service }) => service.name === each.name) ||
+      (roleOf(each) === 'zookeeper' && reaches(each, zooKeeper, [each]));
+    return active.filter(isMember);
+  };
   const [first, ...others] = reachable.map((group, at) => {
     const isOwn = (service: Service): boolean =>
       isClientOf(service, group) || (at === 0 && !groups.some((other) => isClientOf(service, other)));
-    return readCluster(
-      group,
-      active.filter(isOwn),
-      taken,
-      notes,
-      at === 0 ? options : { schemaRegistry: options.schemaRegistry },
-    );
+    const ownerOf: InitTarget['ownerOf'] = (addresses, client) => {
+      const owner = reachable.find((each) => reaches(client, addresses ?? 'localhost', members(each)));
+      const found = owner ?? (addresses === undefined ? reachable[0] : undefined);
+      return found && (found === group ? 'this' : 'other');
+    };
+    const flags = at === 0 ? options : { schemaRegistry: options.schemaRegistry };
+    const cluster = readCluster(group, active.filter(isOwn), taken, notes, flags);
+    const initialize: ComposeCluster['initialize'] = async (runScript, hasTopic) => {
+      const topics = new Set(cluster.topics.map(({ name }) => name));
+      const lines: string[] = [];
+      for (const each of commands) lines.push(...(await runInitCommand(each, { runScript, ownerOf, topics })));
+      const existing = [...topics].filter(hasTopic);
+      return [cluster.line + (existing.length === 0 ? '' : `; the topics ${listed(existing)}`), ...lines];
+    };
+    return { ...cluster, volumeFolder: group.map((each) => volumeFolderOf(each, project)).find(Boolean), initialize };
   });
   if (first === undefined)
     refuse(
@@ -113,25 +156,55 @@ export function readCompose(files: readonly string[], options: StartOptions, env
       [
         'offers no address to clients on the host',
         ...brokers.flatMap(whyUnreachable),
-        'publish the port of a listener, and advertise it as localhost',
+        'publish the port of a listener, and advertise it as localhost; for clients in containers, see ottla compose-override',
       ].join('\n'),
     );
   const replaced = active.filter(
     (each) =>
       roleOf(each) === 'zookeeper' || nodes.some((node) => node.service.name === each.name && !brokers.includes(node)),
   );
-  const unused = active.filter((each) => !taken.has(each.name) && !replaced.includes(each));
-  const commands = active.filter((each) => (unused.includes(each) || roleOf(each) === 'kafka') && isAboutKafka(each));
+  const rest = active.filter((each) => !taken.has(each.name) && !replaced.includes(each));
+  const isInit = (service: Service): boolean => !isBroker(service) && commands.some((each) => each.service === service);
+  const unused = rest.filter((each) => !isInit(each) || each.ports.length > 0);
+  const unread = unused.filter((each) => !isInit(each) && roleOf(each) === 'other' && isAboutKafka(each));
+  const ofKafka = active.filter((each) => roleOf(each) !== 'other' || isInit(each));
+  const independent = independentOf(
+    ofKafka,
+    active.filter((each) => !ofKafka.includes(each)),
+  );
+  const dependent = unused.filter((each) => !independent.includes(each));
+  for (const each of rest.filter(isInit)) for (const text of unsetNotes(each)) note(notes, each, text);
+  const isCompleting = ({ name }: Service): boolean =>
+    active.some(({ dependencies }) => dependencies.get(name) === 'service_completed_successfully');
+  const line = (some: readonly Service[], text: (names: string) => string): string[] =>
+    some.length === 0 ? [] : [text(namesOf(some))];
   return {
     clusters: [first, ...others],
+    others: {
+      project: project.name,
+      files,
+      names: independent.map(({ name }) => name),
+      completing: independent.filter(isCompleting).map(({ name }) => name),
+    },
     lines: [
-      ...(replaced.length === 0 ? [] : [`Not needed: ${namesOf(replaced)}`]),
-      ...(unused.length === 0 ? [] : [`Left out: ${namesOf(unused)}`]),
-      ...ofProfiles,
-      ...commands.map((each) => `Not run: the command of ${each.name}: ${shortened(commandOf(each))}`),
-      ...nodes.flatMap(({ service }) =>
-        service.hooks.map((hook) => `Not run: a hook of ${service.name}: ${shortened(hook)}`),
+      ...line(rest.filter(isInit), (names) => `Read: the commands of ${names}`),
+      ...line(replaced, (names) => `Not needed: ${names}`),
+      ...line(independent, (names) =>
+        options.withServices
+          ? `Started with Compose: ${names}`
+          : `Left out: ${names}; to start them with Docker, add --with-services`,
       ),
+      ...line(
+        dependent,
+        (names) => `Left out, because they need Kafka in a container: ${names}; see ottla compose-override`,
+      ),
+      ...ofProfiles,
+      ...unread
+        .filter((each) => !independent.includes(each))
+        .map(
+          ({ name, program, problems }) =>
+            `Not run: the command of ${name}: ${problems[0] ?? shortened(program.join(' '))}`,
+        ),
       ...unreadOverrides(files).map((each) => `Not read: ${each}; to apply it, add --compose ${each}`),
     ],
     warnings: [
@@ -153,24 +226,24 @@ const unreadOverrides = (files: readonly string[]): string[] =>
 
 function readNodes(services: readonly Service[], options: StartOptions, environment: Variables): Node[] {
   const own = Object.fromEntries(Object.entries(environment).filter(([name]) => name.startsWith('OTTLA_')));
-  const names = services.flatMap(({ aliases, hostname }) => [...aliases, hostname ?? '']);
+  const names = services.flatMap(namesOfHost);
+  const hasAcls = services.some((each) => mainTrace(each).calls.some(({ args }) => args.includes('acl')));
   const surroundings = { host: options.host, containerNames: new Set(names.map((name) => name.toLowerCase())) };
-  return services
-    .filter((service) => ['kafka', 'redpanda'].includes(roleOf(service)))
-    .map((service) => {
-      const redpanda = roleOf(service) === 'redpanda' ? readRedpanda(service) : undefined;
-      if ((service.replicas ?? '1') !== '1')
-        refuse(
-          service.name,
-          `has ${service.replicas} replicas, which Ottla does not read: write one service for each broker`,
-        );
-      try {
-        return { ...readBroker(redpanda?.service ?? service, options, own, surroundings), redpanda };
-      } catch (error) {
-        if (!isError(error, 'UnusableConfigError')) throw error;
-        return refuse(`${service.name}:`, [error.message, ...unsetNotes(service)].join('; '));
-      }
-    });
+  return services.filter(isBroker).map((service) => {
+    const redpanda = roleOf(service) === 'redpanda' ? readRedpanda(service) : undefined;
+    const ofAcls = redpanda !== undefined && hasAcls ? UNENFORCED_ACLS : {};
+    if ((service.replicas ?? '1') !== '1')
+      refuse(
+        service.name,
+        `has ${service.replicas} replicas, which Ottla does not read: write one service for each broker`,
+      );
+    try {
+      return { ...readBroker(redpanda?.service ?? service, options, { ...ofAcls, ...own }, surroundings), redpanda };
+    } catch (error) {
+      if (!isError(error, 'UnusableConfigError')) throw error;
+      return refuse(`${service.name}:`, [error.message, ...unsetNotes(service)].join('; '));
+    }
+  });
 }
 
 const unsetNotes = ({ unset }: Service): string[] =>
@@ -185,20 +258,39 @@ function whyUnreachable({ service, listeners, notes }: Node): string[] {
   return [`${service.name} has no address for the host: ${[...causes, ...unsetNotes(service)].join('; ')}`];
 }
 
-/** Equal for the brokers of one cluster. */
-function clusterKey({ service, given, redpanda }: Node, all: readonly Node[]): string {
-  if (redpanda !== undefined) return all.some((each) => each.redpanda?.hasSeeds) ? '' : service.name;
-  const quorum =
-    given.get('controller.quorum.voters') ?? given.get('controller.quorum.bootstrap.servers') ?? given.get(ZOOKEEPER);
-  const isAlone =
-    quorum === undefined || (/(^|@)(localhost|127\.0\.0\.1):\d+\s*$/.test(quorum) && service.networkMode !== 'host');
-  return isAlone ? service.name : splitList(quorum.toLowerCase()).sort().join();
+/** Whether the variables of a service have the address of one of these brokers. */
+function isClientOf(client: Service, brokers: readonly Node[]): boolean {
+  const hosts = namedHosts(client);
+  return brokers.some(({ service }) => namesOfHost(service).some((name) => hosts.has(name)));
 }
 
-/** Whether the variables of a service have the address of one of these brokers. */
-function isClientOf({ environment }: Service, brokers: readonly Node[]): boolean {
-  const hosts = new Set(Object.values(environment).flatMap((value = '') => value.match(/[\w.-]+(?=:\d)/g) ?? []));
-  return brokers.some(({ service }) => [...service.aliases, service.hostname ?? ''].some((name) => hosts.has(name)));
+/** A broker's own command always counts, so that its lines without effect are named. */
+function initCommandsOf(service: Service): InitCommand[] {
+  if (service.problems.length > 0) return [];
+  const { healthCheck = [], hooks, mounts } = service;
+  const folder = pathOnHost(service, INIT_SCRIPTS);
+  const inFolder =
+    folder === undefined
+      ? []
+      : thisContainer({})
+          .list(folder)
+          .map((name) => `${INIT_SCRIPTS}/${name}`);
+  const scripts = [...inFolder, ...mounts.keys()].filter(
+    (path) => path.startsWith(INIT_SCRIPTS) && path.endsWith('.sh'),
+  );
+  // Most health checks only read, but some files create their topics there.
+  const hasChanges = traceOf(service, healthCheck).calls.some(({ args }) => args.some((word) => CHANGES.test(word)));
+  const all = isBroker(service)
+    ? [mainCommand(service), ...scripts.sort().map((path) => ['bash', path]), ...hooks, hasChanges ? healthCheck : []]
+    : [mainCommand(service), ...hooks].filter((words) => usesAdminProgram(traceOf(service, words)));
+  return all.filter((words) => words.length > 0).map((words) => ({ service, words }));
+}
+
+/** Has the name that Compose gives to the volume. Ottla leaves a folder of the host alone, which may have Apache Kafka's data. */
+function volumeFolderOf({ service, given }: Node, { name, folder }: Project): string | undefined {
+  const mount = service.mounts.get(dataMount(service, given) ?? '');
+  if (mount === undefined || 'content' in mount) return undefined;
+  return join(folder, VOLUMES_FOLDER, `${name}_${basename(('volume' in mount && mount.volume) || service.name)}`);
 }
 
 /** @param taken gets the names of the services that the cluster replaces */
@@ -208,7 +300,7 @@ function readCluster(
   taken: Set<string>,
   notes: Notes,
   { schemaRegistry, schemaRegistryPort }: Pick<StartOptions, 'schemaRegistry' | 'schemaRegistryPort'>,
-): ComposeCluster {
+): Omit<ComposeCluster, 'volumeFolder' | 'initialize'> {
   const [first] = nodes as readonly [Node];
   const hasZooKeeper = first.given.has(ZOOKEEPER);
   const chosen = first.given.get(IMITATED_RELEASE)?.trim();
@@ -224,7 +316,7 @@ function readCluster(
     const { service, given, configs, redpanda } = node;
     taken.add(service.name);
     const closed = service.ports.map(({ port }) => port).filter((port) => ![0, registryPort, proxyPort].includes(port));
-    const ofPorts = closed.length === 0 ? [] : [`nothing listens on these published ports: ${closed.join(', ')}`];
+    const ofPorts = closed.length === 0 ? [] : [`nothing listens on these published ports: ${listed(closed)}`];
     for (const text of [...unsetNotes(service), ...node.notes, ...(redpanda?.notes ?? []), ...ofPorts])
       note(notes, service, text);
     const id =
@@ -246,7 +338,6 @@ function readCluster(
     `${nodes.map((each) => `${each.service.name} (port ${ports(each).join(', ') || 'none'})`).join(', ')} as Apache Kafka ${release}`,
     ...(registryPort === undefined ? [] : [`the schema registry (port ${registryPort})`]),
     ...(proxyPort === undefined ? [] : [`the HTTP proxy (port ${proxyPort})`]),
-    ...(topics.length === 0 ? [] : [`the topics ${[...new Set(topics.map(({ name }) => name))].join(', ')}`]),
   ];
   const users = nodes.flatMap((each) => each.users);
   return {
@@ -262,16 +353,6 @@ function readCluster(
   };
 }
 
-/** Throws UnusableConfigError. */
-function compatibilityOf({ name, environment }: Service): string | undefined {
-  const variable = COMPATIBILITY_VARIABLES.find((each) => environment[each]);
-  if (variable === undefined) return undefined;
-  const level = environment[variable]?.trim().toUpperCase() ?? '';
-  return COMPATIBILITY_LEVEL.test(level)
-    ? level
-    : refuse(`${name}:`, `${variable} is ${level}, which is no compatibility level such as NONE, BACKWARD or FULL`);
-}
-
 /** The published port of the schema registry or the HTTP proxy, in a service of its own or in that of the broker. */
 function httpPort(
   role: 'registry' | 'proxy',
@@ -285,8 +366,8 @@ function httpPort(
     targets.map((target) => publishedAs(service, target)).findLast((each) => each !== undefined)?.port;
   for (const service of clients.filter((each) => roleOf(each) === role && !taken.has(each.name))) {
     const { environment } = service;
-    const addresses = environment[`${prefix}LISTENERS`] || `:${environment[`${prefix}PORT`] || usual}`;
-    const port = published(service, portsIn(addresses));
+    const owner = clients.concat(broker.service).find(({ name }) => service.networkMode === `service:${name}`);
+    const port = published(owner ?? service, httpPortsOf(service, role));
     if (port === undefined) continue;
     taken.add(service.name);
     const unread = Object.keys(environment).filter(
@@ -300,17 +381,6 @@ function httpPort(
   return published(service, builtIn);
 }
 
-const commandOf = ({ entrypoint = '', command = '' }: Service): string =>
-  `${entrypoint} ${command}`.replace(/\s+/g, ' ').trim();
-
 /** Whether the service has a command that probably prepares Kafka. */
-const isAboutKafka = (service: Service): boolean =>
-  commandOf(service) !== '' && (roleOf(service) === 'kafka' || PREPARING.test(`${service.name} ${commandOf(service)}`));
-
-/** Begins at the first script of Kafka. Hides passwords, because the output may be the log of a CI job. */
-function shortened(command: string): string {
-  const text = command
-    .slice(Math.max(command.search(/kafka-(topics|configs|acls)|rpk /), 0))
-    .replace(/(pass\w*[= ])\S+/gi, '$1…');
-  return text.length > MAX_COMMAND_CHARACTERS ? `${text.slice(0, MAX_COMMAND_CHARACTERS)}…` : text;
-}
+const isAboutKafka = ({ name, program }: Service): boolean =>
+  program.length > 0 && PREPARING.test(`${name} ${program.join(' ')}`);

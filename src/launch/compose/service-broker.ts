@@ -1,5 +1,4 @@
 /** The configs with which the broker of a service runs on this machine. */
-import { join, posix } from 'node:path';
 import { diskFileSystem } from '../../base/index.ts';
 import {
   endpointText,
@@ -22,13 +21,17 @@ import {
   resolveVariables,
   variableNotes,
   type Container,
+  type Variables,
 } from '../container/variables.ts';
+import { isAccessible } from '../plan/folders.ts';
 import { CONFIGS_OF_ONE_NODE } from '../plan/plan.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { gatherConfigs, readConfigFile, ZOOKEEPER } from '../plan/start-settings.ts';
-import type { InitialContents } from '../running.ts';
-import type { Service } from './compose-file.ts';
+import type { InitialContents, ScramUser } from '../running.ts';
 import { hostListeners, type ContainerListener, type HostListener, type Surroundings } from './host-listeners.ts';
+import { mainTrace, valuesOf } from './programs.ts';
+import { fileWith, mountAt, pathOnHost, type Service } from './service.ts';
+import { UNKNOWN } from './shell/state.ts';
 
 export interface ServiceBroker extends Pick<InitialContents, 'topics' | 'users'> {
   readonly service: Service;
@@ -42,22 +45,83 @@ export interface ServiceBroker extends Pick<InitialContents, 'topics' | 'users'>
 }
 
 const PROPERTIES_FOLDERS = ['/mnt/shared/config', ...BITNAMI_CONFIG_FOLDERS, '/opt/kafka/config'];
+/** Bitnami's image runs the scripts in this folder. */
+export const INIT_SCRIPTS = '/docker-entrypoint-initdb.d';
 const STORE = /(^|\.)ssl\.(key|trust)store\.location$/;
 const OF_CONTAINER = [...Object.values(CONFIGS_OF_ONE_NODE).flat(), ZOOKEEPER, 'controller.listener.names'];
 
-/** Undefined if the path is not mounted. The longest mount applies. */
-function pathOnHost({ mounts }: Service, path: string): string | undefined {
-  const wanted = posix.resolve('/', path.trim());
-  const targets = [...mounts.keys()].filter((each) => `${wanted}/`.startsWith(`${each}/`));
-  const [target] = targets.sort((one, other) => other.length - one.length);
-  return target && join(mounts.get(target) ?? '', wanted.slice(target.length));
+/** Where the images keep their data. */
+const DATA_FOLDERS = [
+  '/var/lib/redpanda/data',
+  '/data',
+  '/var/lib/kafka/data',
+  '/bitnami/kafka/data',
+  '/kafka',
+  '/tmp/kraft-combined-logs',
+  '/tmp/kafka-logs',
+];
+
+/** The path in the container of the volume or host folder that has the data. */
+export function dataMount(service: Service, given: Properties): string | undefined {
+  const named = splitList(given.get('log.dirs') ?? given.get('log.dir') ?? '');
+  return [...named, ...DATA_FOLDERS].map((folder) => mountAt(service, folder)?.[0]).find(Boolean);
+}
+
+/**
+ * The configs of a broker from its variables, its `server.properties` and its start command. Throws UnusableConfigError.
+ * @param notes gets the settings whose value only the container would know
+ */
+export function serviceConfigs(
+  service: Service,
+  variables: Variables,
+  options: StartOptions,
+  notes: string[],
+): ReturnType<typeof gatherConfigs> {
+  const { server } = mainTrace(service);
+  const mounted = PROPERTIES_FOLDERS.map((folder) => pathOnHost(service, `${folder}/server.properties`)).find(
+    (path) => path && isAccessible(path),
+  );
+  const path = server?.properties === undefined ? mounted : fileWith(server.properties);
+  const file = path === undefined ? undefined : readConfigFile(path, 'the file');
+  const known = (entries: Iterable<readonly [string, string]>): Properties =>
+    new Map(
+      [...entries].filter(([name, value]) => {
+        if (value.includes(UNKNOWN))
+          notes.push(`${name} is not set, because only a program in the container knows its value`);
+        return !value.includes(UNKNOWN);
+      }),
+    );
+  const overrides = valuesOf(server?.args ?? [], '--override')
+    .map((each) => each.split(/=(.*)/s))
+    .map(([name = '', value = '']) => [name, value] as const);
+  const config = mergeProperties(known(overrides), options.config ?? new Map());
+  const gathered = gatherConfigs({ ...options, config }, variables, known(file?.properties ?? []));
+  return { ...gathered, notes: [...(file?.notes ?? []), ...gathered.notes] };
+}
+
+/** Those of `kafka-storage format --add-scram` in the start command. */
+function formattedUsers(service: Service): ScramUser[] {
+  const given = mainTrace(service).calls.flatMap(({ args }) => valuesOf(args, '--add-scram', '-S'));
+  return given
+    .filter((text) => text.startsWith('SCRAM-'))
+    .map((text) => {
+      const field = (name: string): string =>
+        new RegExp(`[[,]\\s*${name}="?([^,\\]"${UNKNOWN}]+)"?[,\\]]`).exec(text)?.[1] ??
+        refuse('--add-scram', `needs a ${name} that Ottla can read`);
+      return {
+        user: field('name'),
+        password: field('password'),
+        mechanism: text.startsWith('SCRAM-SHA-512') ? 'SCRAM-SHA-512' : 'SCRAM-SHA-256',
+      };
+    });
 }
 
 /** Has only the mounted files, and runs no command. */
 function containerOf(service: Service, notes: string[]): Container {
   const { hasFile, readText } = thisContainer({});
   return {
-    hasFile: (path) => hasFile(pathOnHost(service, path) ?? ''),
+    // The scripts in that folder count as init commands.
+    hasFile: (path) => path !== INIT_SCRIPTS && hasFile(pathOnHost(service, path) ?? ''),
     readText: (path, variable) =>
       readText(pathOnHost(service, path) ?? refuse(variable, `needs the file ${path}, which is not mounted`), variable),
     list: () => [],
@@ -83,10 +147,8 @@ export function readBroker(
 ): ServiceBroker {
   const notes: string[] = [];
   const container = containerOf(service, notes);
-  const variables = resolveVariables({ ...service.environment, ...own }, container);
-  const mounted = PROPERTIES_FOLDERS.map((folder) => `${folder}/server.properties`).find(container.hasFile);
-  const file = mounted === undefined ? undefined : readConfigFile(pathOnHost(service, mounted) ?? '', 'the file');
-  const gathered = gatherConfigs(options, variables, file?.properties);
+  const variables = resolveVariables({ ...(mainTrace(service).server ?? service).environment, ...own }, container);
+  const gathered = serviceConfigs(service, variables, options, notes);
   const ofListeners = listenerConfigs(variables, gathered.given, container, 'PLAINTEXT');
   const security = securityConfigs(variables, gathered.given, container);
   const given = mergeProperties(ofListeners.configs, security.configs, gathered.given);
@@ -117,11 +179,11 @@ export function readBroker(
     clusterId: gathered.clusterId,
     listeners: usable,
     topics: topicsToCreate(variables),
-    users: security.scramUsers,
+    users: [...security.scramUsers, ...formattedUsers(service)],
     notes: [
       ...notes,
       ...variableNotes(variables, container, true, 'need --metrics-port'),
-      ...[file?.notes ?? [], gathered.notes, security.notes, jaas.notes].flat(),
+      ...[gathered.notes, security.notes, jaas.notes].flat(),
       ...usable.flatMap(({ note }) => note ?? []),
     ],
   };

@@ -64,6 +64,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   auditLog: true,
   dataDir: false,
   compose: false,
+  withServices: false,
   secrets: false,
   image: false,
   writeProperties: false,

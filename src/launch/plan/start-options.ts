@@ -64,6 +64,8 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly properties?: string;
   /** Compose files, of which later ones override earlier ones. */
   readonly compose?: readonly string[];
+  /** Whether Compose starts the services of these files that do not need Kafka. */
+  readonly withServices?: boolean;
   readonly metricsPort?: number;
   /** False with `--no-metrics`. */
   readonly metrics: boolean;

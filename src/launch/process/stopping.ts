@@ -27,6 +27,7 @@ export class Stopping {
   #requestedAtMs: number | undefined;
   #unfinished: Promise<void> | undefined;
   #dependent: { close(): Promise<void> } | undefined;
+  #cleanUp: (() => void) | undefined;
   #hasFailed = false;
   #hasController = true;
 
@@ -103,6 +104,11 @@ export class Stopping {
     this.#dependent = dependent;
   }
 
+  /** Runs this function when the process ends, for whichever reason that it can notice. */
+  atEnd(cleanUp: () => void): void {
+    process.once('exit', (this.#cleanUp = cleanUp));
+  }
+
   /** Lets this work end before the broker is closed. */
   waitFor(work: Promise<void>): void {
     this.#unfinished = work.catch(() => {});
@@ -142,6 +148,7 @@ export class Stopping {
   #exit(signal: NodeJS.Signals): void {
     if (this.#hasFailed) process.exit(EXIT_FAILED);
     if (signal !== 'SIGHUP') process.exit(this.#awaitsCommand ? 128 + constants.signals[signal] : 0);
+    this.#cleanUp?.();
     // At a normal exit, Node aborts if its terminal is closed.
     process.removeAllListeners(signal);
     process.kill(process.pid, signal);

@@ -15,17 +15,18 @@ export function runControlled(plan: StartPlan, control: ControlEndpoint, host: H
   return starting;
 }
 
-function startNodes(plan: StartPlan, control: ControlEndpoint, host: Host): Promise<RunningBrokers> {
+async function startNodes(plan: StartPlan, control: ControlEndpoint, host: Host): Promise<RunningBrokers> {
   const prepare: ControlledPlan['prepare'] = (controller, size) => updateMinIsr(controller, size, plan, host.logger);
   const { logger, logLevel } = host.environment;
-  const { options, settings, ofVariables } = plan;
-  return host.testKit.startControlled(
+  const { options, settings, fillFromCompose } = plan;
+  const taken: string[] = [];
+  const running = await host.testKit.startControlled(
     {
       ...plan,
       logger,
       logLevel,
       prepare,
-      addContents: ofVariables && ((target) => host.testKit.loadContents(target, ofVariables, host.logger)),
+      addContents: fillFromCompose && (async (target) => void taken.push(...(await fillFromCompose(target, host)))),
       notes: settings.notes,
       startedBy: options.startedBy ?? 'command',
       turbulenceSeed: options.turbulence,
@@ -35,18 +36,17 @@ function startNodes(plan: StartPlan, control: ControlEndpoint, host: Host): Prom
     control,
     plan.contents?.splice(0) ?? [],
   );
+  return { ...running, taken };
 }
 
 /** Starts the further clusters of a compose file. One that needs what Ottla lacks, such as Kerberos, is left out with a warning. */
 async function withOthers(first: RunningBrokers, plans: readonly StartPlan[], host: Host): Promise<RunningBrokers> {
   if (plans.length === 0) return first;
   const all = [first];
-  const alsoTaken: string[] = [];
   const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close())));
   for (const plan of plans)
     try {
       all.push(await startNodes(plan, { host: '127.0.0.1', port: 0 }, host));
-      alsoTaken.push(plan.taken ?? '');
     } catch (error) {
       if (!isError(error, 'UnusableConfigError')) await close().then(() => Promise.reject(error as Error));
       else host.logger.warn(`the cluster on port ${plan.settings.listeners[0]?.port} does not run: ${error.message}`);
@@ -54,7 +54,7 @@ async function withOthers(first: RunningBrokers, plans: readonly StartPlan[], ho
   return {
     ...first,
     close,
-    alsoTaken,
+    taken: [...new Set(all.flatMap((each) => each.taken ?? []))],
     hasHadClients: () => all.some((each) => each.hasHadClients?.()),
     watchFindings(flags) {
       const { findingsJunit: _, findingKindsFile: __, ...withoutFiles } = flags;

@@ -2,6 +2,9 @@
  * Apache Kafka's scripts, with the flags, the stdout and the exit codes of the originals
  * (docs/reference/kafka-scripts.md).
  */
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { brokerTransport, Client, type BrokerAccess, type Transport } from '../../client/index.ts';
 import { diskFileSystem, holdProcess, isError, systemClock, systemProcesses, systemRandom } from '../../base/index.ts';
 import type { Terminal } from '../commands/index.ts';
 import { kafkaAcls } from './acls/script.ts';
@@ -73,8 +76,13 @@ const scriptNamed = (name: string): Script | undefined => SCRIPTS.get(name.repla
 export const isScript = (name: string): boolean => scriptNamed(name) !== undefined;
 
 /** Runs a script and sets the exit code. The name `kafka-scripts` prints the names of all. */
-export async function runScript(name: string, args: readonly string[], terminal: Terminal): Promise<void> {
-  const session = new Session(terminal, { fs: diskFileSystem, clock: systemClock, random: systemRandom });
+export async function runScript(
+  name: string,
+  args: readonly string[],
+  terminal: Terminal,
+  client?: Client,
+): Promise<void> {
+  const session = new Session(terminal, { fs: diskFileSystem, clock: systemClock, random: systemRandom }, client);
   const names = [...SCRIPTS.keys()];
   if (name === 'kafka-scripts') return session.printAll(names);
   try {
@@ -89,4 +97,21 @@ export async function runScript(name: string, args: readonly string[], terminal:
   } finally {
     await session.close();
   }
+}
+
+/** Runs a script against brokers of this process, without input. Resolves to its exit code and its output. */
+export async function runScriptOn(
+  access: BrokerAccess | Transport,
+  name: string,
+  args: readonly string[],
+): Promise<{ status: number; stdout: string; stderr: string }> {
+  const streams = { stdin: Readable.from([]), stdout: new PassThrough(), stderr: new PassThrough() };
+  const terminal: Terminal = { ...streams, env: {}, cwd: () => process.cwd(), once: () => {} };
+  const output = Promise.all([text(streams.stdout), text(streams.stderr)]);
+  const transport = 'local' in access ? brokerTransport(access) : access;
+  await runScript(name, args, terminal, new Client({ transport, clock: systemClock }));
+  streams.stdout.end();
+  streams.stderr.end();
+  const [stdout, stderr] = await output;
+  return { status: Number(terminal.exitCode), stdout, stderr };
 }

@@ -30,10 +30,13 @@ export class Session implements ClientEnvironment {
   readonly clock: Clock;
   readonly random: Random;
   readonly environment: Terminal['env'];
+  readonly #given: Client | undefined;
   #client: Client | undefined;
   #answers: AsyncGenerator<string, undefined> | undefined;
 
-  constructor(terminal: Terminal, { fs, clock, random }: Omit<ClientEnvironment, 'environment'>) {
+  /** @param client replaces the one that the flags describe */
+  constructor(terminal: Terminal, { fs, clock, random }: Omit<ClientEnvironment, 'environment'>, client?: Client) {
+    this.#given = this.#client = client;
     this.terminal = terminal;
     this.fs = fs;
     this.clock = clock;
@@ -104,6 +107,7 @@ export class Session implements ClientEnvironment {
 
   /** Creates the client of this session. Unless `defaults` says otherwise, it waits for brokers that are still starting. */
   async client(properties: Properties, defaults?: ClientDefaults): Promise<Client> {
+    if (this.#given !== undefined) return this.#given;
     const warn = (message: string): void => this.warn(`WARN ${message}`);
     for (const unused of unusedProperties(properties)) warn(`A client property has no effect: ${unused}`);
     return (this.#client = await createClient(properties, this, { clientId: 'adminclient-1', ...defaults }, warn));

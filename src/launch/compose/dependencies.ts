@@ -1,0 +1,45 @@
+/** Which services of a compose file need which. */
+import type { Service } from './service.ts';
+
+/** Each service comes after those that it depends on. */
+export function inStartOrder(services: readonly Service[]): Service[] {
+  const open = new Map(services.map((each) => [each.name, each]));
+  const ordered: Service[] = [];
+  const add = (name: string): void => {
+    const service = open.get(name);
+    if (service === undefined) return;
+    open.delete(name);
+    for (const each of service.dependencies.keys()) add(each);
+    ordered.push(service);
+  };
+  for (const { name } of services) add(name);
+  return ordered;
+}
+
+/** The hosts that the variables and the command of a service name, with a port or as the value of a variable such as `KAFKA_HOST`. */
+export function namedHosts({ environment, program }: Service): Set<string> {
+  const texts = [...Object.values(environment), ...program].map((text = '') => text);
+  const withPort = texts.flatMap((text) => text.match(/(?<![\w.-])[\w.-]+(?=:\d)/g) ?? []);
+  const alone = Object.entries(environment).filter(([name]) => /HOST|SERVER|BROKER|ADDR/i.test(name));
+  return new Set([...withPort, ...alone.map(([, value = '']) => value)]);
+}
+
+export const namesOfHost = ({ aliases, hostname }: Service): string[] => [...aliases, ...(hostname ? [hostname] : [])];
+
+/** Those of `services` that neither depend on one of `absent` nor name its address, not even through others. */
+export function independentOf(absent: readonly Service[], services: readonly Service[]): Service[] {
+  const missing = new Set(absent.flatMap(namesOfHost));
+  let rest = inStartOrder(services).map((service) => ({
+    service,
+    needs: [...service.dependencies.keys(), ...namedHosts(service)],
+  }));
+  for (let count = 0; count !== rest.length;) {
+    count = rest.length;
+    rest = rest.filter(({ service, needs }) => {
+      const isBlocked = needs.some((name) => missing.has(name));
+      if (isBlocked) for (const name of namesOfHost(service)) missing.add(name);
+      return !isBlocked;
+    });
+  }
+  return rest.map(({ service }) => service);
+}

@@ -1,0 +1,176 @@
+/** `ottla compose-override`: a file for Compose that puts Ottla's image in the place of the Kafka of another. */
+import { groupBy } from '../../base/index.ts';
+import { yamlText } from '../../adapters/yaml/index.ts';
+import { IMITATED_RELEASE } from '../../config/index.ts';
+import { refuse, type Variables } from '../container/variables.ts';
+import { ZOOKEEPER } from '../plan/start-settings.ts';
+import { readProject } from './compose-file.ts';
+import { inStartOrder } from './dependencies.ts';
+import {
+  clusterKey,
+  compatibilityOf,
+  FIRST_GENERATED_ID,
+  httpPortsOf,
+  isBroker,
+  isKnownImage,
+  releaseOf,
+  roleOf,
+  type Member,
+} from './images.ts';
+import { reaches, shortened } from './init-containers.ts';
+import { mainCommand, mainTrace, traceOf, usesAdminProgram } from './programs.ts';
+import { readRedpanda } from './redpanda.ts';
+import { dataMount, serviceConfigs } from './service-broker.ts';
+import type { Service } from './service.ts';
+
+const SCRIPTS = '/app/docker/bin';
+const CONTROLLER_PORT = 9190;
+const REGISTRY_PORT = 8081;
+/** The Kafka images have these programs, but Ottla's does not. */
+const MISSING_PROGRAM = /\b(curl|rpk|pg_isready|dub)\b/;
+
+/** Compose would read a dollar sign as the start of a variable. */
+const literal = (text: string): string => text.split('$').join('$$');
+
+const healthCheck = (...test: string[]): object => ({
+  healthcheck: { test: ['CMD', ...test], interval: '2s', timeout: '10s', retries: 150, disable: false },
+});
+
+function runsInImage(service: Service, words: readonly string[]): boolean {
+  const { isUnderstood, calls } = traceOf(service, words);
+  return isUnderstood && !MISSING_PROGRAM.test([...words, ...calls.map(({ name }) => name)].join(' '));
+}
+
+/** Throws UnusableConfigError. */
+export function overrideFile(
+  files: readonly string[],
+  image: string,
+  environment: Variables,
+): { text: string; warnings: string[] } {
+  const services = inStartOrder(readProject(files, environment).services);
+  const warnings: string[] = [];
+  const members = services.filter(isBroker).map((service): Member => {
+    const redpanda = roleOf(service) === 'redpanda' ? readRedpanda(service) : undefined;
+    const own = redpanda?.service ?? service;
+    warnings.push(...[...service.problems, ...(redpanda?.notes ?? [])].map((text) => `${service.name}: ${text}`));
+    return {
+      service,
+      redpanda,
+      given: serviceConfigs(own, own.environment, { metrics: true, schemaRegistry: true }, []).given,
+    };
+  });
+  const clusters = [...groupBy(members, (each) => clusterKey(each, members)).values()];
+  const [firstCluster = refuse(files.join(', '), 'has no Kafka broker')] = clusters;
+  const volumes: Record<string, object> = {};
+
+  function changesOf(service: Service): object | undefined {
+    const role = roleOf(service);
+    const cluster = clusters.find((each) => each.some((member) => member.service === service));
+    const member = cluster?.find((each) => each.service === service);
+    if (cluster !== undefined && member !== undefined) {
+      // The team's volume may have Apache Kafka's data, and stays as it is.
+      const volume = dataMount(service, member.given) === undefined ? undefined : `${service.name}-ottla`;
+      if (volume !== undefined) volumes[volume] = {};
+      for (const words of [member.redpanda ? [] : mainCommand(service), ...service.hooks])
+        if (!runsInImage(service, words))
+          warnings.push(
+            `${service.name}: Ottla's image may lack a program of this command: ${shortened(words.join(' '))}`,
+          );
+      const hasRegistry = services.some((each) => roleOf(each) === 'registry');
+      return { ...brokerChanges(member, cluster, hasRegistry), ...(volume && { volumes: [`${volume}:/data`] }) };
+    }
+    if (role === 'zookeeper') {
+      const {
+        ZOOKEEPER_CLIENT_PORT: ofConfluent,
+        ZOO_PORT_NUMBER: ofBitnami,
+        ZOO_PORT: port = '2181',
+      } = service.environment;
+      const own = ofConfluent || ofBitnami || port;
+      const command = `echo clientPort=${Number(own)} >/tmp/zookeeper.properties && exec zookeeper-server-start /tmp/zookeeper.properties`;
+      return {
+        entrypoint: ['bash', '-c', command],
+        command: [],
+        ...healthCheck('cub', 'zk-ready', `localhost:${own}`, '1'),
+      };
+    }
+    if (role === 'registry') {
+      const addresses = Object.values(service.environment).join();
+      const own =
+        clusters.find((each) =>
+          reaches(
+            service,
+            addresses,
+            each.map((one) => one.service),
+          ),
+        ) ?? firstCluster;
+      const brokers = own
+        .filter(({ given }) => given.get('process.roles')?.trim() !== 'controller')
+        .map((each) => each.service);
+      const targets = brokers.map(
+        ({ name, networkMode }) => `${networkMode === 'host' ? 'localhost' : name}:${REGISTRY_PORT}`,
+      );
+      const ports = httpPortsOf(service, 'registry');
+      return {
+        entrypoint: [`${SCRIPTS}/forward-registry`, ports.join(), targets.join(), compatibilityOf(service) ?? ''],
+        command: [],
+        ...healthCheck('wget', '-qO/dev/null', `http://127.0.0.1:${ports[0]}/subjects`),
+      };
+    }
+    if (role === 'proxy')
+      return { entrypoint: ['ottla', 'proxy'], command: [], ...healthCheck(`${SCRIPTS}/health-check`) };
+    const isInit = isKnownImage(service) && usesAdminProgram(mainTrace(service));
+    return isInit && runsInImage(service, mainCommand(service)) ? {} : undefined;
+  }
+
+  const changed = services.flatMap((service) => {
+    const changes = changesOf(service);
+    const built = service.isBuilt && { build: { '!reset': null } };
+    return changes === undefined ? [] : [[service.name, { image: literal(image), ...built, ...changes }] as const];
+  });
+  const content = { services: Object.fromEntries(changed), ...(Object.keys(volumes).length > 0 && { volumes }) };
+  return {
+    text: `# Written by \`ottla compose-override\`. Give it to Compose after the other files.\n${yamlText(content)}`,
+    warnings,
+  };
+}
+
+function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: boolean): object {
+  const { service, given, redpanda } = member;
+  const hasZooKeeper = given.has(ZOOKEEPER);
+  const idOf = (each: Member): string =>
+    each.given.get('node.id')?.trim() ?? `${cluster.indexOf(each) + (hasZooKeeper ? FIRST_GENERATED_ID : 0)}`;
+  // No voter is ready before the others have started, so brokers that wait for each other have only one.
+  const areOrdered = cluster.some((each) =>
+    cluster.some((other) => each.service.dependencies.get(other.service.name) === 'service_healthy'),
+  );
+  const voters = cluster
+    .slice(0, areOrdered ? 1 : undefined)
+    .map((each) => `${idOf(each)}@${each.service.name}:${CONTROLLER_PORT}`);
+  const needsVoters = cluster.length > 1 && (hasZooKeeper || redpanda !== undefined);
+  const folderVariables = [
+    'KAFKA_LOG_DIRS',
+    ...Object.keys(service.environment).filter((name) => /^KAFKA_(CFG_)?LOG_DIRS?$/.test(name)),
+  ];
+  const variables: Variables = {
+    ...redpanda?.service.environment,
+    ...(!given.has(IMITATED_RELEASE) && { OTTLA_AS: releaseOf(service, hasZooKeeper).release }),
+    ...(needsVoters && { KAFKA_NODE_ID: idOf(member), KAFKA_CONTROLLER_QUORUM_VOTERS: voters.join() }),
+    ...(dataMount(service, given) && Object.fromEntries(folderVariables.map((name) => [name, '/data']))),
+    // The registry of the file needs no password of a broker.
+    ...((hasRegistry || redpanda) && { OTTLA_SCHEMA_REGISTRY_AUTHENTICATION: 'none' }),
+    ...(redpanda?.proxyPorts.some((port) => service.ports.some(({ target }) => target === port)) && {
+      OTTLA_PROXY_PORT: `${redpanda.proxyPorts.at(-1)}`,
+      OTTLA_PROXY_HOST: '0.0.0.0',
+    }),
+  };
+  // Redpanda's registry can have several ports.
+  const ports = redpanda?.registryPorts.filter((port) => port !== REGISTRY_PORT) ?? [];
+  const forward = ports.length === 0 ? '' : `${SCRIPTS}/forward-registry ${ports.join()} localhost:${REGISTRY_PORT} & `;
+  const keepsCheck = service.healthCheck === undefined || runsInImage(service, service.healthCheck);
+  return {
+    ...(redpanda && { entrypoint: ['bash', '-c', `${forward}exec ottla start`], command: [] }),
+    ...(service.image.includes('strimzi') && service.workingFolder === undefined && { working_dir: '/opt/kafka' }),
+    environment: Object.fromEntries(Object.entries(variables).map(([name, value = '']) => [name, literal(value)])),
+    ...(!keepsCheck && healthCheck(`${SCRIPTS}/health-check`)),
+  };
+}
