@@ -195,6 +195,10 @@ export const confluentSchemaRegistry = once(() =>
   orMissing('@confluentinc/schemaregistry from npm', () => nodePackage('@confluentinc/schemaregistry', '1.10.1')),
 );
 
+export const testcontainersForNode = once(() =>
+  orMissing('@testcontainers/kafka from npm', () => nodePackage('@testcontainers/kafka', '11.14.0')),
+);
+
 export const platformaticKafka = once(() =>
   orMissing('@platformatic/kafka from npm', () => nodePackage('@platformatic/kafka', '1.35.0')),
 );
@@ -331,14 +335,6 @@ export const busybox = once(() =>
     await debianPackages(['busybox'], '/bin/busybox');
     await debianPackages(['iproute2'], '/sbin/ip');
     return '/bin/busybox';
-  }),
-);
-
-/** Installs buildah and runc with apt-get if they are missing, which needs root. */
-export const containerTools = once(() =>
-  orMissing('buildah and runc (apt-get install buildah runc)', async () => {
-    await debianPackages(['buildah'], '/usr/bin/buildah');
-    await debianPackages(['runc'], '/usr/sbin/runc');
   }),
 );
 
@@ -505,7 +501,9 @@ export const actionlint = once(() =>
 
 /** Path of Docker Compose, whose command `config` needs no engine. */
 export const dockerCompose = once(() =>
-  orMissing('Docker Compose (micromamba with conda-forge)', () => condaProgram('docker-compose', '5.5.1', 'docker-compose')),
+  orMissing('Docker Compose (micromamba with conda-forge)', () =>
+    condaProgram('docker-compose', '5.5.1', 'docker-compose'),
+  ),
 );
 
 /** Builds a program of a Go module and caches it by the module's content. Returns its path. */

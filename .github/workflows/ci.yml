@@ -45,6 +45,17 @@ jobs:
       # As root, because the image's checks make namespaces and mounts.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run
 
+  # The image on Docker: alone, with Compose and with Testcontainers.
+  docker:
+    runs-on: ubuntu-latest
+    timeout-minutes: 40
+    steps:
+      - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
+      - uses: ./.github/actions/compat-tools
+      - run: npm ci
+      - run: docker pull postgres:15-alpine
+      - run: compat-tests/run docker
+
   kubernetes:
     runs-on: ubuntu-latest
     timeout-minutes: 30

@@ -71,14 +71,21 @@ function ofCompose(name: string, config: Config): object {
     });
   const volumes = (service.volumes ?? [])
     .filter(({ type }) => type !== 'tmpfs')
-    .map(({ type, source = '', target = '' }): [string, Mount] => [posix.resolve(target), type === 'bind' ? { path: source } : { volume: source }]);
+    .map(({ type, source = '', target = '' }): [string, Mount] => [
+      posix.resolve(target),
+      type === 'bind' ? { path: source } : { volume: source },
+    ]);
   const [kind = 'NONE', ...test] = service.healthcheck?.test ?? [];
   return {
     image: service.image,
     hostname: service.hostname,
     workingFolder: service.working_dir,
     environment: Object.fromEntries(Object.entries(service.environment ?? {}).filter(([, value]) => value !== null)),
-    ports: asSet((service.ports ?? []).filter(({ protocol }) => protocol === 'tcp').map((each) => [each.target, Number(each.published ?? 0), each.host_ip])),
+    ports: asSet(
+      (service.ports ?? [])
+        .filter(({ protocol }) => protocol === 'tcp')
+        .map((each) => [each.target, Number(each.published ?? 0), each.host_ip]),
+    ),
     mounts: Object.fromEntries([...volumes, ...sourced('secrets', '/run/secrets'), ...sourced('configs', '/')]),
     aliases: asSet([name, ...Object.values(service.networks ?? {}).flatMap((each) => each?.aliases ?? [])]),
     program: [...(service.entrypoint ?? []), ...(service.command ?? [])],
@@ -91,7 +98,7 @@ function ofCompose(name: string, config: Config): object {
   };
 }
 
-const { values } = parseArgs({ options: { seeds: { type: 'string', default: '1-150' }, keep: { type: 'boolean' } } });
+const { values } = parseArgs({ options: { seeds: { type: 'string', default: '1-60' }, keep: { type: 'boolean' } } });
 const [first = 1, last = first] = values.seeds.split('-').map(Number);
 const program = await dockerCompose();
 const root = mkdtempSync(join(tmpdir(), 'ottla-compose-'));
@@ -116,11 +123,17 @@ for (let seed = first; seed <= last; seed++) {
   const config = JSON.parse(stdout.replaceAll('$$', '$')) as Config;
   try {
     const { name, services } = readProject(paths, environment);
-    assert.deepEqual([name, asSet(services.map((each) => each.name))], [config.name, asSet(Object.keys(config.services))]);
+    assert.deepEqual(
+      [name, asSet(services.map((each) => each.name))],
+      [config.name, asSet(Object.keys(config.services))],
+    );
     for (const service of services) {
       const expected = new Map(Object.entries(ofCompose(service.name, config)));
       for (const [key, value] of Object.entries(ofOttla(service)))
-        assert.deepEqual({ [`${service.name}.${key}`]: value as unknown }, { [`${service.name}.${key}`]: expected.get(key) as unknown });
+        assert.deepEqual(
+          { [`${service.name}.${key}`]: value as unknown },
+          { [`${service.name}.${key}`]: expected.get(key) as unknown },
+        );
     }
   } catch (error) {
     differences++;

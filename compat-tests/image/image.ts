@@ -19,7 +19,7 @@ export interface Image {
 export const output = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: 'utf8' });
 
 /** Stands in for node:24-alpine with bash: BusyBox, and Node and bash of this machine with their libraries. */
-export function makeBase(root: string, busybox: string, node = process.execPath): void {
+export function makeBase(root: string, busybox: string): void {
   for (const folder of [
     'bin',
     'sbin',
@@ -34,7 +34,7 @@ export function makeBase(root: string, busybox: string, node = process.execPath)
   ])
     mkdirSync(join(root, folder), { recursive: true });
   chmodSync(join(root, 'tmp'), 0o1777);
-  const programs = { '/bin/busybox': busybox, '/bin/bash': '/bin/bash', '/usr/local/bin/node': node };
+  const programs = { '/bin/busybox': busybox, '/bin/bash': '/bin/bash', '/usr/local/bin/node': process.execPath };
   for (const [path, source] of Object.entries(programs)) {
     cpSync(source, join(root, path), { dereference: true });
     for (const library of output('ldd', source).match(/\/\S+/g) ?? [])

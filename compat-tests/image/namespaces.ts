@@ -11,17 +11,12 @@ import { makeBase, makeImage, output, readImage } from './image.ts';
 
 const AT_ONCE = 2;
 
-/** Takes seconds, where a builder takes minutes. */
-async function copyImage(root: string): Promise<void> {
-  makeBase(root, await busybox());
-  makeImage(root, await etcdProgram());
-}
-
 /** Makes the files of the image in `FOLDER/image`, runs this program again with `--inside FOLDER`, and takes over its exit code. */
-export async function inNamespaces(make = copyImage): Promise<void> {
+export async function inNamespaces(): Promise<void> {
   const scratch = mkdtempSync(join(tmpdir(), 'ottla-image-'));
   try {
-    await make(join(scratch, 'image'));
+    makeBase(join(scratch, 'image'), await busybox());
+    makeImage(join(scratch, 'image'), await etcdProgram());
     const self = [process.execPath, ...process.execArgv, ...process.argv.slice(1), '--inside', scratch];
     const namespaces = ['--net', '--pid', '--fork', '--kill-child', '--mount-proc'];
     process.exitCode = spawnSync('unshare', [...namespaces, ...self], { stdio: 'inherit' }).status ?? 1;

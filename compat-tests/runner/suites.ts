@@ -30,6 +30,7 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   behaviours: ['--long'],
   clone: ['--long'],
   cluster: ['--all'],
+  compose: ['--seeds', '1-2000'],
   config: ['apache', 'ottla'],
   console: ['--long'],
   crash: ['--kills', '200'],
@@ -39,7 +40,6 @@ const LONG: Readonly<Record<string, readonly string[]>> = {
   failover: ['--long'],
   'first-test': ['--long'],
   hunt: ['--long'],
-  image: ['--long'],
   kubernetes: ['--long'],
   operations: ['--long'],
   package: ['--long'],
@@ -71,6 +71,8 @@ export const OPTIONAL = [
   'removed-versions',
   // Each hunt takes minutes.
   'hunt',
+  // Needs a Docker engine.
+  'docker',
 ];
 
 /** One suite for each folder with a file `run`, the longest first. */

@@ -102,7 +102,7 @@ export function definitionOf(service: Written, folder: string) {
     env_file: [service.env_file]
       .flat()
       .map((each) => (typeof each === 'string' ? { path: each, required: null, format: null } : each))
-      .map((each) => ({ ...each, path: pathIn(folder, each.path) })),
+      .map((each) => ({ ...each, path: pathIn(folder, each.path), asWritten: `${folder} ${each.path}` })),
     volumes: service.volumes.map((each) => volumeOf(each, folder)),
     secrets: byTarget('/run/secrets', service.secrets),
     configs: byTarget('/', service.configs),
@@ -144,11 +144,14 @@ export function without<T>(value: T, [key = '', ...rest]: Path): T {
   return (rest.length === 0 ? others : { ...value, [key]: without(inner, rest) }) as T;
 }
 
-/** Maps are merged, and lists are joined. A command replaces the earlier one, and so does a variable without a value. */
+/** Maps are merged, and lists get the entries that they lack. A command replaces the earlier one, and so does a variable without a value. */
 export function merged<T>(base: T | undefined, own: T, [key = '', parent]: Path = []): T {
   const isReplaced = ['command', 'entrypoint', 'test'].includes(key) || parent === 'environment';
   if (own === undefined || (own === null && !isReplaced)) return base ?? own;
-  if (Array.isArray(base) && Array.isArray(own) && !isReplaced) return base.concat(own) as T;
+  if (Array.isArray(base) && Array.isArray(own) && !isReplaced) {
+    const earlier = new Set(key === 'volumes' ? [] : base.map((each) => JSON.stringify(each)));
+    return base.concat(own.filter((each) => !earlier.has(JSON.stringify(each)))) as T;
+  }
   if (!isMap(base) || !isMap(own)) return own;
   const entries = Object.entries(own).map(([name, value]) => [name, merged(base[name], value, [name, key])] as const);
   return { ...base, ...Object.fromEntries(entries) };

@@ -3,7 +3,7 @@ import { splitList, type Properties } from '../../config/index.ts';
 import { LATEST_RELEASE, RELEASES } from '../../server/index.ts';
 import { refuse } from '../container/variables.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
-import { isRedpandaImage, mainTrace, usesAdminProgram } from './programs.ts';
+import { isRedpandaImage, mainTrace } from './programs.ts';
 import { portsIn, type Redpanda } from './redpanda.ts';
 import type { Service } from './service.ts';
 
@@ -53,7 +53,7 @@ export function roleOf(service: Service): Role {
   if (/zookeeper$/.test(repository) || trace.server?.name === 'zookeeper-server-start') return 'zookeeper';
   if (trace.server?.name === 'kafka-server-start') return 'kafka';
   // An init container may share the variables of its broker.
-  if (trace.server === undefined && ports.length === 0 && usesAdminProgram(trace)) return 'other';
+  if (trace.server === undefined && ports.length === 0 && trace.hasAdminProgram) return 'other';
   if (has(OF_BROKERS)) return 'kafka';
   // Init containers run the scripts of a broker's image.
   return isKnownImage(service) && (!isProgram || ports.length > 0) ? 'kafka' : 'other';

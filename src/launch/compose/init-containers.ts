@@ -1,7 +1,7 @@
 /** Gives a cluster the topics, configs, users and ACLs that the commands of a compose file would create. */
 import { isLoopback } from '../../base/index.ts';
 import type { ScriptResult } from '../running.ts';
-import { ADMIN_PROGRAM, hostsIn, isNeedless, outputOf, shellOf, valuesOf } from './programs.ts';
+import { ADMIN_PROGRAM, hostsIn, isNeedless, shellOf, valuesOf } from './programs.ts';
 import { translateRpk } from './rpk.ts';
 import { fileWith, type Service } from './service.ts';
 import { UNKNOWN, type Call, type Result } from './shell/state.ts';
@@ -50,7 +50,7 @@ export async function runInitCommand({ service, words }: InitCommand, target: In
   }
 
   async function answer(call: Call): Promise<Result | undefined> {
-    if (isNeedless(call)) return { status: 0, output: outputOf(call) };
+    if (isNeedless(call)) return { status: 0, output: UNKNOWN };
     const { name, args } = call;
     if (!ADMIN_PROGRAM.test(name)) return undefined;
     const rpk = name === 'rpk' ? translateRpk(args, shell.environment) : undefined;

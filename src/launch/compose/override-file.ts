@@ -18,7 +18,7 @@ import {
   type Member,
 } from './images.ts';
 import { reaches, shortened } from './init-containers.ts';
-import { mainCommand, mainTrace, traceOf, usesAdminProgram } from './programs.ts';
+import { mainCommand, mainTrace, traceOf } from './programs.ts';
 import { readRedpanda } from './redpanda.ts';
 import { dataMount, serviceConfigs } from './service-broker.ts';
 import type { Service } from './service.ts';
@@ -118,7 +118,7 @@ export function overrideFile(
     }
     if (role === 'proxy')
       return { entrypoint: ['ottla', 'proxy'], command: [], ...healthCheck(`${SCRIPTS}/health-check`) };
-    const isInit = isKnownImage(service) && usesAdminProgram(mainTrace(service));
+    const isInit = isKnownImage(service) && mainTrace(service).hasAdminProgram;
     return isInit && runsInImage(service, mainCommand(service)) ? {} : undefined;
   }
 

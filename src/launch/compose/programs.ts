@@ -19,6 +19,8 @@ export interface Trace {
   readonly server: ServerStart | undefined;
   /** The calls of programs that read or change a cluster. */
   readonly calls: readonly Pick<Call, 'name' | 'args'>[];
+  /** Whether it has a program that changes a cluster, even in a branch that was not taken. */
+  readonly hasAdminProgram: boolean;
   readonly isUnderstood: boolean;
 }
 
@@ -72,14 +74,16 @@ export function traceOf(service: Service, words: readonly string[]): Trace {
     if (!startsServer(call)) calls.push({ name, args });
     else if (server === undefined || name !== 'zookeeper-server-start') server = serverStart(call, service);
     step = running.next(
-      isNeedless(call) || ADMIN_PROGRAM.test(name) ? { status: 0, output: outputOf(call) } : undefined,
+      isNeedless(call) || ADMIN_PROGRAM.test(name)
+        ? { status: 0, output: ADMIN_PROGRAM.test(name) ? '' : UNKNOWN }
+        : undefined,
     );
   }
-  return { server, calls, isUnderstood: shell.skipped.size === 0 };
+  const hasAdminProgram =
+    calls.some(({ name }) => ADMIN_PROGRAM.test(name)) ||
+    [...shell.scripts].some((text) => /^[^#\n]*\b(kafka-(topics|configs|acls)(\.sh)?|rpk)\s/m.test(text));
+  return { server, calls, hasAdminProgram, isUnderstood: shell.skipped.size === 0 };
 }
-
-/** Only the id of a cluster is used further. */
-export const outputOf = ({ args }: Call): string => (args[0] === 'random-uuid' ? UNKNOWN : '');
 
 function serverStart({ name, args, shell }: Call, service: Service): ServerStart {
   const file = name === 'kafka-server-start' ? args.find((word) => !word.startsWith('-')) : undefined;
@@ -95,8 +99,6 @@ export function mainTrace(service: Service): Trace {
   traces.set(service, trace);
   return trace;
 }
-
-export const usesAdminProgram = ({ calls }: Trace): boolean => calls.some(({ name }) => ADMIN_PROGRAM.test(name));
 
 /** The values of a flag that is written as `--name value` or `--name=value`. */
 export const valuesOf = (args: readonly string[], ...flags: string[]): string[] =>

@@ -25,7 +25,7 @@ import {
 } from './images.ts';
 import { CHANGES, reaches, runInitCommand, shortened, type InitCommand, type InitTarget } from './init-containers.ts';
 import type { OtherServices } from './other-services.ts';
-import { mainCommand, mainTrace, traceOf, usesAdminProgram } from './programs.ts';
+import { mainCommand, mainTrace, traceOf } from './programs.ts';
 import { readRedpanda, type Redpanda } from './redpanda.ts';
 import { dataMount, INIT_SCRIPTS, readBroker, type ServiceBroker } from './service-broker.ts';
 import { pathOnHost, type Service } from './service.ts';
@@ -282,7 +282,7 @@ function initCommandsOf(service: Service): InitCommand[] {
   const hasChanges = traceOf(service, healthCheck).calls.some(({ args }) => args.some((word) => CHANGES.test(word)));
   const all = isBroker(service)
     ? [mainCommand(service), ...scripts.sort().map((path) => ['bash', path]), ...hooks, hasChanges ? healthCheck : []]
-    : [mainCommand(service), ...hooks].filter((words) => usesAdminProgram(traceOf(service, words)));
+    : [mainCommand(service), ...hooks].filter((words) => traceOf(service, words).hasAdminProgram);
   return all.filter((words) => words.length > 0).map((words) => ({ service, words }));
 }
 

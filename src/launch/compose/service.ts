@@ -162,7 +162,7 @@ function environmentOf(
   );
   const inFiles = { ...scope, variables: { ...defined(own), ...scope.variables } };
   let ofFiles: Variables = {};
-  for (const { path, required, format } of new Map(service.env_file.map((each) => [each.path, each])).values()) {
+  for (const { path, required, format } of new Map(service.env_file.map((each) => [each.asWritten, each])).values()) {
     if (required === 'false' && !isAccessible(path)) continue;
     const earlier = ofFiles;
     const read = (): Variables =>

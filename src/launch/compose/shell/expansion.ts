@@ -1,8 +1,7 @@
 /** The expansion of words and of arithmetic (bash's manual, "Shell Expansions"). */
 import type { ArithmeticExpression, ParameterExpansionPart, Word, WordPart } from 'unbash';
-import { bounded, Jump, known, notUnderstood, UNKNOWN, type Running, type State } from './state.ts';
+import { bounded, Jump, known, MAX_WORDS, notUnderstood, UNKNOWN, type Running, type State } from './state.ts';
 
-const MAX_WORDS = 10_000;
 const OF_CONTAINER = /^(RANDOM|HOSTNAME|HOME|PATH|UID|\$|!)$/;
 /** The Kafka images set these. */
 const OF_IMAGES: Readonly<Record<string, string>> = { KAFKA_HOME: '/opt/kafka', SECONDS: '0' };

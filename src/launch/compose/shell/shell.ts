@@ -19,6 +19,8 @@ type Node = Statement['command'] | CompoundList;
 
 const MAX_STEPS = 100_000;
 const MAX_DEPTH = 100;
+/** A loop with such a word does more than wait. */
+const CHANGING = /create|alter|--add|POST|PUT/;
 const SHELLS = /^(ba|a|da|z)?sh$/;
 const DECLARATIONS = /^(export|local|declare|typeset|readonly)$/;
 /** Programs that run the command after their own arguments. */
@@ -28,6 +30,8 @@ const WRAPPER_ARGUMENT = /^(-|\d+(\.\d+)?[smh]?$|\w+:\/\/|\w+=)/;
 export class Shell extends State {
   /** The commands that were not understood, as they are written. */
   readonly skipped = new Set<string>();
+  /** The texts of all scripts that it has begun. */
+  readonly scripts = new Set<string>();
   #source = '';
   #steps = 0;
   #depth = 0;
@@ -96,6 +100,7 @@ export class Shell extends State {
   /** As in bash, the commands before a syntax error run. */
   *#script(text: string): Running {
     const { commands, errors: [error] = [] } = parse(known(text));
+    this.scripts.add(text);
     const end = error === undefined ? Infinity : text.lastIndexOf('\n', error.pos - 1);
     const status = yield* this.#within(text, this.#list(commands.filter((each) => each.end <= end)));
     if (error === undefined) return status;
@@ -111,16 +116,19 @@ export class Shell extends State {
   *#list(statements: readonly Statement[]): Running {
     let status = 0;
     for (const { command, background, pos, end } of statements) {
+      const text = this.#source.slice(pos, end);
+      const wasWaiting = this.isWaiting;
+      this.isWaiting ||= /^(while|until|for)\b.*\bsleep\b/s.test(text) && !CHANGING.test(text);
       try {
         const work = this.#run(command);
         status = background === true ? 0 * (yield* this.#subshell(work)) : yield* work;
       } catch (error) {
         // A condition that is not understood decides about the statement around it.
         if (!(error instanceof Jump) || error.kind !== 'unknown' || this.#conditions > 0) throw error;
-        const text = this.#source.slice(pos, end);
-        const isWaiting = command.type === 'While' && /\bsleep\b/.test(text) && !/create|alter|add|topic/i.test(text);
-        if (!isWaiting) this.skipped.add(text);
+        if (!this.isWaiting || command.type !== 'While') this.skipped.add(text);
         status = 0;
+      } finally {
+        this.isWaiting = wasWaiting;
       }
       this.status = status;
     }
@@ -296,7 +304,7 @@ export class Shell extends State {
         if (key !== undefined) elements.set(key, text);
         else for (const field of yield* fieldsOf([word], this)) elements.set(`${elements.size}`, field);
       }
-      this.scope.variables.set(name, elements);
+      this.setAll(name, elements);
     } catch (error) {
       if (error instanceof Jump && error.kind === 'unknown') this.scope.variables.set(name, new Map([['0', UNKNOWN]]));
       throw error;

@@ -4,6 +4,7 @@ import { posix } from 'node:path';
 
 /** Stands in a text for a part that only the container would know, such as the output of `date`. */
 export const UNKNOWN = '\uffff';
+export const MAX_WORDS = 10_000;
 const MAX_TEXT_LENGTH = 1024 * 1024;
 
 /** A program that the script starts. */
@@ -72,6 +73,8 @@ export abstract class State {
   status = 0;
   /** Counts the changes of variables, by which a loop that will end differs from one that waits. */
   changes = 0;
+  /** Whether the running command is in a loop that sleeps, and so waits for something. */
+  isWaiting = false;
   /** The files that the script has written. */
   readonly written = new Map<string, string>();
   readonly #readMounted: (path: string) => string | undefined;
@@ -97,7 +100,12 @@ export abstract class State {
   set(name: string, value: string, key = '0'): void {
     const before = this.scope.variables.get(name);
     if (before?.get(key) !== value) this.changes++;
-    this.scope.variables.set(name, new Map(before).set(key, bounded(value)));
+    this.setAll(name, new Map(before).set(key, bounded(value)));
+  }
+
+  setAll(name: string, elements: ReadonlyMap<string, string>): void {
+    if (elements.size > MAX_WORDS) throw new Jump('limit');
+    this.scope.variables.set(name, elements);
   }
 
   get environment(): Record<string, string> {

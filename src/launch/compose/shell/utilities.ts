@@ -49,6 +49,8 @@ const ofBasic = (pattern: string): string =>
   );
 
 const grep: Utility = (args, shell) => {
+  // What a loop waits for has happened.
+  if (shell.isWaiting && shell.streams[0].text.includes(UNKNOWN)) return inputOf([], shell);
   const { flags, rest } = flagsOf(args, 'qwxFEvcise:');
   const given = known(flags.get('e') ?? rest.shift() ?? '');
   const source = flags.has('F') ? escaped(given) : withClasses(flags.has('E') ? given : ofBasic(given));
@@ -150,7 +152,7 @@ const probe: Utility = (args) =>
     : UNKNOWN;
 
 /** The container waits with these, or prepares what Ottla does not need. */
-const WITHOUT_EFFECT = ': true sleep wait trap chmod chown mkdir rm nc ping cub ub dub shopt umask pg_isready'.split(' ');
+const WITHOUT_EFFECT = ': true sleep wait trap chmod chown mkdir rm ping cub ub dub shopt umask pg_isready'.split(' ');
 
 export const UTILITIES = new Map<string, Utility>([
   ...WITHOUT_EFFECT.map((name): [string, Utility] => [name, () => true]),
@@ -159,6 +161,7 @@ export const UTILITIES = new Map<string, Utility>([
     ...{ grep, read, printf, tr, cut, sed, awk, set, curl: probe, wget: probe, test: holds },
     '[': (args, shell) => holds(args.slice(0, -1), shell),
     false: () => false,
+    nc: () => UNKNOWN,
     date: () => UNKNOWN,
     hostname: () => UNKNOWN,
     mktemp: (_, { written }) => `/tmp/tmp.${written.size}`,
