@@ -62,8 +62,10 @@ export async function readComposePlan(
   for (const warning of new Set([...warnings, ...notes])) logger.warn(warning);
   if (options.withServices === true && services.names.length > 0)
     await startServices(services, memory === true, (takeDown) => stopping.atEnd(takeDown));
-  const newFolders = [...new Set([plan, ...otherPlans].flatMap((each) => each.newFolders))];
-  return { ...plan, newFolders, others: otherPlans, leftOut: lines };
+  const ofAll = (key: 'folders' | 'newFolders'): string[] => [
+    ...new Set([plan, ...otherPlans].flatMap((each) => each[key])),
+  ];
+  return { ...plan, folders: ofAll('folders'), newFolders: ofAll('newFolders'), others: otherPlans, leftOut: lines };
 }
 
 /** `ottla compose-override`. */

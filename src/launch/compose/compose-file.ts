@@ -178,6 +178,8 @@ class Reader {
     const other =
       path === undefined ? {} : { file: path, folder: dirname(path), document: this.documents(path)[0] ?? document };
     const inherited = this.#service(base.service, { ...source, ...other }, [...extending, id]);
+    // Compose compares the paths of env files as they are written, but those of another file as whole paths.
+    if (path !== undefined) inherited.env_file = inherited.env_file.map((each) => ({ ...each, asWritten: each.path }));
     const cleared = document.clearedByService.get(name) ?? [];
     return merged(cleared.map((each) => each.slice(2)).reduce(without, inherited), own);
   }

@@ -2,6 +2,7 @@
 import { basename, join, resolve } from 'node:path';
 import { groupBy, isError } from '../../base/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
+import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
 import { thisContainer } from '../container/container.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
@@ -75,7 +76,7 @@ const VOLUMES_FOLDER = 'ottla-volumes';
 const MAX_LISTED = 20;
 /** Redpanda without SASL stores ACLs, and allows everything. */
 const UNENFORCED_ACLS = {
-  KAFKA_AUTHORIZER_CLASS_NAME: 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  KAFKA_AUTHORIZER_CLASS_NAME: STANDARD_AUTHORIZER,
   KAFKA_SUPER_USERS: 'User:ANONYMOUS',
 };
 const PREPARING = /kafka-(configs|acls|console)|\b(rpk|kcat|kafkacat)\b|topic|^\S*(init|setup|create)/i;
