@@ -50,9 +50,15 @@ const brokerProperties = {
   logger: { type: 'object' },
 } satisfies PropertiesOf<Omit<TestBrokerOptions, keyof Contents>>;
 
-const brokerOptions = closed(object({}, brokerProperties), 'a test broker');
+/** A parsed contents file can be spread into the options. */
+const NOTES = { patternProperties: { '^(x-|\\$schema$)': {} } };
+
+const brokerOptions = closed({ ...object({}, brokerProperties), ...NOTES }, 'a test broker');
 const clusterOptions = closed(
-  object({}, { ...brokerProperties, brokers: between(1, MAX_BROKERS), controllers: between(1, MAX_CONTROLLERS) }),
+  {
+    ...object({}, { ...brokerProperties, brokers: between(1, MAX_BROKERS), controllers: between(1, MAX_CONTROLLERS) }),
+    ...NOTES,
+  },
   'a test cluster',
 );
 
