@@ -48,7 +48,7 @@ export const imageChecks: Checks = {
       await healthy(id);
       await assertServes(9092);
       assert.equal(
-        await docker('exec', id, 'sh', '-ec', `echo ${end} | ottla produce orders; ottla consume orders`),
+        await docker('exec', id, 'sh', '-ec', `echo ${end} | ottla produce orders >&2; ottla consume orders`),
         records,
       );
       await docker(end, id);

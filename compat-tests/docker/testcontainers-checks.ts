@@ -24,7 +24,11 @@ interface NodeContainer {
 
 const home = join(repository, 'compat-tests/docker');
 /** Gets the address as its last argument. */
-const WRITE_AND_READ = ['sh', '-ec', `echo first | "${OTTLA}" produce orders -b $0; "${OTTLA}" consume orders -b $0`];
+const WRITE_AND_READ = [
+  'sh',
+  '-ec',
+  `echo first | "${OTTLA}" produce orders -b $0 >&2; "${OTTLA}" consume orders -b $0`,
+];
 
 /** Downloads and compiles the clients. */
 export async function testcontainersChecks(): Promise<Checks> {

@@ -1,7 +1,7 @@
 /** `--with-services`: the user's own Compose starts the services that do not need Kafka. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { sleep, systemClock } from '../../base/index.ts';
+import { holdProcess, sleep, systemClock } from '../../base/index.ts';
 import { refuse } from '../container/variables.ts';
 
 export interface OtherServices {
@@ -95,7 +95,8 @@ export async function startServices(
     number | null,
   ];
   if (code !== 0) refuse(FLAG, `failed, because Compose could not start ${services.names.join(', ')}`);
-  while (!containersOf(services).every((each) => isReady(each, services))) await sleep(systemClock, POLL_MS);
+  while (!containersOf(services).every((each) => isReady(each, services)))
+    await holdProcess(sleep(systemClock, POLL_MS));
 }
 
 function stopAndRemove(services: OtherServices, before: ReadonlyMap<string, string>): void {

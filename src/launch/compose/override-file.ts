@@ -1,7 +1,7 @@
 /** `ottla compose-override`: a file for Compose that puts Ottla's image in the place of the Kafka of another. */
-import { groupBy } from '../../base/index.ts';
+import { groupBy, isLoopback } from '../../base/index.ts';
 import { yamlText } from '../../adapters/yaml/index.ts';
-import { IMITATED_RELEASE } from '../../config/index.ts';
+import { IMITATED_RELEASE, parseEndpoint, splitList, type Properties } from '../../config/index.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
 import { readProject } from './compose-file.ts';
@@ -134,6 +134,12 @@ export function overrideFile(
   };
 }
 
+/** The first listener that other containers can reach, or else the first. */
+function innerListener(given: Properties): string | undefined {
+  const all = splitList(given.get('advertised.listeners') ?? '').map((each) => parseEndpoint(each));
+  return (all.find((each) => each !== undefined && !isLoopback(each.host)) ?? all[0])?.name;
+}
+
 function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: boolean): object {
   const { service, given, redpanda } = member;
   const hasZooKeeper = given.has(ZOOKEEPER);
@@ -152,7 +158,7 @@ function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: 
     ...Object.keys(service.environment).filter((name) => /^KAFKA_(CFG_)?LOG_DIRS?$/.test(name)),
   ];
   const variables: Variables = {
-    ...redpanda?.service.environment,
+    ...(redpanda && { ...redpanda.service.environment, KAFKA_INTER_BROKER_LISTENER_NAME: innerListener(given) }),
     ...(!given.has(IMITATED_RELEASE) && { OTTLA_AS: releaseOf(service, hasZooKeeper).release }),
     ...(needsVoters && { KAFKA_NODE_ID: idOf(member), KAFKA_CONTROLLER_QUORUM_VOTERS: voters.join() }),
     ...(dataMount(service, given) && Object.fromEntries(folderVariables.map((name) => [name, '/data']))),
