@@ -166,14 +166,22 @@ export const confluentRegistryPython = once(() =>
   ),
 );
 
-/** Installs a package in a virtual environment, once per version. Returns the path of its `python`. */
-export async function pythonWith(label: string, name: string, version = confluentKafkaVersion): Promise<string> {
+/**
+ * Installs a package in a virtual environment, once per version. Returns the path of its `python`.
+ * @param further packages that it needs, but does not declare
+ */
+export async function pythonWith(
+  label: string,
+  name: string,
+  version = confluentKafkaVersion,
+  further: readonly string[] = [],
+): Promise<string> {
   const home = join(cache, `${label}-${version}`);
   if (!existsSync(home)) {
     const fresh = `${home}.${process.pid}`;
     await run('python3', ['-m', 'venv', fresh]);
-    const packages = `${name}==${version}`;
-    await run(join(fresh, 'bin/python'), ['-m', 'pip', 'install', '-q', '--only-binary', ':all:', packages]);
+    const packages = [`${name}==${version}`, ...further];
+    await run(join(fresh, 'bin/python'), ['-m', 'pip', 'install', '-q', '--only-binary', ':all:', ...packages]);
     moveInPlace(fresh, home);
   }
   return join(home, 'bin/python');

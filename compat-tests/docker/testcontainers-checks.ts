@@ -36,7 +36,7 @@ export async function testcontainersChecks(): Promise<Checks> {
   Object.assign(process.env, { TESTCONTAINERS_RYUK_DISABLED: 'true', TESTCONTAINERS_CHECKS_DISABLE: 'true' });
   const jars = `${await mavenJars('org.testcontainers:testcontainers-kafka:2.0.5')}/*:${await kafkaClassPath()}`;
   const classPath = await compiledJava([join(home, 'Start.java')], jars);
-  const python = await pythonWith('python-testcontainers', 'testcontainers', '4.15.0');
+  const python = await pythonWith('python-testcontainers', 'testcontainers', '4.15.0', ['packaging']);
   const go = await compiledGo(join(home, 'go'), 'start');
   const require = createRequire(join((await testcontainersForNode()).folder, 'package.json'));
   const { KafkaContainer } = require('@testcontainers/kafka') as {

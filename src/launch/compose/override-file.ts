@@ -110,8 +110,15 @@ export function overrideFile(
         ({ name, networkMode }) => `${networkMode === 'host' ? 'localhost' : name}:${REGISTRY_PORT}`,
       );
       const ports = httpPortsOf(service, 'registry');
+      // In the network of a broker, that broker has the port already.
+      const isBeside = reaches(
+        service,
+        `localhost:${REGISTRY_PORT}`,
+        brokers.map((each) => ({ ...each, ports: [] })),
+      );
+      const forwarded = ports.filter((port) => !isBeside || port !== REGISTRY_PORT);
       return {
-        entrypoint: [`${SCRIPTS}/forward-registry`, ports.join(), targets.join(), compatibilityOf(service) ?? ''],
+        entrypoint: [`${SCRIPTS}/forward-registry`, forwarded.join(), targets.join(), compatibilityOf(service) ?? ''],
         command: [],
         ...healthCheck('wget', '-qO/dev/null', `http://127.0.0.1:${ports[0]}/subjects`),
       };

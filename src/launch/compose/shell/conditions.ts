@@ -9,6 +9,8 @@ const COMPARISONS = new Map(
 
 function unary(operator: string, operand: string, shell: State): boolean {
   if (operator === '-z' || operator === '-n') return (operand === '') === (operator === '-z');
+  // A service has no terminal.
+  if (operator === '-t') return false;
   if (!/^-[efrsx]$/.test(operator)) notUnderstood();
   const text = shell.read(operand);
   if (text !== undefined) return operator !== '-s' || text !== '';

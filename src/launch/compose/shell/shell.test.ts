@@ -2,6 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
 import { fc } from '../../../../test/kit/fast-check.ts';
 import { Shell } from './shell.ts';
+import { UNKNOWN } from './state.ts';
 
 /** Has one program, `show`, which prints its arguments. */
 function follow(script: string): { output: string; status: number | undefined; skipped: string[] } {
@@ -88,6 +89,11 @@ test.each([
     output: expect.stringContaining('<done>\n'),
     skipped: [],
   });
+});
+
+test('a variable that a skipped statement may have set is not known', () => {
+  const { output, skipped } = follow('P=1; if [ $(date) = 1 ]; then P=3; fi; show $P; show a | tee /log | head -n 1');
+  expect([output, skipped]).toEqual([`<${UNKNOWN}>\n<a>\n`, ['if [ $(date) = 1 ]; then P=3; fi']]);
 });
 
 test('the commands before a syntax error run', () => {

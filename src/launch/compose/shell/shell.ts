@@ -21,6 +21,8 @@ const MAX_STEPS = 100_000;
 const MAX_DEPTH = 100;
 /** A loop with such a word does more than wait. */
 const CHANGING = /create|alter|--add|POST|PUT/;
+/** The variables that a statement may set. */
+const ASSIGNED = /(?<=^|[\s;({])(?!IFS=)[A-Za-z_]\w*(?=\+?=)/g;
 const SHELLS = /^(ba|a|da|z)?sh$/;
 const DECLARATIONS = /^(export|local|declare|typeset|readonly)$/;
 /** Programs that run the command after their own arguments. */
@@ -125,7 +127,10 @@ export class Shell extends State {
       } catch (error) {
         // A condition that is not understood decides about the statement around it.
         if (!(error instanceof Jump) || error.kind !== 'unknown' || this.#conditions > 0) throw error;
-        if (!this.isWaiting || command.type !== 'While') this.skipped.add(text);
+        if (!this.isWaiting || command.type !== 'While') {
+          this.skipped.add(text);
+          for (const [name] of text.matchAll(ASSIGNED)) this.set(name, UNKNOWN);
+        }
         status = 0;
       } finally {
         this.isWaiting = wasWaiting;
@@ -292,23 +297,18 @@ export class Shell extends State {
 
   *#assign({ name, value, index, append }: Assignment): Running<void> {
     if (this.scope.options.includes('a')) this.scope.exported.add(name);
-    try {
-      if (value.type === 'Word') {
-        const text = yield* textOf(value, this);
-        return this.set(name, append === true ? (this.get(name) ?? '') + text : text, yield* keyOf(index, this));
-      }
-      const elements = new Map(append === true ? this.scope.variables.get(name) : []);
-      for (const word of value.elements) {
-        const [, key, text = ''] =
-          (word.text.startsWith('[') && /^\[(.*?)\]=([^]*)/.exec(yield* textOf(word, this))) || [];
-        if (key !== undefined) elements.set(key, text);
-        else for (const field of yield* fieldsOf([word], this)) elements.set(`${elements.size}`, field);
-      }
-      this.setAll(name, elements);
-    } catch (error) {
-      if (error instanceof Jump && error.kind === 'unknown') this.scope.variables.set(name, new Map([['0', UNKNOWN]]));
-      throw error;
+    if (value.type === 'Word') {
+      const text = yield* textOf(value, this);
+      return this.set(name, append === true ? (this.get(name) ?? '') + text : text, yield* keyOf(index, this));
     }
+    const elements = new Map(append === true ? this.scope.variables.get(name) : []);
+    for (const word of value.elements) {
+      const [, key, text = ''] =
+        (word.text.startsWith('[') && /^\[(.*?)\]=([^]*)/.exec(yield* textOf(word, this))) || [];
+      if (key !== undefined) elements.set(key, text);
+      else for (const field of yield* fieldsOf([word], this)) elements.set(`${elements.size}`, field);
+    }
+    this.setAll(name, elements);
   }
 
   *#command({ name, prefix, args, pos, end }: Command): Running {

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { holds } from './conditions.ts';
 import { escaped, range, regExpOf, splitFields, withClasses } from './expansion.ts';
-import { Jump, known, notUnderstood, UNKNOWN, type Result, type State } from './state.ts';
+import { bounded, Jump, known, notUnderstood, UNKNOWN, type Result, type State } from './state.ts';
 
 /** Returns its output, whether it succeeds, or both. */
 type Utility = (args: readonly string[], shell: State) => string | boolean | Result;
@@ -188,6 +188,17 @@ export const UTILITIES = new Map<string, Utility>([
       if (/^-[fF]/.test(args[0] ?? '')) throw new Jump('exit');
       const [, from = notUnderstood()] = /^-n ?\+(\d+)$/.exec(args.join(' ')) ?? [];
       return joined(linesOf([], shell).slice(Number(from) - 1));
+    },
+    head(args, shell) {
+      const [, count = notUnderstood()] = /^-(?:n ?)?(\d+)$/.exec(args.join(' ')) ?? [];
+      return joined(linesOf([], shell).slice(0, Number(count)));
+    },
+    tee(args, shell) {
+      const { flags, rest } = flagsOf(args, 'a');
+      const text = inputOf([], shell);
+      for (const path of rest)
+        shell.written.set(shell.pathOf(path), bounded(((flags.has('a') && shell.read(path)) || '') + text));
+      return text;
     },
     touch(paths, shell) {
       for (const path of paths) shell.written.set(shell.pathOf(path), shell.read(path) ?? '');
