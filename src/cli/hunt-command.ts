@@ -22,7 +22,7 @@ export function huntCommand(): Command {
     .option('--reset <command line>', 'empties those results before each run')
     .option(
       '--dependency <variable...>',
-      'a server to take away: a variable with its URL or host:port, or a port for the relay, as in 5433=localhost:5432',
+      'a server to take away: a variable with its address, two as in PGHOST:PGPORT, or a port for the relay, as in 5433=localhost:5432',
     )
     .option('--kill <command line>', 'kills a service that SIGKILL to --app does not reach, such as docker kill')
     .option('-p, --port <port>', 'port of the first broker; two more follow it (default any free ones)', parsePort)
@@ -37,10 +37,18 @@ export function huntCommand(): Command {
         .argParser(parseDuration)
         .default(milliseconds('5m'), '5m'),
     )
-    .option('--runs <count>', 'end the search after this many runs (default no limit; 5 with --faults)', parseTimes)
+    .option(
+      '--runs <count>',
+      'end the search after this many runs (default no limit; 5 with --faults; one of each kind with --only)',
+      parseTimes,
+    )
+    .option(
+      '--only <kind...>',
+      'try only these kinds of fault, such as kill, dependency or tombstone (docs/reference/hunt.md)',
+    )
     .option('--seed <seed>', 'the seed of the first run; a number or random', parseSeed, 1)
     .option('--fail-on-duplicates', 'fail also if a record is stored twice')
-    .option('--fail-on-stop', 'fail also if the service stops at a record that it cannot parse')
+    .option('--fail-on-stop', 'fail also if the service stops at a record that it cannot parse, or at a tombstone')
     .option('--allow-reordering', 'do not fail if a retry changes the order of the records of a key')
     .option('--save <file>', 'where to write the faults that were found', 'ottla-hunt.json')
     .option('--faults <file>', 'try the faults of this file instead of searching, as a regression test')
@@ -57,6 +65,8 @@ export function huntCommand(): Command {
       command.error("error: --input needs the service that reads it, such as --app 'node service.js'");
     for (const name of ['dependency', 'kill'] as const)
       if (flags[name] !== undefined && flags.app === undefined) command.error(`error: --${name} needs --app`);
+    if (flags.only !== undefined && flags.faults !== undefined)
+      command.error('error: --only chooses the faults of a search, and --faults does not search');
     if (flags.failOnStop && flags.input === undefined) command.error('error: --fail-on-stop needs --input');
     if (words.length === 0 && flags.input === undefined)
       command.error(
@@ -68,18 +78,24 @@ export function huntCommand(): Command {
         command.error(`error: --${name} needs the shell and the process groups of Linux or macOS; on Windows, use WSL`);
     }
     const { startHunted } = await import('../testing/index.ts');
-    const { dependencyOf, hunt } = await import('../hunt/index.ts');
-    const dependencies = [...new Set(flags.dependency)].map((text) => {
+    const { dependencyOf, hunt, idsNamed } = await import('../hunt/index.ts');
+    const parsed = <T>(name: 'dependency' | 'only', parse: (text: string) => T): T[] => {
       try {
-        return dependencyOf(text, process.env);
+        return (flags[name] ?? []).map(parse);
       } catch (error) {
-        return command.error(`error: --dependency: ${messageOf(error)}`);
+        return command.error(`error: --${name}: ${messageOf(error)}`);
       }
-    });
+    };
+    // PGHOST and PGPORT both name the same one.
+    const named = parsed('dependency', (text) => dependencyOf(text, process.env));
+    const dependencies = [...new Map(named.map((each) => [each.name, each])).values()];
+    const chosen = flags.only && { scenarioIds: parsed('only', (text) => text.split(',').flatMap(idsNamed)).flat() };
     const replay = ['ottla', 'hunt', ...replayFlags(flags), ...(words.length > 0 ? ['--', ...words] : [])]
       .map(shellWord)
       .join(' ');
-    process.exit(await holdProcess(hunt({ ...flags, words, dependencies, replay, startCluster: startHunted })));
+    process.exit(
+      await holdProcess(hunt({ ...flags, ...chosen, words, dependencies, replay, startCluster: startHunted })),
+    );
   });
 }
 

@@ -145,7 +145,7 @@ const LIMIT_MS = 300_000;
     'finds a line that is lost after the first commit in its first run, and prints how to repeat that',
     async () => {
       const story =
-        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after OffsetCommit 1[^]*committed before its result[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
+        /run 1, seed 1, a kill after a commit \(1 fault\)[^]*FOUND: 1 of 6 lines of the results is lost[^]*"\|order-0"[^]*after OffsetCommit 1[^]*committed before its result[^]*replay of 1 rule[^]*ottla hunt --app .* --results .* --reset .* --input orders=\S+ --wait 1s --faults \S+\n$/;
       expect(await hunt(...withTable('early'), ...input)).toEqual([3, expect.stringMatching(story)]);
     },
     LIMIT_MS,
@@ -172,8 +172,11 @@ const LIMIT_MS = 300_000;
         expect.stringMatching(/\n\nCompared, for 6 records of input: 6 lines of the results\.\nNo record was lost/),
       ]);
       expect(output).toMatch(/Control: when no consumer got .*"order-2", 1 of 6 lines of the results went missing/);
+      expect(output).toMatch(/Control: with another name in .*"order-2", 1 of 6 lines of the results changed/);
       expect(output).toContain('Tried: a rolling deployment.');
-      expect(output).toMatch(/Not tried: a long outage \(38 s\)\. It needs --time \d+m --runs \d+, or alone --seed 12/);
+      expect(output).toMatch(
+        /Not tried: a long outage \(38 s\)\. It needs --time \d+m --runs \d+, or alone --only broker-long-outage/,
+      );
       expect(output).toMatch(/Not tried, for lack of a producer .*: moving leaders/);
     },
     LIMIT_MS,
@@ -185,7 +188,7 @@ const LIMIT_MS = 300_000;
       withTable('leaving'),
       { api: 'OffsetCommit', call: 1, deploy: 'restart' },
       3,
-      /gets SIGTERM[^]*Cause: After SIGTERM, the application committed/,
+      /gets SIGTERM[^]*Cause: The offset of the input was committed before/,
     ],
     [
       'replaces a service that cannot run twice',
@@ -201,7 +204,13 @@ const LIMIT_MS = 300_000;
       3,
       /without the words that vary[^]*order-1"/,
     ],
-    ['blames a start that removes results', withTable('wiping'), KILL, 3, /Cause: The result was there before/],
+    [
+      'blames a start that removes results',
+      withTable('wiping'),
+      KILL,
+      3,
+      /printed the result before the restart[^]*deletes or replaces its stored results/,
+    ],
     [
       'does not blame the producer of a consumer without a group',
       app('following'),
@@ -214,7 +223,7 @@ const LIMIT_MS = 300_000;
       app('correct', saved('table', '')),
       KILL,
       1,
-      /calm run 1 of 2\n\nNothing was compared, because the application has written no record to Kafka[^]*--results/,
+      /\nNothing was compared, because the application has written no record to Kafka[^]*--results/,
     ],
     [
       'cannot judge if the results stay the same without a record',
@@ -253,7 +262,7 @@ const LIMIT_MS = 300_000;
       const kill = faults({ api: 'Produce', call: 2, kill: 'before' });
       expect(await hunt(...app('accepting', inbox), ...kill, ...command)).toEqual([
         3,
-        expect.stringContaining('Cause: The process ended with a record that it had accepted'),
+        expect.stringContaining('- The application confirms a request before a broker has stored its record'),
       ]);
       const starts = readFileSync(`${inbox}.times`, 'utf8').matchAll(/(\d+) (\d+)\n/g);
       const waits = [...starts].map(([, service, command]) => Number(command) - Number(service));
@@ -354,6 +363,7 @@ const LIMIT_MS = 300_000;
 
   test.concurrent.each([
     [['--app', 'true'], 2, 'name a service and its input'],
+    [['--app', 'true', ...input, '--only', 'kil'], 2, 'kil is no kind of fault. The kinds are kill-after-commit,'],
     [['--input', 'orders=x'], 2, '--input needs the service'],
     [['--app', 'true', '--input', `orders=${saved('empty.txt', '\n')}`], 1, 'has no records'],
     [['--app', 'true', '--input', saved('lines.txt', 'tea')], 1, 'name the topic: --input TOPIC='],

@@ -109,21 +109,21 @@ const LIMIT_MS = 300_000;
       'adding',
       faults(KILL),
       3,
-      /Expected: the text "tea 8"\nActual: +the text "tea \d+"\nA record was applied twice[^]*fetched before/,
+      /Expected: the text "tea 8"\nActual: +the text "tea \d+"\n[^]*was delivered twice[^]*their number is 8[^]*is applied again/,
     ],
     [
       'finds the records that are dropped in an outage of a dependency',
       'careless',
       failing(OUTAGE),
       3,
-      /lost[^]*STOCK_URL closes its connections[^]*works again[^]*went on without storing/,
+      /lost[^]*STOCK_URL closes its connections[^]*works again[^]*A failed write is logged/,
     ],
     [
       'finds a write that is repeated after a lost response',
       'adding',
       failing({ fail: 'cut' }),
       3,
-      /"tea 9"[^]*its response is lost[^]*repeated its work/,
+      /"tea 9"[^]*its response is lost[^]*repeats a write that has taken effect/,
     ],
     ['passes a service that repeats its writes', 'careful', failing({ ...OUTAGE, restart: 'SIGKILL' }), 0, /No record/],
     [
@@ -131,21 +131,28 @@ const LIMIT_MS = 300_000;
       'replacing',
       failing({ freeze: true }),
       3,
-      /"tea 37"[^]*An older value[^]*a second instance has taken[^]*frozen instance woke up/,
+      /"tea 37"[^]*in place of the frozen one[^]*expected line before the frozen instance woke up[^]*still writes what it holds/,
     ],
     [
       'finds a good record that is dropped with a bad one',
       'dropping',
       faults(BAD_RECORD),
       3,
-      /"order-3 1"[^]*not parse/,
+      /"order-3 1"[^]*Batch: .*unparsable[^]*other records of its batch/,
     ],
     [
       'finds a good record that is repeated with a bad one',
       'repeating',
       faults(BAD_RECORD),
       3,
-      /"tea 268"\nActual: +the text "tea \d+"\nA record was applied twice[^]*repeated good records/,
+      /"tea 268"\nActual: +the text "tea \d+"\n[^]*their sum is 268[^]*repeat records that it has applied/,
+    ],
+    [
+      'finds a good record that is dropped with a tombstone',
+      'dropping',
+      ['--only', 'tombstone'],
+      3,
+      /Batch: .*no value[^]*other records of its batch/,
     ],
     ['only states a stop at a bad record', 'careful', faults(BAD_RECORD), 0, /stops at the bad record.*--fail-on-stop/],
     [
@@ -174,6 +181,20 @@ const LIMIT_MS = 300_000;
       expect(await hunt(`STOCK_URL=${url} ${stock('careful')}`, [...ofResults, ...faults(KILL)])).toEqual([
         0,
         expect.stringMatching(/are wrong[^]*now comparing 8 lines of the results, without the words that vary/),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'does not take amounts from 1 on at the start of a line for serial numbers',
+    async () => {
+      const orders = ORDERS.map((_, at) => JSON.stringify({ item: `item-${at}`, price: at + 1 }));
+      const { url, flags } = await database();
+      const swapped = flags.with(1, `${flags[1]} | awk '{ print $2, $1 }'`);
+      expect(await hunt(`STOCK_URL=${url} ${stock('repeating')}`, [...swapped, ...faults(KILL)], orders)).toEqual([
+        3,
+        expect.stringMatching(/follow the input[^]*Expected: the text "\d item/),
       ]);
     },
     LIMIT_MS,

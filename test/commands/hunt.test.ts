@@ -104,7 +104,9 @@ const LIMIT_MS = 300_000;
       const [code, output] = await hunt(['--seed', '7', '--junit', junit], ...shop('careless'));
       expect([code, output]).toEqual([
         3,
-        expect.stringMatching(/FOUND: 1 of 4 records of orders is lost[^]*FAULT: [^]*Fix: /),
+        expect.stringMatching(
+          /FOUND: 1 of 4 records of orders is lost[^]*FAULT: [^]*(Cause|Possibilities)[^]*reproduce it/,
+        ),
       ]);
       expect(JSON.parse(readFileSync(join(folder, 'found.json'), 'utf8'))).toHaveLength(1);
       expect(readFileSync(junit, 'utf8')).toContain('<failure message="FOUND: 1 of 4');
@@ -116,7 +118,8 @@ const LIMIT_MS = 300_000;
     'kills the application after a commit',
     async () => {
       const app = ['--app', shop('billing').join(' '), ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' })];
-      const story = /bills is lost[^]*"order 1"[^]*commits offset 2[^]*starts again[^]*committed before its result/;
+      const story =
+        /bills is lost[^]*"order 1"[^]*commits orders-0 up to and including offset 1[^]*instance 2 starts[^]*committed before its result/;
       expect(await hunt(app, ...shop('careful'))).toEqual([3, expect.stringMatching(story)]);
     },
     LIMIT_MS,
@@ -133,7 +136,7 @@ const LIMIT_MS = 300_000;
         shop('filing').join(' '),
         ...faults({ api: 'OffsetCommit', call: 2, kill: 'after' }, ...more),
       ];
-      const story = /FOUND: the command exited with 1[^]*is killed[^]*a row is missing[^]*Commit an offset only after/;
+      const story = /FOUND: the command exited with 1[^]*is killed[^]*a row is missing/;
       expect(await hunt(app, ...shop('checking'))).toEqual([3, expect.stringMatching(story)]);
     },
     LIMIT_MS,

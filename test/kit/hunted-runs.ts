@@ -1,36 +1,39 @@
 /** Results of runs of `ottla hunt`, for the tests of its pure functions. */
-import { calmOf } from '../../src/hunt/results/baseline.ts';
-import { Ledger, RESULTS, type Books, type StoredRecord } from '../../src/hunt/history/history.ts';
-import type { Calm, Run } from '../../src/hunt/results/run.ts';
+import { faultOf, type Fault } from '../../src/hunt/faults/kinds.ts';
+import { baselineOf } from '../../src/hunt/results/baseline.ts';
+import { OpenHistory, RESULTS, type History, type StoredRecord } from '../../src/hunt/history/history.ts';
+import type { Baseline, Run } from '../../src/hunt/results/run.ts';
 
 /** @param texts each is `value` or `key=value` */
 export const recordsOf = (topicName: string, texts: readonly string[]): StoredRecord[] =>
   texts.map((text, offset) => {
     const [, key = null, value = ''] = /^(?:(\w+)=)?(.*)$/s.exec(text) ?? [];
     const topic = { name: topicName, id: topicName };
-    return { topicName, topic, partition: 0, offset, content: text, key, value: Buffer.from(value) };
+    return { topicName, topic, partition: 0, offset, content: text, bytesHash: text, key, value: Buffer.from(value) };
   });
+
+export const faultsOf = (...rules: object[]): Fault[] => rules.map(faultOf);
 
 export const ORDERS = ['order-1', 'order-2', 'order-3'];
 
-/** The ledger of a service that has read `ORDERS`, and has written records to `bills` or lines to its database. */
-export const booksOf = (bills: readonly string[], lines: readonly string[] = []): Books => ({
-  ...new Ledger(),
+/** The history of a service that has read `ORDERS`, and has written records to `bills` or lines to its database. */
+export const historyOf = (bills: readonly string[], lines: readonly string[] = []): History => ({
+  ...new OpenHistory(),
   stored: [...recordsOf('orders', ORDERS), ...recordsOf('bills', bills)],
   lines: recordsOf(RESULTS, lines),
   workMs: 0,
   progressMs: 0,
 });
 
-export const runOf = (ledger: Books, changes: Partial<Run> = {}): Run => ({
-  plan: { name: 'a run', rules: [] },
+export const runOf = (history: History, changes: Partial<Run> = {}): Run => ({
+  plan: { name: 'a run', faults: [] },
   ending: 'ended',
-  ledger,
-  events: [],
-  rules: [],
+  history,
+  faults: [],
+  faultEvents: [],
   exitCode: 0,
   commandLines: [],
-  appLines: [],
+  instances: [],
   findings: [],
   hasClient: true,
   resultsFailure: undefined,
@@ -47,8 +50,9 @@ export const runOf = (ledger: Books, changes: Partial<Run> = {}): Run => ({
   input: [],
   compacted: new Set(),
   dependencies: [],
+  registry: undefined,
   missed: undefined,
-  hasWithheld: false,
+  hasTampered: false,
   startMs: -6_000,
   commandStartMs: -5_500,
   commandEndMs: 0,
@@ -56,4 +60,4 @@ export const runOf = (ledger: Books, changes: Partial<Run> = {}): Run => ({
   ...changes,
 });
 
-export const calmWith = (first: Books, second = first): Calm => calmOf(runOf(first), runOf(second), 0);
+export const baselineWith = (first: History, second = first): Baseline => baselineOf(runOf(first), runOf(second), 0);

@@ -3,7 +3,7 @@ import { KEPT_BYTES, RESULTS, type Written } from './history.ts';
 
 const WORDS = /-?[\p{L}\p{N}_]+(?:[.:@+-][\p{L}\p{N}_]+)*/gu;
 const TIME = /^\d{4}-\d\d-\d\d|^\d\d?:\d\d/;
-const MAX_WORDS = 200;
+const MAX_WORDS = 1_000;
 const MIN_SERIALS = 4;
 
 /** Undefined for a binary value. A value that was cut can end within a character. */
@@ -18,6 +18,8 @@ export function columnsOf(record: Written): Row {
   const words = textOf(record)?.match(WORDS) ?? [];
   return [record.key, ...words.slice(0, record.value?.length === KEPT_BYTES ? -1 : MAX_WORDS)];
 }
+
+export const isNumber = (word: string | null | undefined): boolean => /^-?\d+(\.\d+)?$/.test(word ?? '');
 
 export const isTime = (word: string | null | undefined): boolean => TIME.test(word ?? '');
 
@@ -40,13 +42,17 @@ function numberingColumns(rows: readonly Row[]): number[] {
  * The columns that a fault may change, although the calm runs agree in them: a date or a time that is not from the input, and a
  * serial number, because a database uses one up for each insert that it repeats or rejects.
  */
-export function incidentalColumns(records: readonly Written[], inputs: readonly Written[]): Set<number> {
+export function incidentalColumns(
+  records: readonly Written[],
+  inputs: readonly Written[],
+  mayHaveSerials: boolean,
+): Set<number> {
   const rows = records.map(columnsOf);
   const inputText = inputs.map(({ key, value }) => `${key} ${value?.toString()}`).join('\n');
   const columns = new Set<number>();
   for (const [column, word] of (rows[0] ?? []).entries())
     if (isTime(word) && !inputText.includes(word ?? '')) columns.add(column);
-  if (records[0]?.topicName !== RESULTS) return columns;
+  if (!mayHaveSerials || records[0]?.topicName !== RESULTS) return columns;
   // Behind the start of a line, such numbers can also be counts, or amounts of the input.
   const isSerial = (column: number): boolean =>
     column === 1 || (rows.length >= inputs.length && numberingColumns(inputs.map(columnsOf)).length === 0);
@@ -61,10 +67,10 @@ export function stableColumns(runs: readonly (readonly Written[])[], incidental:
   const width = tables.flat().reduce((most, { length }) => Math.max(most, length), 0);
   const all = Array.from({ length: width }, (_, column) => column).filter((column) => !incidental.has(column));
   // A counter has the same values in each run, but may give them to other records. So the columns with names come first.
-  const isNumber = (column: number): number => Number(/^-?[\d.]+$/.test(tables[0]?.[0]?.[column] ?? '') && column > 0);
+  const rankOf = (column: number): number => Number(column > 0 && isNumber(tables[0]?.[0]?.[column]));
   const stable: number[] = [];
   let classes = tables.map((rows) => rows.map(() => 0));
-  for (const column of all.sort((one, other) => isNumber(one) - isNumber(other))) {
+  for (const column of all.sort((one, other) => rankOf(one) - rankOf(other))) {
     const ids = new Map<string, number>();
     const idOf = (text: string): number => ids.get(text) ?? ids.set(text, ids.size).size - 1;
     const finer = tables.map((rows, run) => rows.map((row, at) => idOf(`${classes[run]?.[at]} ${row[column]}`)));

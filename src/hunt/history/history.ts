@@ -5,17 +5,24 @@ import { placeKey, type Commit, type Link, type Place, type SeenRequest } from '
 /** Stands for the topic of the lines of `--results`. No topic has a space in its name. */
 export const RESULTS = 'the results';
 /** Of a value. */
-export const KEPT_BYTES = 400;
+export const KEPT_BYTES = 4_000;
+/** No JSON, Avro, Protobuf, XML or number. */
+export const BAD_VALUE = '{unparsable';
 
+/** A key or value with a schema is here in the JSON that `ottla consume` prints. */
 export interface Written {
   /** Without the parts of the name that vary between runs. */
   readonly topicName: string;
   /** A hash of key and value. */
   readonly content: string;
+  /** A hash of their bytes before decoding. */
+  readonly bytesHash: string;
   /** In Latin-1, so that equal texts are equal bytes. */
   readonly key: string | null;
   /** The first bytes. */
   readonly value: Buffer | null;
+  /** For a value with a schema: gives other JSON the same format. Throws if it does not fit. */
+  readonly encode?: (json: string) => Buffer;
 }
 
 export interface StoredRecord extends Written, Place {
@@ -73,9 +80,18 @@ export interface Application {
   readonly hasExited: boolean;
 }
 
-export const idOf = ({ topicName, content }: Written): string => `${topicName} ${content}`;
+export interface Event {
+  readonly atMs: number;
+  readonly text: string;
+}
 
-export class Ledger {
+export const idOf = ({ topicName, bytesHash }: Written): string => `${topicName} ${bytesHash}`;
+
+/** Whether it cannot be parsed, or is a tombstone. */
+export const isBad = ({ value }: Written): boolean => value === null || value.includes(BAD_VALUE);
+
+/** The history of a run that goes on. */
+export class OpenHistory {
   /** What a consumer with `read_committed` gets, in the order of each partition. */
   readonly stored: StoredRecord[] = [];
   readonly aborted: StoredRecord[] = [];
@@ -83,8 +99,10 @@ export class Ledger {
   lines: readonly StoredRecord[] = [];
   /** What it had printed before the application started. */
   linesAtStart: readonly StoredRecord[] = [];
-  /** What it had printed before an instance of the application started again, or woke up. */
-  linesBeforeRestart: readonly StoredRecord[] = [];
+  /** What it had printed before an instance of the application started again, or woke up. Undefined if it has not run then. */
+  linesBeforeRestart: readonly StoredRecord[] | undefined;
+  /** The steps of a deployment or a freeze, and the ends of outages. */
+  readonly events: Event[] = [];
   /** By `idOf`, in the order of arrival. */
   readonly offers = new Map<string, { readonly record: Written; readonly attempts: Offer[] }>();
   readonly deliveries: Move[] = [];
@@ -119,11 +137,10 @@ type Unchangeable<T> = T extends (infer Item)[]
       ? ReadonlySet<Item>
       : T;
 
-/** A ledger for those who only read it. */
-export type Books = { readonly [Name in keyof Ledger]: Unchangeable<Ledger[Name]> };
+export type History = { readonly [Name in keyof OpenHistory]: Unchangeable<OpenHistory[Name]> };
 
 /** The stored records that a consumer was sent. */
-export function readRecords({ stored, deliveries }: Books): StoredRecord[] {
+export function readRecords({ stored, deliveries }: History): StoredRecord[] {
   const spans = new Map<string, { readonly from: number; readonly to: number }>();
   for (const [key, moves] of groupBy(deliveries, placeKey))
     spans.set(key, {

@@ -1,7 +1,6 @@
-/** Fills a ledger from the traffic and the logs, until the next reset of the cluster. */
+/** Fills a history from the traffic and the logs, until the next reset of the cluster. */
 import { systemClock } from '../../base/index.ts';
 import {
-  contentOf,
   dataBatches,
   isAborted,
   LATEST,
@@ -38,32 +37,27 @@ import {
   TxnOffsetCommit,
   type ProduceRequest,
 } from '../../wire/messages/index.ts';
-import type { RecordCursor } from '../../wire/records/index.ts';
-import { idOf, KEPT_BYTES, type Ledger, type Offer, type Written } from './history.ts';
+import type { Decoder } from './decoder.ts';
+import { idOf, type OpenHistory, type Offer } from './history.ts';
 
 const EARLIEST = -2;
 const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
 
-const writtenOf = (topicName: string, record: RecordCursor): Written => ({
-  topicName,
-  content: contentOf(record),
-  key: record.key?.toString('latin1') ?? null,
-  value: record.value && Buffer.from(record.value.subarray(0, KEPT_BYTES)),
-});
-
-export class Bookkeeper implements Check {
+export class Recorder implements Check {
   readonly apis = [
     ...[Produce, Fetch, ListOffsets, OffsetFetch, OffsetCommit, TxnOffsetCommit, EndTxn, ShareAcknowledge],
     ...[ShareFetch, JoinGroup, ConsumerGroupHeartbeat, StreamsGroupHeartbeat],
   ];
-  readonly #ledger: Ledger;
+  readonly #history: OpenHistory;
+  readonly #decoder: Decoder;
   readonly #stored: StoredRecords;
   readonly #account: Account;
   /** The next offset to read, by `placeKey`. */
   readonly #readEnds = new Map<string, number>();
 
-  constructor(ledger: Ledger, { stored, account }: CheckContext) {
-    this.#ledger = ledger;
+  constructor(history: OpenHistory, decoder: Decoder, { stored, account }: CheckContext) {
+    this.#decoder = decoder;
+    this.#history = history;
     this.#stored = stored;
     this.#account = account;
   }
@@ -76,18 +70,18 @@ export class Bookkeeper implements Check {
     for (const { timestamp } of exchange.bodyOf(ListOffsets.request)?.topics.flatMap(({ partitions }) => partitions) ??
       [])
       if (timestamp === LATEST || timestamp === EARLIEST)
-        this.#ledger.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
+        this.#history.listedEnds.add(timestamp === LATEST ? 'latest' : 'earliest');
     return JOINS.has(request.api) ? this.#joins(exchange, request) : undefined;
   }
 
   delivered({ topic, partition, request, range: [from, to], fetchOffset = from }: Delivery): void {
-    const atMs = (this.#ledger.unrestMs = systemClock.elapsed());
-    this.#ledger.deliveries.push({ topic, partition, request, from: Math.max(from, fetchOffset), to, atMs });
+    const atMs = (this.#history.unrestMs = systemClock.elapsed());
+    this.#history.deliveries.push({ topic, partition, request, from: Math.max(from, fetchOffset), to, atMs });
   }
 
   committed(commit: Commit): void {
-    this.#ledger.commits.push(commit);
-    this.#ledger.progressMs = systemClock.elapsed();
+    this.#history.commits.push(commit);
+    this.#history.progressMs = systemClock.elapsed();
   }
 
   beganAtEnd({ groupId, offset: to, requests: [, request], topic, partition }: StartAtEnd): void {
@@ -95,7 +89,7 @@ export class Bookkeeper implements Check {
     const committed = this.#account.offsets.committedAt(place).get(groupId ?? '');
     const from = committed ?? this.#account.fetches.firstOffsetOf(place) ?? 0;
     const had = groupId === undefined ? 'no group' : committed === undefined ? 'no offset' : 'offset';
-    if (from < to) this.#ledger.jumps.push({ ...place, request, from, to, had, atMs: request.arrivedMs });
+    if (from < to) this.#history.jumps.push({ ...place, request, from, to, had, atMs: request.arrivedMs });
   }
 
   /** Without those of share groups, which hold no partitions. */
@@ -118,7 +112,7 @@ export class Bookkeeper implements Check {
   }
 
   /**
-   * Adds the new records of the logs. Returns false if a partition cannot be read.
+   * Adds the new records of the logs, which the decoder completes later. Returns false if a partition cannot be read.
    * @param isLast whether to read beyond open transactions, without their records
    */
   read(isLast: boolean): boolean {
@@ -132,15 +126,13 @@ export class Bookkeeper implements Check {
       for (const batch of dataBatches(log, this.#readEnds.get(placeKey(place)) ?? 0, end)) {
         const openFrom = log.producerChecks.entry(batch.producerId)?.currentTransactionFirstOffset ?? -1;
         const isOpen = batch.isTransactional && openFrom >= 0 && openFrom <= batch.baseOffset;
-        const list = isOpen || isAborted(log, batch) ? this.#ledger.aborted : this.#ledger.stored;
-        for (const record of mapRecords(batch, (each) => ({
-          ...writtenOf(topicName, each),
-          ...place,
-          offset: each.offset,
-        })))
+        const list = isOpen || isAborted(log, batch) ? this.#history.aborted : this.#history.stored;
+        for (const record of mapRecords(batch, (each) =>
+          this.#decoder.read(each, { ...place, topicName, offset: each.offset }),
+        ))
           list.push(record);
         this.#readEnds.set(placeKey(place), batch.nextOffset);
-        if (list === this.#ledger.stored) this.#ledger.progressMs = this.#ledger.workMs = systemClock.elapsed();
+        if (list === this.#history.stored) this.#history.progressMs = this.#history.workMs = systemClock.elapsed();
       }
     }
     return isComplete;
@@ -177,10 +169,10 @@ export class Bookkeeper implements Check {
   #count({ api, client, link, arrivedMs }: SeenRequest, isAnswered: boolean): void {
     const clientId = stableName(client.id);
     const key = `${api} ${clientId}`;
-    const before = this.#ledger.callers.get(key);
+    const before = this.#history.callers.get(key);
     const times = before?.times ?? [];
     times.push(arrivedMs);
-    this.#ledger.callers.set(key, {
+    this.#history.callers.set(key, {
       api,
       clientId,
       times,
@@ -191,19 +183,19 @@ export class Bookkeeper implements Check {
 
   #produces(body: ProduceRequest, request: SeenRequest): Outcome {
     const { acks, timeoutMs } = body;
-    const ledger = this.#ledger;
-    ledger.longestTimeoutMs = Math.max(ledger.longestTimeoutMs, timeoutMs);
-    ledger.unrestMs = request.arrivedMs;
+    const history = this.#history;
+    history.longestTimeoutMs = Math.max(history.longestTimeoutMs, timeoutMs);
+    history.unrestMs = request.arrivedMs;
     const offers = partitionsProduced(body, this.#stored).flatMap(({ topic, partition, batch, entryIn }) => {
       if (topic === undefined || batch === undefined) return [];
       const { producerId: id, producerEpoch: epoch, baseSequence: sequence } = batch;
       const producer = id < 0 ? undefined : { id, epoch, sequence };
       const offer: Offer = { topic, partition, request, acks, producer, isAcknowledged: false };
       const topicName = stableName(topic.name);
-      ledger.writers.set(topicName, (ledger.writers.get(topicName) ?? new Set()).add(request.link));
-      for (const record of mapRecords(batch, (each) => writtenOf(topicName, each))) {
-        const known = ledger.offers.get(idOf(record));
-        if (known === undefined) ledger.offers.set(idOf(record), { record, attempts: [offer] });
+      history.writers.set(topicName, (history.writers.get(topicName) ?? new Set()).add(request.link));
+      for (const record of mapRecords(batch, (each) => this.#decoder.read(each, { topicName }))) {
+        const known = history.offers.get(idOf(record));
+        if (known === undefined) history.offers.set(idOf(record), { record, attempts: [offer] });
         else known.attempts.push(offer);
       }
       return { offer, entryIn };
@@ -232,14 +224,14 @@ export class Bookkeeper implements Check {
 
   /** For JoinGroup, and for the heartbeats of the newer protocols. */
   #joins(exchange: Exchange, request: SeenRequest): Outcome {
-    const ledger = this.#ledger;
+    const history = this.#history;
     const { memberEpoch = 0, sessionTimeoutMs = 0 } = exchange.body as Joining;
-    ledger.longestTimeoutMs = Math.max(ledger.longestTimeoutMs, sessionTimeoutMs);
-    if (memberEpoch === 0) ledger.joining.add(request);
-    ledger.hasMembers = true;
+    history.longestTimeoutMs = Math.max(history.longestTimeoutMs, sessionTimeoutMs);
+    if (memberEpoch === 0) history.joining.add(request);
+    history.hasMembers = true;
     return {
       ended: () => {
-        if (ledger.joining.delete(request)) ledger.unrestMs = systemClock.elapsed();
+        if (history.joining.delete(request)) history.unrestMs = systemClock.elapsed();
       },
     };
   }

@@ -1,25 +1,48 @@
-/** The causes that a story can name, with their fixes, and the known bugs of client libraries that look like them. */
+/** Chooses what the report says about the cause. The hunt does not see the code of a service, so it names one only if the events prove it. */
 import { FIXES, type Client, type Fix } from '../../observing/index.ts';
 
-export interface Cause {
+const MAX_POSSIBILITIES = 3;
+
+/** What the events of a run show about one result and its input. */
+export interface Facts {
+  readonly outcome: 'missing' | 'wrong' | 'duplicated' | 'reordered' | 'standstill' | 'failure';
+  /** Whether a wrong value can be explained by a record that has no effect, and by one that has it twice. */
+  readonly mayLack?: boolean;
+  readonly mayRepeat?: boolean;
+  /** The faults that have happened. `writes` are those of the brokers that make a request fail. */
+  readonly faults: readonly ('dependency' | 'registry' | 'bad record' | 'writes')[];
+  /** Whether an instance has ended, has run beside another, or has woken up from a freeze. */
+  readonly instances: readonly ('ended' | 'overlapped' | 'woke')[];
+  readonly isRedelivered?: boolean;
+  /** Whether a commit has passed the input, and when: before the end of the last instance that got it, or with no end after it. */
+  readonly commit?: 'before an end' | 'lasting' | undefined;
+  /** What a consumer had when it began at the end of the partition, behind the input. */
+  readonly skippedWith?: 'offset' | 'no offset' | 'no group' | undefined;
+  /** Whether the result was stored when the first instance had ended. Undefined if that is unknown. */
+  readonly wasStored?: boolean | undefined;
+  /** Whether the application reads nothing from Kafka. */
+  readonly hasNoInput?: boolean;
+  /** The fate of the last attempt to send the result. Undefined for a result outside Kafka. */
+  readonly send?: 'none' | 'failed' | 'moved' | 'sequence gap' | 'acknowledged' | 'unsafe' | 'aborted' | undefined;
+  /** How a record was sent again after an attempt without success: without idempotence, or in the same or a new session. */
+  readonly retry?: 'plain' | 'same session' | 'new session' | undefined;
+}
+
+interface Mistake {
   readonly text: string;
-  readonly fix: Fix;
+  readonly fits: (facts: Facts) => boolean;
   /** By a pattern for the library's name and version, or for its default client id. */
   readonly bugs?: readonly (readonly [RegExp, string])[];
 }
 
+interface Cause extends Mistake {
+  readonly fix: Fix;
+}
+
 const SARAMA_SEQUENCES = [
   /sarama/,
-  'Sarama 1.42.1 mixes up sequence numbers when its idempotent AsyncProducer retries (https://github.com/IBM/sarama/issues/2803). ' +
-    'Send one record at a time with SyncProducer.',
+  'Sarama 1.42.1 mixes up sequence numbers when its idempotent AsyncProducer retries (https://github.com/IBM/sarama/issues/2803).',
 ] as const;
-
-/** For a producer that has acks=all already. */
-export const IDEMPOTENCE_ALONE: Fix = {
-  ...FIXES.idempotence,
-  java: FIXES.idempotence.librdkafka,
-  sarama: 'Set Producer.Idempotent = true, which needs Net.MaxOpenRequests = 1.',
-};
 
 // The requests do not show whether a commit is automatic.
 const LATER_COMMIT: Fix = {
@@ -27,98 +50,32 @@ const LATER_COMMIT: Fix = {
   librdkafka:
     'Store or commit an offset only after its work has ended and its results are delivered. By default, the client stores it when it hands out the record (enable.auto.offset.store).',
   kafkajs:
-    'Commit an offset only after its work and its send() have ended. An automatic commit follows when eachMessage or eachBatch returns.',
+    'Commit an offset only after its work has ended. An automatic commit follows when eachMessage or eachBatch returns, even if eachBatch has returned early.',
   other: 'Commit an offset only after its work has ended and its results are stored.',
 };
 
-const followedBy = (fix: Fix, sentence: string): Fix => ({
-  ...Object.fromEntries(Object.entries(fix).map(([library, text]) => [library, `${text} ${sentence}`])),
-  other: `${fix.other} ${sentence}`,
-});
+const isMissing = ({ outcome }: Facts): boolean => outcome === 'missing';
+const isWrong = ({ outcome }: Facts): boolean => outcome === 'wrong';
+const lacks = (facts: Facts): boolean => isMissing(facts) || facts.mayLack === true;
+const repeats = ({ outcome, mayRepeat }: Facts): boolean => outcome === 'duplicated' || mayRepeat === true;
+const had = ({ faults, instances }: Facts, ...events: (Facts['faults'] | Facts['instances'])[number][]): boolean =>
+  events.some((event) => [...faults, ...instances].includes(event));
 
-/** For two causes whose requests and results are the same. */
-export const either = (one: Cause, other: Cause): Cause => ({
-  text: `${one.text} Or ${other.text.replace(/^./, (letter) => letter.toLowerCase())}`,
-  fix: followedBy(one.fix, `In the second case: ${other.fix.other}`),
-});
-
+/** `fits` says that the events admit no other cause. The first one that does counts. */
 export const CAUSES = {
-  mistaken: {
-    text: 'The producer used a sequence number twice, so the broker took the record for a retry and stored nothing.',
-    fix: FIXES.sequences,
-    bugs: [
-      SARAMA_SEQUENCES,
-      [/kafkajs/, 'kafkajs 2.2.4 reuses sequence numbers after one of several concurrent sends has failed.'],
-    ],
-  },
-  sequenceGap: {
-    text: 'The sequence numbers of the idempotent producer had a gap after a failure, and the producer did not recover.',
-    fix: { other: 'After OUT_OF_ORDER_SEQUENCE_NUMBER, create a new producer and send the record again.' },
-    bugs: [
-      SARAMA_SEQUENCES,
-      [
-        /aiokafka/,
-        'aiokafka 0.12.0 counts the sequence numbers of a batch that has expired in an outage, and the broker then refuses all later ' +
-          'ones (https://github.com/aio-libs/aiokafka/issues/1017).',
-      ],
-    ],
-  },
-  unsafeAcks: { text: 'The producer does not wait until all replicas have a record.', fix: FIXES.acks },
-  leftOut: {
-    text: 'The producer wrote to several partitions at once, and its retry left out the one whose leader had moved.',
-    fix: { other: 'Send to one partition with each send().' },
-    bugs: [
-      [
-        /kafkajs/,
-        'kafkajs 2.2.4 sends no retry to a broker that has answered the first attempt, and resolves send() all the same ' +
-          '(https://github.com/tulios/kafkajs/pull/1798).',
-      ],
-    ],
-  },
-  gaveUp: { text: 'The producer gave up, and the application went on without the record.', fix: FIXES.sendAgain },
-  aborted: {
-    text: 'The transaction of the record was aborted, and the application did not repeat it.',
-    fix: FIXES.goBack,
-  },
-  earlyCommit: {
-    text: 'The offset of the input was committed before its result was stored, so nobody processed the input again.',
-    fix: LATER_COMMIT,
-  },
-  committedAtStop: {
-    text: 'After SIGTERM, the application committed the offset of an input whose result it had not stored.',
-    fix: {
-      kafkajs:
-        'On SIGTERM, finish each record whose offset gets committed. If eachBatch returns early, eachBatchAutoResolve commits the whole batch.',
-      other: 'On SIGTERM, finish each record whose offset gets committed, and close the consumer after that.',
-    },
-  },
-  diedWithRecord: {
-    text: 'The process ended with a record that it had accepted, before a broker had stored it. The record was only in its memory.',
-    fix: {
-      other:
-        'Confirm a request only after the broker has acknowledged its record, or first store the record in a database (an outbox).',
-    },
-  },
-  removedAtStart: {
-    text: 'The result was there before the restart, and is gone after it. Its input was committed, so nobody processed it again.',
-    fix: { other: 'Keep the stored results when the application starts.' },
-  },
-  forgottenState: {
-    text: 'The value comes from state in memory, which the restart has lost.',
-    fix: { other: 'Store that state together with the offsets, and load it at the start.' },
-  },
   noGroup: {
     text: 'The consumer has no group, so nothing keeps its position, and it began again at the end of the partition.',
     fix: { other: 'Give the consumer a group id and commit its offsets, or store its position with its results.' },
+    fits: (facts) => isMissing(facts) && facts.skippedWith === 'no group',
   },
   noOffset: {
     text: 'The group had no committed offset yet, so its consumer began again at the end of the partition.',
     fix: FIXES.earliest,
+    fits: (facts) => isMissing(facts) && facts.skippedWith === 'no offset',
     bugs: [
       [
         /(?<!confluent-)kafka-go/,
-        'kafka-go with StartOffset: LastOffset loses all records before its first commit ' +
-          '(https://github.com/segmentio/kafka-go/issues/1319). Set StartOffset: kafka.FirstOffset.',
+        'kafka-go with StartOffset: LastOffset loses all records before its first commit (https://github.com/segmentio/kafka-go/issues/1319).',
       ],
     ],
   },
@@ -128,170 +85,212 @@ export const CAUSES = {
       other:
         'Upgrade the library, and seek to the end only on purpose. With auto.offset.reset=earliest, a reset loses nothing.',
     },
+    fits: (facts) => isMissing(facts) && facts.skippedWith === 'offset',
     bugs: [
       [
         /(?<!confluent-)kafka-python/,
-        'kafka-python 2.2.8 resets its position if poll() times out before the committed offsets arrive ' +
-          '(https://github.com/dpkp/kafka-python/pull/2629). Upgrade to 2.2.10 or newer.',
+        'kafka-python 2.2.8 resets its position if poll() times out before the committed offsets arrive (https://github.com/dpkp/kafka-python/pull/2629).',
       ],
     ],
   },
-  neverSent: {
-    text: 'The record never reached a broker. The application or its producer dropped it after the fault.',
-    fix: FIXES.sendAgain,
+  unsafeAcks: {
+    text: 'The producer does not wait until all replicas have a record.',
+    fix: FIXES.acks,
+    fits: (facts) => isMissing(facts) && facts.send === 'unsafe',
   },
-  droppedInSequence: {
-    text: 'The record never reached a broker. The application or its idempotent producer dropped it after the fault.',
+  reusedSequence: {
+    text: 'The producer used a sequence number twice, so the broker took the record for a retry and stored nothing.',
+    fix: FIXES.sequences,
+    fits: (facts) => isMissing(facts) && facts.send === 'acknowledged',
+    bugs: [
+      SARAMA_SEQUENCES,
+      [/kafkajs/, 'kafkajs 2.2.4 reuses sequence numbers after one of several concurrent sends has failed.'],
+    ],
+  },
+  gaveUp: {
+    text: 'The producer gave up, and the application went on without the record.',
     fix: FIXES.sendAgain,
-    bugs: [SARAMA_SEQUENCES],
+    fits: (facts) => isMissing(facts) && facts.send === 'failed' && facts.instances.length === 0,
+  },
+  earlyCommit: {
+    text: 'The offset of the input was committed before its result was stored, and then the instance ended. Nobody got the input again.',
+    fix: LATER_COMMIT,
+    fits: (facts) =>
+      isMissing(facts) &&
+      facts.commit === 'before an end' &&
+      facts.wasStored === false &&
+      facts.faults.length === 0 &&
+      !facts.isRedelivered,
+  },
+  skippedAgain: {
+    text: 'The application got the input again after a restart, and skipped it: it committed the offset without the result.',
+    fix: {
+      other:
+        'Commit a record that comes again only when its result is stored. If the application marks records as seen, store the mark together with the result.',
+    },
+    fits: (facts) =>
+      isMissing(facts) &&
+      facts.isRedelivered === true &&
+      facts.commit === 'lasting' &&
+      facts.wasStored === false &&
+      had(facts, 'ended') &&
+      !had(facts, 'bad record', 'registry', 'writes'),
   },
   overtaken: {
-    text: 'The producer sent later records while the failed one waited for its retry.',
+    text: 'The producer is not idempotent, and later records passed the failed one while it waited for its retry.',
     fix: FIXES.idempotence,
+    fits: ({ outcome, retry }) => outcome === 'reordered' && retry === 'plain',
     bugs: [
       [
         /sarama/,
-        'The AsyncProducer of Sarama 1.42.1 reorders retries even with Net.MaxOpenRequests = 1 ' +
-          '(https://github.com/IBM/sarama/issues/2619). SyncProducer with one record at a time does not.',
+        'The AsyncProducer of Sarama 1.42.1 reorders retries even with Net.MaxOpenRequests = 1 (https://github.com/IBM/sarama/issues/2619).',
       ],
     ],
-  },
-  resentLate: {
-    text: 'The producer is idempotent, but it sent later records before it sent the failed one again.',
-    fix: { other: 'After a failed send, send no later record of that key until the failed one is acknowledged.' },
-    bugs: [SARAMA_SEQUENCES],
-  },
-  storedTwice: {
-    text: 'The application stored the result twice, as it does if it processes its input again.',
-    fix: { other: 'Store results under a unique key, so that a repetition changes nothing.' },
   },
   retried: {
     text: 'The producer is not idempotent, so the broker could not recognize its retry.',
     fix: FIXES.idempotence,
+    fits: ({ outcome, retry }) => outcome === 'duplicated' && retry === 'plain',
   },
-  newEpoch: {
+  newSession: {
     text: 'The producer sent the record again with a new id or epoch, so the broker could not recognize the retry.',
     fix: FIXES.oneSession,
+    fits: ({ outcome, retry }) => outcome === 'duplicated' && retry === 'new session',
     bugs: [
       SARAMA_SEQUENCES,
       [
         /rdkafka|confluent-kafka/,
-        'librdkafka 2.8.0 raises its epoch if a batch behind a refused one gets OUT_OF_ORDER_SEQUENCE_NUMBER ' +
-          '(https://github.com/confluentinc/librdkafka/issues/4953). Set max.in.flight=1.',
+        'librdkafka 2.8.0 raises its epoch if a batch behind a refused one gets OUT_OF_ORDER_SEQUENCE_NUMBER, unless max.in.flight=1 (https://github.com/confluentinc/librdkafka/issues/4953).',
       ],
     ],
   },
-  newSequence: {
-    text: 'The record was sent again with a new sequence number, so the broker could not recognize the retry.',
-    fix: {
-      other: 'Leave retries to the producer instead of repeating a send, or let consumers drop repeated records.',
-    },
-    bugs: [SARAMA_SEQUENCES],
-  },
-  repeatedWork: {
-    text: 'The application wrote the record again, as it does if it repeats a send or processes its input again.',
-    fix: { other: 'Write results and offsets in one transaction, or let consumers drop repeated records.' },
-  },
-  appliedTwice: {
-    text: 'The application got records again whose work it had done already, and applied them a second time.',
-    fix: {
-      java: 'In Kafka Streams, set processing.guarantee=exactly_once_v2. Otherwise store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
-      other:
-        'Store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
-    },
-  },
-  retriedWrite: {
-    text: 'The application repeated its work after the dependency had failed, and so applied a record more than once.',
-    fix: {
-      other:
-        'A write can take effect although it fails. Store the id or offset of each record in the same transaction as its effect, and skip a record that is stored already.',
-    },
-  },
-  wentOn: {
-    text: 'The dependency failed, and the application went on without storing the result.',
-    fix: {
-      other:
-        'Repeat a failed write until it succeeds, or exit. Commit no offset behind a record whose write has failed.',
-    },
-  },
-  committedAtExit: {
-    text: 'The application exited when the dependency failed, but it committed the offset of a record that it had not stored.',
-    fix: followedBy(LATER_COMMIT, 'With automatic commits, most clients also commit when the consumer is closed.'),
-  },
-  queuedInOutage: {
-    text: 'While the dependency was down, the application committed input whose results were only in its memory. The restart lost them.',
-    fix: { other: 'Commit an offset only after the dependency has stored the result, or keep the queue on a disk.' },
-  },
-  notRecovered: {
-    text: 'The application made no more progress after the dependency had failed, although the dependency worked again.',
-    fix: { other: 'Open a new connection and repeat the write, or exit so that the service is restarted.' },
-  },
-  staleWrite: {
-    text: 'The frozen instance woke up and wrote what it still held, although another instance had taken its partitions.',
-    fix: {
-      other:
-        'Store a version or the offset with each result, and let a write succeed only if it is newer. For results in Kafka, use transactions.',
-    },
-  },
-  droppedWithBadRecord: {
-    text: 'The application gave up good records together with the one that it could not parse.',
-    fix: {
-      other: 'Handle the error for each record, not for a whole batch. Skip or park only the record that has failed.',
-    },
-  },
-  retriedBatch: {
-    text: 'The application repeated good records together with the one that it could not parse.',
-    fix: { other: 'Handle the error for each record, not for a whole batch. Repeat only the record that has failed.' },
-  },
-  stoppedAtBadRecord: {
-    text: 'The application does not get past a record that it cannot parse.',
-    fix: { other: 'Skip such a record, or write it to a topic for dead letters.' },
-  },
-  failureAfterKill: {
-    text: 'The application has lost or repeated work when it was killed or replaced, or a test does not allow for its restart.',
-    fix: {
-      other:
-        'Commit an offset only after its result is stored, and store results so that a repetition changes nothing.',
-    },
-  },
-  standstill: {
-    text: 'After the fault, the application made no more progress, although the cluster was healthy again.',
-    fix: {
-      other:
-        'Look for a call of the client that never returns, or a consumer that has ended. Exit after an error without a recovery, so that the service is restarted.',
-    },
-  },
-  failure: {
-    text: 'A client did not get over a fault that a cluster can have at any time, or a test does not allow for its effect.',
-    fix: {
-      other:
-        'Handle the error in the output above. Give tests about a minute, because rebalances and retries take seconds.',
-    },
-  },
 } as const satisfies Record<string, Cause>;
 
-/** The bugs that plain turbulence avoids (`turbulence/client-bugs.ts`). */
-export const STOPPING_BUGS = {
-  coordinatorMoves: [
-    /rdkafka|confluent-kafka/,
-    'librdkafka 2.16.0 never reads a new partition if its coordinator moves before it has fetched the offsets ' +
-      '(https://github.com/confluentinc/librdkafka/issues/5586). Restart the consumer after that error.',
-  ],
-  closedFetch: [/kafkajs/, 'kafkajs 2.2.4 can loop for ever in disconnect() after a broker has closed its fetch.'],
-  closedTransaction: [
-    /rdkafka|confluent-kafka/,
-    'librdkafka 2.16.0 can hang in a transaction after its connections were closed. Set metadata.recovery.strategy=none.',
-  ],
-} as const;
+/** `fits` says that no event speaks against the mistake. The likeliest come first. */
+export const MISTAKES = {
+  removedAtStart: {
+    text: 'The application deletes or replaces its stored results when it starts.',
+    fits: (facts) => isMissing(facts) && facts.wasStored === true,
+  },
+  sequenceGap: {
+    text: 'The idempotent producer does not recover from a gap in its sequence numbers, and the application keeps using it.',
+    fits: ({ send }) => send === 'sequence gap',
+    bugs: [
+      SARAMA_SEQUENCES,
+      [
+        /aiokafka/,
+        'aiokafka 0.12.0 counts the sequence numbers of a batch that has expired in an outage, and the broker then refuses all later ones (https://github.com/aio-libs/aiokafka/issues/1017).',
+      ],
+    ],
+  },
+  leftOut: {
+    text: 'One send goes to several partitions, and its retry leaves out the one whose leader has moved.',
+    fits: (facts) => isMissing(facts) && facts.send === 'moved',
+    bugs: [
+      [
+        /kafkajs/,
+        'kafkajs 2.2.4 sends no retry to a broker that has answered the first attempt, and resolves send() all the same (https://github.com/tulios/kafkajs/pull/1798).',
+      ],
+    ],
+  },
+  abortedWork: {
+    text: 'After an aborted transaction, the application does not go back to the committed offsets.',
+    fits: (facts) => isMissing(facts) && facts.send === 'aborted',
+  },
+  resent: {
+    text: 'The application or its library repeats a failed send as a new one, which idempotence does not cover.',
+    fits: ({ retry }) => retry === 'same session' || retry === 'new session',
+    bugs: [SARAMA_SEQUENCES],
+  },
+  staleWrite: {
+    text: 'An instance that has lost its partitions still writes what it holds, and nothing rejects that write.',
+    fits: (facts) => isWrong(facts) && had(facts, 'woke'),
+  },
+  lookupAsBadRecord: {
+    text: 'A failed request to the registry is handled like a record that cannot be decoded, and the record is skipped.',
+    fits: (facts) => lacks(facts) && had(facts, 'registry'),
+  },
+  droppedBatch: {
+    text: 'An error at one record makes the application give up other records of its batch.',
+    fits: (facts) => lacks(facts) && had(facts, 'bad record'),
+  },
+  repeatedBatch: {
+    text: 'An error at one record makes the application repeat records that it has applied already.',
+    fits: (facts) => repeats(facts) && had(facts, 'bad record', 'registry'),
+  },
+  blocked: {
+    text: 'The application tries the same record for ever, or an error at that record ends its consumer.',
+    fits: (facts) => facts.outcome === 'standstill' && had(facts, 'bad record'),
+  },
+  notRecovered: {
+    text: 'A failed request ends the consumer while the process stays up, or the application keeps a broken connection or a cached error.',
+    fits: (facts) => facts.outcome === 'standstill' && had(facts, 'dependency', 'registry', 'writes'),
+  },
+  appliedTwice: {
+    text: 'A record that is delivered again is applied again.',
+    fits: (facts) => repeats(facts) && facts.isRedelivered === true,
+  },
+  onlyInMemory: {
+    text: 'An offset is committed while its result is only in memory, as in a queue or a batch, or by the automatic commit at a close.',
+    fits: (facts) => lacks(facts) && facts.commit === 'before an end' && facts.wasStored !== true,
+  },
+  ignoredFailure: {
+    text: 'A failed write is logged, or given up after some retries, and the application goes on.',
+    fits: (facts) => lacks(facts) && had(facts, 'dependency', 'writes'),
+    bugs: [SARAMA_SEQUENCES],
+  },
+  retriedWrite: {
+    text: 'A retry after a failed request applies a record again, or repeats a write that has taken effect.',
+    fits: (facts) => repeats(facts) && had(facts, 'dependency', 'writes'),
+  },
+  fallback: {
+    text: 'A failed lookup is replaced by a default value.',
+    fits: (facts) => isWrong(facts) && had(facts, 'dependency', 'registry'),
+  },
+  markedEarly: {
+    text: 'A record is marked as seen before its result is stored, and so is skipped when it is tried again.',
+    fits: (facts) => lacks(facts) && (facts.isRedelivered === true || had(facts, 'dependency', 'registry')),
+  },
+  staleCache: {
+    text: 'An instance loads its state at its start, not when it gets its partitions, and so misses what the other one wrote meanwhile.',
+    fits: (facts) => isWrong(facts) && had(facts, 'overlapped'),
+  },
+  forgottenState: {
+    text: 'The result depends on state in memory, which a new instance does not have.',
+    fits: (facts) => (isWrong(facts) || isMissing(facts)) && !facts.hasNoInput && had(facts, 'ended', 'overlapped'),
+  },
+  diedWithRecord: {
+    text: 'The application confirms a request before a broker has stored its record.',
+    fits: (facts) => isMissing(facts) && facts.hasNoInput === true && had(facts, 'ended'),
+  },
+} as const satisfies Record<string, Mistake>;
 
-export function explain(cause: Cause | 'unsure', clients: readonly Client[]): string[] {
-  if (cause === 'unsure') return ['The cause is unsure. The timeline has all that the brokers have seen of it.'];
-  const { text, fix, bugs = [] } = cause;
-  const library = clients[0]?.library;
-  const known = bugs.filter(([pattern]) => clients.some(({ id, software }) => pattern.test(`${software} ${id}`)));
+export type Explanation =
+  { readonly cause: keyof typeof CAUSES } | { readonly possibilities: readonly (keyof typeof MISTAKES)[] };
+
+export function explanationOf(facts: Facts): Explanation {
+  const fitting = <Name extends string>(table: Record<Name, Mistake>): Name[] =>
+    (Object.keys(table) as Name[]).filter((name) => table[name].fits(facts));
+  const [cause] = fitting(CAUSES);
+  return cause === undefined ? { possibilities: fitting(MISTAKES).slice(0, MAX_POSSIBILITIES) } : { cause };
+}
+
+/** @param client chooses the words of the fix, and the known bugs */
+export function explain(explanation: Explanation, client: Client | undefined): string[] {
+  const bugsOf = (mistakes: readonly Mistake[]): string[] =>
+    [...new Set(mistakes.flatMap(({ bugs = [] }) => bugs))]
+      .filter(([pattern]) => pattern.test(`${client?.software} ${client?.id}`))
+      .map(([, bug]) => `A known bug to rule out: ${bug}`);
+  if ('cause' in explanation) {
+    const cause: Cause = CAUSES[explanation.cause];
+    const fix = (client?.library && cause.fix[client.library]) ?? cause.fix.other;
+    return [`Cause: ${cause.text}`, `Fix: ${fix}`, ...bugsOf([cause])];
+  }
+  const mistakes = explanation.possibilities.map((name) => MISTAKES[name]);
+  if (mistakes.length === 0) return ['The cause is unsure.'];
   return [
-    `Cause: ${text}`,
-    `Fix: ${(library && fix[library]) ?? fix.other}`,
-    ...known.map(([, bug]) => `This looks like a known bug: ${bug}`),
+    'The cause is unsure. Possibilities that fit these events:',
+    ...mistakes.map(({ text }) => `  - ${text}`),
+    ...bugsOf(mistakes),
   ];
 }

@@ -1,34 +1,42 @@
-/** What the two runs without faults have shown. */
+/** What the runs without faults have shown. */
 import { counted } from '../../base/index.ts';
 import { placeName } from '../../observing/index.ts';
 import { expectedOf, type ExpectedTopic } from './comparing.ts';
 import { RESULTS } from '../history/history.ts';
+import type { Relayed } from '../service/relay.ts';
 import type { HuntOptions } from './options.ts';
-import type { Calm, Run } from './run.ts';
+import type { Baseline, Run } from './run.ts';
 import { amountsIn, standstillIn } from './standstill.ts';
+import { standsForAllInput } from './totals.ts';
 import { named } from './wording.ts';
 
-export function calmOf(first: Run, second: Run, startWaitMs: number, later: readonly Run[] = []): Calm {
-  const delays = [first, second].flatMap(({ ledger, commandStartMs, startMs, durationMs }) => {
+export function baselineOf(
+  first: Run,
+  second: Run,
+  startWaitMs: number,
+  { later = [], mayHaveSerials = true }: Partial<Baseline> = {},
+): Baseline {
+  const delays = [first, second].flatMap(({ history, commandStartMs, startMs, durationMs }) => {
     const atMs =
-      ledger.commits.find(({ request }) => request.arrivedMs > commandStartMs)?.request.arrivedMs ?? Infinity;
+      history.commits.find(({ request }) => request.arrivedMs > commandStartMs)?.request.arrivedMs ?? Infinity;
     // A commit after SIGTERM says nothing about the timer.
     return atMs > startMs + durationMs ? [] : atMs - commandStartMs;
   });
   return {
-    expected: expectedOf([second, first, ...later]),
+    expected: expectedOf([second, first, ...later], mayHaveSerials),
+    mayHaveSerials,
     first,
     second,
     later,
     commitMs: delays.at(-1),
     hasCommitted: first.application.hasCommitted || second.application.hasCommitted,
-    pauseMs: Math.max(...[first, second].map(({ ledger, commandEndMs }) => ledger.workMs - commandEndMs)),
+    pauseMs: Math.max(...[first, second].map(({ history, commandEndMs }) => history.workMs - commandEndMs)),
     startWaitMs,
   };
 }
 
 /** Whether `--app` has results that are compared. */
-export const comparesResults = ({ expected, second: run }: Calm): boolean =>
+export const comparesResults = ({ expected, second: run }: Baseline): boolean =>
   expected.topics.some(({ name }) => run.application.writes.has(name));
 
 export const ADDRESS_ADVICE =
@@ -43,13 +51,19 @@ export const OWN_BROKERS_ADVICE =
   'The hunt cannot disturb brokers that a test starts itself, as with startBroker or Testcontainers. Let the test use ' +
   'the address in KAFKA_BOOTSTRAP_SERVERS if that is set, or hunt the service without the test: ottla hunt --app COMMAND --input TOPIC=FILE';
 
+/** Whether the relay has had no request since the application got the second half of its input. */
+function fallsSilent({ requests }: Relayed, { history: { deliveries } }: Run): boolean {
+  const halfMs = deliveries[deliveries.length >> 1]?.atMs ?? -Infinity;
+  return requests.every(({ atMs }) => atMs < halfMs);
+}
+
 /** Why nothing can be learnt from a calm run, and what to do. */
 export function calmFailureOf(
   run: Run,
   { app, results, words }: HuntOptions,
   hasOwnBrokers: boolean,
 ): readonly string[] | undefined {
-  const { ending, exitCode, ledger, resultsFailure } = run;
+  const { ending, exitCode, history, resultsFailure } = run;
   const ofAddress = run.hasClient ? [] : [ADDRESS_ADVICE];
   const unreachable = run.dependencies.find(({ failure }) => failure !== undefined);
   if (unreachable !== undefined) return [`the relay of ${unreachable.name} has no server: ${unreachable.failure}`];
@@ -71,12 +85,12 @@ export function calmFailureOf(
     return ['a calm run did not end within --time. A service that never ends belongs in --app', ...ofAddress];
   if (ending === 'unreadable') return ['a partition could not be read'];
   if (exitCode !== 0) return [`the command exited with ${exitCode} on a calm cluster`, ...ofAddress];
-  if (hasOwnBrokers && ledger.stored.length === 0) return [OWN_BROKERS, OWN_BROKERS_ADVICE];
+  if (hasOwnBrokers && history.stored.length === 0) return [OWN_BROKERS, OWN_BROKERS_ADVICE];
   const advice = words.length > 0 ? [ADDRESS_ADVICE, OWN_BROKERS_ADVICE] : [];
-  if (ledger.callers.size === 0)
+  if (history.callers.size === 0)
     return ['no client has read or written a record in the cluster of the hunt', ...advice];
-  if (ledger.stored.length === 0) return ['no record was written to the cluster of the hunt', ...advice];
-  const read = new Set(ledger.deliveries.map(({ topic }) => topic.name));
+  if (history.stored.length === 0) return ['no record was written to the cluster of the hunt', ...advice];
+  const read = new Set(history.deliveries.map(({ topic }) => topic.name));
   if (run.input.length > 0 && !run.input.some(([topic]) => read.has(topic))) {
     const reads = [...run.application.reads].join(', ') || 'no topic that exists';
     return [`the application has got no record of --input. It reads ${reads}`];
@@ -84,7 +98,7 @@ export function calmFailureOf(
   if (resultsFailure !== undefined) return [resultsFailure];
   // The connections of an application that has exited no longer show how far it has fetched.
   const reader = { ...run.application, hasFetched: run.application.hasFetched || run.application.hasExited };
-  const [stop, ...behind] = (run.plan.first === undefined && standstillIn(ledger, reader)) || [];
+  const [stop, ...behind] = (run.plan.first === undefined && standstillIn(history, reader)) || [];
   if (stop !== undefined)
     return [
       'the application does not reach the end of its input, even without faults',
@@ -96,13 +110,13 @@ export function calmFailureOf(
     app !== undefined &&
     results === undefined &&
     words.length === 0 &&
-    amountsIn(ledger, run.application).results === 0
+    amountsIn(history, run.application).results === 0
   )
     return [
       'the application has written no record to Kafka',
       `If it has failed, its output below may say why. ${RESULTS_ADVICE}`,
     ];
-  if (results !== undefined && ledger.lines.length === 0)
+  if (results !== undefined && history.lines.length === 0)
     return [
       '--results printed nothing after a calm run',
       ...(run.plan.first === undefined
@@ -110,9 +124,18 @@ export function calmFailureOf(
         : ['It did print results after the first calm run.']),
       'Each run sends the same records. If the service stores which ones it has processed, --reset must delete that too.',
     ];
-  const unused = run.dependencies.find(({ times }) => times.length === 0);
+  const unused = run.dependencies.find(({ requests }) => requests.length === 0);
+  const bypassed = run.dependencies.find((each) => each.namesItself && fallsSilent(each, run));
+  if (unused === undefined && bypassed !== undefined)
+    return [
+      `the application may go round the relay of --dependency ${bypassed.name}`,
+      `The server has named its own port in a response, and no request has passed the relay in the second half of the work.`,
+      'Make the client keep the address that it is given. For a replica set of MongoDB, add directConnection=true to the URL.',
+    ];
   if (unused === undefined) return undefined;
-  const where = /^\d/.test(unused.name) ? `localhost:${unused.name} as the address` : 'the address from that variable';
+  const where = /^\d/.test(unused.name)
+    ? `localhost:${unused.name} as the address`
+    : 'the address that it gets in its variables';
   return [
     `no request has passed the relay of --dependency ${unused.name} during the work`,
     `The application must use ${where}.`,
@@ -124,7 +147,7 @@ export const amountOf = ({ name, records }: ExpectedTopic): string =>
   `${counted(records.length, name === RESULTS ? 'line' : 'record')} of ${name}`;
 
 /** What is compared. That leaves out the records of `--input`, which no fault affects. */
-export function comparedOf({ expected, second: run }: Calm): string[] {
+export function comparedOf({ expected, second: run }: Baseline): string[] {
   const isInput = (name: string): boolean =>
     run.input.some(([topic]) => topic === name) && !run.application.writes.has(name);
   return expected.topics.flatMap((topic) => {
@@ -144,7 +167,7 @@ export function comparedOf({ expected, second: run }: Calm): string[] {
 }
 
 /** What the hunt cannot see. */
-export function limitsOf({ expected, second: run }: Calm): string[] {
+export function limitsOf({ expected, second: run }: Baseline): string[] {
   const { reads, writes } = run.application;
   const countOf = (names: ReadonlySet<string>): number =>
     expected.topics.reduce((sum, { name, records }) => sum + (names.has(name) ? records.length : 0), 0);
@@ -153,9 +176,15 @@ export function limitsOf({ expected, second: run }: Calm): string[] {
   );
   const inputs = countOf(reads);
   const results = countOf(writes);
-  if (results > 0 && results < inputs && !expected.topics.some(({ hasUpdates }) => hasUpdates))
+  const hasTotals =
+    expected.topics.some(({ hasUpdates }) => hasUpdates) || standsForAllInput(run.history, run.application);
+  if (results > 0 && results < inputs && !hasTotals)
     lines.push(
       `Even without faults, ${inputs} records gave only ${counted(results, 'result')}. The hunt takes that for intended; check that it is.`,
+    );
+  for (const { name, requests } of run.dependencies.filter((each) => fallsSilent(each, run)))
+    lines.push(
+      `The relay of ${name} has had ${counted(requests.length, 'request')}, and none in the second half of the work. If its client goes on without the relay, no fault has reached it there.`,
     );
   return lines;
 }

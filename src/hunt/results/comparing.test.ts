@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { booksOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
 import { differences, expectedOf } from './comparing.ts';
 import { RESULTS } from '../history/history.ts';
 
@@ -7,12 +7,12 @@ type Output = 'topic' | 'compacted topic' | 'table';
 
 /** Each text has the records or lines of one run, separated by commas. */
 function compare(output: Output, first: string, second: string, actual: string): string {
-  const booksIn = (text: string): ReturnType<typeof booksOf> =>
-    output === 'table' ? booksOf([], text.split(',')) : booksOf(text.split(','));
+  const historyIn = (text: string): ReturnType<typeof historyOf> =>
+    output === 'table' ? historyOf([], text.split(',')) : historyOf(text.split(','));
   const compacted = new Set(output === 'compacted topic' ? ['bills'] : []);
-  const expected = expectedOf([runOf(booksIn(first), { compacted }), runOf(booksIn(second))]);
+  const expected = expectedOf([runOf(historyIn(first), { compacted }), runOf(historyIn(second))]);
   const name = output === 'table' ? RESULTS : 'bills';
-  const difference = differences(expected, booksIn(actual)).find(({ topic }) => topic.name === name);
+  const difference = differences(expected, historyIn(actual)).find(({ topic }) => topic.name === name);
   if (difference === undefined) return 'not compared';
   const { missing, unexpected, duplicated } = difference;
   const parts = [
@@ -71,8 +71,8 @@ test.each([
   ['amounts of the input', ['a 1', 'b 2', 'c 3', 'd 4']],
   ['counts of more records than rows', [...'abbcccdddd']],
 ])('the numbers from 1 on are compared if they are %s', (_, input) => {
-  const calm = runOf({ ...booksOf([], ['a|1', 'b|2', 'c|3', 'd|4']), stored: recordsOf('orders', input) });
-  const actual = { ...calm.ledger, lines: recordsOf(RESULTS, ['a|1', 'b|2', 'c|3', 'd|8']) };
-  const missing = differences(expectedOf([calm, calm]), actual).flatMap((difference) => difference.missing);
+  const baseline = runOf({ ...historyOf([], ['a|1', 'b|2', 'c|3', 'd|4']), stored: recordsOf('orders', input) });
+  const actual = { ...baseline.history, lines: recordsOf(RESULTS, ['a|1', 'b|2', 'c|3', 'd|8']) };
+  const missing = differences(expectedOf([baseline, baseline]), actual).flatMap((difference) => difference.missing);
   expect(missing.map(({ content }) => content)).toEqual(['d|4']);
 });

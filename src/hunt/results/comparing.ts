@@ -3,7 +3,7 @@ import { groupBy, occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
 import { resembles } from '../../testing/index.ts';
 import { columnsOf, haveSameItems, incidentalColumns, stableColumns } from '../history/columns.ts';
-import { idOf, RESULTS, type Application, type Books, type StoredRecord } from '../history/history.ts';
+import { idOf, RESULTS, type Application, type History, type StoredRecord } from '../history/history.ts';
 
 export interface ExpectedTopic {
   readonly name: string;
@@ -36,7 +36,7 @@ export interface Difference {
 }
 
 interface CalmRun {
-  readonly ledger: Books;
+  readonly history: History;
   readonly application: Application;
   readonly compacted: ReadonlySet<string>;
 }
@@ -46,7 +46,7 @@ type Identity = (record: StoredRecord) => string;
 /** Kafka Streams writes to these topics whenever it flushes a cache, and writes again after a failure. */
 export const OF_STREAMS = /-(changelog|repartition)$/;
 
-const byTopic = ({ stored, lines }: Books): Map<string, StoredRecord[]> =>
+const byTopic = ({ stored, lines }: History): Map<string, StoredRecord[]> =>
   groupBy([...stored, ...lines], ({ topicName }) => topicName);
 
 const contentOf: Identity = ({ content }) => content;
@@ -92,12 +92,12 @@ function areMerged(runs: readonly (readonly StoredRecord[])[]): boolean {
 }
 
 /** @param runs calm runs; the records of the first one stand for all */
-export function expectedOf(runs: readonly [CalmRun, ...CalmRun[]]): Expected {
-  const [{ ledger, application, compacted }] = runs;
-  const all = runs.map((run) => byTopic(run.ledger));
+export function expectedOf(runs: readonly [CalmRun, ...CalmRun[]], mayHaveSerials = true): Expected {
+  const [{ history, application, compacted }] = runs;
+  const all = runs.map((run) => byTopic(run.history));
   const names = [...new Set(all.flatMap((topics) => [...topics.keys()]))];
   const hasStores = names.some((name) => name.endsWith('-changelog'));
-  const inputs = ledger.stored.filter(({ topicName }) => application.reads.has(topicName));
+  const inputs = history.stored.filter(({ topicName }) => application.reads.has(topicName));
   const topics: ExpectedTopic[] = [];
   const varying: string[] = [];
   for (const name of names.filter((each) => !OF_STREAMS.test(each))) {
@@ -109,7 +109,7 @@ export function expectedOf(runs: readonly [CalmRun, ...CalmRun[]]): Expected {
     const [records = []] = compared;
     const hasRepeats = written.some((each) => distinct(each).length < each.length);
     if (areEquallyMany(compared))
-      topics.push({ name, hasUpdates, hasRepeats, records, ...samenessOf(compared, inputs) });
+      topics.push({ name, hasUpdates, hasRepeats, records, ...samenessOf(compared, inputs, mayHaveSerials) });
     else varying.push(name);
   }
   return { topics, varying };
@@ -118,9 +118,10 @@ export function expectedOf(runs: readonly [CalmRun, ...CalmRun[]]): Expected {
 function samenessOf(
   runs: readonly StoredRecord[][],
   inputs: readonly StoredRecord[],
+  mayHaveSerials: boolean,
 ): Pick<ExpectedTopic, 'sameness' | 'columns'> {
   const [records = []] = runs;
-  const incidental = incidentalColumns(records, inputs);
+  const incidental = incidentalColumns(records, inputs, mayHaveSerials);
   if (incidental.size === 0 && areEqual(runs)) return { sameness: 'records' };
   const columns = stableColumns(runs, incidental);
   const rows = records.map(columnsOf);
@@ -132,8 +133,8 @@ function samenessOf(
   return { sameness: telling.some((column) => column > 0) ? 'words' : hasKeys ? 'keys' : 'number', columns };
 }
 
-export function differences({ topics, varying }: Expected, ledger: Books): Difference[] {
-  const stored = byTopic(ledger);
+export function differences({ topics, varying }: Expected, history: History): Difference[] {
+  const stored = byTopic(history);
   // The random part of a name can happen to look like a word.
   const unknown = [...stored].filter(([name]) => !varying.includes(name) && !topics.some((each) => each.name === name));
   return topics.map((topic) => {
@@ -180,7 +181,7 @@ export interface Reordering {
  * that one follows, the application has repeated both, and their last order is right. Records without a key have no order, and neither
  * have those of two processes, which may read the partitions of their input in any sequence.
  */
-export function reorderings({ stored, offers, interruptions }: Books): Reordering[] {
+export function reorderings({ stored, offers, interruptions }: History): Reordering[] {
   const keyed = stored.filter(({ key }) => key !== null);
   const lanes = groupBy(keyed, (record) => `${placeKey(record)} ${record.key}`);
   return [...lanes.values()].flatMap((lane) => {

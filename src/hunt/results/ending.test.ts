@@ -1,17 +1,17 @@
 import { expect, test } from '@jest/globals';
-import { booksOf, calmWith, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/kit/hunted-runs.ts';
 import { endingOf, type Moment, type Standing } from './ending.ts';
-import type { Books, Move } from '../history/history.ts';
+import type { History, Move } from '../history/history.ts';
 
-const ALL = booksOf(['a', 'b', 'c']);
-const SOME = booksOf(['a']);
-const NONE = booksOf([]);
-const REPLAY = { name: 'a replay', rules: [], isReplay: true };
-const OUTAGE = { name: '', rules: [{ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' } as const] };
-const BAD_RECORD = { name: 'a bad record', rules: [{ topic: 'orders', badRecord: 2 }] };
+const ALL = historyOf(['a', 'b', 'c']);
+const SOME = historyOf(['a']);
+const NONE = historyOf([]);
+const REPLAY = { name: 'a replay', faults: [], isReplay: true };
+const OUTAGE = { name: '', faults: faultsOf({ dependency: 'DB', call: 1, fail: 'refuse', for: '40 s' }) };
+const BAD_RECORD = { name: 'a bad record', faults: faultsOf({ topic: 'orders', badRecord: 2 }) };
 
 /** A service that fetches from these offsets, one in each second, and writes results for a minute. */
-const fetching = (...offsets: number[]): Books => ({
+const fetching = (...offsets: number[]): History => ({
   ...SOME,
   deliveries: offsets.map(
     (from, at) => ({ topic: { name: 'orders', id: '' }, partition: 0, from, to: 3, atMs: at * 1_000 }) as Move,
@@ -35,13 +35,13 @@ function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
       nowMs: seconds * 1_000 + 1,
       flags: { wait: 20_000 },
       untilMs: 300_000,
-      plan: { name: 'a run', rules: [] },
-      calm: calmWith(ALL),
-      ledger: ALL,
+      plan: { name: 'a run', faults: [] },
+      baseline: baselineWith(ALL),
+      history: ALL,
       hasSent: true,
       launchedMs: 0,
       outageEndMs: -Infinity,
-      isRulePending: false,
+      awaitsCommit: false,
       hasUnreadResults: false,
       needsResults: true,
       app,
@@ -57,48 +57,55 @@ test.each<Case>([
   ['with all results', {}, {}, 'ended at 3'],
   ['with all results and no commit', {}, { hasCommitted: false }, 'ended at 6'],
   ['whose first commit is still to come', {}, { hasCommitted: false, canCommit: true }, 'ended at 65'],
-  ['with fewer results than inputs', { ledger: SOME }, {}, 'ended at 12'],
-  ['without a result or a commit', { ledger: NONE }, { hasCommitted: false }, 'ended at 35'],
+  ['with fewer results than inputs', { history: SOME }, {}, 'ended at 12'],
+  ['with a count of all inputs', { history: historyOf([], ['3']) }, {}, 'ended at 3'],
+  ['with a count that lacks an input', { history: historyOf([], ['2']) }, {}, 'ended at 12'],
+  ['without a result or a commit', { history: NONE }, { hasCommitted: false }, 'ended at 35'],
   ['during a rebalance', {}, { isJoining: true }, 'ended at 20'],
-  ['with the results of the first', { plan: { name: '', rules: [], first: runOf(ALL) } }, {}, 'ended at 1'],
+  ['with the results of the first', { plan: { name: '', faults: [], first: runOf(ALL) } }, {}, 'ended at 1'],
   ['whose command does not end', { hasSent: false }, {}, 'late at 300'],
 ])('a calm run %s', (_, moment, standing, expected) => {
-  expect(endOf({ calm: undefined, ...moment }, standing)).toBe(expected);
+  expect(endOf({ baseline: undefined, ...moment }, standing)).toBe(expected);
 });
 
 test.each<Case>([
   ['without an application', { app: undefined }, {}, 'ended at 0'],
   ['with all results', {}, {}, 'ended at 1'],
   ['with all results, during an outage', { outageEndMs: 8_000 }, {}, 'ended at 9'],
-  ['whose rule waits for a commit', { isRulePending: true }, { hasCommitted: false }, 'ended at 6'],
-  ['that lacks results of committed input', { ledger: SOME }, {}, 'ended at 20'],
-  ['that lacks results, with a longer --wait', { ledger: SOME, flags: { wait: 90_000 } }, {}, 'ended at 90'],
-  ['that lacks results after a long outage of a dependency', { ledger: SOME, plan: OUTAGE }, {}, 'ended at 40'],
-  ['that lacks results in a replay', { ledger: SOME, plan: REPLAY }, {}, 'ended at 5'],
-  ['that lacks results of a timer', { ledger: SOME, calm: calmWith({ ...ALL, workMs: 24_000 }) }, {}, 'ended at 32'],
-  ['with a wrong value', { ledger: booksOf(['a', 'b', 'c', 'd']) }, {}, 'ended at 20'],
-  ['that stops at a bad record', { ledger: SOME, plan: BAD_RECORD }, { hasFetched: false }, 'stuck at 12'],
+  ['whose rule waits for a commit', { awaitsCommit: true }, { hasCommitted: false }, 'ended at 6'],
+  ['that lacks results of committed input', { history: SOME }, {}, 'ended at 20'],
+  ['that lacks results, with a longer --wait', { history: SOME, flags: { wait: 90_000 } }, {}, 'ended at 90'],
+  ['that lacks results after a long outage of a dependency', { history: SOME, plan: OUTAGE }, {}, 'ended at 40'],
+  ['that lacks results in a replay', { history: SOME, plan: REPLAY }, {}, 'ended at 5'],
+  [
+    'that lacks results of a timer',
+    { history: SOME, baseline: baselineWith({ ...ALL, workMs: 24_000 }) },
+    {},
+    'ended at 32',
+  ],
+  ['with a wrong value', { history: historyOf(['a', 'b', 'c', 'd']) }, {}, 'ended at 20'],
+  ['that stops at a bad record', { history: SOME, plan: BAD_RECORD }, { hasFetched: false }, 'stuck at 12'],
   [
     'that repeats the records before a bad one',
-    { ledger: fetching(0, 0, 0, 0), plan: BAD_RECORD },
+    { history: fetching(0, 0, 0, 0), plan: BAD_RECORD },
     { hasFetched: false },
     'stuck at 12',
   ],
   [
     'that is slow beside a bad record',
-    { ledger: fetching(0, 0, 1, 2), plan: BAD_RECORD },
+    { history: fetching(0, 0, 1, 2), plan: BAD_RECORD },
     { hasFetched: false },
     'stuck at 72',
   ],
   [
     'that must not stop at a bad record',
-    { ledger: SOME, plan: BAD_RECORD, flags: { wait: 0, failOnStop: true } },
+    { history: SOME, plan: BAD_RECORD, flags: { wait: 0, failOnStop: true } },
     { hasFetched: false },
     'stuck at 70',
   ],
-  ['that lacks results of uncommitted input', { ledger: SOME }, { hasCommitted: false }, 'stuck at 70'],
-  ['that lacks results in an open transaction', { ledger: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
-  ['whose command waits for lost results', { ledger: SOME, hasSent: false }, {}, 'waiting at 20'],
+  ['that lacks results of uncommitted input', { history: SOME }, { hasCommitted: false }, 'stuck at 70'],
+  ['that lacks results in an open transaction', { history: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
+  ['whose command waits for lost results', { history: SOME, hasSent: false }, {}, 'waiting at 20'],
   ['during a deployment', {}, { isDeploying: true }, 'late at 300'],
 ])('a run with faults %s', (_, moment, standing, expected) => {
   expect(endOf(moment, standing)).toBe(expected);

@@ -16,6 +16,7 @@ export interface HuntFlags {
   /** In ms. */
   readonly time: number;
   readonly runs?: number;
+  readonly only?: readonly string[];
   readonly seed: number;
   readonly failOnDuplicates?: true;
   readonly failOnStop?: true;
@@ -31,6 +32,8 @@ export interface HuntOptions extends HuntFlags {
   /** The command; empty if `input` replaces it. */
   readonly words: readonly string[];
   readonly dependencies: readonly Dependency[];
+  /** The ids of the scenarios that `only` names. */
+  readonly scenarioIds?: readonly string[];
   /** The command line that tries the saved faults. */
   readonly replay: string;
   /** A parameter, so that the bundle of the hunt has no second copy of the broker. */

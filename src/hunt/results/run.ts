@@ -1,34 +1,26 @@
 /** The plan of a run, and its result. */
 import type { Finding } from '../../testing/index.ts';
+import type { FaultEvent } from '../faults/active-faults.ts';
+import type { Observed } from '../faults/aim.ts';
+import type { Fault } from '../faults/kinds.ts';
+import type { Tampered } from '../faults/tampering.ts';
+import type { Life } from '../service/program.ts';
 import type { Expected } from './comparing.ts';
-import type { Input } from '../service/input.ts';
-import type { Application, Books } from '../history/history.ts';
-import type { Relayed } from '../service/relay.ts';
-import type { HuntRule } from '../faults/rules.ts';
-import type { Withheld } from '../faults/withholding.ts';
 
 export interface Plan {
   readonly name: string;
-  readonly rules: readonly HuntRule[];
+  readonly faults: readonly Fault[];
   readonly turbulenceSeed?: number;
-  /** The rules whose pace of input a calm run imitates. */
-  readonly pacedFor?: readonly HuntRule[];
+  /** The faults whose pace of input a calm run imitates. */
+  readonly pacedFor?: readonly Fault[];
   /** Whether an earlier run has shown that the missing results do not come late. */
   readonly isReplay?: boolean;
   /** For a control. */
-  readonly withheld?: Withheld;
+  readonly tampered?: Tampered;
   /** For the second calm run, which can end when it has as many results as the first. */
   readonly first?: Run;
-  /** For a calm run, in place of `Calm.startWaitMs`. */
+  /** For a calm run, in place of `Baseline.startWaitMs`. */
   readonly startWaitMs?: number;
-}
-
-export interface Event {
-  readonly atMs: number;
-  readonly text: string;
-  readonly rule?: HuntRule;
-  /** Whether the event is the end of a dependency's outage. Other events without a rule are those of instances. */
-  readonly isOfRelay?: boolean;
 }
 
 /**
@@ -38,32 +30,28 @@ export interface Event {
 export type Ending = 'ended' | 'waiting' | 'stuck' | 'late' | 'unreadable' | 'crashed' | 'deaf' | 'survived';
 
 /** All that the hunt knows of a run that is over. */
-export interface Run {
+export interface Run extends Observed {
   readonly plan: Plan;
   readonly ending: Ending;
-  readonly ledger: Books;
-  readonly events: readonly Event[];
-  /** The rules that have changed a request, in the order in which a replay needs them. */
-  readonly rules: readonly HuntRule[];
+  /** The faults that have happened, in the order in which a replay needs them. */
+  readonly faults: readonly Fault[];
+  readonly faultEvents: readonly FaultEvent[];
+  /** The processes of `--app`, in the order of their starts. */
+  readonly instances: readonly Life[];
   /** That of the command, unless the hunt has ended it. Without a command, 0 when the input is sent. */
   readonly exitCode: number | undefined;
   readonly commandLines: readonly string[];
-  readonly appLines: readonly string[];
   readonly findings: readonly Finding[];
   /** Whether a client has sent any request. */
   readonly hasClient: boolean;
   /** Why `--results` has failed. */
   readonly resultsFailure: string | undefined;
-  readonly application: Application;
-  /** The records of `--input`. */
-  readonly input: Input;
   /** The stable names of the compacted topics. */
   readonly compacted: ReadonlySet<string>;
-  readonly dependencies: readonly Relayed[];
   /** Why a fault has not happened as planned. */
   readonly missed: string | undefined;
-  /** Whether a consumer has asked for the record of `plan.withheld`. */
-  readonly hasWithheld: boolean;
+  /** Whether a consumer has asked for the record of `plan.tampered`. */
+  readonly hasTampered: boolean;
   readonly startMs: number;
   /** When the command and the input began, and when both had ended. */
   readonly commandStartMs: number;
@@ -72,13 +60,15 @@ export interface Run {
 }
 
 /** What the calm runs have shown. */
-export interface Calm {
+export interface Baseline {
   readonly expected: Expected;
   readonly first: Run;
-  /** The first run may have compiled the application, so this one says more about its pace. */
+  /** The first run may have compiled the application, so this one says more about its pace. It is the first while there is no other. */
   readonly second: Run;
   /** The calm runs that have checked a finding. */
   readonly later: readonly Run[];
+  /** False if a control has shown that the numbers from 1 on in the results come from the input. */
+  readonly mayHaveSerials: boolean;
   /** From the start of the input to the first commit; undefined without one. */
   readonly commitMs: number | undefined;
   /** Whether the application commits all its input. */

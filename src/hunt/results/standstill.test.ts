@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { booksOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, runOf } from '../../../test/kit/hunted-runs.ts';
 import type { Move } from '../history/history.ts';
 import { standstillIn } from './standstill.ts';
 
@@ -9,6 +9,6 @@ test.each([
 ])('an application with a result for each input, and fetches from %j, stands still at %s', (offsets, expected) => {
   const place = { topic: { name: 'orders', id: 'orders' }, partition: 0 };
   const deliveries = offsets.map((from, atMs) => ({ ...place, from, to: 3, atMs }) as Move);
-  const ledger = { ...booksOf(['a', 'b', 'b', 'b']), deliveries };
-  expect(standstillIn(ledger, { ...runOf(ledger).application, hasFetched: false })?.[0].offset).toBe(expected);
+  const history = { ...historyOf(['a', 'b', 'b', 'b']), deliveries };
+  expect(standstillIn(history, { ...runOf(history).application, hasFetched: false })?.[0].offset).toBe(expected);
 });

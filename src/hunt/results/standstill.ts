@@ -1,27 +1,27 @@
 /** Finds out whether an application stands still, and at which record. */
 import { groupBy, occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
-import type { Application, Books, StoredRecord } from '../history/history.ts';
+import type { Application, History, StoredRecord } from '../history/history.ts';
 
 /** A restart or a rebalance delivers records once or twice more. */
 const REPEATS_OF_LOOP = 3;
 
 type Reader = Pick<Application, 'reads' | 'writes' | 'hasFetched'>;
 
-export function amountsIn({ stored, lines }: Books, { reads, writes }: Reader): { inputs: number; results: number } {
+export function amountsIn({ stored, lines }: History, { reads, writes }: Reader): { inputs: number; results: number } {
   const countIn = (names: ReadonlySet<string>): number => stored.filter(({ topicName }) => names.has(topicName)).length;
   return { inputs: countIn(reads), results: lines.length + countIn(writes) };
 }
 
 /** The records of a partition from that one on. Undefined if the application has reached the end of all its input. */
-export function standstillIn(ledger: Books, reader: Reader): readonly [StoredRecord, ...StoredRecord[]] | undefined {
+export function standstillIn(history: History, reader: Reader): readonly [StoredRecord, ...StoredRecord[]] | undefined {
   const { reads, writes, hasFetched } = reader;
-  const { inputs, results } = amountsIn(ledger, reader);
-  if (results >= inputs && !isLooping(ledger)) return undefined;
-  const input = ledger.stored.filter(({ topicName }) => reads.has(topicName) && !writes.has(topicName));
+  const { inputs, results } = amountsIn(history, reader);
+  if (results >= inputs && !isLooping(history)) return undefined;
+  const input = history.stored.filter(({ topicName }) => reads.has(topicName) && !writes.has(topicName));
   for (const [key, records] of groupBy(input, placeKey)) {
-    const committed = ledger.commits.findLast((commit) => placeKey(commit) === key)?.offset;
-    const delivery = ledger.deliveries.findLast((each) => placeKey(each) === key);
+    const committed = history.commits.findLast((commit) => placeKey(commit) === key)?.offset;
+    const delivery = history.deliveries.findLast((each) => placeKey(each) === key);
     // Many clients fetch in the background, so that only the commits show how far the work has come.
     const position = committed ?? (hasFetched ? delivery?.to : delivery?.from);
     const [first, ...others] = records.filter(({ offset }) => offset >= (position ?? Infinity));
@@ -32,7 +32,7 @@ export function standstillIn(ledger: Books, reader: Reader): readonly [StoredRec
 }
 
 /** When a fetch or a commit has last gone further than all earlier ones of its partition. */
-function advanceMsOf({ deliveries, commits }: Books): number {
+function advanceMsOf({ deliveries, commits }: History): number {
   const highest = new Map<string, number>();
   let advanceMs = -Infinity;
   const reach = (what: string, offset: number, atMs: number): void => {
@@ -49,13 +49,13 @@ function advanceMsOf({ deliveries, commits }: Books): number {
 }
 
 /** Whether the application fetches the same records again and again, as it does if a batch fails at one record. */
-function isLooping(ledger: Books): boolean {
-  const advanceMs = advanceMsOf(ledger);
-  const repeats = ledger.deliveries.filter(({ atMs }) => atMs > advanceMs);
+function isLooping(history: History): boolean {
+  const advanceMs = advanceMsOf(history);
+  const repeats = history.deliveries.filter(({ atMs }) => atMs > advanceMs);
   const counts = occurrences(repeats.map((each) => `${placeKey(each)} ${each.from}`));
   return [...counts.values()].some((count) => count >= REPEATS_OF_LOOP);
 }
 
 /** The time of the last progress. The results that a loop writes again are no progress. */
-export const progressMsOf = (ledger: Books): number =>
-  isLooping(ledger) ? Math.min(advanceMsOf(ledger), ledger.progressMs) : ledger.progressMs;
+export const progressMsOf = (history: History): number =>
+  isLooping(history) ? Math.min(advanceMsOf(history), history.progressMs) : history.progressMs;

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
-import { booksOf, calmWith, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, baselineWith, faultsOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
 import type { HuntFlags } from './options.ts';
 import type { Run } from './run.ts';
 import { judge } from './verdict.ts';
 
 const FLAGS: HuntFlags = { app: 'service', time: 0, wait: 0, seed: 1, save: '' };
 const KILL = { api: 'Fetch', call: 1, kill: 'after' } as const;
-const WITH_BAD_RECORD = { rules: [{ topic: 'orders', badRecord: 2 }] };
+const WITH_BAD_RECORD = { faults: faultsOf({ topic: 'orders', badRecord: 2 }) };
 
 test.each<[string, string, Partial<Run>, Partial<HuntFlags>, string]>([
   ['passes a complete run', 'a,b,c', {}, {}, 'clean'],
@@ -31,6 +31,14 @@ test.each<[string, string, Partial<Run>, Partial<HuntFlags>, string]>([
     'changed: 1 record of bills has a value that no calm run has',
   ],
   ['does not count a fault that has missed', 'a,b,c', { missed: 'no second' }, {}, 'uncompared: no second'],
+  ['does not judge a run whose only fault has not begun', 'a', { missed: 'no lookup' }, {}, 'uncompared: no lookup'],
+  [
+    'fails for a loss beside a tombstone',
+    'a,c',
+    { faults: faultsOf({ topic: 'orders', tombstone: 2 }) },
+    {},
+    'lost: 1 of 3 records of bills is lost',
+  ],
   ['passes a result of a bad record', 'a,b,c,d', WITH_BAD_RECORD, {}, 'clean'],
   ['fails for a loss beside a bad record', 'a,c', WITH_BAD_RECORD, {}, 'lost: 1 of 3 records of bills is lost'],
   ['passes a stop at a bad record', 'a', { ...WITH_BAD_RECORD, ending: 'stuck' }, {}, 'clean'],
@@ -45,13 +53,13 @@ test.each<[string, string, Partial<Run>, Partial<HuntFlags>, string]>([
   [
     'lets the command give up after a kill',
     'a,b,c',
-    { exitCode: 1, rules: [KILL] },
+    { exitCode: 1, faults: faultsOf(KILL) },
     {},
     'uncompared: the command exited with 1',
   ],
 ])('%s', (_, bills, changes, flags, expected) => {
-  const calm = calmWith(booksOf(['a', 'b', 'c']));
-  const { problem, uncompared } = judge(runOf(booksOf(bills.split(',')), changes), calm, { ...FLAGS, ...flags });
+  const baseline = baselineWith(historyOf(['a', 'b', 'c']));
+  const { problem, uncompared } = judge(runOf(historyOf(bills.split(',')), changes), baseline, { ...FLAGS, ...flags });
   const outcome = problem ? `${problem.kind}: ${problem.headline}` : uncompared && `uncompared: ${uncompared}`;
   expect(outcome ?? 'clean').toBe(expected);
 });
@@ -63,13 +71,13 @@ test.each([
   ['tea|7', 'changed'],
   ['tea|45', 'changed'],
 ])('with a bad record of 11 bytes, the total %s in place of 5 gives %s', (line, kind) => {
-  const calm = calmWith(booksOf([], ['tea|5']));
-  expect(judge(runOf(booksOf([], [line]), WITH_BAD_RECORD), calm, FLAGS).problem?.kind).toBe(kind);
+  const baseline = baselineWith(historyOf([], ['tea|5']));
+  expect(judge(runOf(historyOf([], [line]), WITH_BAD_RECORD), baseline, FLAGS).problem?.kind).toBe(kind);
 });
 
 test('a stop at a bad record is stated also if the repeated records have made a count too high', () => {
-  const run = runOf(booksOf([], ['tea|40']), { ...WITH_BAD_RECORD, ending: 'stuck' });
-  expect(judge(run, calmWith(booksOf([], ['tea|5'])), FLAGS).note).toMatch(
+  const run = runOf(historyOf([], ['tea|40']), { ...WITH_BAD_RECORD, ending: 'stuck' });
+  expect(judge(run, baselineWith(historyOf([], ['tea|5'])), FLAGS).note).toMatch(
     /stops at the bad record, with wrong results/,
   );
 });
@@ -78,7 +86,7 @@ test.each([
   [['order-2', 'order-3'], undefined],
   [['order-2', 'order-2'], 'lost'],
 ])('two missing results with the dead letters %j give %s', (letters, kind) => {
-  const books = booksOf(['a']);
-  const run = runOf({ ...books, stored: [...books.stored, ...recordsOf('orders-dlt', letters)] });
-  expect(judge(run, calmWith(booksOf(['a', 'b', 'c'])), FLAGS).problem?.kind).toBe(kind);
+  const history = historyOf(['a']);
+  const run = runOf({ ...history, stored: [...history.stored, ...recordsOf('orders-dlt', letters)] });
+  expect(judge(run, baselineWith(historyOf(['a', 'b', 'c'])), FLAGS).problem?.kind).toBe(kind);
 });

@@ -4,21 +4,20 @@ import type { Finding } from '../../testing/index.ts';
 import { amountOf, comparesResults } from './baseline.ts';
 import { changesOf, type Change } from './changes.ts';
 import { differences, isRight, OF_STREAMS, reorderings, type Difference, type Reordering } from './comparing.ts';
-import { BAD_VALUE } from '../service/input.ts';
-import { idOf, RESULTS, type Books, type StoredRecord, type Written } from '../history/history.ts';
+import { BAD_VALUE, idOf, isBad, RESULTS, type History, type StoredRecord, type Written } from '../history/history.ts';
 import type { HuntFlags } from './options.ts';
-import { endsApplication, isBadRecord, type HuntRule } from '../faults/rules.ts';
-import type { Calm, Run } from './run.ts';
+import type { Fault } from '../faults/kinds.ts';
+import type { Baseline, Run } from './run.ts';
 import { Sources } from '../history/sources.ts';
 
 export type Problem = { readonly headline: string } & (
-  | { readonly kind: 'lost'; readonly record: Written; readonly isExact: boolean }
+  | { readonly kind: 'lost'; readonly record: Written; readonly isExact: boolean; readonly stray: Written | undefined }
   | { readonly kind: 'changed'; readonly actual: StoredRecord; readonly change: Change | undefined }
-  | { readonly kind: 'stopped' }
+  | { readonly kind: 'stopped'; readonly missing: Written | undefined }
   | { readonly kind: 'duplicated'; readonly record: Written | undefined }
   | ({ readonly kind: 'reordered' } & Reordering)
   | { readonly kind: 'finding'; readonly finding: Finding }
-  | { readonly kind: 'failure' }
+  | { readonly kind: 'failure'; readonly missing: Written | undefined }
 );
 
 /** One fault can show as a missing row in one run, and as a wrong one in the next. */
@@ -35,58 +34,62 @@ export interface Verdict {
   readonly uncompared?: string | undefined;
 }
 
-export function judge(run: Run, calm: Calm, flags: HuntFlags): Verdict {
-  const { ending, exitCode, ledger } = run;
+export function judge(run: Run, baseline: Baseline, flags: HuntFlags): Verdict {
+  const { ending, exitCode, history } = run;
   if (ending === 'late') return { run, duplicates: 0, uncompared: 'the time is over' };
   if (ending === 'unreadable') return { run, duplicates: 0, uncompared: 'a partition could not be read' };
   if (ending === 'survived') return { run, duplicates: 0, uncompared: 'the service has outlived its process' };
   if (ending === 'deaf') return { run, duplicates: 0, uncompared: 'the application did not begin to fetch' };
   if (run.resultsFailure !== undefined) return { run, duplicates: 0, uncompared: run.resultsFailure };
-  const badRecords = run.rules.filter(isBadRecord).length;
-  const plain = differences(calm.expected, ledger);
-  const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, ledger, badRecords) : each));
+  if (run.missed !== undefined && run.faults.length === 0) return { run, duplicates: 0, uncompared: run.missed };
+  const badRecords = run.faults.filter(({ isBadInput }) => isBadInput).length;
+  const plain = differences(baseline.expected, history);
+  const all = plain.map((each) => (badRecords > 0 ? withoutBadRecords(each, history, badRecords) : each));
   const lacking = all.find(({ missing }) => missing.length > 0);
   if (badRecords > 0 && ending === 'stuck' && plain.some(({ missing }) => missing.length > 0)) {
     // Totals grow too high if the application repeats the records before the bad one.
-    const isAbsent = lacking !== undefined && changesOf(lacking, ledger).length === 0;
-    const headline = `the application stops at the bad record, with ${isAbsent ? missingOf(lacking) : 'wrong results'}`;
+    const isAbsent = lacking !== undefined && changesOf(lacking, history).length === 0;
+    const record = run.faults.some(({ rule }) => 'tombstone' in rule) ? 'the tombstone' : 'the bad record';
+    const headline = `the application stops at ${record}, with ${isAbsent ? missingOf(lacking) : 'wrong results'}`;
     return flags.failOnStop
-      ? { run, duplicates: 0, problem: { kind: 'stopped', headline } }
+      ? { run, duplicates: 0, problem: { kind: 'stopped', headline, missing: lacking?.missing[0] } }
       : { run, duplicates: 0, note: `${headline}. That can be intended; --fail-on-stop makes it a failure` };
   }
-  const parked = ending === 'ended' ? parkedIn(all, run, calm) : undefined;
+  const parked = ending === 'ended' ? parkedIn(all, run, baseline) : undefined;
   if (parked !== undefined) return { run, duplicates: 0, note: parked };
   const duplicates = all.reduce((sum, { duplicated }) => sum + duplicated, 0);
   const problem =
-    lossIn(all, run, calm) ??
-    findingIn(run, calm) ??
-    (flags.allowReordering ? undefined : reorderingIn(ledger)) ??
+    lossIn(all, run, baseline) ??
+    findingIn(run, baseline) ??
+    (flags.allowReordering ? undefined : reorderingIn(history)) ??
     (flags.failOnDuplicates ? duplicateIn(all) : undefined);
   // An application that seemed stuck may have kept its last results until it was stopped.
-  const isComplete = ending === 'ended' || (all.every(isRight) && comparesResults(calm));
+  const isComplete = ending === 'ended' || (all.every(isRight) && comparesResults(baseline));
   if (problem === undefined && isComplete && run.missed !== undefined)
     return { run, duplicates, uncompared: run.missed };
   if (problem !== undefined || (isComplete && exitCode === 0)) return { run, problem, duplicates };
   const failure = failureOf(run) + (lacking ? `, with ${missingOf(lacking)}` : '');
   // A command may give up in an outage or after a kill, if it says so. It must not hang, nor fail where the cluster is healthy.
   // If the results of the application are outside Kafka, a failure is the only sign of a loss, unless the command could not write its input.
-  const showsLoss = comparesResults(calm);
+  const showsLoss = comparesResults(baseline);
   const mayGiveUp = showsLoss || flags.app === undefined || lacking !== undefined;
-  const excuses = (rule: HuntRule): boolean =>
-    ((rule.outage ?? rule.dependency) !== undefined && mayGiveUp) || (endsApplication(rule) && showsLoss);
-  const mayFail = ending === 'ended' && run.rules.some(excuses);
+  const excuses = ({ kind, server, endsApplication }: Fault): boolean =>
+    ((kind === 'outage' || server !== undefined) && mayGiveUp) || (endsApplication === true && showsLoss);
+  const mayFail = ending === 'ended' && run.faults.some(excuses);
   return mayFail
     ? { run, duplicates, uncompared: failure }
-    : { run, duplicates, problem: { kind: 'failure', headline: failure } };
+    : { run, duplicates, problem: { kind: 'failure', headline: failure, missing: lacking?.missing[0] } };
 }
 
 const missingOf = ({ missing, topic }: Difference): string => `${missing.length} of ${amountOf(topic)} missing`;
 
 /** An application may store, report, count or measure a bad record, and the offsets behind it are higher by one. */
-function withoutBadRecords(difference: Difference, ledger: Books, count: number): Difference {
+function withoutBadRecords(difference: Difference, history: History, count: number): Difference {
   const distances = Array.from({ length: count }, (_, i) => [i + 1, (i + 1) * BAD_VALUE.length]).flat();
-  const harmless = changesOf(difference, ledger).filter(
-    ({ isBeyond, distance, actual }) => (isBeyond && distances.includes(distance)) || actual.value?.includes(BAD_VALUE),
+  const isCounted = ({ right, wrong, start }: Change['numbers'][number]): boolean =>
+    distances.includes(Math.abs(wrong - start) - Math.abs(right - start));
+  const harmless = changesOf(difference, history).filter(
+    ({ numbers, actual }) => (numbers.length > 0 && numbers.every(isCounted)) || actual.value?.includes(BAD_VALUE),
   );
   const replaced = new Set(harmless.map(({ expected }) => expected));
   const missing = difference.missing.filter((record) => !replaced.has(record));
@@ -94,17 +97,15 @@ function withoutBadRecords(difference: Difference, ledger: Books, count: number)
 }
 
 /** An input that the application has copied to a topic for dead letters is not lost. */
-function parkedIn(all: readonly Difference[], { ledger }: Run, { expected, second }: Calm): string | undefined {
+function parkedIn(all: readonly Difference[], { history }: Run, { expected, second }: Baseline): string | undefined {
   const most = Math.max(0, ...all.map(({ missing }) => missing.length));
   const known = new Set([...expected.topics.map(({ name }) => name), ...expected.varying]);
-  const fetched = new Set(ledger.deliveries.map(({ topic }) => topic.name));
-  const others = ledger.stored.filter(
+  const fetched = new Set(history.deliveries.map(({ topic }) => topic.name));
+  const others = history.stored.filter(
     ({ topicName, topic }) => !known.has(topicName) && !fetched.has(topic.name) && !OF_STREAMS.test(topicName),
   );
   if (most === 0 || others.length === 0) return undefined;
-  const inputs = ledger.stored.filter(
-    ({ topicName, value }) => second.application.reads.has(topicName) && value?.includes(BAD_VALUE) !== true,
-  );
+  const inputs = history.stored.filter((record) => second.application.reads.has(record.topicName) && !isBad(record));
   const byValue = new Map(inputs.map((input) => [input.value?.toString('latin1'), input]));
   const sources = new Sources(inputs);
   const sourceOf = (copy: StoredRecord): StoredRecord | undefined =>
@@ -126,8 +127,8 @@ function failureOf({ ending, exitCode }: Run): string {
  * A command that has failed may have stopped before it wrote a record, and so may an application that is stuck. Then only the results of
  * an application that has finished all its input count.
  */
-function lossIn(all: readonly Difference[], run: Run, calm: Calm): Problem | undefined {
-  const { reads, writes } = calm.second.application;
+function lossIn(all: readonly Difference[], run: Run, baseline: Baseline): Problem | undefined {
+  const { reads, writes } = baseline.second.application;
   const lacking = all.filter((each) => !isRight(each));
   const hasAllInput = () =>
     reads.size > 0 &&
@@ -141,19 +142,22 @@ function lossIn(all: readonly Difference[], run: Run, calm: Calm): Problem | und
   if (difference === undefined || run.ending === 'stuck') return undefined;
   const { topic, missing, unexpected } = difference;
   const [first] = missing;
-  const [change] = changesOf(difference, run.ledger);
+  const changes = changesOf(difference, run.history);
+  const [change] = changes;
   const subject = `${missing.length} of ${amountOf(topic)} ${missing.length === 1 ? 'is' : 'are'}`;
-  if (change !== undefined) return { kind: 'changed', headline: `${subject} wrong`, actual: change.actual, change };
+  const fate = changes.length < missing.length ? 'wrong or missing' : 'wrong';
+  if (change !== undefined) return { kind: 'changed', headline: `${subject} ${fate}`, actual: change.actual, change };
   if (first === undefined) {
     const headline = `${amountOf({ ...topic, records: unexpected })} ${unexpected.length === 1 ? 'has' : 'have'} a value that no calm run has`;
     return { kind: 'changed', headline, actual: unexpected[0] as StoredRecord, change };
   }
-  const headline = `${subject} lost`;
-  const offered = topic.sameness === 'records' ? first : unstoredOffer(run.ledger, difference);
-  return { kind: 'lost', headline, record: offered ?? first, isExact: offered !== undefined };
+  const [stray] = unexpected;
+  const headline = `${subject} ${stray === undefined ? 'lost' : 'wrong or missing'}`;
+  const offered = topic.sameness === 'records' ? first : unstoredOffer(run.history, difference);
+  return { kind: 'lost', headline, record: offered ?? first, isExact: offered !== undefined, stray };
 }
 
-function unstoredOffer({ offers, stored }: Books, { topic, missing }: Difference): Written | undefined {
+function unstoredOffer({ offers, stored }: History, { topic, missing }: Difference): Written | undefined {
   const ids = new Set(stored.map(idOf));
   const keys = new Set(missing.map(({ key }) => key));
   return [...offers.values()].find(
@@ -165,17 +169,17 @@ function unstoredOffer({ offers, stored }: Books, { topic, missing }: Difference
 }
 
 /** A finding that proves a loss, also in a topic that cannot be compared. An application may skip input on purpose, as in its calm runs. */
-export function findingIn({ findings }: Run, calm: Calm | undefined): Problem | undefined {
+export function findingIn({ findings }: Run, baseline: Baseline | undefined): Problem | undefined {
   const isSkip = ({ kind, severity }: Finding): boolean => kind === 'skipped-records' && severity === 'error';
-  const skipsCount = calm?.second.findings.some(isSkip) === false;
+  const skipsCount = baseline?.second.findings.some(isSkip) === false;
   const finding = findings.find(
     (each) => (each.kind === 'lost-write' && each.severity === 'error') || (skipsCount && isSkip(each)),
   );
   return finding && { kind: 'finding', headline: `records of ${finding.evidence.topic} are lost`, finding };
 }
 
-function reorderingIn(ledger: Books): Problem | undefined {
-  const [first] = reorderings(ledger);
+function reorderingIn(history: History): Problem | undefined {
+  const [first] = reorderings(history);
   return first && { kind: 'reordered', headline: `records of ${first.late.topicName} are out of order`, ...first };
 }
 

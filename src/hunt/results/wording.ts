@@ -1,9 +1,10 @@
 /** Records and the output of programs, as the report shows them. */
 import { describeFinding } from '../../observing/index.ts';
 import { RESULTS, type Written } from '../history/history.ts';
+import { lastLinesOf } from '../service/program.ts';
 import type { Run } from './run.ts';
 
-const SHOWN_CHARACTERS = 60;
+const SHOWN_CHARACTERS = 100;
 
 function quoted(bytes: Buffer, length: number): string {
   const text = bytes.toString();
@@ -21,9 +22,9 @@ export const outputOf = (who: string, lines: readonly string[]): string[] =>
   lines.length === 0 ? [] : [`${who} printed at the end:`, ...lines.map((line) => `  | ${line}`)];
 
 /** What can explain a run that gave no verdict. */
-export const evidenceOf = ({ commandLines, appLines, findings }: Run): string[] => [
+export const evidenceOf = ({ commandLines, instances, findings }: Run): string[] => [
   ...outputOf('The command', commandLines),
-  ...outputOf('The application', appLines),
+  ...outputOf('The application', lastLinesOf(instances)),
   ...(findings.length === 0 ? [] : ['The brokers have noticed:']),
   ...findings.flatMap((finding) => describeFinding(finding).split('\n')),
 ];

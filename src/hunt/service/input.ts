@@ -1,17 +1,10 @@
 /** `--input`: the records that the hunt sends itself. */
 import { basename } from 'node:path';
-import { messageOf, printable, sleep, systemClock } from '../../base/index.ts';
+import { messageOf, printable } from '../../base/index.ts';
 import { appendRecords, ensureTopic, type RecordToAppend, type Target } from '../../tools/target/index.ts';
 import { fill, readAllContents, recordsOf } from '../../tools/contents/index.ts';
-import type { HuntRule } from '../faults/rules.ts';
 
-/** No JSON, Avro, Protobuf, XML or number. */
-export const BAD_VALUE = '{unparsable';
-const POLL_MS = 20;
-/** Longer than the 5 s after which most clients commit, so that work remains after the first commit. */
-const SPAN_MS = 6_000;
 const MAX_STEPS = 30;
-const MAX_PAUSE_MS = 750;
 /** Some mistakes need a second record in the same fetch. */
 const RECORDS_PER_STEP = 2;
 
@@ -69,55 +62,38 @@ async function ofTopic(target: Target, topic: string, given: Parameters<typeof r
   return [topic, await recordsOf(target, topic, given, warnOnce)];
 }
 
-const stepsOf = (input: Input): number =>
+export const stepsOf = (input: Input): number =>
   Math.min(Math.ceil(Math.max(0, ...input.map(([, records]) => records.length)) / RECORDS_PER_STEP), MAX_STEPS);
 
-const pauseOf = (steps: number): number => Math.min(SPAN_MS / steps, MAX_PAUSE_MS);
-
-/** The pause after the first step that puts a commit at this time into the middle of the other steps. */
-export function leadFor(input: Input, commitMs: number): number {
-  const steps = stepsOf(input);
-  return Math.max(commitMs - (steps * pauseOf(steps) * 2) / 3, 0);
+/** A record to send, and what wants to know its place. */
+export interface Outgoing {
+  readonly record: RecordToAppend;
+  readonly onWritten?: (place: string) => void;
 }
 
-export interface Pace {
-  /** A further pause after the first step. */
-  readonly leadMs: number;
-  /** Is asked before each further step. */
-  readonly next: (isLast: boolean) => 'send' | 'wait' | 'end';
-  /** The rules with `badRecord`. */
-  readonly rules: readonly HuntRule[];
-  readonly onBadRecord: (rule: HuntRule, place: string) => void;
+export interface Feed {
+  /** Resolves when the step with this index is due; to false if the run is over. */
+  readonly due: (step: number) => Promise<boolean>;
+  /** What to send for the record with this number in its topic, from 1. */
+  readonly outgoing: (topic: string, number: number, record: RecordToAppend) => Promise<readonly Outgoing[]>;
 }
 
 /** Sends the records in steps, so that faults fall between them. No fault affects these requests. */
-export async function sendInput(target: Target, input: Input, pace: Pace): Promise<void> {
+export async function sendInput(target: Target, input: Input, feed: Feed): Promise<void> {
   const steps = stepsOf(input);
-  for (let step = 0; step < steps; step++) {
-    const dueMs = systemClock.elapsed() + (step === 0 ? 0 : pauseOf(steps)) + (step === 1 ? pace.leadMs : 0);
-    for (let next = pace.next(false); step > 0 && (next !== 'send' || systemClock.elapsed() < dueMs);) {
-      if (next === 'end') return;
-      await sleep(systemClock, POLL_MS);
-      next = pace.next(step === steps - 1);
-    }
+  for (let step = 0; step < steps && (await feed.due(step)); step++)
     for (const [topic, records] of input) {
       const endOf = (count: number): number => Math.ceil((records.length * count) / steps);
       const from = endOf(step);
-      const batch = records.slice(from, endOf(step + 1)).flatMap((record, at) => {
-        const rule = pace.rules.find((each) => each.topic === topic && each.badRecord === from + at + 1);
-        // With the key of the next record, it goes to the same partition, and that record replaces it in a table.
-        return [
-          ...(rule ? [{ rule, record: { ...record, value: Buffer.from(BAD_VALUE) } }] : []),
-          { rule: undefined, record },
-        ];
-      });
+      const batch: Outgoing[] = [];
+      for (const [at, record] of records.slice(from, endOf(step + 1)).entries())
+        batch.push(...(await feed.outgoing(topic, from + at + 1, record)));
       const places = await appendRecords(
         target,
         topic,
         batch.map(({ record }) => record),
       );
-      for (const [at, { rule }] of batch.entries())
-        if (rule) pace.onBadRecord(rule, `offset ${places[at]?.offset} of ${topic}-${places[at]?.partition}`);
+      for (const [at, { offset, partition }] of places.entries())
+        batch[at]?.onWritten?.(`offset ${offset} of ${topic}-${partition}`);
     }
-  }
 }

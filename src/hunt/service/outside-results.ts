@@ -3,8 +3,7 @@ import { execFile } from 'node:child_process';
 import { decodeLeniently, systemClock } from '../../base/index.ts';
 import { contentOf } from '../../observing/index.ts';
 import { columnsOf, haveSameItems, isTime } from '../history/columns.ts';
-import { BAD_VALUE } from './input.ts';
-import { KEPT_BYTES, RESULTS, type Ledger, type StoredRecord } from '../history/history.ts';
+import { isBad, KEPT_BYTES, RESULTS, type OpenHistory, type StoredRecord } from '../history/history.ts';
 import { Sources } from '../history/sources.ts';
 
 const TIMEOUT_MS = 60_000;
@@ -42,17 +41,17 @@ export class OutsideResults {
   #changes = 0;
   readonly #line: string;
   readonly #variables: NodeJS.ProcessEnv;
-  readonly #ledger: Ledger;
+  readonly #history: OpenHistory;
 
-  constructor(line: string, variables: NodeJS.ProcessEnv, ledger: Ledger) {
+  constructor(line: string, variables: NodeJS.ProcessEnv, history: OpenHistory) {
     this.#line = line;
     this.#variables = variables;
-    this.#ledger = ledger;
+    this.#history = history;
   }
 
   /** The table may not exist before the application has started. */
   async readAtStart(): Promise<void> {
-    this.#ledger.linesAtStart = await this.#lines().catch(() => []);
+    this.#history.linesAtStart = await this.#lines().catch(() => []);
   }
 
   async read(): Promise<void> {
@@ -67,27 +66,28 @@ export class OutsideResults {
   /** A service may store results when it stops. If the command asks the service itself, it now fails or prints nothing. */
   async readAfterStop(): Promise<void> {
     const lines = await this.#lines().catch(() => undefined);
-    if (lines !== undefined && lines.length >= this.#ledger.lines.length) this.#keep(lines);
+    if (lines !== undefined && lines.length >= this.#history.lines.length) this.#keep(lines);
   }
 
   #keep(lines: readonly StoredRecord[]): void {
-    const ledger = this.#ledger;
-    const hasChanged = (): boolean => !haveSameItems([lines, ledger.lines].map((each) => each.map(withoutTimes)));
-    const isProgress = lines.length > ledger.lines.length || (hasChanged() && this.#changes++ < MAX_CHANGES);
-    if (isProgress) ledger.progressMs = ledger.workMs = systemClock.elapsed();
-    ledger.lines = lines;
+    const history = this.#history;
+    const hasChanged = (): boolean => !haveSameItems([lines, history.lines].map((each) => each.map(withoutTimes)));
+    const isProgress = lines.length > history.lines.length || (hasChanged() && this.#changes++ < MAX_CHANGES);
+    if (isProgress) history.progressMs = history.workMs = systemClock.elapsed();
+    history.lines = lines;
     this.failure = undefined;
   }
 
   /** The key of a line is a word of its input. So lines with times and serial numbers can still be compared one by one. */
   async #lines(): Promise<StoredRecord[]> {
     const output = await runShell('--results', this.#line, this.#variables);
-    const sources = new Sources(this.#ledger.stored.filter(({ value }) => value?.includes(BAD_VALUE) !== true));
+    const sources = new Sources(this.#history.stored.filter((record) => !isBad(record)));
     // The padding of a table depends on its other rows.
     const texts = output.split(/\r\n?|\n/).map((text) => text.trim().replace(/ +/g, ' '));
     return texts.filter(Boolean).map((text, offset) => {
       const value = Buffer.from(text);
-      const line = { topicName: RESULTS, content: contentOf({ key: null, value }), key: null, value };
+      const content = contentOf({ key: null, value });
+      const line = { topicName: RESULTS, content, bytesHash: content, key: null, value };
       const key = sources.of({ ...line, value: value.subarray(0, KEPT_BYTES) })?.word ?? null;
       return { ...line, key, topic: { name: RESULTS, id: '' }, partition: 0, offset };
     });

@@ -1,38 +1,73 @@
-/** A process of the user with its children, and the end of its output. */
+/** A process of the user with its children, and its output. */
 import { systemClock, within } from '../../base/index.ts';
 import { UserCommand } from '../../launch/index.ts';
+import type { Event } from '../history/history.ts';
 
-const KEPT_CHARACTERS = 64_000;
+const KEPT_LINES = 5_000;
 const SHOWN_LINES = 15;
 const SHOWN_CHARACTERS = 500;
-/** The frames of a stack trace would push its message out of the lines that are shown. */
-const FRAME = /^\s+at \S/;
+/** The frames of a stack trace would push its message out of sight. The shell prints `Terminated` after SIGTERM. */
+const NOISE = /^\s*$|^\s+at \S|^Terminated(: 15)?$/;
 /** The time between SIGTERM and SIGKILL at the end of a run. */
 const STOP_MS = 5_000;
 
-export class Program {
+/** What a program has done. */
+export interface Life {
+  readonly startMs: number;
+  /** Infinity while it runs. */
+  readonly endMs: number;
   /** Undefined while it runs. */
+  readonly exitCode: number | undefined;
+  /** From SIGSTOP to SIGCONT. */
+  readonly frozen?: { readonly fromMs: number; readonly toMs: number };
+  /** Its last lines, without empty ones. */
+  readonly output: readonly Event[];
+}
+
+export const lastLinesOf = (lives: readonly Life[]): string[] =>
+  lives
+    .flatMap(({ output }) => output.map(({ text }) => text))
+    .filter((text, at, all) => text !== all[at - 1])
+    .slice(-SHOWN_LINES);
+
+export class Program implements Life {
+  readonly startMs = systemClock.elapsed();
+  endMs = Infinity;
   exitCode: number | undefined;
+  readonly frozen = { fromMs: Infinity, toMs: Infinity };
   readonly ended: Promise<number>;
-  /** When it has printed last, or has started. */
-  printedMs = systemClock.elapsed();
   readonly #command: UserCommand;
-  #output = '';
+  readonly #lines: Event[] = [];
+  /** The line that has no line break yet. */
+  #open: Event = { atMs: this.startMs, text: '' };
   #stopped: Promise<boolean> | undefined;
 
   constructor(words: readonly string[], variables: NodeJS.ProcessEnv) {
-    this.#command = new UserCommand(words, variables, (text) => {
-      this.#output = (this.#output + text).slice(-KEPT_CHARACTERS);
-      this.printedMs = systemClock.elapsed();
+    // Python would keep its output for a pipe in a buffer, which hides the time of a line, and which a kill loses.
+    this.#command = new UserCommand(words, { PYTHONUNBUFFERED: '1', ...variables }, (text) => this.#print(text));
+    this.ended = this.#command.ended.then((code) => {
+      this.endMs = systemClock.elapsed();
+      return (this.exitCode = code);
     });
-    this.ended = this.#command.ended.then((code) => (this.exitCode = code));
   }
 
-  static lastLinesOf(programs: readonly Program[]): string[] {
-    return programs
-      .flatMap((program) => program.#output.split(/\r?\n/).filter((line) => line !== '' && !FRAME.test(line)))
-      .slice(-SHOWN_LINES)
-      .map((line) => line.slice(0, SHOWN_CHARACTERS));
+  get output(): Event[] {
+    return [...this.#lines, this.#open].filter(({ text }) => !NOISE.test(text));
+  }
+
+  /** When it has printed last, or has started. */
+  get printedMs(): number {
+    return this.#open.atMs;
+  }
+
+  #print(chunk: string): void {
+    const atMs = systemClock.elapsed();
+    const lines = (this.#open.text + chunk)
+      .split(/\r?\n/)
+      .map((text) => ({ atMs, text: text.slice(0, SHOWN_CHARACTERS).replaceAll('\t', '  ') }));
+    this.#open = lines.pop() as Event;
+    for (const line of lines) if (!NOISE.test(line.text)) this.#lines.push(line);
+    if (this.#lines.length > 2 * KEPT_LINES) this.#lines.splice(0, this.#lines.length - KEPT_LINES);
   }
 
   kill(): void {
@@ -40,6 +75,8 @@ export class Program {
   }
 
   signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    const edge = signal === 'SIGSTOP' ? 'fromMs' : 'toMs';
+    this.frozen[edge] = Math.min(this.frozen[edge], systemClock.elapsed());
     this.#command.signal(signal);
   }
 

@@ -3,13 +3,13 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { until } from '../../../test/kit/until.ts';
 import { SimulatedClock } from '../../base/index.ts';
-import { Relay } from './relay.ts';
-import type { HuntRule } from '../faults/rules.ts';
+import { Relay, type Treatment } from './relay.ts';
 
 const closers: (() => unknown)[] = [];
 afterEach(() => closers.splice(0).forEach((close) => close()));
 
 interface Setup {
+  readonly relay: Relay;
   readonly clock: SimulatedClock;
   /** The requests that the server has got, and the events of the relay. */
   readonly handled: string[];
@@ -18,7 +18,7 @@ interface Setup {
 }
 
 /** A relay in front of a server that responds with the request in capitals. */
-async function relayWith(rule: HuntRule, thawed?: Promise<void>): Promise<Setup> {
+async function relayWith(call: number, fault: Treatment | 'refuse' | 'stall'): Promise<Setup> {
   const handled: string[] = [];
   const events: string[] = [];
   const server = createServer((socket) => {
@@ -28,10 +28,12 @@ async function relayWith(rule: HuntRule, thawed?: Promise<void>): Promise<Setup>
   await once(server, 'listening');
   const dependency = { name: 'DB', host: '127.0.0.1', port: (server.address() as AddressInfo).port, relayPort: 0 };
   const clock = new SimulatedClock();
-  const relay = new Relay(dependency, [{ dependency: 'DB', ...rule }], clock, {
-    note: (text) => events.push(text),
-    onBegun: () => events.push('begun'),
-    thawed: () => thawed,
+  const relay = new Relay(dependency, clock);
+  relay.intercept((number) => {
+    if (number !== call) return undefined;
+    events.push('begun');
+    if (typeof fault === 'object') return fault;
+    return void relay.fail(fault, 6_000).then(() => events.push('ended'));
   });
   const port = await relay.open();
   relay.beginCounting();
@@ -39,7 +41,7 @@ async function relayWith(rule: HuntRule, thawed?: Promise<void>): Promise<Setup>
     () => relay.close(),
     () => server.close(),
   );
-  return { clock, handled, events, open: () => connect(port, '127.0.0.1').on('error', () => {}) };
+  return { relay, clock, handled, events, open: () => connect(port, '127.0.0.1').on('error', () => {}) };
 }
 
 /** Resolves to the response, or to the code of the error. */
@@ -49,34 +51,39 @@ function ask(socket: Socket, text: string): Promise<string | undefined> {
 }
 
 test('a cut lets the server handle the request, and loses only its response', async () => {
-  const { open, handled } = await relayWith({ call: 2, fail: 'cut' });
+  const { open, handled, relay } = await relayWith(2, { onCut: () => {} });
   const socket = open();
   expect([await ask(socket, 'a'), await ask(socket, 'b'), await ask(open(), 'c')]).toEqual(['A', 'ECONNRESET', 'C']);
   expect(handled).toEqual(['a', 'b', 'c']);
+  expect(relay.relayed.requests.map(({ text, isAnswered }) => `${text} ${isAnswered}`)).toEqual([
+    'a true',
+    'b false',
+    'c true',
+  ]);
 });
 
 test('an outage closes connections, refuses new ones, and ends on the same port', async () => {
-  const { open, handled, events, clock } = await relayWith({ call: 1, fail: 'refuse', for: '6 s' });
+  const { open, handled, events, clock } = await relayWith(1, 'refuse');
   expect([await ask(open(), 'a'), await ask(open(), 'b')]).toEqual(['ECONNRESET', 'ECONNREFUSED']);
   clock.advance(6_000);
-  await until(() => events.includes('the dependency DB works again'));
+  await until(() => events.includes('ended'));
   expect([await ask(open(), 'c'), handled]).toEqual(['C', ['c']]);
 });
 
 test('a stall delivers a request late, also if its client has given up', async () => {
-  const { open, handled, events, clock } = await relayWith({ call: 1, fail: 'stall', for: '12 s' });
+  const { open, handled, events, clock } = await relayWith(1, 'stall');
   const socket = open();
   socket.write('a');
   await until(() => events.includes('begun'));
   await once(socket.destroy(), 'close');
   expect(handled).toEqual([]);
-  clock.advance(12_000);
+  clock.advance(6_000);
   await until(() => handled.includes('a'));
 });
 
 test('the request of a frozen service arrives after those of others', async () => {
   let thaw = (): void => {};
-  const { open, handled, events } = await relayWith({ call: 1, freeze: true }, new Promise((done) => (thaw = done)));
+  const { open, handled, events } = await relayWith(1, { holdUntil: new Promise((done) => (thaw = done)) });
   const frozen = ask(open(), 'old');
   await until(() => events.includes('begun'));
   await ask(open(), 'new');

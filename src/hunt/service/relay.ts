@@ -1,56 +1,68 @@
 /** A TCP relay between the service and a dependency. It knows no protocol: a request is what a client sends after a response. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import { Transform } from 'node:stream';
-import { listen, messageOf, milliseconds, sleep, type Clock } from '../../base/index.ts';
+import { listen, messageOf, sleep, type Clock } from '../../base/index.ts';
 import type { Dependency } from './dependencies.ts';
-import type { HuntRule } from '../faults/rules.ts';
 
 const REOPEN_MS = 100;
 /** A request after such a pause begins new work, so that the service holds no locks yet. */
 const PAUSE_MS = 50;
 
-export interface RelayHooks {
-  readonly note: (text: string) => void;
-  readonly onBegun: (rule: HuntRule) => void;
-  /** Resolves when the service has woken up from the freeze that has begun. */
-  readonly thawed: () => Promise<void> | undefined;
+/** Of a request, and the number of requests that keep their text. */
+const KEPT = { characters: 8_000, texts: 5_000 } as const;
+
+/** What happens to a request instead of its plain passage. */
+export interface Treatment {
+  readonly holdUntil?: Promise<void>;
+  /** Closes the connection in place of the response, and is called then. */
+  readonly onCut?: () => void;
+}
+
+/** @param number counts the requests from the start of the input, from 1 */
+export type Interceptor = (number: number, isNewWork: boolean) => Treatment | undefined;
+
+export interface RelayedRequest {
+  readonly atMs: number;
+  /** In Latin-1. It may hold a password, so the report only says whether it has a word of a record. */
+  text: string;
+  isAnswered: boolean;
 }
 
 /** What a relay has seen in one run. */
 export interface Relayed {
   readonly name: string;
-  /** When each request has arrived, from the start of the input on. */
-  readonly times: readonly number[];
+  /** From the start of the input on. */
+  readonly requests: readonly RelayedRequest[];
+  /** Whether any client has connected, also before the input. */
+  readonly isUsed: boolean;
+  /** Whether a response has the server's own port, so that a client can go round the relay. */
+  readonly namesItself: boolean;
   /** Why the last connection to the dependency could not be opened. */
   readonly failure: string | undefined;
 }
 
 export class Relay {
   readonly #dependency: Dependency;
-  /** Those that have not begun. */
-  readonly #rules: Set<HuntRule>;
   readonly #clock: Clock;
-  readonly #hooks: RelayHooks;
+  readonly #interceptors: Interceptor[] = [];
   readonly #clients = new Set<Socket>();
   readonly #upstreams = new Set<Socket>();
+  readonly #seen = { isUsed: false, namesItself: false, failure: undefined as string | undefined };
   #servers: readonly Server[] = [];
   #port: number;
-  #times: number[] | undefined;
-  #failure: string | undefined;
+  #requests: RelayedRequest[] | undefined;
   #stall: Promise<void> | undefined;
   #outageEndMs = -Infinity;
   #isClosed = false;
 
-  constructor(dependency: Dependency, rules: readonly HuntRule[], clock: Clock, hooks: RelayHooks) {
+  constructor(dependency: Dependency, clock: Clock) {
     this.#dependency = dependency;
-    this.#rules = new Set(rules.filter((rule) => rule.dependency === dependency.name));
     this.#port = dependency.relayPort;
     this.#clock = clock;
-    this.#hooks = hooks;
   }
 
   get relayed(): Relayed {
-    return { name: this.#dependency.name, times: [...(this.#times ?? [])], failure: this.#failure };
+    return { name: this.#dependency.name, requests: [...(this.#requests ?? [])], ...this.#seen };
   }
 
   /** In the past if the relay works. */
@@ -70,7 +82,27 @@ export class Relay {
 
   /** The requests before this call have no numbers, because they belong to the start of the service. */
   beginCounting(): void {
-    this.#times = [];
+    this.#requests = [];
+  }
+
+  intercept(interceptor: Interceptor): void {
+    this.#interceptors.push(interceptor);
+  }
+
+  /** `refuse` closes all connections and accepts none, and `stall` holds all bytes back. Resolves when the relay works again. */
+  async fail(how: 'refuse' | 'stall', ms: number): Promise<void> {
+    const ended = sleep(this.#clock, ms);
+    this.#outageEndMs = this.#clock.elapsed() + ms;
+    if (how === 'stall') this.#stall = ended;
+    else this.#disconnect();
+    await ended;
+    if (this.#stall === ended) this.#stall = undefined;
+    // An outgoing connection of any process can have taken the port for a moment.
+    while (how === 'refuse' && !this.#isClosed && (await this.open().catch(() => 0)) === 0) {
+      this.#outageEndMs = Infinity;
+      await sleep(this.#clock, REOPEN_MS);
+    }
+    this.#outageEndMs = this.#clock.elapsed();
   }
 
   close(): void {
@@ -89,24 +121,28 @@ export class Relay {
     const upstream = connect({ host, port, allowHalfOpen: true, noDelay: true });
     this.#clients.add(client.on('close', () => this.#clients.delete(client)));
     this.#upstreams.add(upstream.on('close', () => this.#upstreams.delete(upstream)));
+    this.#seen.isUsed = true;
+    // As in host:port, or on a line of its own, as Redis Sentinel sends it.
+    const ownPort = new RegExp(`[\\w\\]]:${port}(?!\\d)|\\n${port}\\r`);
     let isConnected = false;
-    let isAsking = false;
-    let cut: HuntRule | undefined;
-    const requests = this.#passing(() => {
-      const rule = isAsking ? undefined : this.#count();
-      isAsking = true;
-      if (rule?.freeze) {
-        this.#hooks.onBegun(rule);
-        return this.#hooks.thawed() ?? true;
+    let asking: RelayedRequest | undefined;
+    let treatment: Treatment | undefined;
+    const requests = this.#passing((chunk) => {
+      if (asking === undefined) {
+        asking = { atMs: this.#clock.elapsed(), text: '', isAnswered: false };
+        treatment = this.#count(asking);
       }
-      if (rule?.fail === 'cut') cut = rule;
-      else if (rule !== undefined) void this.#fail(rule);
-      return rule?.fail !== 'refuse';
+      const room = (this.#requests?.length ?? 0) > KEPT.texts ? 0 : KEPT.characters - asking.text.length;
+      asking.text += chunk.toString('latin1', 0, room);
+      return !upstream.destroyed && (treatment?.holdUntil ?? true);
     });
-    const responses = this.#passing(() => {
-      isAsking = false;
-      if (cut === undefined) return true;
-      this.#hooks.onBegun(cut);
+    const responses = this.#passing((chunk) => {
+      this.#seen.namesItself ||= ownPort.test(chunk.toString('latin1'));
+      const onCut = treatment?.onCut;
+      if (asking !== undefined) asking.isAnswered = onCut === undefined && !client.destroyed;
+      asking = undefined;
+      if (onCut === undefined) return true;
+      onCut();
       client.resetAndDestroy();
       upstream.destroy();
       return false;
@@ -116,53 +152,30 @@ export class Relay {
     client.on('close', () => responses.unpipe().resume());
     upstream.on('connect', () => {
       isConnected = true;
-      this.#failure = undefined;
+      this.#seen.failure = undefined;
     });
     upstream.on('error', (error: NodeJS.ErrnoException) => {
-      if (!isConnected) this.#failure = `${host}:${port} cannot be reached: ${error.code ?? messageOf(error)}`;
+      if (!isConnected) this.#seen.failure = `${host}:${port} cannot be reached: ${error.code ?? messageOf(error)}`;
       client.destroy();
     });
     client.pipe(requests).pipe(upstream).pipe(responses).pipe(client);
   }
 
   /** @param passes whether or when a chunk goes on. A stall delays all chunks */
-  #passing(passes: () => boolean | Promise<void>): Transform {
+  #passing(passes: (chunk: Buffer) => boolean | Promise<void>): Transform {
     return new Transform({
       transform: (chunk: Buffer, _, done) => {
-        const when = passes();
+        const when = passes(chunk);
         if (when === false) done();
         else void Promise.all([when, this.#stall]).then(() => done(null, chunk));
       },
     });
   }
 
-  #count(): HuntRule | undefined {
-    if (this.#times === undefined) return undefined;
-    const nowMs = this.#clock.elapsed();
-    const isNewWork = nowMs - (this.#times.at(-1) ?? -Infinity) > PAUSE_MS;
-    const number = this.#times.push(nowMs);
-    const rule = [...this.#rules].find(({ call = 0, freeze }) =>
-      freeze ? isNewWork && number >= call : number === call,
-    );
-    if (rule !== undefined) this.#rules.delete(rule);
-    return rule;
-  }
-
-  async #fail(rule: HuntRule): Promise<void> {
-    const ms = milliseconds(rule.for ?? 0);
-    const ended = sleep(this.#clock, ms);
-    this.#outageEndMs = this.#clock.elapsed() + ms;
-    if (rule.fail === 'stall') this.#stall = ended;
-    else this.#disconnect();
-    this.#hooks.onBegun(rule);
-    await ended;
-    if (this.#stall === ended) this.#stall = undefined;
-    // An outgoing connection of any process can have taken the port for a moment.
-    while (rule.fail === 'refuse' && !this.#isClosed && (await this.open().catch(() => 0)) === 0) {
-      this.#outageEndMs = Infinity;
-      await sleep(this.#clock, REOPEN_MS);
-    }
-    this.#outageEndMs = this.#clock.elapsed();
-    this.#hooks.note(`the dependency ${this.#dependency.name} works again`);
+  #count(request: RelayedRequest): Treatment | undefined {
+    if (this.#requests === undefined) return undefined;
+    const isNewWork = request.atMs - (this.#requests.at(-1)?.atMs ?? -Infinity) > PAUSE_MS;
+    const number = this.#requests.push(request);
+    return this.#interceptors.map((each) => each(number, isNewWork)).find(Boolean);
   }
 }

@@ -3,6 +3,7 @@ import { messageOf, sleep, systemClock } from '../../base/index.ts';
 import { runShell } from './outside-results.ts';
 import { Program } from './program.ts';
 
+/** Before the start of an instance that has failed by itself, so that a crash loop leaves the processor to others. */
 const RESTART_MS = 500;
 /** The time between SIGTERM and SIGKILL in a deployment, as in Docker. */
 const GRACE_MS = 10_000;
@@ -53,9 +54,9 @@ export class Service {
     return this.#instances.at(-1) as Program;
   }
 
-  get lastLines(): string[] {
-    // The shell prints this when SIGTERM has ended its command.
-    return Program.lastLinesOf(this.#instances).filter((line) => !/^Terminated(: 15)?$/.test(line));
+  /** In the order of their starts. */
+  get instances(): Program[] {
+    return this.#instances.toSorted((one, other) => one.startMs - other.startMs);
   }
 
   start(): void {
@@ -83,7 +84,7 @@ export class Service {
     this.deployment = 'stopping';
     if (isUp) {
       this.#supervise(next);
-      this.#hooks.note('a second instance has taken the partitions');
+      this.#hooks.note('the new instance has joined the group, in place of the frozen one');
       await hasWorked();
     } else {
       next.kill();
@@ -110,12 +111,14 @@ export class Service {
       if (!isUp) next.kill();
       if (!isUp) next = undefined;
       // A fixed port or a locked folder prevents a second instance.
-      this.#hooks.note(`the second instance has ${isUp ? 'joined' : 'not come up'}, and the first gets SIGTERM`);
+      this.#hooks.note(
+        `the new instance has ${isUp ? 'joined the group' : 'not come up'}, and the old one gets SIGTERM`,
+      );
     }
     this.deployment = 'stopping';
     const isInTime = await old.stop(GRACE_MS);
     if (!isInTime) await this.#runKill();
-    this.#hooks.note(isInTime ? 'the instance has stopped' : `the instance gets SIGKILL after ${GRACE_MS / 1_000} s`);
+    if (!isInTime) this.#hooks.note(`the old instance gets SIGKILL after ${GRACE_MS / 1_000} s`);
     if (!this.#isStopped && (await this.#hooks.ended('stopped'))) {
       if (next === undefined) this.start();
       else this.#supervise(next);
@@ -147,7 +150,7 @@ export class Service {
       await this.#killed;
       this.#killed = undefined;
       if (code !== 0) instance.kill();
-      await sleep(systemClock, RESTART_MS);
+      if (how !== 'killed') await sleep(systemClock, RESTART_MS);
       if (!this.#isStopped && (await this.#hooks.ended(how))) this.start();
     });
   }

@@ -3,23 +3,33 @@ import { sleep, systemClock } from '../../base/index.ts';
 import type { Link, Member } from '../../observing/index.ts';
 import type { Kit } from '../../testing/index.ts';
 import { LeaveGroup } from '../../wire/messages/index.ts';
-import { QUIET, TICK_MS } from '../results/ending.ts';
-import type { Ledger } from '../history/history.ts';
-import type { OutsideResults } from '../service/outside-results.ts';
-import type { Program } from '../service/program.ts';
-import type { Calm } from '../results/run.ts';
-import { Service, type ServiceCommands } from '../service/service.ts';
+import { QUIET, TICK_MS } from './pauses.ts';
+import type { OpenHistory } from '../history/history.ts';
+import type { OutsideResults } from './outside-results.ts';
+import type { Program } from './program.ts';
+import { Service, type ServiceCommands } from './service.ts';
 
 /** The connections of a process that has ended close at once. This allows for a busy machine. */
 const CLOSING_MS = 5_000;
+/** With the quiet time after it, a woken instance has 3 s to write what it holds. */
+const WAKING_MS = QUIET.calm - QUIET.complete;
+
+/** What the application does in a calm run. */
+export interface Habits {
+  /** From its start to its first fetch. */
+  readonly readyMs: number;
+  /** From the end of the input to the last result. */
+  readonly pauseMs: number;
+  readonly hasExited: boolean;
+}
 
 export interface Supervised {
   readonly nodes: Kit['nodes'];
-  readonly ledger: Ledger;
-  readonly calm: Calm | undefined;
+  readonly history: OpenHistory;
+  /** Undefined in a calm run. */
+  readonly habits: Habits | undefined;
   readonly results: OutsideResults | undefined;
   readonly members: () => readonly Member[];
-  readonly note: (text: string) => void;
   /** Whether a connection belongs to the application. */
   readonly isOwn: (link: Link) => boolean;
   readonly isOver: () => boolean;
@@ -42,7 +52,8 @@ export class Supervisor {
   constructor(commands: ServiceCommands, variables: NodeJS.ProcessEnv, run: Supervised) {
     this.#run = run;
     this.#hasKillCommand = commands.kill !== undefined;
-    this.service = new Service(commands, variables, { note: run.note, ended: (how) => this.#afterInstance(how) });
+    const note = (text: string): void => void run.history.events.push({ atMs: now(), text });
+    this.service = new Service(commands, variables, { note, ended: (how) => this.#afterInstance(how) });
   }
 
   /** When an instance has last started or woken up. */
@@ -55,9 +66,13 @@ export class Supervisor {
     return this.#missed;
   }
 
+  get readyMs(): number {
+    return this.#run.habits?.readyMs ?? 0;
+  }
+
   /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
   get replacesEachExit(): boolean {
-    return this.#run.calm?.second.application.hasExited === false;
+    return this.#run.habits?.hasExited === false;
   }
 
   kill(): void {
@@ -76,7 +91,7 @@ export class Supervisor {
 
   /** The frozen instance wakes up when a second one has worked through the rest of the input. */
   async freeze(): Promise<void> {
-    const { calm, ledger, isOver, hasFetchedAll } = this.#run;
+    const { habits, history, isOver, hasFetchedAll } = this.#run;
     if (this.#hasKillCommand) return void (this.#missed = 'the hunt cannot freeze a service that needs --kill');
     const links = new Set(this.#openLinks());
     this.#interrupts('freeze');
@@ -90,33 +105,32 @@ export class Supervisor {
       hasWorked: async () => {
         const joinedMs = now();
         // The second instance can wait for a lock of the frozen one.
-        const quietMs = (): number => (hasFetchedAll() ? QUIET.complete + (calm?.pauseMs ?? 0) : QUIET.partial);
-        while (!isOver() && now() - Math.max(joinedMs, ledger.progressMs) < quietMs())
+        const quietMs = (): number => (hasFetchedAll() ? QUIET.complete + (habits?.pauseMs ?? 0) : QUIET.partial);
+        while (!isOver() && now() - Math.max(joinedMs, history.progressMs) < quietMs())
           await sleep(systemClock, TICK_MS);
         await this.#keepLines();
       },
     });
-    // The instance gets time to write what it holds.
-    this.#resumedMs = now() + QUIET.calm;
+    this.#resumedMs = now() + WAKING_MS;
   }
 
-  #interrupts(how: Ledger['interruptions'][number]['how']): void {
-    this.#run.ledger.interruptions.push({ how, atMs: now() });
+  #interrupts(how: OpenHistory['interruptions'][number]['how']): void {
+    this.#run.history.interruptions.push({ how, atMs: now() });
   }
 
   #openLinks(): Link[] {
-    const { ledger, members, isOwn } = this.#run;
-    const links = [...ledger.callers.values(), ...members().map(({ last }) => last)].map(({ link }) => link);
+    const { history, members, isOwn } = this.#run;
+    const links = [...history.callers.values(), ...members().map(({ last }) => last)].map(({ link }) => link);
     return links.filter((link) => isOwn(link) && !link.context.isClosed);
   }
 
   /** Waits until a new member joins a group, and then for the rebalance. */
   async #hasJoined(next: Program): Promise<boolean> {
-    const { ledger, calm, members, isOver } = this.#run;
-    const { joining } = ledger;
+    const { history, habits, members, isOver } = this.#run;
+    const { joining } = history;
     const known = new Set(members());
     const hasNewMember = (): boolean => members().some((member) => !known.has(member));
-    const untilMs = now() + 2 * (calm?.second.application.readyMs ?? 0) + QUIET.committed;
+    const untilMs = now() + 2 * (habits?.readyMs ?? 0) + QUIET.committed;
     const isRunning = (): boolean => next.exitCode === undefined && !isOver();
     const isRebalancing = (): boolean => joining.size > 0 && now() < untilMs + QUIET.unsure;
     while (isRunning() && (isRebalancing() || (!hasNewMember() && now() < untilMs))) await sleep(systemClock, TICK_MS);
@@ -136,10 +150,10 @@ export class Supervisor {
   }
 
   async #keepLines(): Promise<void> {
-    const { ledger, results } = this.#run;
-    if (ledger.linesBeforeRestart.length > 0) return;
-    await results?.read();
-    ledger.linesBeforeRestart = ledger.lines;
+    const { history, results } = this.#run;
+    if (results === undefined || history.linesBeforeRestart !== undefined) return;
+    await results.read();
+    if (results.failure === undefined) history.linesBeforeRestart = history.lines;
   }
 
   async #hasSurvived(): Promise<boolean> {
@@ -151,20 +165,18 @@ export class Supervisor {
   }
 
   async #afterInstance(how: 'killed' | 'stopped' | number): Promise<boolean> {
-    const { ledger, calm, note, end } = this.#run;
+    const { history, habits, end } = this.#run;
     if (how === 0 && !this.replacesEachExit) return false;
-    if (calm === undefined || (await this.#hasSurvived())) {
-      end(calm === undefined ? 'crashed' : 'survived');
+    if (habits === undefined || (await this.#hasSurvived())) {
+      end(habits === undefined ? 'crashed' : 'survived');
       return false;
     }
     if (typeof how === 'number') this.#interrupts('exit');
     await this.#removeMembers(({ context }) => context.isClosed);
     await this.#keepLines();
-    const text = typeof how === 'number' ? `has exited with ${how}, and starts again` : 'starts again';
-    if (this.service.latest.exitCode !== undefined) note(`the application ${text}`);
     // An application that fails at each start makes no progress.
     if (typeof how !== 'number') this.#resumedMs = now();
-    ledger.unrestMs = now();
+    history.unrestMs = now();
     return true;
   }
 }

@@ -1,0 +1,117 @@
+/** A `--dependency` refuses connections, stalls, or loses a response. */
+import { milliseconds, systemClock } from '../../base/index.ts';
+import { earlyCalls } from './aim.ts';
+import {
+  checkChoice,
+  checkedCall,
+  TEXT,
+  type Effect,
+  type FaultKind,
+  type FaultOf,
+  type Scenario,
+  type Stage,
+} from './fault.ts';
+
+/** Most clients commit every 5 s, so a commit comes before this. */
+const RESTART_MS = 6_000;
+
+interface Rule {
+  readonly dependency: string;
+  /** Counts the requests to it, from the start of the input. */
+  readonly call: number;
+  /** `cut` closes the connection instead of passing on the response. The other two last for the time in `for`. */
+  readonly fail: 'refuse' | 'cut' | 'stall';
+  readonly for?: string;
+  /** The signal that the application gets during the failure. */
+  readonly restart?: 'SIGKILL' | 'SIGTERM';
+}
+
+export type DependencyFailure = FaultOf<'dependency', Rule>;
+
+function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Stage): Effect {
+  const { call, fail, restart } = rule;
+  const subject = `the dependency ${rule.dependency}`;
+  const relay = relays.get(rule.dependency);
+  const restartNow = (): void => {
+    if (isOver()) return;
+    tell(`the application gets ${restart}`);
+    if (restart === 'SIGKILL') app?.kill();
+    else app?.deploy('restart');
+  };
+  relay?.intercept((number) => {
+    if (number !== call) return undefined;
+    if (fail === 'cut') return { onCut: () => tell(`${subject} handles request ${call}, but its response is lost`) };
+    const effect = fail === 'stall' ? 'stalls' : 'closes its connections and refuses new ones';
+    tell(`${subject} ${effect} for ${rule.for}, from request ${call} on`);
+    void relay
+      .fail(fail, ms)
+      .then(() => history.events.push({ atMs: systemClock.elapsed(), text: `${subject} works again` }));
+    if (restart !== undefined) systemClock.after(Math.min(RESTART_MS, 0.75 * ms), restartNow);
+    return undefined;
+  });
+  return { outageEndMs: () => relay?.outageEndMs ?? -Infinity };
+}
+
+function failure(rule: Rule): DependencyFailure {
+  const durationMs = milliseconds(rule.for ?? 0);
+  return {
+    kind: 'dependency',
+    rule,
+    server: rule.dependency,
+    endsApplication: rule.restart !== undefined,
+    durationMs,
+    backoffMs: rule.fail === 'refuse' ? durationMs : 0,
+    arm: (stage) => arm(rule, durationMs, stage),
+  };
+}
+
+const scenario = (
+  id: string,
+  name: string,
+  place: Scenario<never>['place'],
+  effectsFrom: (call: number, round: number) => Omit<Rule, 'dependency'>[],
+): Scenario<DependencyFailure> => ({
+  id,
+  name,
+  place,
+  needs: 'a --dependency',
+  isPerDependency: true,
+  plan: (aim) =>
+    earlyCalls(aim).flatMap(({ dependency, call }) =>
+      effectsFrom(call, aim.round).map((effect) => failure({ dependency, ...effect })),
+    ),
+});
+
+export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
+  read(saved) {
+    if (!('dependency' in saved)) return undefined;
+    const lasting = 'fail' in saved && saved.fail === 'cut' ? {} : { for: TEXT, restart: TEXT };
+    const rule = checkedCall<Rule>('the failure of a dependency', saved, { dependency: TEXT, fail: TEXT, ...lasting });
+    checkChoice('fail', rule.fail, ['refuse', 'cut', 'stall']);
+    checkChoice('restart', rule.restart ?? 'SIGKILL', ['SIGKILL', 'SIGTERM']);
+    if (rule.fail !== 'cut' && milliseconds(rule.for ?? 0) === 0) throw new Error(`${rule.fail} needs a time in for`);
+    return failure(rule);
+  },
+  scenarios: [
+    scenario('dependency-outage', 'an outage of a dependency', [1, 1], (call) => [
+      { call, fail: 'refuse', for: '6 s' },
+    ]),
+    // After SIGTERM, the outage outlasts the time that the service has to stop.
+    scenario('dependency-restart', 'a restart during an outage of a dependency', [2, 1], (call, round) => [
+      round % 2 === 0
+        ? { call, fail: 'refuse', for: '8 s', restart: 'SIGKILL' }
+        : { call, fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
+    ]),
+    // A write takes several requests, and a new connection some more. The distances differ, so that one cut hits a commit.
+    scenario('dependency-cut', 'lost responses of a dependency', [2, 5], (call) =>
+      [0, 5, 11, 18, 26].map((more) => ({ call: call + more, fail: 'cut' })),
+    ),
+    scenario('dependency-stall', 'a stall of a dependency', [4, 1], (call, round) => [
+      { call, fail: 'stall', for: round % 2 === 0 ? '12 s' : '35 s' },
+    ]),
+    // Longer than the 30 s for which pools such as HikariCP wait for a connection.
+    scenario('dependency-long-outage', 'a long outage of a dependency', [10, 1], (call) => [
+      { call, fail: 'refuse', for: '40 s' },
+    ]),
+  ],
+};

@@ -1,0 +1,125 @@
+/** Replaces the application, which gets SIGTERM. */
+import { systemClock } from '../../base/index.ts';
+import { fitsName } from '../../testing/index.ts';
+import { atWork, earlyRequests, firstHalfOf, isInGroup, NEEDS, ofApp, type Aim } from './aim.ts';
+import {
+  atRecords,
+  atRequest,
+  checkChoice,
+  checkedRequest,
+  COMMITS,
+  TEXT,
+  type AtRequest,
+  type Effect,
+  type FaultKind,
+  type FaultOf,
+  type Stage,
+} from './fault.ts';
+
+/** An application that sends no request for new records has read them after this time. */
+const READING_MS = 50;
+
+interface Rule extends AtRequest {
+  /** With `rolling`, the new instance joins the group before the old one gets SIGTERM. */
+  readonly deploy: 'restart' | 'rolling';
+  /** Waits from that Fetch request on until the application has just got records. */
+  readonly withRecords?: true;
+}
+
+export type Deployment = FaultOf<'deployment', Rule>;
+
+/**
+ * The old instance goes on working while the new one starts, so that what the new one loads at its start gets stale. Half of the
+ * remaining steps come in that time: spread over a usual start, and the last of them when the new instance asks to join.
+ */
+function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
+  let start: { readonly atMs: number; readonly steps: number } | undefined;
+  return (stepsLeft) => {
+    if (app?.service.deployment !== 'starting') return app?.service.deployment === 'stopping' && stepsLeft === 1;
+    start ??= { atMs: systemClock.elapsed(), steps: stepsLeft };
+    const share = Math.floor(start.steps / 2);
+    const progress = Math.min((systemClock.elapsed() - start.atMs) / app.readyMs, 1);
+    const allowed = history.joining.size > 0 ? share : Math.floor(progress * (share - 1));
+    return start.steps - stepsLeft >= allowed;
+  };
+}
+
+/** Calls `begin` at the first sign that the application has read new records: its next request to a broker or a dependency. */
+function atWorkOnRecords(rule: Rule, { relays }: Stage, begin: (moment: string) => void): Effect {
+  let moment: string | undefined;
+  const beginIfDue = (): undefined => {
+    if (moment !== undefined) begin(moment);
+    moment = undefined;
+  };
+  const effect = atRecords(rule, (request) => {
+    moment = `as it gets records after ${request}`;
+    systemClock.after(READING_MS, beginIfDue);
+  });
+  for (const relay of relays.values()) relay.intercept(beginIfDue);
+  return {
+    ...effect,
+    decide: (request) => {
+      if (['Fetch', 'Produce'].includes(request.api) && fitsName(rule.clientId ?? '', request.clientId)) beginIfDue();
+      return effect.decide?.(request);
+    },
+  };
+}
+
+function arm(rule: Rule, stage: Stage): Effect {
+  const begin = (moment: string): undefined => {
+    stage.tell(
+      `${rule.deploy === 'restart' ? 'the application gets SIGTERM' : 'a rolling deployment begins'} ${moment}`,
+    );
+    stage.app?.deploy(rule.deploy);
+  };
+  const trigger = rule.withRecords
+    ? atWorkOnRecords(rule, stage, begin)
+    : { decide: atRequest(rule, (request) => begin(`at ${request}`)) };
+  return { ...trigger, ...(rule.deploy === 'rolling' && { holdsInput: rollingInput(stage) }) };
+}
+
+const deployment = (rule: Rule): Deployment => ({
+  kind: 'deployment',
+  rule,
+  endsApplication: true,
+  aimsAtCommit: COMMITS.includes(rule.api),
+  arm: (stage) => arm(rule, stage),
+});
+
+/** A mistake in a shutdown needs records that are received but not finished. */
+function restart(aim: Aim): Deployment[] {
+  const fetches = aim.round % 2 === 0 ? earlyRequests(aim, ofApp(aim, 'Fetch')) : [];
+  return fetches.length > 0
+    ? fetches.map((request) => deployment({ ...request, deploy: 'restart', withRecords: true }))
+    : earlyRequests(aim, atWork(aim)).map((request) => deployment({ ...request, deploy: 'restart' }));
+}
+
+export const DEPLOYMENT: FaultKind<Deployment> = {
+  read(rule) {
+    if (!('deploy' in rule)) return undefined;
+    checkChoice('deploy', rule.deploy, ['restart', 'rolling']);
+    const isFetch = 'api' in rule && rule.api === 'Fetch';
+    return deployment(
+      checkedRequest('a deployment', rule, { deploy: TEXT, ...(isFetch && { withRecords: ['boolean'] }) }),
+    );
+  },
+  scenarios: [
+    {
+      id: 'sigterm',
+      name: 'a restart with SIGTERM',
+      needs: NEEDS.app,
+      place: [3, 0],
+      plan: restart,
+    },
+    {
+      id: 'rolling-deployment',
+      name: 'a rolling deployment',
+      needs: NEEDS.group,
+      place: [5, 0],
+      plan: (aim) =>
+        earlyRequests(aim, isInGroup(aim) ? firstHalfOf(atWork(aim)) : undefined).map((request) =>
+          deployment({ ...request, deploy: 'rolling' }),
+        ),
+    },
+  ],
+};

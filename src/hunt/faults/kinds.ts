@@ -1,0 +1,44 @@
+/** All kinds of fault. A new kind needs its file, and an entry in the union and in the list. */
+import { BAD_RECORD, type BadRecord } from './bad-record.ts';
+import { BROKER_OUTAGE, type BrokerOutage } from './broker-outage.ts';
+import { DEPENDENCY_FAILURE, type DependencyFailure } from './dependency-failure.ts';
+import { DEPLOYMENT, type Deployment } from './deployment.ts';
+import type { FaultKind, Scenario } from './fault.ts';
+import { FREEZE, type Freeze } from './freeze.ts';
+import { KILL, type Kill } from './kill.ts';
+import { REGISTRY_OUTAGE, type RegistryOutage } from './registry-outage.ts';
+import { REQUEST_FAULT, type RequestFault } from './request-fault.ts';
+
+export type Fault =
+  BadRecord | RegistryOutage | Freeze | DependencyFailure | Kill | Deployment | BrokerOutage | RequestFault;
+
+/** A saved rule belongs to the first kind that reads it. The last one reads all. */
+const KINDS: readonly FaultKind<Fault>[] = [
+  BAD_RECORD,
+  REGISTRY_OUTAGE,
+  FREEZE,
+  DEPENDENCY_FAILURE,
+  KILL,
+  DEPLOYMENT,
+  BROKER_OUTAGE,
+  REQUEST_FAULT,
+];
+
+/** In the order of a search. */
+export const SCENARIOS: readonly Scenario<Fault>[] = KINDS.flatMap(({ scenarios }) => scenarios).sort(
+  ({ place: one }, { place: other }) => one[0] - other[0] || one[1] - other[1],
+);
+
+/** Throws for an invalid rule. */
+export function faultOf(rule: object): Fault {
+  const kinds = Object(rule) === rule ? KINDS : [REQUEST_FAULT];
+  return kinds.reduce<Fault | undefined>((fault, { read }) => fault ?? read(rule), undefined) as Fault;
+}
+
+/** The ids for a word of `--only`: an id, the first part of several, or a name in the report. Throws if there is none. */
+export function idsNamed(word: string): string[] {
+  const exact = SCENARIOS.filter(({ id, name }) => id === word || name === word);
+  const named = exact.length > 0 ? exact : SCENARIOS.filter(({ id }) => id.startsWith(`${word}-`));
+  if (named.length > 0) return named.map(({ id }) => id);
+  throw new Error(`${word} is no kind of fault. The kinds are ${SCENARIOS.map(({ id }) => id).join(', ')}`);
+}

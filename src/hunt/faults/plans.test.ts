@@ -1,0 +1,89 @@
+import { expect, test } from '@jest/globals';
+import { historyOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { fc } from '../../../test/kit/fast-check.ts';
+import type { Relayed } from '../service/relay.ts';
+import { unusedKey } from './bad-record.ts';
+import { faultOf, idsNamed } from './kinds.ts';
+import { kindsFor, plansFrom } from './plans.ts';
+
+const relayed = (name: string): Relayed => ({
+  name,
+  requests: [{ atMs: -1, text: '', isAnswered: true }],
+  isUsed: true,
+  namesItself: false,
+  failure: undefined,
+});
+
+function plansOf(kind: string, value: Buffer, length: number): { name: string; rules: object[] }[] {
+  const records = Array.from({ length }, () => ({ timestampMs: 0, key: null, value }));
+  const dependencies = [relayed('PRICES'), relayed('STORE')];
+  const run = runOf(historyOf(['a']), { input: [['orders', records]], dependencies, registry: relayed('registry') });
+  const calm = { first: run, second: run };
+  const plans = [...plansFrom(1, 13, kindsFor(calm, idsNamed(kind)), calm)];
+  return plans.map(({ name, faults }) => ({ name, rules: faults.map(({ rule }) => rule) }));
+}
+
+const TEXT = Buffer.from('order');
+
+test.each([
+  ['bad-record', 'badRecord', 1, [1]],
+  ['bad-record', 'badRecord', 21, [expect.any(Number), 21]],
+  ['tombstone', 'tombstone', 21, [expect.any(Number), 21]],
+])('a %s precedes the last record, so that no update hides a loss', (kind, form, length, numbers) => {
+  expect(plansOf(kind, TEXT, length)[0]?.rules).toEqual(numbers.map((number) => ({ topic: 'orders', [form]: number })));
+});
+
+test('each dependency has a run of its own', () => {
+  expect(plansOf('dependency-outage', TEXT, 3).map(({ name }) => name)).toEqual([
+    'seed 1, an outage of the dependency PRICES',
+    'seed 1, an outage of the dependency STORE',
+  ]);
+});
+
+test.each([
+  ['with a new schema, if the input has one', Buffer.of(0, 0, 0, 0, 1, 2), { topic: 'orders', newSchema: 3 }],
+  ['at the first request, if it has none', TEXT, {}],
+])('the registry goes away %s', (_, value, more) => {
+  expect(plansOf('registry', value, 9)[0]?.rules).toEqual([{ registryOutage: '10 s', ...more }]);
+});
+
+test.each([
+  [{ api: 'Fetch', call: 1, kill: 'after' }, 'kill'],
+  [{ api: 'Fetch', clientId: 'shop', call: 1, deploy: 'rolling' }, 'deployment'],
+  [{ api: 'Fetch', call: 1, freeze: true }, 'freeze'],
+  [{ dependency: 'DB', call: 1, freeze: true }, 'freeze'],
+  [{ dependency: 'DB', call: 1, fail: 'refuse', for: '8 s', restart: 'SIGKILL' }, 'dependency'],
+  [{ api: 'Produce', call: 1, outage: '8 s', close: 'before' }, 'outage'],
+  [{ topic: 'orders', badRecord: 2 }, 'bad record'],
+  [{ registryOutage: '1 s' }, 'registry'],
+  [{ api: 'Produce', close: 'after' }, 'request'],
+])('the saved rule %j is a fault of the kind %s, which is saved as it was', (rule, kind) => {
+  expect(faultOf(rule)).toMatchObject({ kind, rule });
+});
+
+test.each([
+  [{ api: 'Fetch', kill: 'after' }, 'needs a call from 1'],
+  [{ api: 'Fetch', call: 1, kill: 'soon' }, 'kill must be before or after'],
+  [{ api: 'Fetch', call: 1, kill: 'after', outage: '1 s' }, 'outage'],
+  [{ registryOutage: '1 s', newSchema: 2 }, 'newSchema needs'],
+  [{ tombstone: 2 }, 'tombstone needs a number from 1, and topic'],
+])('refuses the rule %j', (rule, message) => {
+  expect(() => faultOf(rule)).toThrow(message);
+});
+
+test.each([
+  [['customer-0', 'customer-1'], 'customer-2'],
+  [['{"id":7}'], '{"id":0}'],
+  [['\0\0\0\0\x01\x02', '\0\0\0\0\x01\x04'], '\0\0\0\0\x01~'],
+])('the key of a tombstone has the form of %j', (keys, expected) => {
+  expect(unusedKey(keys.map((key) => Buffer.from(key))).toString()).toBe(expected);
+});
+
+test('the key of a tombstone is never one of the input', () => {
+  fc.assert(
+    fc.property(fc.array(fc.uint8Array({ maxLength: 6 }), { minLength: 1, maxLength: 100 }), (all) => {
+      const keys = all.map((key) => Buffer.from(key));
+      expect(keys).not.toContainEqual(unusedKey(keys));
+    }),
+  );
+});

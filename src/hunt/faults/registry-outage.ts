@@ -1,0 +1,122 @@
+/** The schema registry refuses connections while the application needs it for a schema that it does not know. */
+import { milliseconds, systemClock } from '../../base/index.ts';
+import { checkProperties, checkWholeNumber } from '../../services/input/index.ts';
+import { hasSchemaId, subjectPath, type RegistryClient } from '../../services/serde/index.ts';
+import { registryOf } from '../../tools/target/index.ts';
+import { readInput, type Aim } from './aim.ts';
+import { TEXT, type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';
+
+/** The name of its relay. No variable has a space in its name. */
+export const REGISTRY = 'the schema registry';
+/** Longer than the three retries of Confluent's clients. */
+const OUTAGE = '10 s';
+const NOTE = 'A version that ottla hunt has registered.';
+
+interface Rule {
+  /** How long it is away. The outage begins at the first request of the application after the input or the new schema has begun. */
+  readonly registryOutage: string;
+  readonly topic?: string;
+  /** From the input record with this number in `topic` on, values have the id of a new version of their schema. */
+  readonly newSchema?: number;
+}
+
+export type RegistryOutage = FaultOf<'registry', Rule>;
+
+/** Registers a version that reads and writes the same bytes, and resolves to its id. */
+async function newVersionOf(registry: RegistryClient, id: number): Promise<number> {
+  const path = `/schemas/ids/${id}`;
+  const { schema, schemaType, references } = await registry.request<{
+    schema: string;
+    schemaType?: string;
+    references?: unknown;
+  }>('GET', path);
+  const [{ subject }] = await registry.request<[{ subject: string }]>('GET', `${path}/versions`);
+  const noted = (json: unknown): string =>
+    JSON.stringify({
+      ...(typeof json === 'string' ? { type: json } : (json as object)),
+      [schemaType === 'JSON' ? 'description' : 'doc']: NOTE,
+    });
+  const text = schemaType === 'PROTOBUF' ? `${schema}\nmessage OttlaHunt {}\n` : noted(JSON.parse(schema));
+  const version = { schema: text, schemaType, references };
+  return (await registry.request<{ id: number }>('POST', `${subjectPath(subject)}/versions`, version)).id;
+}
+
+function arm(rule: Rule, ms: number, { nodes, history, relays, tell }: Stage): Effect {
+  const relay = relays.get(REGISTRY);
+  const newIds = new Map<number, number>();
+  let state: 'early' | 'due' | 'begun' = rule.newSchema === undefined ? 'due' : 'early';
+  const note = (text: string): void => void history.events.push({ atMs: systemClock.elapsed(), text });
+  relay?.intercept(() => {
+    if (state !== 'due') return undefined;
+    state = 'begun';
+    tell(`${REGISTRY} drops a request of the application, and refuses connections for ${rule.registryOutage}`);
+    void relay.fail('refuse', ms).then(() => note(`${REGISTRY} works again`));
+    return undefined;
+  });
+  const withNewId = async (value: Buffer): Promise<Buffer> => {
+    const id = value.readInt32BE(1);
+    // If the registry refuses the version, the record keeps its id.
+    const newId = newIds.get(id) ?? (await newVersionOf(registryOf(nodes), id).catch(() => id));
+    if (newId !== id && !newIds.has(id)) note(`the input has the new schema id ${newId} in place of ${id} from now on`);
+    newIds.set(id, newId);
+    if (state === 'early') state = 'due';
+    const changed = Buffer.from(value);
+    changed.writeInt32BE(newId, 1);
+    return changed;
+  };
+  return {
+    outgoing: async (topic, number, planned) => {
+      const last = planned.at(-1);
+      const value = last?.record.value;
+      if (topic !== rule.topic || number < (rule.newSchema ?? Infinity) || !value || !hasSchemaId(value))
+        return planned;
+      return planned.with(-1, { record: { ...last.record, value: await withNewId(value) } });
+    },
+    outageEndMs: () => relay?.outageEndMs ?? -Infinity,
+    missed: () => (state === 'begun' ? undefined : `the application did not ask ${REGISTRY}`),
+  };
+}
+
+function outage(rule: Rule): RegistryOutage {
+  const ms = milliseconds(rule.registryOutage);
+  return {
+    kind: 'registry',
+    rule,
+    server: REGISTRY,
+    durationMs: ms,
+    backoffMs: ms,
+    arm: (stage) => arm(rule, ms, stage),
+  };
+}
+
+/** A new version in the middle of the input reaches also a service that loads its schemas at its start. */
+function plan(aim: Aim): RegistryOutage[] {
+  const { registry } = aim.second;
+  if (registry?.isUsed !== true) return [];
+  const withSchema = readInput(aim).find(([, records]) => records.some(({ value }) => value && hasSchemaId(value)));
+  const asksAtWork = registry.requests.length > 0;
+  if (withSchema === undefined || (asksAtWork && aim.round % 2 === 1))
+    return asksAtWork ? [outage({ registryOutage: OUTAGE })] : [];
+  const [topic, { length }] = withSchema;
+  return [outage({ registryOutage: OUTAGE, topic, newSchema: Math.ceil(length / 3) })];
+}
+
+export const REGISTRY_OUTAGE: FaultKind<RegistryOutage> = {
+  read(saved) {
+    if (!('registryOutage' in saved)) return undefined;
+    checkProperties('an outage of the registry', saved, { registryOutage: TEXT, topic: TEXT, newSchema: ['number'] });
+    const rule = saved as Rule;
+    if ((rule.topic === undefined) !== !rule.newSchema) throw new Error('newSchema needs a number from 1, and topic');
+    checkWholeNumber('newSchema', rule.newSchema ?? 1);
+    return outage(rule);
+  },
+  scenarios: [
+    {
+      id: 'registry',
+      name: 'an outage of the schema registry',
+      needs: 'an --app that asks the schema registry for a schema of its records',
+      place: [1, 2],
+      plan,
+    },
+  ],
+};

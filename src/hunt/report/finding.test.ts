@@ -1,0 +1,139 @@
+import { expect, test } from '@jest/globals';
+import { baselineWith, faultsOf, historyOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import type { Commit } from '../../observing/index.ts';
+import type { History, Move } from '../history/history.ts';
+import type { Run } from '../results/run.ts';
+import { judge, type Problem } from '../results/verdict.ts';
+import { describeProblem } from './finding.ts';
+
+const client = { id: 'shop', name: '"shop"' };
+const by = (atMs: number): object => ({
+  topic: { name: 'orders', id: 'orders' },
+  partition: 0,
+  atMs,
+  request: { arrivedMs: atMs, client, link: { openedMs: atMs } },
+});
+const delivery = (atMs: number, from: number, to: number): Move => ({ ...by(atMs), from, to }) as Move;
+const commit = (atMs: number, offset: number): Commit => ({ ...by(atMs), offset }) as Commit;
+
+const ONCE = { deliveries: [delivery(1_000, 0, 3)], commits: [commit(1_500, 3)] };
+const TWICE = {
+  deliveries: [delivery(1_000, 0, 2), delivery(3_000, 1, 3)],
+  commits: [commit(3_500, 3)],
+  linesBeforeRestart: [],
+};
+const OUTAGE = { faults: faultsOf({ dependency: 'DB', call: 1, fail: 'refuse', for: '6 s' }) };
+const RESTART = {
+  instances: [
+    { startMs: 0, endMs: 2_000, exitCode: 1, output: [{ atMs: 1_200, text: 'cannot store o-2' }] },
+    { startMs: 2_500, endMs: Infinity, exitCode: undefined, output: [] },
+  ],
+};
+const DEPOSITS = ['o-1 ann 50', 'o-2 ann 7', 'o-3 ann 3'];
+const WITHDRAWALS = ['o-1 ann 50', 'o-2 ann -7', 'o-3 ann -3'];
+
+/** The results are separated by commas. Those with a key are records of a topic, and the others are lines. */
+function reportOf(
+  input: string[],
+  calm: string,
+  actual: string,
+  changes: Partial<Run>,
+  seen: Partial<History>,
+): string {
+  const historyWith = (results: string): History => {
+    const [bills, lines] = results.includes('=') ? [results.split(','), []] : [[], results.split(',')];
+    return { ...historyOf([], lines), stored: [...recordsOf('orders', input), ...recordsOf('bills', bills)] };
+  };
+  const baseline = baselineWith(historyWith(calm));
+  const run = runOf({ ...historyWith(actual), ...seen }, { startMs: 0, ...changes });
+  const { problem } = judge(run, baseline, { app: 'service', time: 0, wait: 0, seed: 1, save: '' });
+  return describeProblem(problem as Problem, run, baseline).join('\n');
+}
+
+test('tells each delivery with its instance, the batch, the output and the commit', () => {
+  expect(
+    reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-3', { ...OUTAGE, ...RESTART }, TWICE)
+      .split('\n')
+      .slice(0, -1),
+  ).toEqual([
+    'Expected: the text "o-2"',
+    'Actual:   nothing',
+    'Input:    offset 1 of orders-0, which has value "o-2 ann 7"',
+    'Batch:    it came with offset 0, which has value "o-1 ann 50"',
+    '    1.00 s  instance 1 gets offsets 0 to 1 of orders-0',
+    '    1.20 s  instance 1 prints: cannot store o-2',
+    '    2.00 s  instance 1 exits with 1',
+    '    2.50 s  instance 2 starts',
+    '    3.00 s  instance 2 gets offsets 1 to 2 of orders-0',
+    '    3.50 s  instance 2 commits orders-0 up to and including offset 2',
+    'The input was delivered twice, and committed after the second delivery; --results does not print the result.',
+    expect.stringMatching(/^Cause: The application got the input again/),
+  ]);
+});
+
+test.each<[string, ...Parameters<typeof reportOf>, RegExp, RegExp]>([
+  [
+    'a lower sum',
+    DEPOSITS,
+    'ann 60',
+    'ann 53',
+    OUTAGE,
+    ONCE,
+    /offset 1 of[^]*sum is 60, and the result is 7 lower/,
+    /again, or repeats/,
+  ],
+  [
+    'a higher price of one record',
+    DEPOSITS,
+    'o-1 40,o-2 6,o-3 2',
+    'o-1 50,o-2 6,o-3 2',
+    OUTAGE,
+    ONCE,
+    /delivered once[^]*default value/,
+    /twice|again/,
+  ],
+  [
+    'a sum of amounts with both signs',
+    WITHDRAWALS,
+    'ann 40',
+    'ann 47',
+    OUTAGE,
+    ONCE,
+    /failed write is logged[^]*applies a record again/,
+    /^Cause/m,
+  ],
+  [
+    'a count beside that sum',
+    WITHDRAWALS,
+    'ann 40 3',
+    'ann 47 2',
+    OUTAGE,
+    ONCE,
+    /number is 3, and the result is 1 lower/,
+    /applies a record again/,
+  ],
+  [
+    'running totals that go too far',
+    DEPOSITS,
+    'ann=50,ann=57,ann=60',
+    'ann=50,ann=57,ann=64,ann=67',
+    RESTART,
+    TWICE,
+    /Expected: .*"60"\nActual: .*"67"[^]*1 was delivered more than once[^]*is applied again/,
+    /^Cause/m,
+  ],
+  [
+    'running totals that begin again',
+    DEPOSITS,
+    'ann=50,ann=57,ann=60',
+    'ann=50,ann=7,ann=10',
+    RESTART,
+    ONCE,
+    /Actual: .*"10"[^]*state in memory/,
+    /applied again/,
+  ],
+])('says of %s only what fits', (_, input, calm, actual, changes, seen, said, unsaid) => {
+  const report = reportOf(input, calm, actual, changes, seen);
+  expect(report).toMatch(said);
+  expect(report).not.toMatch(unsaid);
+});

@@ -1,0 +1,52 @@
+/** Decides when the next step of `--input` is due. */
+import { QUIET } from '../service/pauses.ts';
+
+/** In ms. */
+const PAUSE = {
+  /** When all faults have begun, the numbers of the requests no longer matter. */
+  afterFaults: 20,
+  /** After the commit of a step, so that a relay can tell the work of one step from the next. */
+  afterCommit: 60,
+  /** After its fetch, if the application does not commit each step. */
+  afterFetch: 150,
+  longest: 750,
+} as const;
+/** Longer than the 5 s after which most clients commit, so that work remains after the first commit. */
+const SLOW_SPAN_MS = 6_000;
+/** An application that commits later than this has a timer. */
+export const PROMPT_COMMIT_MS = 1_500;
+
+export interface Step {
+  /** From 1, because the first step is sent at once. */
+  readonly index: number;
+  readonly count: number;
+  readonly sinceStartMs: number;
+  readonly sinceStepMs: number;
+  /** Since the application has fetched and committed all records so far. Undefined if it has not. */
+  readonly sinceFetchMs: number | undefined;
+  readonly sinceCommitMs: number | undefined;
+  readonly commitsPromptly: boolean;
+  /** From the start of the input to the commit that a fault aims at, if that comes from a timer. */
+  readonly lateCommitMs: number | undefined;
+  /** How many of the faults that wait for a request have begun. With turbulence, it is never all. */
+  readonly begun: 'none planned' | 'none' | 'some' | 'all';
+  readonly isInOutage: boolean;
+}
+
+/**
+ * Each step waits until the application has taken the one before, so that all runs have the same requests. The last one waits for the
+ * first fault and for the end of an outage, so that work remains after them.
+ */
+export function isDue(step: Step): boolean {
+  const { index, count, sinceStartMs, sinceStepMs, lateCommitMs, begun } = step;
+  const longestMs = Math.min(SLOW_SPAN_MS / count, PAUSE.longest);
+  const isLast = index === count - 1;
+  const patienceMs = lateCommitMs === undefined ? SLOW_SPAN_MS : lateCommitMs + QUIET.committed;
+  if (isLast && (step.isInOutage || (begun === 'none' && sinceStartMs < patienceMs))) return false;
+  if (begun === 'all' && !isLast) return sinceStepMs >= PAUSE.afterFaults;
+  // The commit then falls into the middle of the steps, while the records of the last ones may still wait in a batch.
+  if (lateCommitMs !== undefined && begun !== 'all')
+    return sinceStepMs >= longestMs + (index === 1 ? Math.max(lateCommitMs - (count * longestMs * 2) / 3, 0) : 0);
+  if (sinceStepMs >= longestMs || (step.sinceCommitMs ?? 0) >= PAUSE.afterCommit) return true;
+  return index > 1 && !step.commitsPromptly && (step.sinceFetchMs ?? 0) >= PAUSE.afterFetch;
+}

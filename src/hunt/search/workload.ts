@@ -1,0 +1,99 @@
+/** The command and the input of one run. */
+import { sleep, systemClock } from '../../base/index.ts';
+import type { ActiveFaults } from '../faults/active-faults.ts';
+import type { OpenHistory } from '../history/history.ts';
+import type { Baseline, Plan } from '../results/run.ts';
+import { sendInput, stepsOf, type Input } from '../service/input.ts';
+import { Program } from '../service/program.ts';
+import { isDue, PROMPT_COMMIT_MS, type Step } from './pace.ts';
+import type { Site } from './site.ts';
+
+const POLL_MS = 10;
+
+const now = (): number => systemClock.elapsed();
+
+interface Surroundings {
+  readonly site: Site;
+  readonly history: OpenHistory;
+  readonly faults: ActiveFaults;
+  readonly plan: Plan;
+  readonly baseline: Baseline | undefined;
+  readonly isOver: () => boolean;
+}
+
+export class Workload {
+  readonly command: Program | undefined;
+  readonly startMs = now();
+  endMs = Infinity;
+  /** That of the command, or 0 without one. Undefined until the command and the input have ended. */
+  exitCode: number | undefined;
+  /** Why the input could not be sent. */
+  failure: Error | undefined;
+  /** The last moment at which a step was sent, or waited. */
+  activeMs = now();
+  readonly #run: Surroundings;
+
+  /** Starts both. */
+  constructor(words: readonly string[], input: Input, run: Surroundings) {
+    const { site, faults, history, isOver } = run;
+    this.#run = run;
+    this.command = words.length > 0 ? new Program(words, site.variables) : undefined;
+    for (const relay of site.relays.values()) relay.beginCounting();
+    const feed = { due: (index: number) => this.#due(index, stepsOf(input)), outgoing: faults.outgoing };
+    Promise.all([this.command?.ended ?? 0, sendInput(site.kit.nodes, input, feed)]).then(
+      ([code]) => {
+        if (isOver()) return;
+        this.exitCode = code;
+        this.endMs = history.workMs = now();
+      },
+      (error: Error) => (this.failure = error),
+    );
+  }
+
+  async #due(index: number, count: number): Promise<boolean> {
+    const { site, faults, history, plan, baseline, isOver } = this.#run;
+    const stepMs = now();
+    const commitMs = (plan.pacedFor ?? plan.faults).some(({ aimsAtCommit }) => aimsAtCommit)
+      ? (baseline?.commitMs ?? 0)
+      : 0;
+    let fetchedMs: number | undefined;
+    let committedMs: number | undefined;
+    while (index > 0 && !isOver()) {
+      await sleep(systemClock, POLL_MS);
+      const { recorder } = site;
+      const reads = baseline?.second.application.reads ?? recorder.fetchedTopics('any connection');
+      this.activeMs = now();
+      recorder.read(false);
+      fetchedMs ??= recorder.isFetched(reads) ? now() : undefined;
+      committedMs ??= reads.size > 0 && recorder.isCommitted(reads) ? now() : undefined;
+      const step: Step = {
+        index,
+        count,
+        sinceStartMs: now() - this.startMs,
+        sinceStepMs: now() - stepMs,
+        sinceFetchMs: fetchedMs && now() - fetchedMs,
+        sinceCommitMs: committedMs && now() - committedMs,
+        commitsPromptly: history.commits.some(
+          ({ request: { arrivedMs } }) => arrivedMs > this.startMs && arrivedMs < this.startMs + PROMPT_COMMIT_MS,
+        ),
+        lateCommitMs: commitMs > PROMPT_COMMIT_MS ? commitMs : undefined,
+        begun: this.#begun(),
+        isInOutage: now() < faults.outageEndMs,
+      };
+      if (!faults.holdsInput(count - index) && isDue(step)) break;
+    }
+    return !isOver();
+  }
+
+  #begun(): Step['begun'] {
+    const { plan, faults } = this.#run;
+    const aimed = plan.faults.filter((fault) =>
+      fault.kind === 'request' ? fault.rule.call !== undefined : !fault.isBadInput,
+    );
+    const waiting = aimed.filter((fault) => faults.pending.includes(fault)).length;
+    if (aimed.length === 0) return 'none planned';
+    if (waiting === aimed.length) return 'none';
+    const isOver = faults.pending.length === 0 && plan.turbulenceSeed === undefined;
+    return isOver ? 'all' : 'some';
+  }
+}
