@@ -1,11 +1,12 @@
 """Services that write to PostgreSQL. The first argument selects one, and the second is `bug` or `twin`."""
-import json
 import os
 import sys
 import time
 
 import psycopg2
 from confluent_kafka import Consumer, KafkaException
+
+import formats
 
 SERVICE, VARIANT = sys.argv[1:]
 HAS_BUG = VARIANT == "bug"
@@ -49,7 +50,10 @@ def insist(work, *arguments):
 
 
 def parse(message):
-    return {**json.loads(message.value()), "offset": message.offset()}
+    order = formats.read(message.value())
+    if order is None:
+        raise ValueError("the record has no value")
+    return {**order, "offset": message.offset()}
 
 
 def orders_in(messages):

@@ -1,5 +1,5 @@
 /**
- * Runs `ottla hunt` on each program of subjects.ts and databases.ts. A bug must be found and explained within the default five minutes, and a correct
+ * Runs `ottla hunt` on each program of subjects.ts and services.ts. A bug must be found and explained within the default five minutes, and a correct
  * program must stay clean. Those get one round of runs, and 100 runs with `--long`. An argument selects the programs with that text
  * in their name.
  */
@@ -12,7 +12,7 @@ import { Slots } from '../../src/base/index.ts';
 import { repository } from '../brokers.ts';
 import { Program } from '../program.ts';
 import { Tally } from '../tally.ts';
-import { DATABASE_SUBJECTS, stopDatabase } from './databases.ts';
+import { SERVICE_SUBJECTS, stopDatabase } from './services.ts';
 import { file, SUBJECTS, type Subject } from './subjects.ts';
 
 const { values: options, positionals } = parseArgs({
@@ -23,14 +23,14 @@ const { values: options, positionals } = parseArgs({
 /** A hunt mostly waits. */
 const HUNTS_AT_ONCE = options.long ? 9 : 4;
 /** Up to the long outage. The second round ends with an outage of minutes. */
-const RUNS_OF_ROUND = { dependency: 15, service: 13, command: 6 };
+const RUNS_OF_ROUND = { dependency: 16, service: 16, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
 async function check({ name, explanation, words, variables }: Subject): Promise<void> {
   const given = await words();
   const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
   const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
-  const limits = explanation === undefined ? ['--runs', String(runs), '--time', '2h'] : [];
+  const limits = explanation === undefined && !given.includes('--only') ? ['--runs', String(runs), '--time', '2h'] : [];
   const args = [join(repository, 'dist/cli/main.js'), 'hunt', '--contents', file('topics.json'), ...limits, ...given];
   const report: string[] = [];
   const hunt = new Program(name, { command: process.execPath, args, env: { ...(await variables?.()) } }, (line) =>
@@ -50,7 +50,7 @@ process.chdir(folder);
 const tally = new Tally('hunt');
 const slots = new Slots(HUNTS_AT_ONCE);
 await Promise.all(
-  [...SUBJECTS, ...DATABASE_SUBJECTS]
+  [...SUBJECTS, ...SERVICE_SUBJECTS]
     .filter(({ name }) => name.includes(positionals[0] ?? ''))
     .map((subject) => {
       const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;

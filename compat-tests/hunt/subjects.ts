@@ -26,10 +26,14 @@ const go = async (program: string, variant: string): Promise<string[]> => [
 /** Two subjects that install the same release at once would use the same temporary folder. */
 const installs = new Map<string, Promise<string>>();
 
-async function python(library: string, version: string, script: string, ...args: string[]): Promise<string[]> {
+export function pythonOf(library: string, version: string): Promise<string> {
   const install = installs.get(`${library} ${version}`) ?? pythonWith(library, library, version);
   installs.set(`${library} ${version}`, install);
-  return [await install, file(script), ...args];
+  return install;
+}
+
+async function python(library: string, version: string, script: string, ...args: string[]): Promise<string[]> {
+  return [await pythonOf(library, version), file(script), ...args];
 }
 
 async function java(main: string, libraries?: string): Promise<string[]> {
@@ -98,7 +102,7 @@ export const SUBJECTS: readonly Subject[] = [
   { name: 'librdkafka 2.8.0, one request in flight', words: () => librdkafka('1') },
   {
     name: 'a commit before the worker has finished',
-    explanation: /lost[^]*committed before its result was stored/,
+    explanation: /lost[^]*Cause: .*committed before its result was stored/,
     words: async () => service(kafkajs('commit-early')),
   },
   { name: 'a commit after the worker has finished', words: async () => service(kafkajs('commit-late')) },
