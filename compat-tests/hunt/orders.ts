@@ -13,7 +13,10 @@ const SCHEMAS = {
     schemaType: 'PROTOBUF',
     schema: `syntax = "proto3"; message Order { ${FIELDS.map(([name, type], at) => `${PROTOBUF_TYPES[type]} ${name} = ${at + 1};`).join(' ')} }`,
   },
-  JSON_SCHEMA: { schemaType: 'JSON', schema: { title: 'Order', type: 'object', required: FIELDS.map(([name]) => name) } },
+  JSON_SCHEMA: {
+    schemaType: 'JSON',
+    schema: { title: 'Order', type: 'object', required: FIELDS.map(([name]) => name) },
+  },
 };
 
 export type Format = keyof typeof SCHEMAS;

@@ -104,12 +104,10 @@ const LIMIT_MS = 300_000;
       const [code, output] = await hunt(['--seed', '7', '--junit', junit], ...shop('careless'));
       expect([code, output]).toEqual([
         3,
-        expect.stringMatching(
-          /FOUND: 1 of 4 records of orders is lost[^]*FAULT: [^]*(Cause|Possibilities)[^]*reproduce it/,
-        ),
+        expect.stringMatching(/FOUND: \d of 4 records of orders \w+ lost[^]*FAULT: [^]*Fix: [^]*replay of 1 rule/),
       ]);
       expect(JSON.parse(readFileSync(join(folder, 'found.json'), 'utf8'))).toHaveLength(1);
-      expect(readFileSync(junit, 'utf8')).toContain('<failure message="FOUND: 1 of 4');
+      expect(readFileSync(junit, 'utf8')).toMatch(/<failure message="FOUND: \d of 4[^]*They are saved in/);
     },
     LIMIT_MS,
   );

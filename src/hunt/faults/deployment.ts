@@ -88,7 +88,7 @@ const deployment = (rule: Rule): Deployment => ({
 
 /** A mistake in a shutdown needs records that are received but not finished. */
 function restart(aim: Aim): Deployment[] {
-  const fetches = aim.round % 2 === 0 ? earlyRequests(aim, ofApp(aim, 'Fetch')) : [];
+  const fetches = aim.round % 2 === 0 ? earlyRequests(aim, firstHalfOf(ofApp(aim, 'Fetch'))) : [];
   return fetches.length > 0
     ? fetches.map((request) => deployment({ ...request, deploy: 'restart', withRecords: true }))
     : earlyRequests(aim, atWork(aim)).map((request) => deployment({ ...request, deploy: 'restart' }));

@@ -13,6 +13,7 @@ import { outputOf } from '../results/wording.ts';
 import { QUIET } from '../service/pauses.ts';
 import { controlLoss, controlValue, withoutFalseSerials, type Control } from './control.ts';
 import { learnAgain } from './learning.ts';
+import { PROMPT_COMMIT_MS } from './pace.ts';
 import { runTrial } from './trial.ts';
 
 const RUNS_OF_FILE = 5;
@@ -25,6 +26,9 @@ interface Numbered extends Plan {
   readonly kind?: Kind;
   readonly label: string;
 }
+
+const isClean = ({ problem, uncompared, note, duplicates }: Verdict): boolean =>
+  (problem ?? uncompared ?? note) === undefined && duplicates === 0;
 
 const survivalOf = ({ faultEvents }: Run): Result =>
   inconclusive(
@@ -186,11 +190,10 @@ export class Search {
       [1, 2].map(() => runTrial(options, { name: 'calm', faults: [] }, this.baseline, () => untilMs)),
     );
     const isUndisturbed = (run: Run): boolean => {
-      const { problem, uncompared, note, duplicates } = judge(run, this.baseline, options);
       // With a lock, one application begins only when the other has ended.
       const overlaps =
         app === undefined || pair.every(({ startMs, durationMs }) => run.commandStartMs < startMs + durationMs);
-      return (problem ?? uncompared ?? note) === undefined && duplicates === 0 && run.instances.length <= 1 && overlaps;
+      return isClean(judge(run, this.baseline, options)) && run.instances.length <= 1 && overlaps;
     };
     const can = pair.every(isUndisturbed);
     say(
@@ -202,23 +205,35 @@ export class Search {
   /** A difference counts only if a run without faults does not have it too. */
   async #confirm(suspect: Verdict): Promise<Verdict | Result> {
     const { first, second, commitMs = 0 } = this.baseline;
-    if (first !== second)
-      return this.#isFinal(suspect) && (!this.#given || suspect.problem?.kind === 'changed')
-        ? this.#compareWithCalmRun(suspect)
-        : suspect;
+    const { problem, run } = suspect;
+    if (first !== second) {
+      const needsRun = this.#isFinal(suspect) && (this.#given === undefined || problem?.kind === 'changed');
+      return needsRun ? this.#compareWithCalmRun(suspect) : suspect;
+    }
+    // A fault that waits for a late commit slows the input, which a plain calm run would not show.
+    const isUnusual =
+      run.faults.length === 0 || (commitMs > PROMPT_COMMIT_MS && run.faults.some(({ aimsAtCommit }) => aimsAtCommit));
+    if (isUnusual && run.faults.length > 0 && isClean(await this.#calmRunLike(run))) return suspect;
     const baseline = await learnAgain(this.#session, first, this.baseline);
     if ('outcome' in baseline) return baseline;
     this.baseline = baseline;
-    const verdict = judge(suspect.run, baseline, this.#session.options);
-    const wasSlow = commitMs > QUIET.calm && suspect.run.faults.some(({ aimsAtCommit }) => aimsAtCommit);
-    return wasSlow || suspect.run.faults.length === 0 ? this.#confirm(verdict) : verdict;
+    const verdict = judge(run, baseline, this.#session.options);
+    return isUnusual ? this.#confirm(verdict) : verdict;
+  }
+
+  #calmRunLike({ faults }: Run): Promise<Verdict> {
+    return tryPlan(
+      this.#session,
+      this.baseline,
+      { name: 'calm', faults: [], pacedFor: faults },
+      'calm run for comparison',
+    );
   }
 
   /** Runs without faults once more. If a value differs there too, as a time of day can, it is no longer compared. */
   async #compareWithCalmRun(verdict: Verdict): Promise<Verdict | Result> {
     const { run, problem } = verdict;
-    const plan = { name: 'calm', faults: [], pacedFor: run.faults };
-    const again = await tryPlan(this.#session, this.baseline, plan, 'calm run for comparison');
+    const again = await this.#calmRunLike(run);
     if (isOfValues(again.problem) && isOfValues(problem)) {
       const { first, second, startWaitMs, later, expected, mayHaveSerials } = this.baseline;
       const baseline = baselineOf(first, second, startWaitMs, { later: [...later, again.run], mayHaveSerials });
