@@ -44,6 +44,7 @@ export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replic
 export {
   commitOffsets,
   committedOffsets,
+  offsetsInTransactions,
   deleteOffsets,
   type CommittedOffset,
   type GroupOffsets,

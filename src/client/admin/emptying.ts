@@ -14,8 +14,8 @@ const POLICY = 'records can be deleted only if cleanup.policy of the topic inclu
 interface Extent extends WithTopicId {
   /** By default all. */
   readonly partitions?: readonly number[] | undefined;
-  /** Keeps the records from this offset on. */
-  readonly before?: number | undefined;
+  /** Keeps the records from this offset on. A list has one for each partition. */
+  readonly before?: number | readonly number[] | undefined;
 }
 
 /** Deletes the records of a topic. Returns the new start offsets. */
@@ -29,7 +29,12 @@ export async function emptyTopic(
   const knownId = topicId ?? seen?.id;
   const results = await deleteRecords(
     client,
-    chosen.map((partition) => ({ topic, partition, topicId: knownId, offset: before })),
+    chosen.map((partition) => ({
+      topic,
+      partition,
+      topicId: knownId,
+      offset: typeof before === 'number' ? before : (before[partition] ?? 0),
+    })),
   );
   const emptied = results
     .filter(({ error }) => error === undefined)

@@ -21,6 +21,7 @@ import {
   type PartitionOffset,
   type TopicPartition,
 } from '../partitions.ts';
+import type { ListedGroup } from './group-description.ts';
 import { byGroup } from './groups.ts';
 import type { WithTopicId } from './same-topics.ts';
 
@@ -112,6 +113,32 @@ async function fetchOffsets(send: Send, groupIds: readonly string[], requireStab
       }));
     return (unstable && errorIn(unstable, `group ${group.groupId}`)) ?? offsets.sort(comparePartitions);
   });
+}
+
+/** Those of the partitions for which an open transaction holds an offset of the group. */
+export async function offsetsInTransactions(
+  client: Client,
+  { groupId, type }: Pick<ListedGroup, 'groupId' | 'type'>,
+  partitions: readonly TopicPartition[],
+): Promise<TopicPartition[]> {
+  if (type === 'share' || partitions.length === 0) return [];
+  const topics = byTopic(partitions, ({ partition }) => partition).map(({ name, partitions: partitionIndexes }) => ({
+    name,
+    partitionIndexes,
+  }));
+  const response = await client.toCoordinator(
+    'group',
+    groupId,
+    OffsetFetch,
+    (version) =>
+      version < BATCHED_VERSION
+        ? { groupId, topics, requireStable: version >= STABLE_VERSION }
+        : { groups: [{ groupId, topics }], requireStable: true },
+    { ...WITH_NAMES, errorCodeOf: ({ groups, errorCode }) => groups[0]?.errorCode ?? errorCode },
+  );
+  return partitionsIn(response.groups[0]?.topics ?? response.topics)
+    .filter(({ errorCode }) => errorCode === ErrorCode.UNSTABLE_OFFSET_COMMIT)
+    .map(({ topic, partition }) => ({ topic, partition }));
 }
 
 /** Identifies a member to its coordinator. */

@@ -1,4 +1,4 @@
-/** The configs of a topic by which a broker deletes records. The console's page imports this file, so it imports nothing. */
+/** The configs of a topic by which a broker deletes records. */
 
 const limitOf = (value: string): number => (Number(value) < 0 ? Infinity : Number(value));
 const isLower = (from: string, to: string): boolean => limitOf(to) < limitOf(from);

@@ -52,6 +52,8 @@ export function brokerArguments(
     ...[...configs]
       .filter(([name]) => !isSecretConfig(name) && name !== registryConfigs.listener)
       .flatMap(([name, value]) => ['--config', `${name}=${value}`]),
+    // A broker that is started again by hand opens a console of its own.
+    ...(options.console === false ? ['--no-console'] : options.consoleReadOnly === true ? ['--console-read-only'] : []),
     ...flag('--log-level', options.logLevel),
     ...flag('--log-format', options.logFormat),
     ...(options.auditLog === false ? ['--no-audit-log'] : []),

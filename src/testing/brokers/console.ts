@@ -11,8 +11,6 @@ import type { Kit } from '../kit/kit.ts';
 import { targetOf } from '../nodes/http-target.ts';
 import { decoded, type RecordedFrames } from '../recording/recorder.ts';
 
-const SHOWN_REQUESTS = 200;
-
 /** What the console of a test broker or cluster shows. @param token that of the control API */
 export const consoleTarget = (kit: Kit, broker: Pick<TestBroker, 'clock'>, token?: string): ConsoleTarget => ({
   ...targetOf(kit.nodes),
@@ -56,19 +54,21 @@ function controlOf(kit: Kit, { clock }: Pick<TestBroker, 'clock'>, token: string
       api,
       version,
       tookMs,
+      isClosed: recorder.isUnanswered(frames),
       errors: [...new Set(errorsIn(answer))],
     };
-    if (tookMs !== null) answered.set(frames, row);
+    if (tookMs !== null || row.isClosed) answered.set(frames, row);
     return [row];
   };
   return {
     token,
+    now: () => clock.now(),
     resets: () => kit.restores,
     state: () => ({
       nowMs: clock.now(),
       aheadMs: clock.ahead,
       faults: [...faults.active].map((fault) => ({ id: idOf(fault), rule: fault.text, count: fault.count })),
-      requests: recorder.frames.slice(-SHOWN_REQUESTS).flatMap(rowsOf).reverse(),
+      requests: recorder.frames.flatMap(rowsOf).reverse(),
     }),
     findings: () => kit.traffic.findings.list([]),
     request(id) {

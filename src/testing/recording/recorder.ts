@@ -29,6 +29,7 @@ export interface RecordedFrames {
 export class Recorder {
   readonly #clock: Pick<Clock, 'now'>;
   #frames: RecordedFrames[] = [];
+  readonly #connections = new WeakMap<RecordedFrames, { readonly isClosed: boolean }>();
   #bytes = 0;
   /** Whether any request has arrived, also before a `clear`. */
   hasRecorded = false;
@@ -43,6 +44,11 @@ export class Recorder {
 
   last(count: number): readonly RecordedFrames[] {
     return count === 0 ? [] : this.#frames.slice(-count);
+  }
+
+  /** Whether the connection of a request was closed before its response. */
+  isUnanswered(frames: RecordedFrames): boolean {
+    return frames.tookMs === undefined && this.#connections.get(frames)?.isClosed === true;
   }
 
   clear(): void {
@@ -62,6 +68,7 @@ export class Recorder {
         answer: undefined,
         tookMs: undefined,
       };
+      this.#connections.set(recorded, connection);
       this.#keep(recorded);
       const begun = next(frame, connection, run);
       const answered = (chunks: readonly Chunk[]): readonly Chunk[] => {

@@ -14,9 +14,20 @@ import type {
 } from './api-types/cluster.ts';
 import type { ConnectorCheck, ConnectorConfig, ConnectorInput, ConnectorRow } from './api-types/connect.ts';
 import type { ControlState, FindingRow } from './api-types/control.ts';
-import type { Diagnosis, Group, GroupChange, PlannedReset, Reset, Skip, Transaction } from './api-types/groups.ts';
-import type { MoveGoal, MoveProgress, PlannedMoves, ReassignmentRow } from './api-types/moves.ts';
 import type {
+  Diagnosis,
+  Group,
+  GroupChange,
+  Reset,
+  ResetPlan,
+  Skip,
+  SkipPlan,
+  Transaction,
+} from './api-types/groups.ts';
+import type { MoveGoal, MoveProgress, PlannedMoves, ReassignmentRow } from './api-types/moves.ts';
+import type { ConfigPlan, Confirmation, DeletionPlan, Plan } from './api-types/plans.ts';
+import type {
+  ImportStep,
   NewRecord,
   RecordDetail,
   RecordPlace,
@@ -35,6 +46,7 @@ export type * from './api-types/connect.ts';
 export type * from './api-types/control.ts';
 export type * from './api-types/groups.ts';
 export type * from './api-types/moves.ts';
+export type * from './api-types/plans.ts';
 export type * from './api-types/records.ts';
 export type * from './api-types/schemas.ts';
 export type * from './api-types/session.ts';
@@ -48,8 +60,21 @@ type OfTopic = { readonly topic: string };
 type OfGroup = { readonly group: string };
 type OfSubject = { readonly subject: string };
 
+/** The changes whose effect depends on the state of the cluster. These calls change nothing: `confirm` does. */
+export interface PlanCalls {
+  planReset: Call<Reset, ResetPlan>;
+  planSkip: Call<Skip, SkipPlan>;
+  planEmptyTopic: Call<OfTopic & SameTopic, Plan>;
+  planDeleteTopic: Call<OfTopic & SameTopic, DeletionPlan>;
+  planDeleteGroup: Call<OfGroup, Plan>;
+  planDeleteSubject: Call<OfSubject, Plan>;
+  /** The value null removes the config. */
+  planConfig: Call<ConfigOwner & SameTopic & { readonly config: string; readonly value: string | null }, ConfigPlan>;
+}
+
 /** The calls that need a session if the cluster has users. */
-export interface Calls {
+export interface Calls extends PlanCalls {
+  confirm: Call<Pick<Plan, 'planId'>, Confirmation>;
   ping: Call<Nothing>;
   /** The changes that the user may make. One call stands for its kind: `setUser` also for `deleteUser`. */
   allowed: Call<
@@ -75,11 +100,7 @@ export interface Calls {
     { readonly warning: string } | null
   >;
   growTopic: Call<OfTopic & SameTopic & { readonly partitions: number }>;
-  emptyTopic: Call<OfTopic & SameTopic>;
-  deleteTopic: Call<OfTopic & SameTopic>;
   configs: Call<ConfigOwner, readonly ConfigRow[]>;
-  /** The value null removes the config. */
-  setConfig: Call<ConfigOwner & SameTopic & { readonly config: string; readonly value: string | null }>;
   records: Call<
     RecordQuery & { readonly order: 'newest' | 'oldest'; readonly limit: number },
     RecordStep & {
@@ -97,18 +118,13 @@ export interface Calls {
   planResend: Call<ResendQuery, Resending>;
   resend: Call<ResendQuery, Resending>;
   produce: Call<NewRecord, RecordPlace>;
+  /** Sends the next records of a file that `importRecords` has checked. */
+  importStep: Call<{ readonly importId: string }, ImportStep>;
   groups: Call<Nothing, readonly (GroupRow & { readonly trend: History['values'] })[]>;
   groupsGap: Call<Nothing, string | null>;
   group: Call<OfGroup, Group & { readonly history: History; readonly atMost: History }>;
   diagnosis: Call<OfGroup, Diagnosis>;
   rebalances: Call<OfGroup, readonly GroupChange[]>;
-  planReset: Call<Reset, readonly PlannedReset[]>;
-  /** Refuses if an offset is no longer its `current`. */
-  reset: Call<
-    OfGroup & { readonly offsets: readonly (RecordPlace & SameTopic & { readonly current?: number | null })[] }
-  >;
-  skip: Call<Skip, { readonly copied: number }>;
-  deleteGroup: Call<OfGroup>;
   transactions: Call<Nothing, readonly Transaction[]>;
   transactionsGap: Call<Nothing, string | null>;
   abortTransaction: Call<{ readonly id: string; readonly startMs?: number | undefined }>;
@@ -117,9 +133,9 @@ export interface Calls {
   subjects: Call<Nothing, readonly SubjectRow[]>;
   subject: Call<OfSubject, { readonly versions: readonly number[]; readonly compatibility: string | null }>;
   schema: Call<OfSubject & { readonly version: number }, SchemaVersion>;
-  registerSchema: Call<NewSchema & Creation, { readonly id: number }>;
+  /** `isRegistered` is false if the subject had the schema already. */
+  registerSchema: Call<NewSchema & Creation, { readonly id: number; readonly isRegistered: boolean }>;
   setCompatibility: Call<OfSubject & { readonly level: string }>;
-  deleteSubject: Call<OfSubject>;
   users: Call<Nothing, readonly UserRow[]>;
   setUser: Call<
     Named & Creation & { readonly mechanism: string; readonly password: string },
@@ -169,5 +185,10 @@ export interface AllCalls extends Calls {
   signOut: Call<Nothing>;
 }
 
-/** The query of `POST /api/importRecords`, whose body is the file. */
+/** The query of `POST /api/importRecords`, whose body is the file. It sends nothing yet. */
 export type ImportOptions = Readonly<Record<'topic' | 'encoding' | 'partitions' | 'timestamps' | 'schemas', string>>;
+
+export interface CheckedImport {
+  readonly importId: string;
+  readonly count: number;
+}

@@ -7,6 +7,8 @@ export interface ConsoleControl {
   /** That of the control API. Without one, only this machine has control. */
   readonly token: string | undefined;
   state(): ControlState;
+  /** The broker's time. */
+  now(): number;
   findings(): Promise<readonly FindingRow[]>;
   /** The number of resets. Each takes offsets back, and keeps the ids of topics. */
   resets(): number;

@@ -3,6 +3,7 @@ import type { Client } from '../../client.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
 import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../../partitions.ts';
 import { beginnings } from '../beginnings.ts';
+import { offsetsInTransactions } from '../group-offsets.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
 import { listOffsets, type Isolation } from '../log-offsets.ts';
 import { describeProducers, listTransactions } from '../transactions.ts';
@@ -12,6 +13,7 @@ import {
   isBehind,
   isPastUncommitted,
   positionOf,
+  stuckMsOf,
   type ExaminedPartition,
   type LagCause,
 } from './lag-causes.ts';
@@ -50,7 +52,7 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
     unchecked.push(`Only the ${MAX_READ} partitions with the most lag have a lag as time.`);
   const problems = await readNext(client, lagging.slice(0, MAX_READ), bounds, watch, READ_MS);
   for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
-  const unnamed = examine(group, bounds, watch);
+  const unnamed = examine(group, bounds, watch, await heldOffsets(client, group, watch));
   const firsts = unnamed.flatMap(({ topic, partition, transaction }) =>
     transaction === undefined ? [] : [{ topic, partition, offset: transaction.offset }],
   );
@@ -98,9 +100,10 @@ export async function judgeGroups(
     );
     if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
   }
+  const held = await Promise.all(waiting.map(({ group, watch }) => heldOffsets(client, group, watch)));
   return new Map(
-    await mapInSlices(client.clock, waiting, ({ group, watch }) => {
-      const examined = examine(group, bounds, watch);
+    await mapInSlices(client.clock, waiting.entries(), ([at, { group, watch }]) => {
+      const examined = examine(group, bounds, watch, held[at] ?? []);
       return [group.groupId, verdictOf(group, examined, causesOf(group, examined, watch), watch)] as const;
     }),
   );
@@ -160,7 +163,23 @@ async function readNext(
   return problems;
 }
 
-function examine({ partitions }: GroupLag, bounds: Bounds, watch: LagWatch): ExaminedPartition[] {
+/** Asks only about partitions that stand still while their group has members, because a working transaction holds offsets too. */
+async function heldOffsets(client: Client, group: GroupLag, watch: LagWatch): Promise<TopicPartition[]> {
+  const standing = group.partitions.filter(
+    (each) =>
+      each.member !== undefined && (each.lag ?? each.uncommitted) > 0 && watch.standsForMs(each) >= stuckMsOf(group),
+  );
+  const held = await offsetsInTransactions(client, group, standing).catch(asValue);
+  return isKafkaError(held) ? [] : held;
+}
+
+function examine(
+  { partitions }: GroupLag,
+  bounds: Bounds,
+  watch: LagWatch,
+  held: readonly TopicPartition[],
+): ExaminedPartition[] {
+  const heldOf = byPartition(held);
   return partitions.map((each) => {
     const [offset, stableEnd = Infinity, end] = [firstOffset(each, bounds), bounds.stableEndOf(each), each.end];
     const next = end !== undefined && offset >= end ? null : watch.readingOf(each)?.next;
@@ -168,7 +187,14 @@ function examine({ partitions }: GroupLag, bounds: Bounds, watch: LagWatch): Exa
     const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);
     if (waits) watch.noteBlocked(each);
     const transaction = waits ? { offset: stableEnd, name: 'A transaction' } : undefined;
-    return { ...each, start: bounds.startOf(each), next, transaction, repeated: bounds.repeatedBy(each) };
+    return {
+      ...each,
+      start: bounds.startOf(each),
+      next,
+      transaction,
+      hasHeldOffset: heldOf(each) !== undefined,
+      repeated: bounds.repeatedBy(each),
+    };
   });
 }
 

@@ -28,6 +28,8 @@ export interface ExaminedPartition extends PartitionLag {
   readonly next: NextRecord | undefined;
   /** The offset that its member fetches again and again, if its leader knows one. */
   readonly repeated: number | undefined;
+  /** Whether an open transaction holds an offset of the group for this partition. */
+  readonly hasHeldOffset: boolean;
   /** Set if the group waits at the first record of an open transaction. */
   readonly transaction: { readonly offset: number; readonly name: string } | undefined;
 }
@@ -79,17 +81,17 @@ const nextPlace = (each: ExaminedPartition): PartitionOffset => ({
 
 export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition[], watch: LagWatch): LagCause[] {
   const behind = partitions.filter(isBehind);
-  // A consumer that crashes on a record is probably at the largest lag.
-  const [worst] = behind.toSorted((one, other) => (other.lag ?? 0) - (one.lag ?? 0));
-  const atWorst = (cause: LagCause): LagCause => (worst === undefined ? cause : { ...cause, record: nextPlace(worst) });
+  // Nothing shows in which of several partitions a consumer crashes.
+  const only = behind.length === 1 ? behind[0] : undefined;
+  const atOnly = (cause: LagCause): LagCause => (only === undefined ? cause : { ...cause, record: nextPlace(only) });
   const waiting = behind.flatMap((each) => waitingCause(group, each, watch) ?? []);
   const explained = new Set(waiting.flatMap(({ record }) => (record === undefined ? [] : partitionName(record))));
   const hot = [...groupBy(partitions, ({ topic }) => topic).values()].flatMap(
     (all) => hotCause(all, explained, watch) ?? [],
   );
   return [
-    ...(behind.length > 0 || partitions.length === 0 ? noMembers(group, watch).map(atWorst) : []),
-    ...rebalanceLoop(watch).map(atWorst),
+    ...(behind.length > 0 || partitions.length === 0 ? noMembers(group, watch).map(atOnly) : []),
+    ...rebalanceLoop(watch).map(atOnly),
     ...waiting,
     ...hot,
     ...partitions.flatMap(deletedRecords),
@@ -120,6 +122,10 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
   }
   const standsMs = Math.min(watch.standsForMs(each), watch.freeForMs(each));
   if (standsMs < stuckMsOf(group)) return undefined;
+  if (each.hasHeldOffset) {
+    const text = `An open transaction holds an offset of the group for ${partitionName(each)}. It counts only when that transaction commits, and new members wait until it ends.`;
+    return { kind: 'open transaction', text };
+  }
   if (member === undefined) {
     const text = `No member is assigned to ${partitionName(each)}. If the group no longer reads ${topic}, delete its offsets there.`;
     return isRebalancing(group.state) ? undefined : { kind: 'unassigned', text };

@@ -68,7 +68,7 @@ export function verdictOf(
   if (has('no members')) return judged('no members', 'Nothing reads for the group.');
   if (has('stuck')) return judged('stuck', 'The group is stuck, so no end is in sight.');
   if (has('no commit')) return judged('no commit', 'The group may be stuck before its first commit.');
-  if (standing.some(({ transaction }) => transaction !== undefined))
+  if (standing.some(({ transaction, hasHeldOffset }) => transaction !== undefined || hasHeldOffset))
     return judged('blocked', 'The group waits for an open transaction.');
   const course = behind.length === 0 ? stateAtEnd(partitions) : courseOf(group, behind, watch);
   // The rebalances of a restart stay in the watch after the group has recovered.

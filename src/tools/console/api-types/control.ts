@@ -7,6 +7,8 @@ export interface RequestRow {
   readonly api: string;
   readonly version: number;
   readonly tookMs: number | null;
+  /** Whether its connection was closed before a response. */
+  readonly isClosed: boolean;
   readonly errors: readonly string[];
 }
 

@@ -1,6 +1,7 @@
 /** Groups and transactions. */
-import type { Judged, SameTopic } from './cluster.ts';
-import type { RecordPlace } from './records.ts';
+import type { Judged } from './cluster.ts';
+import type { Plan } from './plans.ts';
+import type { RecordPlace, RecordRow } from './records.ts';
 
 export interface Member {
   readonly id: string;
@@ -61,19 +62,33 @@ export interface Reset {
   readonly partitions?: readonly number[] | undefined;
 }
 
-export interface PlannedReset extends RecordPlace {
-  readonly topicId: string | undefined;
-  readonly current: number | null;
-  readonly end: number;
+export interface ResetPlan extends Plan {
+  readonly offsets: readonly (RecordPlace & { readonly current: number | null; readonly end: number })[];
 }
 
-/** Moves a group past the record at `offset`. */
-export interface Skip extends RecordPlace, SameTopic {
+/** Moves a group past the record at `offset`. The plan fills in what is missing, as far as that is certain. */
+export interface Skip {
   readonly group: string;
-  /** The committed offset that the user saw. */
-  readonly current: number | null;
-  /** The topic that first gets a copy of each skipped record. It is created if it is missing. */
+  readonly topic?: string | undefined;
+  readonly partition?: number | undefined;
+  /** Where a group without a commit has begun. */
+  readonly first?: number | undefined;
+  readonly offset?: number | undefined;
+  /** The topic that first gets a copy of each skipped record; empty for `TOPIC.DLT`. */
   readonly copyTo?: string | undefined;
+}
+
+export interface SkipPlan extends Plan {
+  /** The partitions with uncommitted records. */
+  readonly waiting: readonly (Omit<RecordPlace, 'offset'> & { readonly records: number })[];
+  readonly place?: Omit<RecordPlace, 'offset'> | undefined;
+  /** Whether the group has no commit in that partition. */
+  readonly needsFirst: boolean;
+  /** The first and the last offset that are skipped. */
+  readonly first?: number | undefined;
+  readonly offset?: number | undefined;
+  /** The first uncommitted records. */
+  readonly rows: readonly RecordRow[];
 }
 
 export interface Transaction {

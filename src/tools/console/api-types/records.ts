@@ -99,6 +99,8 @@ export interface ResendQuery extends RecordQuery {
   readonly to?: string | undefined;
   /** That of the preview. */
   readonly incarnation?: string | undefined;
+  /** That of the step before. */
+  readonly runId?: string | undefined;
 }
 
 /** The dead letters of one step: their numbers by destination, and by the reason why they have none. */
@@ -107,6 +109,16 @@ export interface Resending extends RecordStep {
   readonly skipped: readonly (readonly [reason: string, count: number])[];
   /** Those that may arrive twice. `sent` has them only with `again`. */
   readonly repeats: readonly (readonly [reason: string, count: number])[];
+  /** Names what the steps so far have seen. */
+  readonly runId: string;
+  /** `sent` then has the acknowledged records of the step. */
+  readonly failure?: string;
+}
+
+export interface ImportStep {
+  /** The acknowledged records of all steps. */
+  readonly sent: number;
+  readonly isDone: boolean;
   readonly failure?: string;
 }
 

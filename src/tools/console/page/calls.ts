@@ -1,5 +1,5 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
-import type { AllCalls, Calls, Failure, ImportOptions } from '../api.ts';
+import type { AllCalls, Calls, CheckedImport, Failure, ImportOptions } from '../api.ts';
 
 export type Output<Name extends keyof AllCalls> = AllCalls[Name]['output'];
 
@@ -63,8 +63,8 @@ export const call = <Name extends keyof AllCalls>(
   signal?: AbortSignal,
 ): Promise<Output<Name>> => post(name, JSON.stringify(input), signal);
 
-export const importRecords = (options: ImportOptions, file: Blob): Promise<{ readonly count: number }> =>
-  post(`importRecords?${new URLSearchParams(options).toString()}`, file);
+export const importRecords = (options: ImportOptions, file: Blob, signal: AbortSignal): Promise<CheckedImport> =>
+  post(`importRecords?${new URLSearchParams(options).toString()}`, file, signal);
 
 /** Neither is set while the first call is in progress. The data stay while no broker answers. */
 export interface Loading<T> {
@@ -84,16 +84,17 @@ const MAX_PAUSE_MS = 10_000;
 /** Brokers learn of a change a moment after the controller has confirmed it, so a view calls again after this time, ms. */
 const SETTLE_MS = 400;
 
-/** Calls at once, after each `refresh` or change of `version`, and at an interval while the page is visible. */
+/** Calls at once, after each `refresh` or change of `version`, and at an interval while the page is visible. Without an input, it does not call. */
 export function useCall<Name extends keyof AllCalls>(
   name: Name,
-  input: AllCalls[Name]['input'],
+  input: AllCalls[Name]['input'] | undefined,
   everyMs?: number,
   version = 0,
 ): Loading<Output<Name>> {
   const key = name + JSON.stringify(input);
   const [state, setState] = useState<Loading<Output<Name>> & { readonly key?: string }>({});
   useLayoutEffect(() => {
+    if (input === undefined) return undefined;
     let current = new AbortController();
     let timer: number | undefined;
     const stop = (): void => {

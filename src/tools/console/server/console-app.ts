@@ -11,6 +11,7 @@ import { checkControl, controlCalls } from './calls/control.ts';
 import { deadLetterCalls } from './calls/dead-letters.ts';
 import { groupCalls } from './calls/groups.ts';
 import { moveCalls } from './calls/moves.ts';
+import { planCalls } from './calls/plans.ts';
 import { importRecords, producingCalls } from './calls/producing.ts';
 import { recordCalls } from './calls/records.ts';
 import { rightsCalls } from './calls/rights.ts';
@@ -37,6 +38,7 @@ const HANDLERS: Handlers<keyof Calls> = {
   ...rightsCalls,
   ...deadLetterCalls,
   ...moveCalls,
+  ...planCalls,
   ...connectCalls,
 };
 

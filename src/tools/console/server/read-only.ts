@@ -1,5 +1,6 @@
 import type { Calls } from '../api.ts';
 import type { ConsoleTarget } from '../target.ts';
+import { planCalls } from './calls/plans.ts';
 import { Refusal } from './refusal.ts';
 
 /** The calls that change nothing. A call that is not listed counts as a change. */
@@ -16,7 +17,8 @@ const READING: ReadonlySet<string> = new Set<keyof Calls>([
     'leftThrottle',
   ] as const),
   ...(['topics', 'topicsGap', 'topicFigures', 'topic', 'topicActivity', 'records', 'record', 'exportRecords'] as const),
-  ...(['planResend', 'groups', 'groupsGap', 'group', 'diagnosis', 'rebalances', 'planReset'] as const),
+  ...(['planResend', 'groups', 'groupsGap', 'group', 'diagnosis', 'rebalances'] as const),
+  ...(Object.keys(planCalls).filter((name) => name !== 'confirm') as (keyof Calls)[]),
   ...([
     'transactions',
     'transactionsGap',

@@ -25,6 +25,8 @@ const NOTE = v.object({
   leaderEpoch: v.optional(v.number()),
   /** The first and the last offset of each run, in ascending order. */
   runs: v.array(v.tuple([v.number(), v.number()])),
+  /** Hashes of the records that the letters stand for. They count for the letters of all topics. */
+  originals: v.optional(v.array(v.string())),
 });
 type Note = v.InferOutput<typeof NOTE>;
 
@@ -32,6 +34,7 @@ export interface Letter {
   readonly partition: number;
   readonly offset: number;
   readonly leaderEpoch: number;
+  readonly original?: string | undefined;
 }
 
 const NEW_TOPIC = {
@@ -48,6 +51,7 @@ export class SentBack {
   readonly #client: Client;
   readonly #key: Buffer;
   readonly #notes: Note[] = [];
+  readonly #originals = new Map<string, Note['state']>();
   readonly #producer: Producer;
   #exists = false;
 
@@ -88,6 +92,10 @@ export class SentBack {
     };
   }
 
+  stateOfOriginal(original: string | undefined): Note['state'] | undefined {
+    return this.#originals.get(original ?? '');
+  }
+
   async note(state: Note['state'], letters: readonly Letter[]): Promise<void> {
     if (letters.length === 0) return;
     if (!this.#exists) await this.#create(false);
@@ -102,6 +110,7 @@ export class SentBack {
       partition: share[0]?.partition ?? 0,
       leaderEpoch: share[0]?.leaderEpoch,
       runs: runsOf(share),
+      originals: share.flatMap(({ original }) => original ?? []),
     }));
     await this.#producer.send(
       notes.map((note) => ({ ...PLACE, key: this.#key, value: Buffer.from(JSON.stringify(note)) })),
@@ -120,8 +129,11 @@ export class SentBack {
       offsetsAt(this.#client, [PLACE], 'latest', undefined),
     ]);
     for await (const records of readRanges(this.#client, [{ ...PLACE, offset, end }]))
-      for (const { key, value } of records)
-        if (key?.equals(this.#key) === true) this.#notes.push(v.parse(NOTE, JSON.parse(String(value))));
+      for (const { key, value } of records) {
+        const note = v.parse(NOTE, JSON.parse(String(value)));
+        if (key?.equals(this.#key) === true) this.#notes.push(note);
+        for (const original of note.originals ?? []) this.#originals.set(original, note.state);
+      }
     this.#exists = true;
   }
 }

@@ -3,9 +3,12 @@ import { Client, type Transport } from '../../../client/index.ts';
 import { checkCredentials, registryOf, transportOf, type Identity } from '../../caller/index.ts';
 import { Schemas } from '../../readable-records/index.ts';
 import type { RegistryClient } from '../../../services/serde/index.ts';
+import type { ImportStep } from '../api.ts';
 import type { ConsoleTarget } from '../target.ts';
 import type { DeclaredSecrets } from './connect/declared-secrets.ts';
+import { KeptValues } from './kept-values.ts';
 import type { MoveRun } from './move-run.ts';
+import { PlanStore } from './plans/plan-store.ts';
 import { Sampler } from './sampler.ts';
 import { Sight } from './sight.ts';
 
@@ -37,6 +40,13 @@ export class Session {
   readonly moveRun: MoveRun;
   readonly resending: Slots;
   readonly declaredSecrets: DeclaredSecrets;
+  readonly plans = new PlanStore();
+  /** The next step of each import. */
+  readonly imports = new KeptValues<() => Promise<ImportStep>>();
+  /** For each preview or sending of dead letters, the original records that it has met. */
+  readonly resentOrigins = new KeptValues<Set<string>>();
+  /** The brokers of the last metadata. */
+  brokerIds: readonly number[] = [];
   readonly #transport: Transport;
   #registry: Promise<RegistryClient> | undefined;
 

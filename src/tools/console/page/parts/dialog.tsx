@@ -1,5 +1,5 @@
 import { render, type ComponentChildren, type JSX } from 'preact';
-import { useId, useState } from 'preact/hooks';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { failureOf, refresh } from '../calls.ts';
 import { Button, type Parent } from './layout.tsx';
 import { Notice, sentence } from './states.tsx';
@@ -57,6 +57,8 @@ interface FormProps extends Parent {
   /** Resolves to the confirmation, or to undefined if the form stays open. */
   readonly run: (values: Values) => Promise<string | undefined>;
   readonly onInput?: (values: Values) => void;
+  /** Like `onInput`, and also after each rendering, which can add a field with an initial value. */
+  readonly onValues?: (values: Values) => void;
   /** False outside a dialog. */
   readonly canCancel?: boolean;
 }
@@ -69,10 +71,13 @@ export function Form({
   shownError,
   run,
   onInput,
+  onValues,
   canCancel = true,
   children,
 }: FormProps): JSX.Element {
   const [state, setState] = useState<{ readonly isBusy?: true; readonly error?: string }>({});
+  const element = useRef<HTMLFormElement>(null);
+  useLayoutEffect(() => void (element.current && onValues?.(valuesOf(element.current))));
   const submit = async (form: HTMLFormElement): Promise<void> => {
     setState({ isBusy: true });
     try {
@@ -89,7 +94,12 @@ export function Form({
   return (
     <form
       class="form"
-      onInput={({ currentTarget }) => onInput?.(valuesOf(currentTarget))}
+      ref={element}
+      onInput={({ currentTarget }) => {
+        // The error was about the earlier input.
+        if (state.error !== undefined) setState({});
+        (onInput ?? onValues)?.(valuesOf(currentTarget));
+      }}
       onSubmit={(event) => {
         event.preventDefault();
         if (state.isBusy !== true && !isBlocked) void submit(event.currentTarget);

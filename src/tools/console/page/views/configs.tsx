@@ -1,11 +1,11 @@
 import type { JSX } from 'preact';
-import { isDeletingConfig } from '../../../../config/admin/deleting-configs.ts';
-import type { ConfigOwner, ConfigRow, SameTopic } from '../../api.ts';
-import { call, SLOW_MS, useAllowed, useCall } from '../calls.ts';
+import type { ConfigOwner, ConfigRow, Plan, SameTopic } from '../../api.ts';
+import { SLOW_MS, useAllowed, useCall } from '../calls.ts';
 import { bytes, duration, NONE } from '../format.ts';
-import { confirm, Field, Form, openDialog } from '../parts/dialog.tsx';
+import { Field, openDialog } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Toggle, useFilter } from '../parts/layout.tsx';
-import { Empty, Loaded, Notice } from '../parts/states.tsx';
+import { PlanForm } from '../parts/plan-form.tsx';
+import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { useRoute } from '../route.ts';
 import { useTopicUse } from './topic-loss.tsx';
@@ -18,52 +18,52 @@ function meaningOf({ name, value }: ConfigRow): string {
   return name.endsWith('.ms') ? duration(Number(value)) : bytes(Number(value));
 }
 
-const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => (
-  <>
-    <Notice>A change of this config can delete records of the topic for good.</Notice>
-    {useTopicUse(topic).facts}
-  </>
-);
+const TopicUse = ({ topic }: { readonly topic: string }): JSX.Element => useTopicUse(topic).facts;
 
-const lossBy = ({ type, name }: ConfigOwner, config: string): JSX.Element | false =>
-  type === 'topic' && isDeletingConfig(config) && <TopicUse topic={name} />;
+const readersOf = ({ type, name }: ConfigOwner, plan: Plan | undefined): JSX.Element | false =>
+  type === 'topic' && plan?.losesRecords === true && <TopicUse topic={name} />;
 
-function openEdit(
+const openEdit = (
   owner: ConfigOwner & SameTopic,
   { name: config, value, documentation, isSensitive }: ConfigRow,
-): void {
+): void =>
   openDialog(
     config,
-    <Form
-      action="Save"
-      run={({ text }) => call('setConfig', { ...owner, config, value: text('value') }).then(() => `Changed ${config}.`)}
-    >
-      <Field
-        label="Value"
-        name="value"
-        type={isSensitive ? 'password' : 'text'}
-        initial={value ?? ''}
-        hint={documentation}
-      />
-      {lossBy(owner, config)}
-    </Form>,
+    <PlanForm name="planConfig" request={({ text }) => ({ ...owner, config, value: text('value') })} action="Save">
+      {(plan) => (
+        <>
+          <Field
+            label="Value"
+            name="value"
+            type={isSensitive ? 'password' : 'text'}
+            initial={value ?? ''}
+            hint={documentation}
+          />
+          {readersOf(owner, plan)}
+        </>
+      )}
+    </PlanForm>,
   );
-}
 
 const openRevert = (owner: ConfigOwner & SameTopic, { name: config }: ConfigRow): void =>
-  confirm(
+  openDialog(
     'Use the default',
-    <>
-      The {owner.type} will inherit <code>{config}</code> again.
-      {lossBy(owner, config)}
-    </>,
-    () => call('setConfig', { ...owner, config, value: null }).then(() => `Removed ${config}.`),
+    <PlanForm name="planConfig" request={() => ({ ...owner, config, value: null })} action="Use the default">
+      {(plan) => (
+        <>
+          <p>
+            The {owner.type} will inherit <code>{config}</code> again.
+          </p>
+          {readersOf(owner, plan)}
+        </>
+      )}
+    </PlanForm>,
   );
 
 export function Configs(owner: ConfigOwner & SameTopic): JSX.Element {
   const { type, name } = owner;
   const configs = useCall('configs', { type, name }, SLOW_MS);
-  const mayChange = useAllowed(type === 'broker' ? 'cluster' : type, name)('setConfig');
+  const mayChange = useAllowed(type === 'broker' ? 'cluster' : type, name)('planConfig');
   const [matches, isChangedOnly] = [useFilter(), useRoute().query['changed'] !== undefined];
   return (
     <>

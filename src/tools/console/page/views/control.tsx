@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { ControlState } from '../../api.ts';
 import { call, failureOf, refresh, saveControlToken, useCall } from '../calls.ts';
-import { duration, indented, NONE, timeOfDay, zonedSecond, zone } from '../format.ts';
+import { count, duration, indented, NONE, timeOfDay, zonedSecond, zone } from '../format.ts';
 import { Code, highlighted } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge, Button, Card, Filter, Page, Toggle, useFilter } from '../parts/layout.tsx';
@@ -139,6 +139,7 @@ const openFault = (): void =>
         <Field label="Times" name="times" type="number" placeholder="No limit" />
         <Field label="Probability" name="probability" type="number" placeholder="1" />
       </div>
+      <p class="muted">Faults apply to the requests of clients, not to those of the console, such as its Produce.</p>
     </Form>,
     'wide',
   );
@@ -187,8 +188,8 @@ function Requests({ requests }: ControlState): JSX.Element {
           <Table
             label="Requests"
             rows={shown.current.filter(
-              ({ api, clientId, errors }) =>
-                matches(api, clientId ?? '', ...errors) && (errors.length > 0 || errorsOnly === undefined),
+              ({ api, clientId, errors, isClosed }) =>
+                matches(api, clientId ?? '', ...errors) && (errors.length > 0 || isClosed || errorsOnly === undefined),
             )}
             keyOf={({ id }) => id}
             href={({ id }) => linkWith({ request: String(id) })}
@@ -206,9 +207,9 @@ function Requests({ requests }: ControlState): JSX.Element {
               },
               {
                 title: 'Result',
-                cell: ({ errors, tookMs }) =>
-                  errors.length > 0 ? (
-                    <Badge tone="bad">{errors.join(', ')}</Badge>
+                cell: ({ errors, tookMs, isClosed }) =>
+                  errors.length > 0 || isClosed ? (
+                    <Badge tone="bad">{isClosed ? 'connection closed' : errors.join(', ')}</Badge>
                   ) : (
                     <span class="muted">{tookMs === null ? 'waiting' : 'OK'}</span>
                   ),
@@ -220,8 +221,13 @@ function Requests({ requests }: ControlState): JSX.Element {
                 cell: ({ tookMs }) => (tookMs === null ? NONE : duration(tookMs)),
               },
             ]}
-            empty={<Empty title="No requests">The requests of clients appear here as they arrive.</Empty>}
+            empty={
+              <Empty title={shown.current.length === 0 ? 'No requests' : 'None of the kept requests matches'}>
+                The requests of clients appear here as they arrive.
+              </Empty>
+            }
           />
+          <div class="more">The broker keeps the last requests, now {count(shown.current.length)}.</div>
         </Card>
         {open !== undefined && <RequestPanel id={Number(open)} />}
       </div>

@@ -1,8 +1,8 @@
 import type { JSX } from 'preact';
 import type { Diagnosis, Group, Progress } from '../../api.ts';
-import { call, LIVE_MS, useAllowed, useCall, type Loading, type Output } from '../calls.ts';
+import { LIVE_MS, useAllowed, useCall, type Loading, type Output } from '../calls.ts';
 import { counted, digits, duration, NONE, numberRuns, words } from '../format.ts';
-import { confirm } from '../parts/dialog.tsx';
+import { confirmPlan } from '../parts/plan-form.tsx';
 import { None, useGap, type Gap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Page, Tabs } from '../parts/layout.tsx';
 import { Bar, LagPlot } from '../parts/plot.tsx';
@@ -18,35 +18,18 @@ import { openReset } from './reset.tsx';
 const TABS = { lag: 'Lag', members: 'Members', rebalances: 'Rebalances', configs: 'Configs' };
 
 const HiddenOffsets = (): JSX.Element | null =>
-  useGap('topicsGap') ? <li>Its offsets in the topics that you do not see, if it has any</li> : null;
+  useGap('topicsGap') ? <p>It can also have offsets in topics that you do not see.</p> : null;
 
-const openDelete = ({ id: group, members, partitions }: Group): void =>
-  confirm(
+const openDelete = ({ id: group }: Group): void =>
+  confirmPlan(
     'Delete group',
+    ['planDeleteGroup', { group }],
     <>
       <code>{group}</code> will be deleted with its offsets. This cannot be undone. Its consumers then start where their
       auto.offset.reset says.
-      <ul class="loss">
-        {members.length > 0 && (
-          <li>
-            It has {counted(members.length, 'member')}:{' '}
-            {[...new Set(members.map(({ clientId }) => clientId))].join(', ')}. Stop them first.
-          </li>
-        )}
-        {[...new Set(partitions.map(({ topic }) => topic))].map((topic) => (
-          <li key={topic}>
-            {counted(partitions.filter((each) => each.topic === topic && each.offset !== null).length, 'offset')} in{' '}
-            <code>{topic}</code>
-          </li>
-        ))}
-        <HiddenOffsets />
-      </ul>
+      <HiddenOffsets />
     </>,
-    async () => {
-      await call('deleteGroup', { group });
-      go(link(['groups']));
-      return `Deleted ${group}.`;
-    },
+    () => go(link(['groups'])),
   );
 
 export function GroupPage({ id, tab }: { readonly id: string; readonly tab: string }): JSX.Element {
@@ -68,8 +51,10 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
   );
   const actions = group && (
     <>
-      {may('deleteGroup') && <Button label="Delete" kind="danger" onClick={() => openDelete(group)} />}
-      {may('reset') && <Button label="Reset offsets" kind="primary" icon="refresh" onClick={() => openReset(group)} />}
+      {may('planDeleteGroup') && <Button label="Delete" kind="danger" onClick={() => openDelete(group)} />}
+      {may('planReset') && (
+        <Button label="Reset offsets" kind="primary" icon="refresh" onClick={() => openReset(group)} />
+      )}
     </>
   );
   return (
@@ -82,7 +67,7 @@ export function GroupPage({ id, tab }: { readonly id: string; readonly tab: stri
       <Tabs base={['groups', id]} tabs={TABS} current={tab} />
       {tab === 'lag' && (
         <Loaded from={loading}>
-          {(data) => <Lag group={data} diagnosis={diagnosis} gap={gap} mayReset={may('reset')} />}
+          {(data) => <Lag group={data} diagnosis={diagnosis} gap={gap} mayReset={may('planReset')} />}
         </Loaded>
       )}
       {tab === 'members' && (

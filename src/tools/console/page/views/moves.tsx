@@ -156,7 +156,7 @@ export function LeftThrottle(): JSX.Element | null {
   return (
     <Notice>
       An earlier move has left its throttle on {names}. It slows down replicas that catch up.{' '}
-      {may('setConfig') && <Button label="Remove the throttle" onClick={remove} />}
+      {may('planConfig') && <Button label="Remove the throttle" onClick={remove} />}
     </Notice>
   );
 }

@@ -7,57 +7,38 @@ import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Button } from '../parts/layout.tsx';
 import { Notice, sentence, Skeleton } from '../parts/states.tsx';
 import { recordsChanged } from './record-events.ts';
-
-/** A longer original is sent unchanged, because a text area with it would freeze the page. */
-const MAX_EDITED_LENGTH = 100_000;
+import { isUnedited, keptContent, modeOf, viewOf, withLineEnds, type Mode } from './sent-again.ts';
 
 type Part = 'key' | 'value';
-type Mode = 'text' | 'json' | 'schema' | 'base64' | 'null' | 'original';
 type Original = Content | null | undefined;
+type Draft = { readonly mode: Mode; readonly text: string };
 
 /**
  * @param hasSchema whether the topic has a subject for the part
  * @param sample JSON that fits that subject
  */
-function draftOf(
-  original: Original,
-  hasSchema = false,
-  sample?: string | null,
-): { readonly mode: Mode; readonly text: string } {
+function draftOf(original: Original, hasSchema: boolean, sample: string | null | undefined): Draft {
   if (original === undefined) return { mode: hasSchema ? 'schema' : 'text', text: sample ? indented(sample) : '' };
-  if (original === null) return { mode: 'null', text: '' };
-  const { format, text, base64, schemaId } = original;
-  if (base64.length > MAX_EDITED_LENGTH) return { mode: 'original', text: '' };
-  if (text === null) return { mode: 'base64', text: base64 };
-  return schemaId === undefined
-    ? { mode: format === 'json' ? 'json' : 'text', text }
-    : { mode: 'schema', text: indented(text) };
+  const mode = modeOf(original);
+  return { mode, text: original === null ? '' : viewOf(original, mode) };
 }
-
-/** Fields change line ends, so what the user has not edited is sent as the original bytes. */
-const isUnedited = (typed: string, text: string, lineEnd: string): boolean =>
-  typed === text.replace(/\r\n?|\n/g, lineEnd);
 
 function contentOf({ text: field }: Values, part: Part, original: Original): NewContent {
   const [mode, text, subject] = [field(`${part}-mode`) as Mode, field(part), field(`${part}-subject`)];
-  const draft = draftOf(original);
+  const message = field(`${part}-message`) || undefined;
   if (mode === 'null' || (part === 'key' && (mode === 'text' || mode === 'schema') && text === '' && !original))
     return null;
-  if (original && mode === draft.mode && subject === '' && isUnedited(text, draft.text, '\n'))
-    return { base64: original.base64 };
+  const hasSameSchema = mode !== 'schema' || (subject === '' && message === original?.message);
+  const kept = original && hasSameSchema ? keptContent(original, mode, text) : undefined;
+  if (kept !== undefined) return kept;
   if (mode === 'base64') return { base64: text };
-  if (mode === 'schema')
-    return {
-      json: text,
-      schema: subject || (original?.schemaId ?? ''),
-      message: field(`${part}-message`) || undefined,
-    };
+  if (mode === 'schema') return { json: text, schema: subject || (original?.schemaId ?? ''), message };
   try {
     if (mode === 'json') JSON.parse(text);
   } catch (cause) {
     throw new Error(`The ${part} is not JSON: ${(cause as Error).message}`, { cause });
   }
-  return { text };
+  return { text: original?.text?.includes('\r') === true ? withLineEnds(text, original.text) : text };
 }
 
 /** @param original a record to send again */
@@ -91,9 +72,10 @@ function Produce({
   readonly samples: Readonly<Record<Part, string | null>> | undefined;
   readonly problem: string | undefined;
 }): JSX.Element {
+  const isControlled = useCall('status', {}).data?.hasControl;
   const subjects = rows.map(({ name }) => name);
   const [chosen, setChosen] = useState({ key: `${topic}-key`, value: `${topic}-value` });
-  const [drafts] = useState(() => ({
+  const [drafts, setDrafts] = useState<Readonly<Record<Part, Draft>>>(() => ({
     key: draftOf(original?.key, subjects.includes(`${topic}-key`), samples?.key),
     value: draftOf(original?.value, subjects.includes(`${topic}-value`), samples?.value),
   }));
@@ -120,9 +102,10 @@ function Produce({
       value: contentOf(values, 'value', original?.value),
       headers: headers.map((id) => {
         const [before, typed] = [original?.headers[id]?.value, text(`header-value-${id}`)];
+        const name = original?.headers[id]?.key ?? '';
         const isKept = before !== undefined && isUnedited(typed, before?.text ?? '', '');
         return {
-          key: text(`header-name-${id}`),
+          key: isUnedited(text(`header-name-${id}`), name, '') ? name : text(`header-name-${id}`),
           value: isKept ? before && { base64: before.base64 } : { text: typed },
         };
       }),
@@ -136,6 +119,12 @@ function Produce({
       isDangerous={ignored.length > 0}
       run={send}
       onInput={({ text }) => {
+        for (const part of PARTS) {
+          const [before, mode] = [original?.[part], text(`${part}-mode`) as Mode];
+          // An unedited field shows the original in the new format.
+          if (before && mode !== modes[part] && isUnedited(text(part), drafts[part].text, '\n'))
+            setDrafts({ ...drafts, [part]: { mode, text: viewOf(before, mode) } });
+        }
         setModes({ key: text('key-mode') as Mode, value: text('value-mode') as Mode });
         setChosen({ key: text('key-subject') || `${topic}-key`, value: text('value-subject') || `${topic}-value` });
         setIgnored([]);
@@ -143,7 +132,13 @@ function Produce({
     >
       <div class="fields">
         <Field label="Topic" name="topic" initial={topic} required />
-        <Field label="Partition" name="partition" type="number" placeholder="By the key" />
+        <Field
+          label="Partition"
+          name="partition"
+          type="number"
+          initial={original?.partition}
+          placeholder="By the key"
+        />
       </div>
       {PARTS.map((part) => (
         <PartFields
@@ -190,6 +185,7 @@ function Produce({
           }}
         />
       </div>
+      {isControlled && <p class="muted">Faults do not apply to the records that the console sends.</p>}
       {problem !== undefined && <Notice>Whether the topic has a schema is unknown. {sentence(problem)}</Notice>}
       {ignored.map((subject) => (
         <Notice key={subject}>
@@ -203,7 +199,7 @@ function Produce({
 interface PartProps {
   readonly part: Part;
   readonly mode: Mode;
-  readonly draft: ReturnType<typeof draftOf>;
+  readonly draft: Draft;
   readonly original: Original;
   readonly subjects: readonly string[] | undefined;
   readonly isProtobuf: boolean;
@@ -213,7 +209,8 @@ interface PartProps {
 function PartFields({ part, mode, draft, original, subjects, isProtobuf, topic }: PartProps): JSX.Element {
   const title = part === 'key' ? 'Key' : 'Value';
   const choices = {
-    ...(draft.mode === 'original' && { original: `Unchanged, ${bytes(((original?.base64.length ?? 0) * 3) / 4)}` }),
+    ...(original &&
+      modeOf(original) === 'original' && { original: `Unchanged, ${bytes((original.base64.length * 3) / 4)}` }),
     text: 'Text',
     json: 'JSON',
     schema: 'JSON by a schema',
@@ -225,11 +222,12 @@ function PartFields({ part, mode, draft, original, subjects, isProtobuf, topic }
     <div class="fields part">
       <div hidden={mode === 'null' || mode === 'original'}>
         <Field
+          key={draft.mode}
           label={title}
           name={part}
           rows={part === 'key' ? 1 : 9}
           initial={draft.text}
-          placeholder={part === 'key' && !original ? 'null' : ''}
+          placeholder={original?.text === null ? 'the original bytes' : part === 'key' && !original ? 'null' : ''}
         />
       </div>
       <div class="form">

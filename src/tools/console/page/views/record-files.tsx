@@ -1,11 +1,12 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import type { Range, RecordQuery } from '../../api.ts';
+import type { ImportStep, Range, RecordQuery } from '../../api.ts';
 import { call, importRecords, useCall } from '../calls.ts';
-import { counted } from '../format.ts';
+import { count as whole, counted, zonedTime } from '../format.ts';
 import { saveFile } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Notice, sentence } from '../parts/states.tsx';
+import { toast } from '../parts/toast.tsx';
 import { LaterPasses } from './later-passes.ts';
 import { recordsChanged } from './record-events.ts';
 import { offsetsIn } from './record-list.ts';
@@ -14,6 +15,27 @@ import { offsetsIn } from './record-list.ts';
 const MAX_FILE_MIB = 64;
 
 export const openExport = (query: RecordQuery): void => openDialog('Export records', <Export query={query} />);
+
+/** The search, start and partition of a query, in words. */
+export const Selection = ({
+  query: { search, partition, keyHash, offset, timeMs },
+}: {
+  readonly query: RecordQuery;
+}): JSX.Element => (
+  <>
+    {search === undefined ? (
+      'without a search'
+    ) : (
+      <>
+        that match <code>{search}</code>
+      </>
+    )}
+    {partition !== undefined && `, in partition ${partition}`}
+    {keyHash !== undefined && ', in the partition of the key'}
+    {offset !== undefined && `, from offset ${offset}`}
+    {timeMs !== undefined && `, from ${zonedTime(timeMs)}`}
+  </>
+);
 
 function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   const [share, setShare] = useState<number>();
@@ -58,12 +80,13 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   return (
     <Form action="Export" run={run}>
       <p>
-        Saves all committed records of <code>{query.topic}</code> that match the current search, start and partition.
+        Saves all committed records of <code>{query.topic}</code> <Selection query={query} />.
       </p>
       <Field
         label="Format"
         name="format"
         initial={query.columns === undefined ? 'json' : 'csv'}
+        hint="CSV puts an apostrophe before text that a spreadsheet would take for a formula. JSON is exact."
         choices={{
           json: 'JSON lines, as of ottla consume --json: keeps every byte',
           csv: `CSV with place, time, key and ${query.columns === undefined ? 'value' : 'the columns'}`,
@@ -74,7 +97,19 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   );
 }
 
-async function send(topic: string, { data, text }: Values): Promise<string> {
+interface Progress {
+  readonly sent: number;
+  /** Undefined while the server checks the file. */
+  readonly count?: number;
+}
+
+/** A step that has begun is awaited also after `signal`, because its records count. */
+async function send(
+  topic: string,
+  { data, text }: Values,
+  signal: AbortSignal,
+  onProgress: (progress: Progress) => void,
+): Promise<string | undefined> {
   const file = data.get('file') as File;
   if (file.size > MAX_FILE_MIB * 2 ** 20)
     throw new Error(`The file is larger than ${MAX_FILE_MIB} MiB. Send it with: ottla produce ${topic} FILE --json`);
@@ -85,7 +120,23 @@ async function send(topic: string, { data, text }: Values): Promise<string> {
     timestamps: text('timestamps'),
     schemas: text('schemas') || 'ignore',
   };
-  const { count } = await importRecords(options, file).finally(recordsChanged);
+  const { importId, count } = await importRecords(options, file, signal);
+  let step: ImportStep = { sent: 0, isDone: false };
+  const sentText = (): string => `Imported ${whole(step.sent)} of ${counted(count, 'record')}.`;
+  while (!step.isDone && !signal.aborted) {
+    onProgress({ sent: step.sent, count });
+    const before = step;
+    step = await call('importStep', { importId }).catch((error: Error) => ({
+      ...before,
+      isDone: true,
+      failure: `More may have arrived. ${error.message}`,
+    }));
+  }
+  onProgress({ sent: step.sent, count });
+  recordsChanged();
+  const failure = step.failure === undefined ? '' : ` ${step.failure}`;
+  if (signal.aborted) return void toast(`Stopped. ${sentText()}${failure}`);
+  if (failure !== '') throw new Error(sentText() + failure);
   return `Imported ${counted(count, 'record')}.`;
 }
 
@@ -94,8 +145,21 @@ export const openImport = (topic: string): void => openDialog('Import records', 
 function Import({ topic }: { readonly topic: string }): JSX.Element {
   const { data, failure } = useCall('subjects', {});
   const hasSchema = data?.some(({ name }) => name === `${topic}-key` || name === `${topic}-value`);
+  const [progress, setProgress] = useState<Progress>();
+  const [closing] = useState(() => new AbortController());
+  useEffect(() => () => closing.abort(), []);
+  const run = (values: Values): Promise<string | undefined> => {
+    setProgress({ sent: 0 });
+    return send(topic, values, closing.signal, setProgress).catch((error: Error) => {
+      if (closing.signal.aborted) return void toast('Stopped. Nothing was imported.');
+      setProgress((last) => (last?.sent === 0 ? undefined : last));
+      throw error;
+    });
+  };
+  // A second attempt would send the first records again.
+  const isBlocked = (data ?? failure) === undefined || (progress?.sent ?? 0) > 0;
   return (
-    <Form action="Import" isBlocked={(data ?? failure) === undefined} run={(values) => send(topic, values)}>
+    <Form action="Import" isBlocked={isBlocked} run={run}>
       <Field
         label="File"
         name="file"
@@ -115,6 +179,12 @@ function Import({ topic }: { readonly topic: string }): JSX.Element {
           />
         )}
       </div>
+      {progress && (
+        <progress
+          aria-label="Import"
+          {...(progress.count !== undefined && { value: progress.sent, max: progress.count })}
+        />
+      )}
       {failure && failure.kind !== 'off' && (
         <Notice>Whether the topic has a schema is unknown. {sentence(failure.message)}</Notice>
       )}

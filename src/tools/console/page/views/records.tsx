@@ -184,6 +184,11 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
       );
     },
   };
+  /** The buttons work on the list, so the fields drop what was typed and not applied. */
+  const showApplied = (): void => {
+    for (const input of document.querySelectorAll<HTMLInputElement>('[role=search] input'))
+      input.value = input.defaultValue;
+  };
   const [, openPartition, openOffset] = /^(\d+)-(\d+)$/.exec(record ?? '') ?? [];
   return (
     <>
@@ -193,7 +198,10 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
           type="button"
           class="live"
           aria-pressed={isLive}
-          onClick={() => replaceQuery(isLive ? { live: undefined } : { live: '1', from: undefined, at: undefined })}
+          onClick={() => {
+            showApplied();
+            replaceQuery(isLive ? { live: undefined } : { live: '1', from: undefined, at: undefined });
+          }}
         >
           <span class={`dot ${isLive ? 'good' : ''}`} /> Live
         </button>
@@ -202,7 +210,14 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
         {mayProduce && !hasDeadLetters && (
           <Button kind="icon" icon="send" label="Treat as dead letters" onClick={() => replaceQuery({ dead: '1' })} />
         )}
-        <Button icon="download" label="Export" onClick={() => openExport(query)} />
+        <Button
+          icon="download"
+          label="Export"
+          onClick={() => {
+            showApplied();
+            openExport(query);
+          }}
+        />
         {mayProduce && <Button icon="upload" label="Import" onClick={() => openImport(topic)} />}
       </div>
       {hasDeadLetters && <SendBack query={query} chosen={list.rows.filter((row) => places.includes(placeOf(row)))} />}

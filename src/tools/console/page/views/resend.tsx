@@ -2,16 +2,20 @@
 import type { JSX } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { Range, Resending, ResendQuery } from '../../api.ts';
-import { call, failureOf, useCall } from '../calls.ts';
+import { call, CallError, failureOf, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
 import { Field, Form, openDialog } from '../parts/dialog.tsx';
 import { Notice, sentence } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { toast } from '../parts/toast.tsx';
+import { Selection } from './record-files.tsx';
 import { offsetsIn } from './record-list.ts';
 
 /** The sum of the steps so far. */
-interface Tally extends Pick<Resending, 'sent' | 'skipped' | 'repeats' | 'gaps' | 'ranges' | 'rest' | 'incarnation'> {
+interface Tally extends Pick<
+  Resending,
+  'sent' | 'skipped' | 'repeats' | 'gaps' | 'ranges' | 'rest' | 'incarnation' | 'runId'
+> {
   readonly count: number;
 }
 
@@ -30,12 +34,11 @@ async function inSteps(
   signal: AbortSignal,
   onStep: (tally: Tally) => void,
 ): Promise<void> {
-  for (let tally: Tally | undefined; tally?.rest.length !== 0 && !signal.aborted; onStep(tally)) {
+  for (let tally: Tally | undefined; tally?.rest.length !== 0 && !signal.aborted;) {
     const step: Resending = await call(name, {
       ...query,
-      ...(tally && { rest: tally.rest, incarnation: tally.incarnation }),
+      ...(tally && { rest: tally.rest, incarnation: tally.incarnation, runId: tally.runId }),
     });
-    if (step.failure !== undefined) throw new Error(step.failure);
     const sent = added(tally?.sent, step.sent);
     tally = {
       ...step,
@@ -46,6 +49,8 @@ async function inSteps(
       ranges: tally?.ranges ?? step.ranges,
       count: sumOf(sent),
     };
+    onStep(tally);
+    if (step.failure !== undefined) throw new Error(step.failure);
   }
 }
 
@@ -100,12 +105,22 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
     if (plan === undefined) return undefined;
     let done: Tally | undefined;
     const sentText = (): string => `Sent ${done?.count ?? 0} of ${counted(plan.count, 'record')} back.`;
-    setSending({});
     // The ranges of the preview leave out the dead letters that arrive meanwhile, such as those that fail again.
     const previewed = { ...query, again, rest: plan.ranges, incarnation: plan.incarnation };
+    let now = plan;
+    await inSteps('planResend', previewed, closing.signal, (tally) => (now = tally));
+    if (closing.signal.aborted) return undefined;
+    if (JSON.stringify(now.sent.toSorted()) !== JSON.stringify(plan.sent.toSorted())) {
+      setPlan(now);
+      throw new Error('The cluster has changed since the preview, so nothing was done. This is the new preview.');
+    }
+    setSending({});
     await inSteps('resend', previewed, closing.signal, (tally) => setSending({ tally: (done = tally) })).catch(
-      (error) => {
-        throw new Error(`${sentText()} Then it failed, and more may have arrived: ${failureOf(error).message}`);
+      (error: Error) => {
+        // Without a response, the result of the last step is unknown.
+        throw new Error(
+          `${sentText()} ${error instanceof CallError ? 'More may have arrived. ' : ''}${sentence(error.message)}`,
+        );
       },
     );
     if (closing.signal.aborted) toast(`Stopped. ${sentText()}`);
@@ -120,9 +135,13 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
     return closing.signal.aborted ? undefined : sentText();
   };
   const chosen =
-    query.places === undefined
-      ? 'All dead letters that match the search, start and partition'
-      : 'The selected dead letters';
+    query.places === undefined ? (
+      <>
+        All dead letters <Selection query={query} />
+      </>
+    ) : (
+      'The selected dead letters'
+    );
   const handled = plan === undefined ? 0 : plan.count + sumOf(plan.skipped) + (again ? 0 : sumOf(plan.repeats));
   const absent = isPlanned ? (query.places?.length ?? handled) - handled : 0;
   return (

@@ -1,16 +1,11 @@
 import { diffLines } from 'diff';
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { SchemaVersion } from '../../api.ts';
 import { useCall } from '../calls.ts';
-import { indented } from '../format.ts';
 import { Empty, Loaded, Notice } from '../parts/states.tsx';
+import { placeOfReason, placesOfLines, textOf, type Schema } from './field-places.ts';
 
 const MAX_DIFF_MS = 1_000;
-
-type Schema = Pick<SchemaVersion, 'type' | 'text'>;
-
-export const textOf = ({ type, text }: Schema): string => (type === 'PROTOBUF' ? text.trimEnd() : indented(text));
 
 interface DifferenceProps {
   readonly subject: string;
@@ -27,11 +22,18 @@ export function Difference({ subject, base, shown, reasons = [] }: DifferencePro
     () => older.data && diffLines(`${textOf(older.data)}\n`, `${textOf(shown)}\n`, { timeout: MAX_DIFF_MS }),
     [older.data, shown],
   );
-  const fields = reasons.flatMap((reason) => fieldLine(reason, shown, older.data) ?? []);
-  const lines = (text: string, sign: string) =>
-    text
-      .split(/(?<=\n)/)
-      .map((line) => (fields.some((isField) => isField(line)) ? <mark ref={reveal}>{sign + line}</mark> : sign + line));
+  const isMarked = (schema: Schema | undefined): (() => boolean) => {
+    const places = schema === undefined || reasons.length === 0 ? [] : placesOfLines(schema);
+    const marked = new Set(reasons.flatMap((reason) => (older.data && placeOfReason(reason, shown, older.data)) || []));
+    let line = 0;
+    return () => marked.has(places[line++] ?? '');
+  };
+  const [isNextOld, isNextNew] = [isMarked(older.data), isMarked(shown)];
+  const lines = (text: string, sign: '+ ' | '- ' | '  ') =>
+    text.split(/(?<=\n)/).map((line) => {
+      const [isOld, isNew] = [sign !== '+ ' && isNextOld(), sign !== '- ' && isNextNew()];
+      return isOld || isNew ? <mark ref={reveal}>{sign + line}</mark> : sign + line;
+    });
   return (
     <Loaded from={older}>
       {() =>
@@ -57,39 +59,6 @@ export function Difference({ subject, base, shown, reasons = [] }: DifferencePro
 
 function reveal(mark: HTMLElement | null): void {
   requestAnimationFrame(() => mark?.closest('pre')?.querySelector('mark')?.scrollIntoView({ block: 'center' }));
-}
-
-/** The name of the last field on a path into an Avro schema. */
-function avroField(steps: readonly string[], text: string): string | undefined {
-  let name: string | undefined;
-  try {
-    let node = JSON.parse(text) as Record<string, unknown> | undefined;
-    for (const [at, step] of steps.entries()) {
-      node = node?.[step] as typeof node;
-      if (steps[at - 1] === 'fields' && typeof node?.['name'] === 'string') name = node['name'];
-    }
-  } catch {
-    return undefined;
-  }
-  return name;
-}
-
-/** Returns a test for the line that declares the field of a reason. The reasons are those of Confluent's registry. */
-function fieldLine(reason: string, newer: Schema, older: Schema | undefined): ((line: string) => boolean) | undefined {
-  const steps = /(?:path|at) '#?(\/[^']*)'/.exec(reason)?.[1]?.split('/').slice(1) ?? [];
-  const last = steps.at(-1) ?? '';
-  if (newer.type === 'PROTOBUF')
-    return /^\d+$/.test(last)
-      ? (line) => new RegExp(`=\\s*${last}\\s*[;[]`).test(line)
-      : (line) => line.trim().split(/[\s{]+/)[1] === last;
-  if (newer.type === 'JSON') {
-    const at = steps.findLastIndex((step) => step === 'properties' || step === 'required');
-    return (line) => line.trim().startsWith(`${JSON.stringify(at < 0 ? last : (steps[at + 1] ?? last))}:`);
-  }
-  // The path leads into the schema that reads, which the reason names first.
-  const reader = /the (old|new) schema/.exec(reason)?.[1] === 'old' ? older : newer;
-  const name = /^The field '([^']+)'/.exec(reason)?.[1] ?? avroField(steps, reader?.text ?? '');
-  return name === undefined ? undefined : (line) => line.includes(`"name": ${JSON.stringify(name)}`);
 }
 
 export interface Refused {

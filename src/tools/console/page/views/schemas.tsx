@@ -4,13 +4,15 @@ import type { SchemaVersion } from '../../api.ts';
 import { call, failureOf, SLOW_MS, useAllowed, useCall } from '../calls.ts';
 import { counted } from '../format.ts';
 import { Code, Copy } from '../parts/code.tsx';
-import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
+import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Filter, Page, useFilter } from '../parts/layout.tsx';
+import { confirmPlan } from '../parts/plan-form.tsx';
 import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { go, link, linkWith, useRoute } from '../route.ts';
-import { Difference, Refusal, refusalOf, textOf, type Refused } from './schema-difference.tsx';
+import { textOf } from './field-places.ts';
+import { Difference, Refusal, refusalOf, type Refused } from './schema-difference.tsx';
 
 const TYPES: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 const LEVELS = ['BACKWARD', 'BACKWARD_TRANSITIVE', 'FORWARD', 'FORWARD_TRANSITIVE', 'FULL', 'FULL_TRANSITIVE', 'NONE'];
@@ -25,14 +27,16 @@ function Register({ latest }: { readonly latest: SchemaVersion | undefined }): J
     const schema = { type: text('type'), text: text('text') };
     setRefused(undefined);
     try {
-      const { id } = await call('registerSchema', {
+      const { id, isRegistered } = await call('registerSchema', {
         subject,
         ...schema,
         references: latest?.references ?? [],
         isNew: latest === undefined,
       });
       go(link(['schemas', subject]));
-      return `Registered as schema ${id}.`;
+      return isRegistered
+        ? `Registered as schema ${id}.`
+        : `No new version: the subject has this schema already, with the id ${id}.`;
     } catch (error) {
       const refusal = latest && refusalOf(failureOf(error).message, schema, latest.version);
       if (refusal === undefined) throw error;
@@ -140,19 +144,15 @@ function SubjectUse({ topic }: { readonly topic: string }): JSX.Element | null {
   );
 }
 
-const openDelete = (subject: string, versions: number): void =>
-  confirm(
+const openDelete = (subject: string): void =>
+  confirmPlan(
     'Delete subject',
+    ['planDeleteSubject', { subject }],
     <>
-      <code>{subject}</code> will be deleted with its {counted(versions, 'version')}. Records with their ids stay
-      readable.
+      <code>{subject}</code> will be deleted.
       {/.-(key|value)$/.test(subject) && <SubjectUse topic={subject.replace(/-(key|value)$/, '')} />}
     </>,
-    async () => {
-      await call('deleteSubject', { subject });
-      go(link(['schemas']));
-      return `Deleted ${subject}.`;
-    },
+    () => go(link(['schemas'])),
   );
 
 export const SubjectPage = ({ subject }: { readonly subject: string }): JSX.Element => {
@@ -188,7 +188,7 @@ function Subject({
   const actions = useAllowed('subject', subject)('registerSchema') && (
     <>
       <Button label="Compatibility" onClick={() => openCompatibility(subject, compatibility ?? '')} />
-      <Button label="Delete" kind="danger" onClick={() => openDelete(subject, versions.length)} />
+      <Button label="Delete" kind="danger" onClick={() => openDelete(subject)} />
       <Button
         label="New version"
         kind="primary"

@@ -1,19 +1,18 @@
-/** The dialogs that delete records. Each first shows what the topic has, and who uses it. */
+/** The dialogs that delete records. Each shows who uses the topic beside its plan. */
 import type { ComponentChildren, JSX } from 'preact';
-import { call, LIVE_MS, useCall } from '../calls.ts';
-import { bytes, count, counted, rate, sumOf } from '../format.ts';
-import { Form, openDialog } from '../parts/dialog.tsx';
+import { LIVE_MS, useCall } from '../calls.ts';
+import { count, counted, rate } from '../format.ts';
+import { openDialog } from '../parts/dialog.tsx';
 import { GapNotice, useGap } from '../parts/gap.tsx';
+import { PlanForm } from '../parts/plan-form.tsx';
 import { Loaded } from '../parts/states.tsx';
 import { go, link } from '../route.ts';
 import { recordsChanged } from './record-events.ts';
-import { recordsIn } from './topic-parts.tsx';
 
 const MAX_NAMED = 8;
 
 /** `isShown` when the facts, or the reasons why they are unknown, have arrived. */
 export function useTopicUse(topic: string): { readonly isShown: boolean; readonly facts: JSX.Element } {
-  const contents = useCall('topic', { topic }, LIVE_MS);
   const activity = useCall('topicActivity', { topic }, LIVE_MS);
   const gap = useGap('groupsGap');
   const subjects = useCall('subjects', {}).data?.filter(
@@ -21,21 +20,9 @@ export function useTopicUse(topic: string): { readonly isShown: boolean; readonl
   );
   const facts = (
     <>
-      <Loaded from={contents}>
-        {({ partitions, doubt }) => {
-          const records = sumOf(partitions.map(recordsIn));
-          const size = sumOf(partitions.map((each) => each.bytes));
-          return (
-            <p>
-              It has <strong>{records === null ? 'an unknown number of records' : counted(records, 'record')}</strong>
-              {size !== null && ` (${bytes(size)})`} in {counted(partitions.length, 'partition')}.
-              {subjects?.map(({ name }) => ` The subject ${name} stays.`)}
-              {doubt !== null &&
-                ` Whether a schema registry or Kafka Connect keeps its state in it is unknown: ${doubt}.`}
-            </p>
-          );
-        }}
-      </Loaded>
+      {subjects?.map(({ name }) => (
+        <p key={name}>The subject {name} stays.</p>
+      ))}
       <Loaded from={activity}>
         {({ groups, produced }) => (
           <ul class="loss">
@@ -59,53 +46,54 @@ export function useTopicUse(topic: string): { readonly isShown: boolean; readonl
     </>
   );
   return {
-    isShown: gap !== undefined && [contents, activity].every(({ data, failure }) => (data ?? failure) !== undefined),
+    isShown: gap !== undefined && (activity.data ?? activity.failure) !== undefined,
     facts,
   };
 }
 
 interface LossProps {
+  readonly name: 'planEmptyTopic' | 'planDeleteTopic';
   readonly action: string;
   readonly topic: string;
-  readonly run: () => Promise<string>;
+  readonly topicId: string | undefined;
+  readonly onDone: () => void;
   readonly children: ComponentChildren;
 }
 
-function Loss({ action, topic, run, children }: LossProps): JSX.Element {
+function Loss({ topic, topicId, children, ...form }: LossProps): JSX.Element {
   const { isShown, facts } = useTopicUse(topic);
   return (
-    <Form action={action} isDangerous isBlocked={!isShown} run={run}>
-      <p>{children}</p>
-      {facts}
-    </Form>
+    <PlanForm {...form} request={() => ({ topic, topicId })} isWaiting={!isShown}>
+      {() => (
+        <>
+          <p>{children}</p>
+          {facts}
+        </>
+      )}
+    </PlanForm>
   );
 }
 
-export function openEmpty(topic: string, topicId: string | undefined): void {
-  const run = async (): Promise<string> => {
-    await call('emptyTopic', { topic, topicId }).finally(recordsChanged);
-    return `Emptied ${topic}.`;
-  };
+export const openEmpty = (topic: string, topicId: string | undefined): void =>
   openDialog(
     'Empty topic',
-    <Loss action="Empty topic" topic={topic} run={run}>
-      All records of <code>{topic}</code> will be deleted. This cannot be undone. Its partitions, configs and offsets
+    <Loss name="planEmptyTopic" action="Empty topic" topic={topic} topicId={topicId} onDone={recordsChanged}>
+      The records of <code>{topic}</code> will be deleted. This cannot be undone. Its partitions, configs and offsets
       stay.
     </Loss>,
   );
-}
 
-export function openDelete(topic: string, topicId: string | undefined): void {
-  const run = async (): Promise<string> => {
-    await call('deleteTopic', { topic, topicId });
-    go(link(['topics']));
-    return `Deleted ${topic}.`;
-  };
+export const openDelete = (topic: string, topicId: string | undefined): void =>
   openDialog(
     'Delete topic',
-    <Loss action="Delete topic" topic={topic} run={run}>
+    <Loss
+      name="planDeleteTopic"
+      action="Delete topic"
+      topic={topic}
+      topicId={topicId}
+      onDone={() => go(link(['topics']))}
+    >
       <code>{topic}</code> will be deleted with its records, its configs, and the offsets of its groups. This cannot be
       undone.
     </Loss>,
   );
-}

@@ -66,8 +66,8 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
   );
   const actions = partitions && (
     <>
-      {may('emptyTopic') && <Button label="Empty" onClick={() => openEmpty(topic, loading.data?.id)} />}
-      {may('deleteTopic') && (
+      {may('planEmptyTopic') && <Button label="Empty" onClick={() => openEmpty(topic, loading.data?.id)} />}
+      {may('planDeleteTopic') && (
         <Button label="Delete" kind="danger" onClick={() => openDelete(topic, loading.data?.id)} />
       )}
       {may('produce') && <Button label="Produce" kind="primary" icon="send" onClick={() => openProduce(topic)} />}

@@ -23,6 +23,9 @@ import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
 import { Refusal } from '../refusal.ts';
 
+/** SCRAM takes only ASCII in Apache Kafka, clients trim spaces, and a colon ends the name in HTTP. */
+const USER_NAME = /^[!-9;-~]+$/;
+
 type Codes = Readonly<Record<string, number>>;
 
 /** Without the patterns of filters, so that a deletion matches one ACL. */
@@ -62,6 +65,8 @@ export const accessCalls: Handlers<
     const mechanism = input.oneOf('mechanism', SCRAM_MECHANISMS);
     const [user, password] = [input.text('name'), input.text('password')];
     if (password === '') throw new Refusal('invalid', 'the password is empty');
+    if (input.isSet('isNew') && !USER_NAME.test(user))
+      throw new Refusal('invalid', 'a name can have only ASCII letters, digits and signs, and no space or colon');
     if (input.isSet('isNew') && (await describeUsers(client)).some((each) => each.user === user))
       throw new Refusal('invalid', `the user ${user} exists already; its row has a button that changes the password`);
     await setPasswords(client, { [user]: password }, systemRandom, { mechanisms: [mechanism] });

@@ -1,11 +1,11 @@
 import { isError, occurrences } from '../../../../base/index.ts';
-import { allSucceeded, alterConfigs, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
-import { configSource } from '../../../../config/index.ts';
-import type { BrokerRow, ConfigOwner } from '../../api.ts';
+import { allSucceeded, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
+import { configSource, isDeletingConfig } from '../../../../config/index.ts';
+import { ApiVersions } from '../../../../wire/messages/index.ts';
+import type { BrokerRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import type { Fields } from '../fields.ts';
-import { isDeletingConfig } from '../../../../config/index.ts';
-import { isInternal, unprotected } from '../internal-topics.ts';
+import { isInternal } from '../internal-topics.ts';
+import { ownerIn } from '../plans/config.ts';
 import { groupsGapIn, groupsIn } from '../sample.ts';
 import { isUntraced } from '../sampler.ts';
 import { sumOf } from '../sums.ts';
@@ -23,14 +23,18 @@ const SOURCES: Readonly<Record<number, string>> = {
   [configSource.group]: 'group',
 };
 
-const ownerIn = (input: Fields): ConfigOwner => ({
-  type: input.oneOf('type', ['topic', 'broker', 'group']),
-  name: input.text('name'),
-});
-
-export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig'> = {
-  async ping({ client }) {
-    await client.metadata([], { timeoutMs: PING_MS });
+export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
+  /** Asks all brokers, because the one that a client chooses may be frozen. */
+  async ping(session) {
+    const { client, brokerIds } = session;
+    const options = { timeoutMs: brokerIds.length === 0 ? client.timeoutMs : PING_MS };
+    const renewing = client.metadata([], options).then(({ brokers }) => {
+      session.brokerIds = brokers.map(({ nodeId }) => nodeId);
+    });
+    const body = { clientSoftwareName: 'ottla-console', clientSoftwareVersion: '1' };
+    await Promise.any([renewing, ...brokerIds.map((id) => client.toBroker(id, ApiVersions, body, options))]).catch(
+      () => renewing,
+    );
     return null;
   },
 
@@ -105,16 +109,5 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs' | 'setConfig
         // Apache Kafka's texts are HTML.
         documentation: (documentation ?? '').replace(/<\/?(a|b|br|code|em|i|li|ol|p|strong|ul)\b[^<>]*>/g, ''),
       }));
-  },
-
-  async setConfig({ actionClient: client }, input) {
-    const name = input.text('config');
-    if (ownerIn(input).type === 'topic' && isDeletingConfig(name))
-      await unprotected(client, input.text('name'), { deletes: true });
-    const change = input.has('value')
-      ? ({ operation: 'set', name, value: input.text('value') } as const)
-      : ({ operation: 'delete', name } as const);
-    allSucceeded(await alterConfigs(client, [{ ...ownerIn(input), topicId: input.topicId(), changes: [change] }]));
-    return null;
   },
 };

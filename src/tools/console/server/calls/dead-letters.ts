@@ -1,4 +1,5 @@
-import { asError, counted, isError, messageOf } from '../../../../base/index.ts';
+import { createHash } from 'node:crypto';
+import { asError, counted, isError, messageOf, occurrences } from '../../../../base/index.ts';
 import {
   describeTopics,
   Producer,
@@ -24,6 +25,18 @@ const REPEATS = {
   begun: 'an earlier sending has failed or still runs, and may have sent them',
 };
 
+/** Several groups can fail on one record. Its content is part of the name, because a topic can have been created again. */
+function originalOf(letter: ShownRecord, { key, value }: ProducerRecord): string | undefined {
+  const { topic, partition, offset } = originOf(letter) ?? {};
+  if (partition === undefined || offset === undefined) return undefined;
+  return createHash('sha256')
+    .update(`${topic} ${partition} ${offset} ${key?.length} `)
+    .update(key ?? '')
+    .update(value ?? '')
+    .digest('base64url')
+    .slice(0, 22);
+}
+
 /** The number of partitions, or the reason why the topic takes no records. */
 async function destination(client: Client, name: string): Promise<number | string> {
   if (!/^[\w.-]{1,249}$/.test(name)) return 'the name of the destination is no valid topic';
@@ -37,11 +50,12 @@ async function destination(client: Client, name: string): Promise<number | strin
 async function resend(session: Session, input: Fields, sends: boolean): Promise<Resending> {
   const client = session.actionClient;
   const incidents: string[] = [];
-  const written: Letter[] = [];
-  const delivered: Letter[] = [];
+  const written: (Letter & { readonly topic: string })[] = [];
+  const delivered: typeof written = [];
+  const origins = input.has('runId') ? session.resentOrigins.take(input.text('runId')) : new Set<string>();
   const reports: ProducerOptions = {
     onIncident: ({ message }) => incidents.push(message),
-    onDelivered: (at) => delivered.push(written[at] as Letter),
+    onDelivered: (at) => delivered.push(written[at] as (typeof written)[number]),
   };
   const producer = sends ? new Producer(client, reports) : undefined;
   const chosen = input.has('places')
@@ -97,24 +111,30 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
         count(skipped, record);
         continue;
       }
-      const state = noted?.(letter);
+      const original = originalOf(letter, record);
+      const state = noted?.(letter) ?? notes?.stateOfOriginal(original);
+      if (original !== undefined && origins.has(original)) {
+        count(skipped, 'another of these dead letters stands for the same record');
+        continue;
+      }
+      if (original !== undefined) origins.add(original);
       const repeat = state === undefined ? doubt : REPEATS[state];
       if (repeat !== undefined) count(repeats, repeat);
       if (repeat !== undefined && !input.isSet('again')) continue;
       count(sent, record.topic);
-      records.set({ partition, offset, leaderEpoch }, record);
+      records.set({ partition, offset, leaderEpoch, original }, record);
     }
     if (producer === undefined) return true;
     await notes?.note('begun', [...records.keys()]);
     for (const [letter, record] of records)
-      if (!producer.write(record, written.push(letter) - 1)) await producer.drained();
+      if (!producer.write(record, written.push({ ...letter, topic: record.topic }) - 1)) await producer.drained();
     return true;
   }
 
   async function noteDelivered(): Promise<void> {
     await producer?.confirm();
     if (incidents[0] !== undefined) throw new Error(incidents[0]);
-    await notes?.note('done', delivered.splice(0));
+    await notes?.note('done', delivered);
   }
 
   try {
@@ -123,15 +143,23 @@ async function resend(session: Session, input: Fields, sends: boolean): Promise<
     const step = await stepThroughCommitted(scan, send);
     await producer?.flush();
     await noteDelivered();
-    return { ...step, sent: [...sent], skipped: [...skipped], repeats: [...repeats] };
+    return {
+      ...step,
+      runId: session.resentOrigins.keep(origins),
+      sent: [...sent],
+      skipped: [...skipped],
+      repeats: [...repeats],
+    };
   } catch (error) {
     if (producer === undefined) throw error;
     // The number of acknowledged records is final after this.
     await producer.flush().catch(() => undefined);
     // Without this note they count as doubtful.
     await noteDelivered().catch(() => undefined);
-    const failure = `${messageOf(error)}; the last step had sent at least ${counted(producer.delivered, 'record')}`;
-    return { ...scan.step([]), sent: [], skipped: [], repeats: [], failure };
+    const unconfirmed = written.length - delivered.length;
+    const failure = `${unconfirmed > 0 ? `${counted(unconfirmed, 'more record')} got no confirmation. ` : ''}The failure: ${messageOf(error)}`;
+    const arrived = [...occurrences(delivered.map(({ topic }) => topic))];
+    return { ...scan.step([]), runId: '', sent: arrived, skipped: [], repeats: [], failure };
   }
 }
 

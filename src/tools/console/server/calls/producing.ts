@@ -1,3 +1,4 @@
+import { counted, messageOf } from '../../../../base/index.ts';
 import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/index.ts';
 import {
   cleanText,
@@ -12,7 +13,7 @@ import {
   type Schemas,
 } from '../../../readable-records/index.ts';
 import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../../services/serde/index.ts';
-import type { RecordPlace } from '../../api.ts';
+import type { CheckedImport, ImportStep, RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { INT32_MAX, type Fields } from '../fields.ts';
 import { unprotected } from '../internal-topics.ts';
@@ -22,6 +23,8 @@ import type { Session } from '../session.ts';
 import { hasSubject } from './schemas.ts';
 
 const CHUNK_BYTES = 64 * 1024;
+/** After this time, a step of an import reports its progress, ms. */
+const STEP_MS = 300;
 const AS_IN_RECORD = { encode: undefined, message: undefined };
 
 /** Reads a NewContent. */
@@ -42,7 +45,15 @@ async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<
   );
 }
 
-export const producingCalls: Handlers<'produce'> = {
+export const producingCalls: Handlers<'produce' | 'importStep'> = {
+  async importStep({ imports }, input) {
+    const importId = input.text('importId');
+    const next = imports.take(importId);
+    const step = await next();
+    if (!step.isDone) imports.keep(next, importId);
+    return step;
+  },
+
   async produce(session, input) {
     const client = session.actionClient;
     const [topic, schemas] = [await unprotected(client, input.text('topic')), session.schemas(new Set())];
@@ -86,8 +97,8 @@ async function followingSchemas(
   };
 }
 
-/** Sends the records of a file in the format of `consume --json`. If one cannot be read, it sends none. */
-export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<{ count: number }> {
+/** Checks a file in the format of `consume --json`, and keeps it for `importStep`. */
+export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<CheckedImport> {
   const topic = await unprotected(session.actionClient, options.text('topic'));
   const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
   const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
@@ -103,7 +114,7 @@ export async function importRecords(session: Session, options: Fields, file: Buf
     for await (const chunk of cleanText(chunksOf(file), encoding)) yield* splitter.add(chunk);
     yield* splitter.end();
   }
-  async function forEachRecord(use: (record: ProducerRecord) => unknown): Promise<void> {
+  async function* records(): AsyncGenerator<ProducerRecord> {
     for await (const item of items()) {
       line = item.line;
       const given = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
@@ -112,29 +123,55 @@ export async function importRecords(session: Session, options: Fields, file: Buf
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
       const expired = expiry?.(record.timestampMs);
       if (expired !== undefined) throw new Error(`${expired}. Raise the retention, or choose the timestamps "Now"`);
-      await use({ ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined });
+      yield { ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined };
       await pace();
     }
   }
   let count = 0;
   await checking(
-    () => forEachRecord(() => count++).catch(withoutFlags),
+    async () => {
+      const all = records();
+      while ((await all.next().catch(withoutFlags)).done !== true) count++;
+    },
     () => `Nothing was sent. Line ${line}: `,
   );
   if (count === 0) throw new Refusal('invalid', 'the file has no records');
+  return { count, importId: session.imports.keep(sending(session, topic, records(), () => line)) };
+}
+
+/** Returns a function that sends the next records, and waits for their acknowledgements. */
+function sending(
+  { actionClient: client }: Session,
+  topic: string,
+  records: AsyncGenerator<ProducerRecord>,
+  lineOfLast: () => number,
+): () => Promise<ImportStep> {
   const incidents: string[] = [];
-  const producer = new Producer(session.actionClient, { onIncident: ({ message }) => incidents.push(message) });
-  await checking(
-    async () => {
+  const producer = new Producer(client, { onIncident: ({ message }) => incidents.push(message) });
+  let written = 0;
+  return async () => {
+    let isDone = false;
+    try {
       await producer.open(topic);
-      await forEachRecord((record) => producer.write(record, line) || producer.drained());
+      for (const deadline = client.deadline(STEP_MS); !isDone && deadline.leftMs > 0;) {
+        const next = await records.next();
+        isDone = next.done === true;
+        if (next.done === true) continue;
+        written++;
+        if (!producer.write(next.value, lineOfLast())) await producer.drained();
+      }
       await producer.flush();
-    },
-    () => `Records sent: ${producer.delivered}. Line ${producer.failure?.tag ?? 1}: `,
-  );
-  await producer.confirm();
-  if (incidents[0] !== undefined) throw new Refusal('failed', `Records sent: ${producer.delivered}. ${incidents[0]}`);
-  return { count: producer.delivered };
+      await producer.confirm();
+      if (incidents[0] !== undefined) throw new Error(incidents[0]);
+      return { sent: producer.delivered, isDone };
+    } catch (error) {
+      await producer.flush().catch(() => undefined);
+      const place = producer.failure === undefined ? '' : `Line ${producer.failure.tag}: `;
+      const unconfirmed = written - producer.delivered;
+      const rest = unconfirmed > 0 ? `${counted(unconfirmed, 'more record')} got no confirmation. ` : '';
+      return { sent: producer.delivered, isDone: true, failure: rest + place + messageOf(error) };
+    }
+  };
 }
 
 /** The messages of `ottla produce` end with advice on its flags. */

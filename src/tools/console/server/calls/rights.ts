@@ -20,7 +20,7 @@ async function onCluster({ client }: Session): Promise<Allowed> {
   const may = await clusterRights(client);
   const alters = may('Alter');
   return {
-    setConfig: may('AlterConfigs'),
+    planConfig: may('AlterConfigs'),
     setQuota: may('AlterConfigs'),
     setUser: alters,
     createAcls: alters,
@@ -33,18 +33,18 @@ async function onTopic({ client, sight }: Session, topic: string): Promise<Allow
   const [may, cluster] = await Promise.all([topicRights(client, topic), clusterRights(client)]);
   const isOrdinary = (await sight.stateOf(topic)).contents === undefined;
   return {
-    deleteTopic: isOrdinary && may('Delete'),
-    emptyTopic: isOrdinary && may('Delete'),
+    planDeleteTopic: isOrdinary && may('Delete'),
+    planEmptyTopic: isOrdinary && may('Delete'),
     growTopic: isOrdinary && may('Alter'),
     produce: isOrdinary && may('Write'),
-    setConfig: may('AlterConfigs'),
+    planConfig: may('AlterConfigs'),
     startMoves: cluster('Alter'),
   };
 }
 
 async function onGroup({ client }: Session, groupId: string): Promise<Allowed> {
   const may = await groupRights(client, await groupToReset(client, groupId));
-  return { reset: may('Read'), deleteGroup: may('Delete'), setConfig: may('AlterConfigs') };
+  return { planReset: may('Read'), planDeleteGroup: may('Delete'), planConfig: may('AlterConfigs') };
 }
 
 /** No registry tells rights. It checks them before it refuses a request without a schema. */

@@ -73,7 +73,7 @@ async function sampleOf(session: Session, subject: string): Promise<string | nul
 }
 
 export const schemaCalls: Handlers<
-  'samples' | 'subjects' | 'subject' | 'schema' | 'registerSchema' | 'setCompatibility' | 'deleteSubject'
+  'samples' | 'subjects' | 'subject' | 'schema' | 'registerSchema' | 'setCompatibility'
 > = {
   async samples(session, input) {
     const topic = input.text('topic');
@@ -110,19 +110,20 @@ export const schemaCalls: Handlers<
   },
 
   async registerSchema(session, input) {
-    if (input.isSet('isNew') && (await hasSubject(session, input.text('subject'))))
+    const registry = await session.registry();
+    const versions = (): Promise<number[]> => registry.request('GET', `${pathIn(input)}/versions`);
+    const before = (await hasSubject(session, input.text('subject'))) ? await versions() : [];
+    if (input.isSet('isNew') && before.length > 0)
       throw new Refusal(
         'invalid',
         `the subject ${input.text('subject')} exists already; its page has a button for a new version`,
       );
-    const { id } = await (
-      await session.registry()
-    ).request<Registered>('POST', `${pathIn(input)}/versions`, {
+    const { id } = await registry.request<Registered>('POST', `${pathIn(input)}/versions`, {
       schemaType: input.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']),
       schema: input.content('text'),
       references: input.list('references').map(({ all }) => all),
     });
-    return { id };
+    return { id, isRegistered: (await versions()).some((version) => !before.includes(version)) };
   },
 
   async setCompatibility(session, input) {
@@ -131,11 +132,6 @@ export const schemaCalls: Handlers<
     ).request('PUT', configPathIn(input), {
       compatibility: input.text('level'),
     });
-    return null;
-  },
-
-  async deleteSubject(session, input) {
-    await (await session.registry()).request('DELETE', pathIn(input));
     return null;
   },
 };

@@ -3,24 +3,20 @@ import {
   allSucceeded,
   createPartitions,
   createTopics,
-  deleteTopics,
   describeLogDirs,
   describeTopics,
-  emptyTopic,
   isUnderReplicated,
-  partitionName,
   spareReplicaWarning,
   totalLag,
-  type Outcome,
 } from '../../../../client/index.ts';
 import type { TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import { INT32_MAX, type Fields } from '../fields.ts';
+import { changed } from '../changed.ts';
+import { INT32_MAX } from '../fields.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
-import { failureOf, leftOut, Refusal } from '../refusal.ts';
+import { leftOut } from '../refusal.ts';
 import { FIGURE_MS, groupsIn, measureTopics, type Sample } from '../sample.ts';
 import type { Sampler } from '../sampler.ts';
-import type { Session } from '../session.ts';
 import { sumOf } from '../sums.ts';
 import { withTiers } from '../tiers.ts';
 
@@ -50,26 +46,8 @@ export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
   }));
 }
 
-/** Throws the first error of a change. */
-export function changed({ sampler }: Session, outcomes: readonly Outcome[]): null {
-  sampler.outdate();
-  allSucceeded(outcomes);
-  return null;
-}
-
-const deletable = ({ actionClient }: Session, input: Fields): Promise<string> =>
-  unprotected(actionClient, input.text('topic'), { deletes: true });
-
 export const topicCalls: Handlers<
-  | 'topics'
-  | 'topicsGap'
-  | 'topicFigures'
-  | 'topic'
-  | 'topicActivity'
-  | 'createTopic'
-  | 'growTopic'
-  | 'emptyTopic'
-  | 'deleteTopic'
+  'topics' | 'topicsGap' | 'topicFigures' | 'topic' | 'topicActivity' | 'createTopic' | 'growTopic'
 > = {
   /** Needs one request, so that the list appears before its figures. */
   topics: async ({ client }) =>
@@ -131,28 +109,5 @@ export const topicCalls: Handlers<
       count: input.whole('partitions', 1, INT32_MAX),
     };
     return changed(session, await createPartitions(session.actionClient, [topic]));
-  },
-
-  async emptyTopic(session, input) {
-    const name = await deletable(session, input);
-    const [topic] = allSucceeded(await describeTopics(session.actionClient, [name]));
-    const offline = topic?.partitions.find(({ leader }) => leader < 0);
-    if (offline !== undefined)
-      throw new Refusal('gone', `nothing was deleted, because ${partitionName(offline)} has no leader`);
-    const outcomes = await emptyTopic(session.actionClient, name, { topicId: input.topicId() });
-    const errors = outcomes.flatMap(({ error }) => error ?? []);
-    if (errors[0] === undefined || errors.length === outcomes.length) return changed(session, outcomes);
-    session.sampler.outdate();
-    const { kind, message } = failureOf(errors[0]);
-    throw new Refusal(kind, `emptied ${outcomes.length - errors.length} of ${outcomes.length} partitions; ${message}`);
-  },
-
-  async deleteTopic(session, input) {
-    const id = input.topicId();
-    const name = await deletable(session, input);
-    return changed(
-      session,
-      await deleteTopics(session.actionClient, [name], id === undefined ? undefined : [{ name, id }]),
-    );
   },
 };
