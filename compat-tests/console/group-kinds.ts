@@ -1,56 +1,28 @@
-/** Groups of the three kinds that kafkajs does not have. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { randomUuid, systemRandom } from '../../src/base/index.ts';
-import { checked, type Client } from '../../src/client/index.ts';
-import { ConsumerGroupHeartbeat, ShareGroupHeartbeat, StreamsGroupHeartbeat } from '../../src/wire/messages/index.ts';
+/** Groups of the three kinds that kafkajs does not have, with the clients of Apache Kafka. */
+import { join } from 'node:path';
+import { javaCommand, Program } from '../program.ts';
+import { compiledJava } from '../toolchain.ts';
 import type { Task } from './tasks.ts';
 
-const HEARTBEAT_MS = 500;
-const [memberId, subscribedTopicNames, rebalanceTimeoutMs] = [randomUuid(systemRandom), ['orders'], 600_000];
-const SUBTOPOLOGY = {
-  subtopologyId: '0',
-  sourceTopics: ['orders'],
-  sourceTopicRegex: [],
-  stateChangelogTopics: [],
-  repartitionSinkTopics: [],
-  repartitionSourceTopics: [],
-  copartitionGroups: [],
-};
+const TOOLS = 'org.apache.kafka.tools.consumer';
 
-type Heartbeat = (memberEpoch: number) => Promise<{ readonly errorCode: number; readonly memberEpoch: number }>;
-
-function heartbeatsOf(client: Client): Heartbeat[] {
-  const tasks = { activeTasks: [], standbyTasks: [], warmupTasks: [] };
-  const topology = { epoch: 0, subtopologies: [SUBTOPOLOGY] };
-  return [
-    (memberEpoch) =>
-      client.toCoordinator('group', 'modern', ConsumerGroupHeartbeat, {
-        ...{ groupId: 'modern', memberId, memberEpoch },
-        ...(memberEpoch === 0 && { subscribedTopicNames, rebalanceTimeoutMs, topicPartitions: [] }),
-      }),
-    (memberEpoch) =>
-      client.toCoordinator('group', 'queue', ShareGroupHeartbeat, {
-        ...{ groupId: 'queue', memberId, memberEpoch, subscribedTopicNames },
-      }),
-    (memberEpoch) =>
-      client.toCoordinator('group', 'counts', StreamsGroupHeartbeat, {
-        ...{ groupId: 'counts', memberId, memberEpoch, endpointInformationEpoch: 0 },
-        ...(memberEpoch === 0 && { rebalanceTimeoutMs, processId: memberId, topology, ...tasks }),
-      }),
-  ];
+async function membersAt(brokers: string): Promise<Program[]> {
+  const classPath = await compiledJava([join(import.meta.dirname, 'Counts.java')]);
+  const reading = (group: string): string[] => ['--bootstrap-server', brokers, '--topic', 'orders', '--group', group];
+  return Object.entries({
+    [`${TOOLS}.ConsoleConsumer`]: [...reading('modern'), '--command-property', 'group.protocol=consumer'],
+    [`${TOOLS}.ConsoleShareConsumer`]: reading('queue'),
+    Counts: [brokers],
+  }).map(([main, args]) => new Program(main, javaCommand(classPath, main, args)));
 }
 
-/** Keeps a member until the signal aborts. A coordinator may assign partitions only with a later heartbeat. */
-async function takePart(heartbeat: Heartbeat, signal: AbortSignal): Promise<void> {
-  for (let epoch = 0; !signal.aborted; await sleep(HEARTBEAT_MS)) epoch = checked(await heartbeat(epoch)).memberEpoch;
-  checked(await heartbeat(-1));
-}
-
-export const GROUP_KINDS: Task = [
-  'shows consumer, share and streams groups, and resets a share group',
-  async ({ visitor, client }) => {
-    const leaving = new AbortController();
-    const look = async (): Promise<void> => {
+/** Needs the topic `orders` of TASKS. */
+export const groupKindsTask = (brokers: string): Task => [
+  'shows consumer, share and streams groups, resets none with members, and resets a share group',
+  async ({ visitor }) => {
+    const members = await membersAt(brokers);
+    for (const member of members) member.start();
+    try {
       for (const [group, kind, assignment] of [
         ['modern', 'consumer', 'orders: 0–2'],
         ['counts', 'streams', 'active tasks of subtopology 0: 0–2'],
@@ -59,13 +31,15 @@ export const GROUP_KINDS: Task = [
         await visitor.open('groups');
         await visitor.seesRow('Groups', group, kind);
         await visitor.open(`groups/${group}/members`);
-        await visitor.seesRow('Members', 'member', assignment);
+        await visitor.seesRow('Members', assignment);
+        await visitor.click('Reset offsets');
+        await visitor.fill({ Topic: 'orders' });
+        await visitor.sees('Stop its consumers first');
+        await visitor.click('Cancel');
       }
-    };
-    await Promise.all([
-      look().finally(() => leaving.abort()),
-      ...heartbeatsOf(client).map((heartbeat) => takePart(heartbeat, leaving.signal)),
-    ]);
+    } finally {
+      await Promise.all(members.map((member) => member.stop()));
+    }
     await visitor.open('groups/queue');
     await visitor.sees('0 members');
     await visitor.click('Reset offsets');

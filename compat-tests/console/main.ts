@@ -6,10 +6,11 @@ import { parseArgs } from 'node:util';
 import { Broker } from '../brokers.ts';
 import { ConnectWorker } from '../connect-worker.ts';
 import { Tally } from '../tally.ts';
+import { CHANGE_TASKS } from './change-tasks.ts';
 import { MOVING, offlineTask } from './cluster-tasks.ts';
 import { CONNECT_DIALOGS, startMockWorker } from './connect-dialogs.ts';
 import { connectTasks } from './connect-tasks.ts';
-import { GROUP_KINDS } from './group-kinds.ts';
+import { groupKindsTask } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
 import { accessibilityTask, accidentsTask, compactionTask, OTTLA_TASKS } from './ottla-tasks.ts';
 import { asFlags, BROKERS, clientAt, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
@@ -126,7 +127,7 @@ async function threeBrokers(setup: string): Promise<void> {
       await post(`${ottla.printed(CONTROL)}/broker/kill`, { nodeId: 1 });
       await visitor.seesRow('Brokers', 'Broker 1', 'Down');
       await visitor.seesRow('Partitions that need attention', 'replicated-0', '1 out of sync');
-      await post(`${served.url}/api/deleteTopic`, { topic: 'replicated' });
+      await post(`${served.url}/api/confirm`, await post(`${served.url}/api/planDeleteTopic`, { topic: 'replicated' }));
     },
   ];
   await perform(setup, served.url, brokers, [
@@ -159,11 +160,18 @@ async function onCall(setup: string): Promise<void> {
         ['schemas/sales-value', 'New version', 'Delete'],
       ]);
       await visitor.sees('Read-only');
-      await assert.rejects(post(`${served.url}/api/deleteTopic`, { topic: 'jobs' }), /read-only/);
+      const plan = await post(`${served.url}/api/planDeleteTopic`, { topic: 'jobs' });
+      await assert.rejects(post(`${served.url}/api/confirm`, plan), /read-only/);
     },
   ];
   await perform(`${setup}, read-only`, served.url, ottla.printed(BROKERS), [task]);
   await Promise.all([served.stop(), ottla.stop()]);
+}
+
+async function changes(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED);
+  await perform(setup, ottla.url, ottla.printed(BROKERS), CHANGE_TASKS);
+  await ottla.stop();
 }
 
 async function operating(setup: string): Promise<void> {
@@ -212,8 +220,19 @@ async function apacheKafka(setup: string): Promise<void> {
     '--schema-registry',
     registry.printed(REGISTRY),
   );
-  await perform(setup, served.url, apache.address, [...TASKS, GROUP_KINDS, ...(options.long ? ON_CALL_TASKS : [])]);
+  await perform(setup, served.url, apache.address, [
+    ...TASKS,
+    groupKindsTask(apache.address),
+    ...(options.long ? [...ON_CALL_TASKS, ...CHANGE_TASKS] : []),
+  ]);
   await Promise.all([served.stop(), registry.stop(), apache.dispose()]);
+}
+
+async function groupKinds(setup: string): Promise<void> {
+  const ottla = await startOttla(...CONTROLLED);
+  const brokers = ottla.printed(BROKERS);
+  await perform(setup, ottla.url, brokers, [...TASKS, groupKindsTask(brokers)]);
+  await ottla.stop();
 }
 
 async function fewRights(setup: string): Promise<void> {
@@ -278,9 +297,9 @@ async function fewRights(setup: string): Promise<void> {
 }
 
 /** These need a JVM. They run with `--long`, or if `--only` names them. */
-const WITH_JAVA = { 'Apache Kafka': apacheKafka, 'Kafka Connect': kafkaConnect };
+const WITH_JAVA = { 'Apache Kafka': apacheKafka, 'Kafka Connect': kafkaConnect, 'group kinds': groupKinds };
 const LANES = [
-  { 'one broker': oneBroker, 'few rights': fewRights },
+  { 'one broker': oneBroker, 'few rights': fewRights, changes },
   {
     'three brokers': threeBrokers,
     operating,

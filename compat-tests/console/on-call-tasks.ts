@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { allSucceeded, commitOffsets, createTopics, Producer, Transactions } from '../../src/client/index.ts';
 import { search, type Task } from './tasks.ts';
+import { NARROW, WIDE } from './visitor.ts';
 
 const LONG_NAME = 'company.department.service.events.order-lifecycle.with-a-very-long-name.region-';
 const text = (value: string): Buffer => Buffer.from(value);
@@ -56,20 +57,23 @@ export const ON_CALL_TASKS: readonly Task[] = [
     async ({ visitor, client }) => {
       allSucceeded(await createTopics(client, [{ name: 'sales.DLT', partitions: 1 }]));
       const trace = `Listener failed\n${'\tat shop.Listener.invoke(Listener.java:28)\n'.repeat(12)}Caused by: the total is negative`;
-      const headers = Object.entries({
-        'kafka_dlt-original-topic': text('sales'),
-        'kafka_dlt-original-partition': Buffer.from('00000002', 'hex'),
-        'kafka_dlt-original-offset': Buffer.from('000000000001e240', 'hex'),
-        'kafka_dlt-exception-message': text('Listener failed'),
-        'kafka_dlt-exception-stacktrace': text(trace),
-      }).map(([key, value]) => ({ key, value }));
+      const headersOf = (at: number) =>
+        Object.entries({
+          'kafka_dlt-original-topic': text('sales'),
+          'kafka_dlt-original-partition': Buffer.from('00000002', 'hex'),
+          'kafka_dlt-original-offset': Buffer.from(`000000000001e24${at}`, 'hex'),
+          'kafka_dlt-exception-message': text('Listener failed'),
+          'kafka_dlt-exception-stacktrace': text(trace),
+        }).map(([key, value]) => ({ key, value }));
       const values = [
         Buffer.from('failed in München', 'latin1'),
         text('failed \u202egnp.exe'),
         text('failed again'),
         text('other'),
       ];
-      await new Producer(client).send(values.map((value) => ({ topic: 'sales.DLT', key: null, value, headers })));
+      await new Producer(client).send(
+        values.map((value, at) => ({ topic: 'sales.DLT', key: null, value, headers: headersOf(at) })),
+      );
       await visitor.open('topics/sales.DLT?record=0-0');
       const panel = visitor.page.getByLabel('Record', { exact: true });
       await visitor.sees('München', panel);
@@ -107,6 +111,10 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.click('Treat as dead letters');
       await visitor.seesRow('Records', 'UTC', 'payment 7', 'the bank timed out');
       await visitor.shoot('own-dead-letters');
+      await visitor.page.setViewportSize(NARROW);
+      const { x = 0, width = 0 } = (await visitor.page.getByLabel('Select 0-0').boundingBox()) ?? {};
+      assert.ok(width > 0 && x + width < NARROW.width);
+      await visitor.page.setViewportSize(WIDE);
       await visitor.click('Send back');
       await visitor.sees('no header names the original topic');
       await visitor.fill({ 'Topic for records whose headers name none': 'retries' });
@@ -169,7 +177,9 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await newcomer.disconnect();
       await visitor.sees('The group has no members');
       await visitor.click('Skip a record');
-      await visitor.fill({ Topic: 'jobs' });
+      await visitor.fill({ Topic: 'jobs', Partition: '0' });
+      await visitor.sees('unknown where it began');
+      await visitor.fill({ 'Offset at which the group began': '0' });
       await visitor.sees('fine', visitor.dialog.getByLabel('Record to skip'));
       await visitor.dialog.getByLabel('First copy the skipped records').uncheck();
       await visitor.submit('continues at offset 1 of jobs-0');
@@ -218,7 +228,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.open('topics/jobs');
       await visitor.click('Delete');
       await visitor.sees('The group workers reads it', visitor.dialog);
-      await visitor.sees(/^\d records$/, visitor.dialog);
+      await visitor.sees(/This deletes \d records/, visitor.dialog);
       await visitor.shoot('delete-topic');
       await visitor.click('Cancel');
       await visitor.open('topics/__consumer_offsets?q=workers');

@@ -93,7 +93,11 @@ export class Visitor {
   async shoot(name: string): Promise<void> {
     if (Visitor.screenshots === undefined) return;
     await this.page.locator('.skeleton').first().waitFor({ state: 'detached' });
-    await this.page.screenshot({ path: join(Visitor.screenshots, `${name}.png`) });
+    for (const width of [NARROW.width, 1280, 1920]) {
+      await this.page.setViewportSize({ ...WIDE, width });
+      await this.page.screenshot({ path: join(Visitor.screenshots, `${name}-${width}.png`) });
+    }
+    await this.page.setViewportSize(WIDE);
     await this.checkAccessibility();
   }
 

@@ -2,7 +2,7 @@
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test } from '@jest/globals';
 import kafkajs from 'kafkajs';
-import type { Calls } from '../../src/tools/console/api.ts';
+import type { Calls, Plan } from '../../src/tools/console/api.ts';
 import { endAll, ottla, printed, ready } from '../kit/command.ts';
 import { callsTo } from '../kit/console.ts';
 import { callProxy, callRegistry, controlAt, succeed } from '../kit/http-calls.ts';
@@ -67,18 +67,18 @@ function consoleCalls(name: string): { readonly [Name in keyof Calls]: Calls[Nam
     ...{ ping: {}, allowed: { scope: 'topic', name }, createTopic: { ...topic, configs: {} } },
     ...{ growTopic: { ...topic, partitions: 8 }, topics: {}, topicsGap: {}, topicFigures: {}, topic },
     ...{ topicActivity: topic, configs: { type: 'topic', name }, overview: {} },
-    setConfig: { type: 'topic', name, config: 'retention.ms', value: '9000000' },
+    planConfig: { type: 'topic', name, config: 'retention.ms', value: '9000000' },
     produce: { ...topic, partition: 0, key: content, value: content, headers: [] },
     ...{ records: { ...topic, order: 'newest', limit: 10 }, record: place, exportRecords: topic },
     ...{ planResend: { ...topic, to: name }, resend: { ...topic, to: name }, samples: topic },
-    ...{ planReset: { ...group, ...topic, to: 'earliest' }, reset: { ...group, offsets: [place] } },
+    ...{ planReset: { ...group, ...topic, to: 'earliest' }, importStep: { importId: name }, confirm: { planId: name } },
     ...{ groups: {}, groupsGap: {}, group, diagnosis: group, rebalances: group },
-    ...{ skip: { ...group, ...place, current: 0 }, deleteGroup: group, emptyTopic: topic, deleteTopic: topic },
+    ...{ planSkip: { ...group, ...place }, planDeleteGroup: group, planEmptyTopic: topic, planDeleteTopic: topic },
     ...{ transactions: {}, transactionsGap: {}, abortTransaction: { id: name } },
     registerSchema: { ...subject, type: 'AVRO', text: '"string"', references: [] },
     ...{ subjects: {}, subject, schema: { ...subject, version: 1 }, setCompatibility: { ...subject, level: 'FULL' } },
     // The registry keeps a deleted subject, as Confluent's does.
-    deleteSubject: { subject: name },
+    planDeleteSubject: { subject: name },
     ...{ setUser: { name, mechanism: 'SCRAM-SHA-256', password: 'secret' }, users: {}, deleteUser: { name } },
     ...{ aclWarnings: { acls: [fullAcl] }, createAcls: { acls: [fullAcl] }, acls: {}, deleteAcl: fullAcl },
     ...{ setQuota: { entity: { user: name }, name: 'producer_byte_rate', value: null }, quotas: {} },
@@ -93,7 +93,7 @@ function consoleCalls(name: string): { readonly [Name in keyof Calls]: Calls[Nam
 
 /** This broker has no Kafka Connect and no control API, and nothing to abort, delete or move. */
 const REFUSED =
-  /[cC]onnector|Fault$|^(control|findings|request|advanceClock|abortTransaction|deleteSubject|st\w+Moves)$/;
+  /[cC]onnector|Fault$|^(control|findings|request|advanceClock|abortTransaction|planDeleteSubject|confirm|importStep|st\w+Moves)$/;
 
 test(
   'the calls of the console, with new names',
@@ -102,13 +102,17 @@ test(
       '-c authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer -c super.users=User:ANONYMOUS',
     );
     const { post } = callsTo(await urlOf('The console'));
+    const confirm = (answer: Partial<Plan> | null) =>
+      answer?.planId && post('confirm', JSON.stringify({ planId: answer.planId }));
     const growth = await bytesPerRound(async (name) => {
       const calls = Object.entries(consoleCalls(name));
       // A round has many calls, so the lists of records count several times.
       for (const [call, input] of calls.flatMap((each) => Array<typeof each>(each[0] === 'records' ? 8 : 1).fill(each)))
-        await post(call, JSON.stringify(input)).catch((error: Error) => {
-          if (!REFUSED.test(call)) throw new Error(`${call}: ${error.message}`);
-        });
+        await post<Partial<Plan> | null>(call, JSON.stringify(input))
+          .then(confirm)
+          .catch((error: Error) => {
+            if (!REFUSED.test(call)) throw new Error(`${call}: ${error.message}`);
+          });
     });
     expect(growth).toBeLessThan(MAX_BYTES_PER_ROUND);
   },

@@ -1,7 +1,7 @@
 /** The rules of client/admin, through each front end that offers the operation. */
 import { afterEach, expect, test } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
-import type { AllCalls } from '../../src/tools/console/api.ts';
+import type { AllCalls, Plan } from '../../src/tools/console/api.ts';
 import { openConsole } from '../../src/tools/console/index.ts';
 import { startCluster, type TestBroker, type TestCluster } from '../../src/testing/index.ts';
 import { broker, client } from '../kit/broker.ts';
@@ -95,12 +95,10 @@ function webConsole(kafka: TestBroker): FrontEnd {
       () => 'done',
       ({ message }: Error) => (/^40[04]$/.test(message) ? 'refused' : Promise.reject(new Error(message))),
     );
-  const reset = (to: 'earliest' | 'shift'): Change =>
-    change(
-      call('planReset', { group: 'billing', to, value: -1 }).then((offsets) =>
-        call('reset', { group: 'billing', offsets }),
-      ),
-    );
+  const confirmed = ({ planId, obstacle }: Plan): Change =>
+    obstacle === undefined ? change(call('confirm', { planId })) : Promise.resolve('refused');
+  const planned = (planning: Promise<Plan>): Change => planning.then(confirmed, () => change(planning));
+  const reset = (to: 'earliest' | 'shift'): Change => planned(call('planReset', { group: 'billing', to, value: -1 }));
   return {
     async lag() {
       const [[group], [topic], overview] = await Promise.all([
@@ -115,7 +113,7 @@ function webConsole(kafka: TestBroker): FrontEnd {
     isHealthy: async () => (await call('overview', {})).isHealthy,
     resetToStart: () => reset('earliest'),
     shiftBack: () => reset('shift'),
-    empty: () => change(call('emptyTopic', { topic: 'orders' })),
+    empty: () => planned(call('planEmptyTopic', { topic: 'orders' })),
     abort: () => change(call('abortTransaction', { id: 'pay' })),
     deleteUser: () => change(call('deleteUser', { name: 'alice' })),
   };

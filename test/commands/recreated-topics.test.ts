@@ -218,18 +218,18 @@ test('`configs set` asks only once for the id of a topic that the user may not d
 
 test('the console changes no topic that was created again after its dialog opened', async () => {
   const kafka = await withOrders();
-  const { call } = callsTo(await kafka.openConsole());
-  const offsets = await call('planReset', { group: 'new', topic: 'orders', to: 'latest' });
+  const { call, change } = callsTo(await kafka.openConsole());
+  const { planId } = await call('planReset', { group: 'new', topic: 'orders', to: 'latest' });
   const shown = { topic: 'orders', topicId: (await call('topic', { topic: 'orders' })).id };
   await recreate(kafka);
-  await expect(call('reset', { group: 'new', offsets })).rejects.toThrow('created again');
-  await expect(call('emptyTopic', shown)).rejects.toThrow('created again');
+  expect(await call('confirm', { planId })).toHaveProperty('plan');
+  await expect(change('planEmptyTopic', shown)).rejects.toThrow('created again');
   await expect(call('growTopic', { ...shown, partitions: 2 })).rejects.toThrow('created again');
-  const change = { type: 'topic', name: 'orders', topicId: shown.topicId, config: 'retention.ms', value: '1' } as const;
-  await expect(call('setConfig', change)).rejects.toThrow('created again');
+  const config = { type: 'topic', name: 'orders', topicId: shown.topicId, config: 'retention.ms', value: '1' } as const;
+  await expect(change('planConfig', config)).rejects.toThrow('created again');
   expect(await ordersIn(kafka)).toEqual(UNCHANGED);
-  await expect(call('deleteTopic', shown)).rejects.toThrow(/^missing: .*topic with its name is a new one/);
-  await expect(call('deleteTopic', { ...shown, topicId: 'x' })).rejects.toThrow('must be the id of a topic');
+  await expect(change('planDeleteTopic', shown)).rejects.toThrow('created again');
+  await expect(change('planDeleteTopic', { ...shown, topicId: 'x' })).rejects.toThrow('must be the id of a topic');
   expect([await offsetsOf(kafka, 'new'), (await kafka.records('orders')).length]).toEqual([[], 4]);
 });
 

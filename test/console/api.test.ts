@@ -5,6 +5,7 @@ import { silentLogger } from '../../src/base/index.ts';
 import type { AllCalls, Range, RecordRow } from '../../src/tools/console/api.ts';
 import { openConsole } from '../../src/tools/console/index.ts';
 import { startBroker, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
+import { callsTo } from '../kit/console.ts';
 import { fc } from '../kit/fast-check.ts';
 
 let broker: TestBroker;
@@ -18,19 +19,11 @@ async function start(options: TestBrokerOptions): Promise<void> {
 
 afterEach(() => broker.stop());
 
-/** Rejects with `kind: message`. */
-async function post<T>(path: string, body: string | Buffer): Promise<T> {
-  const response = await fetch(`${url}/api/${path}`, { method: 'POST', headers: { 'x-ottla-session': session }, body });
-  const json = (await response.json()) as T & { kind: string; message: string };
-  if (!response.ok) throw new Error(`${json.kind}: ${json.message}`);
-  return json;
-}
-
-const call = <Name extends keyof AllCalls>(name: Name, input: AllCalls[Name]['input']) =>
-  post<AllCalls[Name]['output']>(name, JSON.stringify(input));
-
-const importInto = (topic: string, file: Buffer) =>
-  post(`importRecords?topic=${topic}&partitions=keep&timestamps=keep`, file);
+const calls = () => callsTo(url, session);
+const call: ReturnType<typeof calls>['call'] = (name, input) => calls().call(name, input);
+const change: ReturnType<typeof calls>['change'] = (name, input) => calls().change(name, input);
+const post = (path: string, body: string) => calls().post(path, body);
+const importInto = (topic: string, file: Buffer) => calls().importFile(topic, file);
 
 async function allPages(input: AllCalls['records']['input']): Promise<RecordRow[]> {
   const rows: RecordRow[] = [];
@@ -107,7 +100,8 @@ describe('records', () => {
     );
     await expect(importInto('orders', Buffer.from('\r\n'))).rejects.toThrow('invalid: the file has no records');
     expect(await importInto('orders', Buffer.from('\ufeff{"value":"é"}\r\n{"value":null}\r\n', 'utf16le'))).toEqual({
-      count: 2,
+      sent: 2,
+      isDone: true,
     });
     expect(await found('é')).toEqual([0]);
   });
@@ -131,7 +125,7 @@ test('bad input is refused by the name of its field, and creates no topic', asyn
 test('an export names the records that were deleted between two of its steps', async () => {
   await start({ records: { orders: ['a', 'b'] } });
   expect(await call('exportRecords', { topic: 'orders' })).toMatchObject({ count: 2, gaps: [] });
-  await call('emptyTopic', { topic: 'orders' });
+  await change('planEmptyTopic', { topic: 'orders' });
   const step = await call('exportRecords', { topic: 'orders', timeMs: 1, rest: [{ partition: 0, offset: 1, end: 2 }] });
   expect(step).toMatchObject({ count: 0, gaps: [expect.stringContaining('before offset 2')] });
 });
@@ -166,7 +160,7 @@ test('a search names where a key can be that was compacted between two of its st
 test('a compacted topic that cannot be emptied names the config', async () => {
   await start({});
   await call('createTopic', { topic: 'prices', configs: { 'cleanup.policy': 'compact' } });
-  await expect(call('emptyTopic', { topic: 'prices' })).rejects.toThrow(/^invalid: .*cleanup\.policy/);
+  await expect(change('planEmptyTopic', { topic: 'prices' })).rejects.toThrow(/^invalid: .*cleanup\.policy/);
 });
 
 test('a live tail can tell that its topic was created again or reset', async () => {
@@ -174,7 +168,7 @@ test('a live tail can tell that its topic was created again or reset', async () 
   const incarnation = async () => (await call('records', { topic: 'orders', order: 'newest', limit: 1 })).incarnation;
   const before = await incarnation();
   expect(await incarnation()).toBe(before);
-  await call('deleteTopic', { topic: 'orders' });
+  await change('planDeleteTopic', { topic: 'orders' });
   await expect(incarnation()).rejects.toThrow(/^missing/);
   await broker.createTopics('orders');
   expect(await incarnation()).not.toBe(before);
@@ -235,7 +229,7 @@ test('a user has the rights of the ACLs, also for what no API of Kafka tells', a
   await expect(found('', 'salaries')).rejects.toThrow(/^denied/);
   await expect(call('rebalances', { group: 'payroll' })).rejects.toThrow(/^denied/);
   await expect(call('clients', {})).rejects.toThrow(/^denied/);
-  await expect(call('emptyTopic', { topic: 'orders' })).rejects.toThrow(/^denied/);
+  await expect(change('planEmptyTopic', { topic: 'orders' })).rejects.toThrow(/^denied/);
   await call('signOut', {});
   await expect(call('topics', {})).rejects.toThrow(/^signIn/);
 });

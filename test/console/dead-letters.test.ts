@@ -55,7 +55,7 @@ test('dead letters go back to their partitions without the headers of the failur
 });
 
 test('no console sends a dead letter back twice unless it is asked to, also at the same moment', async () => {
-  const { own, call } = await started({ topics: ['orders', 'dead'] });
+  const { own, call, change } = await started({ topics: ['orders', 'dead'] });
   await own.produce('dead', ['a', 'b', 'c'].map(letter));
   const selected = { topic: 'dead', places: [{ partition: 0, offset: 1 }] };
   await Promise.all([call('resend', selected), call('resend', selected)]);
@@ -65,7 +65,7 @@ test('no console sends a dead letter back twice unless it is asked to, also at t
   expect(await other.call('resend', { topic: 'dead' })).toMatchObject(expected);
   expect(await own.records('orders')).toHaveLength(3);
   expect(await call('resend', { ...selected, again: true })).toMatchObject({ sent: [['orders', 1]] });
-  await call('deleteTopic', { topic: 'dead' });
+  await change('planDeleteTopic', { topic: 'dead' });
   await call('createTopic', { topic: 'dead', configs: {} });
   await own.produce('dead', letter('new'));
   expect(await call('planResend', { topic: 'dead' })).toMatchObject({ sent: [['orders', 1]], repeats: [] });
@@ -75,7 +75,7 @@ test('after a failure, the preview tells the delivered dead letters from the dou
   const { own, call } = await started({ topics: ['dead'] });
   await call('createTopic', { topic: 'orders', configs: { 'max.message.bytes': '1000' } });
   await own.produce('dead', ['a', 'b'.repeat(2_000)].map(letter));
-  expect((await call('resend', { topic: 'dead' })).failure).toContain('at least 1 record');
+  expect((await call('resend', { topic: 'dead' })).failure).toContain('1 more record got no confirmation');
   expect(await call('planResend', { topic: 'dead' })).toMatchObject({
     sent: [],
     repeats: [
@@ -131,16 +131,20 @@ test('dead letters of Kafka Streams and Quarkus go back, others go to a chosen t
 });
 
 test('a skip copies the skipped records first, and moves no offset if the copy fails', async () => {
-  const { own, call } = await started({
+  const { own, call, change } = await started({
     records: { orders: ['done', 'a', 'b'.repeat(2_000), 'later'] },
     groups: { billing: { orders: 1 } },
   });
-  const skip = { group: 'billing', topic: 'orders', partition: 0, offset: 2, current: 1 };
+  const skip = { group: 'billing', topic: 'orders', partition: 0, offset: 2 };
   await call('createTopic', { topic: 'small', configs: { 'max.message.bytes': '1000' } });
-  await expect(call('skip', { ...skip, copyTo: 'small' })).rejects.toThrow(/large/i);
-  await expect(call('skip', { ...skip, offset: 4 })).rejects.toThrow('no uncommitted record');
-  expect(await call('skip', { ...skip, copyTo: 'orders.DLT' })).toEqual({ copied: 2 });
-  await expect(call('skip', { ...skip, copyTo: 'orders.DLT' })).rejects.toThrow('has changed since the preview');
+  await expect(change('planSkip', { ...skip, copyTo: 'small' })).rejects.toThrow('small takes 1000');
+  await expect(change('planSkip', { ...skip, offset: 4 })).rejects.toThrow('no uncommitted record');
+  await own.createTopics('refusing');
+  own.addFault({ api: 'Produce', topic: 'refusing', error: 'INVALID_RECORD' });
+  const other = await consoleFor(own.bootstrapServers);
+  await expect(other.change('planSkip', { ...skip, copyTo: 'refusing' })).rejects.toThrow('INVALID_RECORD');
+  expect(await change('planSkip', { ...skip, copyTo: '' })).toContain('Copied 2 records to orders.DLT.');
+  await expect(change('planSkip', { ...skip, copyTo: '' })).rejects.toThrow('no uncommitted record');
   expect(await own.records('orders.DLT')).toHaveLength(2);
   expect(await call('group', { group: 'billing' })).toMatchObject({ partitions: [{ offset: 3, lag: 1 }] });
   expect(await call('planResend', { topic: 'orders.DLT' })).toMatchObject({ sent: [['orders', 2]] });

@@ -47,16 +47,16 @@ test('Abort refuses a later transaction than the one that the user saw', async (
 });
 
 test('Empty deletes nothing while a partition has no leader', async () => {
-  const { kafka, call } = await withTwoPartitions();
+  const { kafka, change } = await withTwoPartitions();
   kafka.addFault({ ...LEADERLESS, topic: 'orders' });
-  await expect(call('emptyTopic', { topic: 'orders' })).rejects.toThrow('orders-1 has no leader');
+  await expect(change('planEmptyTopic', { topic: 'orders' })).rejects.toThrow('orders-1 has no leader');
   expect(await kafka.records('orders')).toHaveLength(2);
 });
 
 test('Empty says if it has deleted a part', async () => {
-  const { kafka, call } = await withTwoPartitions();
+  const { kafka, change } = await withTwoPartitions();
   kafka.addFault({ api: 'DeleteRecords', partition: 1, error: 'UNKNOWN_SERVER_ERROR' });
-  await expect(call('emptyTopic', { topic: 'orders' })).rejects.toThrow('emptied 1 of 2 partitions; orders-1');
+  await expect(change('planEmptyTopic', { topic: 'orders' })).rejects.toThrow('emptied 1 of 2 partitions; orders-1');
 });
 
 test('the list of groups is incomplete while a coordinator is not available', async () => {
@@ -74,10 +74,10 @@ test('the page of a topic needs only its leaders', async () => {
 });
 
 test('Live says that records were deleted before it read them', async () => {
-  const { kafka, call } = await withTwoPartitions();
+  const { kafka, call, change } = await withTwoPartitions();
   const { ranges: after } = await call('records', QUERY);
   await kafka.produce('orders', { partition: 1, value: 'unseen' });
-  await call('emptyTopic', { topic: 'orders' });
+  await change('planEmptyTopic', { topic: 'orders' });
   const { gaps } = await call('records', { ...QUERY, after });
   expect(gaps).toEqual(['Records were deleted before Live could show them']);
 });

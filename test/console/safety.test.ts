@@ -18,7 +18,7 @@ const AVRO = {
 };
 
 test('no call changes the records of an internal topic, and they can be read', async () => {
-  const { call, post } = await started({
+  const { call, change, post } = await started({
     schemaRegistry: true,
     records: { orders: ['a'] },
     groups: { billing: { orders: 1 } },
@@ -26,17 +26,17 @@ test('no call changes the records of an internal topic, and they can be read', a
   await call('registerSchema', { subject: 'orders-value', ...AVRO });
   for (const topic of ['_schemas', '__consumer_offsets']) {
     const refusals = await Promise.allSettled([
-      call('deleteTopic', { topic }),
-      call('emptyTopic', { topic }),
+      change('planDeleteTopic', { topic }),
+      change('planEmptyTopic', { topic }),
       call('growTopic', { topic, partitions: 99 }),
-      call('setConfig', { type: 'topic', name: topic, config: 'cleanup.policy', value: 'delete' }),
+      change('planConfig', { type: 'topic', name: topic, config: 'cleanup.policy', value: 'delete' }),
       call('produce', { topic, key: { text: 'k' }, value: null, headers: [] }),
       post(`importRecords?topic=${topic}&partitions=keep&timestamps=keep`, '{"key":"k","value":null}'),
     ]);
     expect(refusals).toMatchObject(
       Array(6).fill({ reason: { message: expect.stringContaining('does not change it') } }),
     );
-    expect(await call('allowed', { scope: 'topic', name: topic })).toEqual(['setConfig', 'startMoves']);
+    expect(await call('allowed', { scope: 'topic', name: topic })).toEqual(['planConfig', 'startMoves']);
   }
   const { rows } = await call('records', {
     topic: '__consumer_offsets',
@@ -55,15 +55,15 @@ test('the topics of a registry and of Kafka Connect are protected under any name
     'x-states': { key: 'status-task-lines-0', value: '{"state":"RUNNING","trace":null,"worker_id":"w"}' },
     'x-todo': { key: 'task-17', value: '{"title":"an ordinary record"}' },
   };
-  const { own, call } = await started({});
+  const { own, call, change } = await started({});
   for (const [topic, record] of Object.entries(records)) {
     await call('createTopic', { topic, partitions: 3, configs: { 'cleanup.policy': 'compact' } });
     await own.produce(topic, record);
   }
   const kept = Object.keys(records).slice(0, -1).sort();
   for (const topic of kept) {
-    await expect(call('deleteTopic', { topic })).rejects.toThrow('does not change it');
-    expect(await call('allowed', { scope: 'topic', name: topic })).toEqual(['setConfig', 'startMoves']);
+    await expect(change('planDeleteTopic', { topic })).rejects.toThrow('does not change it');
+    expect(await call('allowed', { scope: 'topic', name: topic })).toEqual(['planConfig', 'startMoves']);
     expect(await call('topic', { topic })).toMatchObject({ isInternal: true });
   }
   await commandsFor(own.bootstrapServers).run('topics delete --match x-.* --execute');
@@ -73,15 +73,15 @@ test('the topics of a registry and of Kafka Connect are protected under any name
 test('a compacted topic whose records cannot be read keeps them, also from a pattern', async () => {
   const topic = 'x-settings';
   const own = await broker({ topics: [{ name: topic, config: { 'cleanup.policy': 'compact' } }] });
-  const { call } = await consoleFor(own.bootstrapServers);
+  const { change } = await consoleFor(own.bootstrapServers);
   await own.produce(topic, { key: 'a', value: 'b' });
   const changes = [
-    () => call('deleteTopic', { topic }),
-    () => call('emptyTopic', { topic }),
-    () => call('setConfig', { type: 'topic', name: topic, config: 'cleanup.policy', value: 'delete' }),
+    () => change('planDeleteTopic', { topic }),
+    () => change('planEmptyTopic', { topic }),
+    () => change('planConfig', { type: 'topic', name: topic, config: 'cleanup.policy', value: 'delete' }),
   ];
   own.addFault({ api: 'Fetch', topic, error: 'TOPIC_AUTHORIZATION_FAILED' });
-  for (const change of changes) await expect(change()).rejects.toThrow('may have the state');
+  for (const attempt of changes) await expect(attempt()).rejects.toThrow('may have the state');
   expect(await commandsFor(own.bootstrapServers).run('topics delete --match x-.* --execute')).toMatchObject({
     code: 1,
   });
@@ -90,14 +90,14 @@ test('a compacted topic whose records cannot be read keeps them, also from a pat
 });
 
 test('the throttle of an interrupted move is shown and can be removed, and a lasting one stays', async () => {
-  const { own, call } = await started({ topics: ['orders', 'bulk'] });
+  const { own, call, change } = await started({ topics: ['orders', 'bulk'] });
   const { run } = commandsFor(own.bootstrapServers);
   const node = { type: 'broker', name: String((await call('overview', {})).brokers[0]?.id) } as const;
   const list = (name: string, value: string | null) =>
-    call('setConfig', { type: 'topic', name, config: 'follower.replication.throttled.replicas', value });
+    change('planConfig', { type: 'topic', name, config: 'follower.replication.throttled.replicas', value });
   const rates = async () =>
     (await call('configs', node)).filter(({ name, isOwn }) => isOwn && name.includes('throttled'));
-  await call('setConfig', { ...node, config: 'follower.replication.throttled.rate', value: '1024' });
+  await change('planConfig', { ...node, config: 'follower.replication.throttled.rate', value: '1024' });
   await list('orders', '0:1');
   await list('bulk', '*');
   expect(await call('leftThrottle', {})).toEqual(['orders']);
@@ -134,8 +134,8 @@ test('a search finds each record by its bytes or its decoded value, among many t
 test('a read-only console refuses every change before it looks at the input', async () => {
   const own = await broker({ records: { orders: ['a'] } });
   const { call, post } = await consoleFor(own.bootstrapServers, { isReadOnly: true });
-  const changes = `createTopic growTopic emptyTopic deleteTopic setConfig produce importRecords resend reset skip deleteGroup abortTransaction
-    registerSchema setCompatibility deleteSubject setUser deleteUser createAcls deleteAcl setQuota startMoves stopMoves removeThrottle checkConnector
+  const changes = `createTopic growTopic confirm produce importRecords importStep resend abortTransaction
+    registerSchema setCompatibility setUser deleteUser createAcls deleteAcl setQuota startMoves stopMoves removeThrottle checkConnector
     saveConnector controlConnector setConnectorOffsets deleteConnector addFault removeFault advanceClock`;
   for (const name of changes.split(/\s+/))
     await expect(post(name, '{"topic":"orders"}')).rejects.toThrow('denied: this console is read-only');
@@ -240,20 +240,19 @@ test('a reset is no traffic, and is refused if the offset has moved since its pr
   const { call } = await started({ records: { orders: Array(100).fill('a') }, groups: { billing: { orders: 0 } } });
   const points = async () => (await call('overview', {})).consumed.values;
   await points();
-  const offsets = await call('planReset', { group: 'billing', to: 'latest', topic: 'orders', partitions: [0] });
-  await call('reset', { group: 'billing', offsets });
-  await expect(call('reset', { group: 'billing', offsets })).rejects.toThrow('has changed since the preview');
-  const first = [{ topic: 'orders', partition: 0, offset: 0, current: null }];
-  await expect(call('reset', { group: 'billing', offsets: first })).rejects.toThrow('has changed since the preview');
+  const reset = { group: 'billing', to: 'latest', topic: 'orders', partitions: [0] } as const;
+  const [first, second] = [await call('planReset', reset), await call('planReset', reset)];
+  expect(await call('confirm', first)).toHaveProperty('done');
+  expect(await call('confirm', second)).toMatchObject({ plan: { offsets: [{ current: 100 }] } });
+  await expect(call('confirm', first)).rejects.toThrow('the preview has expired');
   await until(async () => (await points()).length > 1);
   expect(await points()).toEqual([null, 0]);
 });
 
 test('an import follows the schema of its topic', async () => {
-  const { call, post } = await started({ schemaRegistry: true, topics: ['orders'] });
+  const { call, importFile } = await started({ schemaRegistry: true, topics: ['orders'] });
   await call('registerSchema', { subject: 'orders-value', ...AVRO });
-  const send = (file: string) =>
-    post('importRecords?topic=orders&partitions=keep&timestamps=keep&schemas=follow', file);
+  const send = (file: string) => importFile('orders', file, '&schemas=follow');
   await expect(send('{"value":{"id":1}}\n{"value":"text"}')).rejects.toThrow('Nothing was sent. Line 2');
   await send('{"value":{"id":1}}');
   await send((await call('exportRecords', { topic: 'orders' })).text);

@@ -1,6 +1,6 @@
 import { afterEach } from '@jest/globals';
 import { silentLogger } from '../../src/base/index.ts';
-import type { AllCalls } from '../../src/tools/console/api.ts';
+import type { AllCalls, ImportStep, PlanCalls } from '../../src/tools/console/api.ts';
 import { openConsole, type ConsoleTarget, type OpenConsole } from '../../src/tools/console/index.ts';
 
 const opened: OpenConsole[] = [];
@@ -8,7 +8,7 @@ afterEach(() => Promise.all(opened.splice(0).map((each) => each.close())));
 
 /** Calls a console as its page does. The calls reject with `kind: message`. */
 export function callsTo(url: string, session = '') {
-  async function post<T>(path: string, body: string): Promise<T> {
+  async function post<T>(path: string, body: string | Buffer): Promise<T> {
     const response = await fetch(`${url}/api/${path}`, {
       method: 'POST',
       headers: { 'x-ottla-session': session },
@@ -20,7 +20,28 @@ export function callsTo(url: string, session = '') {
   }
   const call = <Name extends keyof AllCalls>(name: Name, input: AllCalls[Name]['input']) =>
     post<AllCalls[Name]['output']>(name, JSON.stringify(input));
-  return { post, call };
+  /** Confirms a plan immediately, and resolves to the sentence about the result. Rejects with its obstacle. */
+  async function change<Name extends keyof PlanCalls>(name: Name, input: AllCalls[Name]['input']): Promise<string> {
+    const { planId, obstacle } = await call(name, input);
+    if (obstacle !== undefined) throw new Error(`obstacle: ${obstacle}`);
+    const answer = await call('confirm', { planId });
+    if ('plan' in answer) throw new Error(`outdated: ${answer.plan.effects.join(' ')}`);
+    return answer.done;
+  }
+  const checkFile = (topic: string, file: string | Buffer, more = '') =>
+    post<{ importId: string; count: number }>(
+      `importRecords?topic=${topic}&partitions=keep&timestamps=keep${more}`,
+      file,
+    );
+  /** Resolves to the last step. */
+  async function importFile(topic: string, file: string | Buffer, more = ''): Promise<ImportStep> {
+    const { importId } = await checkFile(topic, file, more);
+    for (;;) {
+      const step = await call('importStep', { importId });
+      if (step.isDone) return step;
+    }
+  }
+  return { post, call, change, checkFile, importFile };
 }
 
 export async function signedIn(url: string, user = '', password = '') {

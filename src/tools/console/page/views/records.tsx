@@ -44,11 +44,13 @@ const COLUMNS: readonly Column<RecordRow>[] = [
   {
     title: 'Time',
     // A zone has from 3 to 9 characters.
-    width: 13.75 + 0.45 * zone().length,
+    width: 7 + 0.45 * zone().length,
     cell: ({ timestampMs }) => (
       <span class="time" title={zonedTime(timestampMs)}>
-        <span>{time(timestampMs).slice(0, 11)}</span>
-        {time(timestampMs).slice(11)} <span>{zone(timestampMs)}</span>
+        {time(timestampMs).slice(11)}
+        <small>
+          {time(timestampMs).slice(0, 10)} {zone(timestampMs)}
+        </small>
       </span>
     ),
   },
@@ -56,7 +58,7 @@ const COLUMNS: readonly Column<RecordRow>[] = [
   { title: 'Offset', width: 6, style: 'number extra', cell: ({ offset }) => offset },
   {
     title: 'Key',
-    width: 9.5,
+    width: 8,
     style: 'extra',
     cell: ({ key }) => (key === null ? <span class="muted">null</span> : shown(key)),
   },
