@@ -41,7 +41,8 @@ export const OTTLA_TASKS: readonly Task[] = [
     async ({ visitor, kafka }) => {
       await visitor.open('control?errors=1&q=Produce');
       await visitor.click('New fault');
-      await visitor.fill({ API: 'Produce', 'Answer with the error': 'MESSAGE_TOO_LARGE' });
+      await visitor.submit('Choose an error, a delay, or to close the connection.');
+      await visitor.fill({ API: 'produce', 'Answer with the error': 'message_too_large', Delay: '5' });
       await visitor.submit('Added the fault.');
       const producer = kafka.producer();
       await producer.connect();
@@ -49,6 +50,11 @@ export const OTTLA_TASKS: readonly Task[] = [
       await visitor.seesRow('Requests', MARKUP, 'MESSAGE_TOO_LARGE');
       await visitor.click('Remove the fault');
       await visitor.sees('No faults are active');
+      await visitor.click('New fault');
+      await visitor.fill({ API: 'Produce', 'Close the connection': { choose: 'Before handling' }, Times: '1' });
+      await visitor.submit('Added the fault.');
+      await producer.send({ topic: 'orders', messages: [{ value: 'a' }] });
+      await visitor.seesRow('Requests', MARKUP, /closed/i);
       await visitor.click('Advance');
       await visitor.sees('1 h ahead');
       await visitor.open('clients');

@@ -110,11 +110,22 @@ const Clock = ({ nowMs, aheadMs, mayChange }: PartProps): JSX.Element => (
   </Card>
 );
 
+const asNumber = (text: string | undefined): string | number | undefined =>
+  /^-?\d+$/.test(text ?? '') ? Number(text) : text;
+
 async function addFault({ text, number }: Values): Promise<string> {
-  const given = [
-    ...['api', 'topic', 'clientId', 'error', 'delay', 'close'].map((name) => [name, text(name).trim() || undefined]),
-    ...['times', 'probability'].map((name) => [name, number(name)]),
-  ];
+  const typed = (name: string): string | undefined => text(name).trim() || undefined;
+  const [api, error, delay, close] = [typed('api'), typed('error')?.toUpperCase(), typed('delay'), typed('close')];
+  // The broker's messages name effects that this form does not have.
+  if ((error ?? delay ?? close) === undefined) throw new Error('Choose an error, a delay, or to close the connection.');
+  if (error !== undefined && close !== undefined)
+    throw new Error('A closed connection gets no error. Choose one of the two.');
+  const given = Object.entries({
+    ...{ api: APIS.find((each) => each.toLowerCase() === api?.toLowerCase()) ?? api, close },
+    // An error can be given by its code, and a delay in ms.
+    ...{ error: asNumber(error), delay: asNumber(delay), topic: typed('topic'), clientId: typed('clientId') },
+    ...{ times: number('times'), probability: number('probability') },
+  });
   await call('addFault', {
     rule: Object.fromEntries(given.filter(([, value]) => value !== undefined)) as Record<string, string | number>,
   });
@@ -130,14 +141,14 @@ const openFault = (): void =>
         <Field label="Topic" name="topic" placeholder="All" />
         <Field label="Client id" name="clientId" placeholder="All" />
         <Field label="Answer with the error" name="error" suggestions={ERRORS} />
-        <Field label="Delay" name="delay" placeholder="2 s" />
+        <Field label="Delay" name="delay" placeholder="2 s" hint="A number alone is in ms." />
         <Field
           label="Close the connection"
           name="close"
           choices={{ '': 'No', before: 'Before handling', after: 'After handling' }}
         />
         <Field label="Times" name="times" type="number" placeholder="No limit" />
-        <Field label="Probability" name="probability" type="number" placeholder="1" />
+        <Field label="Probability" name="probability" type="number" placeholder="1" hint="From 0 to 1." />
       </div>
       <p class="muted">Faults apply to the requests of clients, not to those of the console, such as its Produce.</p>
     </Form>,
