@@ -6,7 +6,6 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Ajv } from 'ajv';
 import { parse } from 'yaml';
-import { RecordingLogger } from '../../src/base/index.ts';
 import { applyCommand } from '../../src/cli/apply-command.ts';
 import { startBroker, startCluster, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
 import * as commands from '../../src/tools/commands/index.ts';
@@ -102,20 +101,14 @@ describe('a contents file', () => {
   });
 });
 
-test('an object for a topic with a schema gets a warning, in contents and from produce', async () => {
-  const logger = new RecordingLogger();
-  const warnings = (): number => JSON.stringify(logger).split('orders-value has a schema').length - 1;
-  const broker = await started({
-    logger,
-    schemas: { 'orders-value': { schema: order() } },
-    records: { orders: [{ value: { id: '1' } }] },
-  });
-  expect(warnings()).toBe(1);
+test('an object for a topic with a schema is refused, in contents and from produce, and text is sent', async () => {
+  const schemas = { 'orders-value': { schema: order() } };
+  await expect(started({ schemas, records: { orders: [{ value: { id: '1' } }] } })).rejects.toThrow('orders-value');
+  const broker = await started({ schemas, topics: ['orders'] });
   await broker.produce('orders', 'garbage on purpose', { value: { id: '2' }, schema: true });
   await broker.produce('payments', { value: { id: '2' } });
-  expect(warnings()).toBe(1);
-  await broker.produce('orders', { value: { id: '3' } });
-  expect(warnings()).toBe(2);
+  await expect(broker.produce('orders', { value: { id: '3' } })).rejects.toThrow('orders-value');
+  expect(await broker.records('orders')).toHaveLength(2);
 });
 
 describe('ottla apply', () => {

@@ -63,6 +63,7 @@ describe('after .not', () => {
 });
 
 describe('a match', () => {
+  const KEPT = [{ name: 'o', config: { 'retention.ms': -1 } }];
   const records: RecordToProduce[] = [
     {
       value: Buffer.from([255]),
@@ -112,11 +113,11 @@ describe('a match', () => {
     ],
     [{ headers: [['hop', 'b']] }, []],
   ])('%p selects the offsets %j', async (match, offsets) => {
-    expect(await offsetsOf(await broker({ records: { o: records } }), match)).toEqual(offsets);
+    expect(await offsetsOf(await broker({ topics: KEPT, records: { o: records } }), match)).toEqual(offsets);
   });
 
   test('a received record is copied exactly, and matches its copy in another topic', async () => {
-    const started = await broker({ records: { o: records, copy: ['first'] } });
+    const started = await broker({ topics: KEPT, records: { o: records, copy: ['first'] } });
     const all = await started.records('o');
     await started.produce('copy', all);
     expect((await started.records('copy')).slice(1)).toEqual(

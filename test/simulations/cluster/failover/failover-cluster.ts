@@ -145,6 +145,8 @@ export class FailoverCluster extends SimulatedCluster {
     return new Map(
       Object.entries({
         ...CONFIGS,
+        // ACLs are stored as data here, without an authorizer.
+        'ottla.unguarded': 'true',
         [STORE]: 'etcd://store.invalid:2379/simulation',
         [VOTERS]: this.voters.map(({ nodeId, host }) => `${nodeId}@${host}:${PORTS.controller}`).join(),
         'process.roles': ofRoles('broker', 'controller'),
