@@ -206,6 +206,8 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.click('Cancel');
       await visitor.sees('The group has no members');
       await visitor.click('Skip a record');
+      await visitor.sees('Records wait in jobs-0 (2), jobs-1 (1)');
+      await visitor.fill({ Topic: 'jobs', Partition: '0' });
       await visitor.seesRow('Uncommitted records', 'poison', 'Skipped');
       await visitor.shoot('skip-stopped');
       await visitor.submit('Copied 1 record to jobs.DLT. The group continues at offset 2 of jobs-0');

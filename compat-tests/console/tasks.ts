@@ -281,8 +281,9 @@ export const TASKS: readonly Task[] = [
   [
     'creates and deletes a user, an ACL and a quota',
     async ({ visitor }) => {
+      const USER = MARKUP.replaceAll(' ', '/');
       const things = [
-        ['users', 'Users', 'New user', { Name: MARKUP, Password: 'secret' }, 'No users'],
+        ['users', 'Users', 'New user', { Name: USER, Password: 'secret' }, 'No users'],
         ['acls', 'ACLs', 'New ACL', { Principal: MARKUP, Name: MARKUP }, 'No ACLs'],
         ['quotas', 'Quotas', 'New quota', { 'Client id': MARKUP, Limit: '2048' }, 'No quotas'],
       ] as const;
@@ -291,7 +292,7 @@ export const TASKS: readonly Task[] = [
         await visitor.click(button);
         await visitor.fill(fields);
         if (path === 'acls') await visitor.dialog.getByLabel('Read', { exact: true }).check();
-        await visitor.submit(MARKUP);
+        await visitor.submit(path === 'users' ? USER : MARKUP);
         await visitor.checkPage();
         await visitor.rows(table).getByRole('button', { name: 'Delete' }).click();
         await visitor.submit(none);

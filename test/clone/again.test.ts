@@ -467,9 +467,9 @@ describe('refusals', () => {
   });
 
   test('a folder in which records and offsets have expired is not refused', async () => {
-    const records = { orders: [{ value: 'old', timestamp: Date.now() - 3_600_000 }] };
     const topics = [{ name: 'orders', config: { 'retention.ms': 86_400_000 } }];
-    const source = await broker({ topics, records, groups: { kitchen: { orders: 1 } } });
+    const source = await broker({ topics, groups: { kitchen: { orders: 0 } } });
+    await source.produce('orders', { value: 'old', timestamp: Date.now() - 2 * 86_400_000 });
     const clone = cloneOf(source);
     await clone.execute();
     const copy = await broker({ dataDir: clone.folder });

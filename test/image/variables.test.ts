@@ -146,7 +146,7 @@ describe("Bitnami's variables", () => {
   test('give users, also from files', () => {
     const variables = { ...sasl, KAFKA_CLIENT_USERS: 'a;b', KAFKA_CLIENT_PASSWORDS_FILE: '/run/secrets/p' };
     expect(configsOf(settings(variables, { '/run/secrets/p': 'x"1,y' }))[JAAS]).toMatch(
-      / required "user_a"="x\\"1" "user_b"="y";$/,
+      / required user_a="x\\"1" user_b="y";$/,
     );
   });
 

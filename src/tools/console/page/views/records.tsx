@@ -58,7 +58,7 @@ const COLUMNS: readonly Column<RecordRow>[] = [
   { title: 'Offset', width: 6, style: 'number extra', cell: ({ offset }) => offset },
   {
     title: 'Key',
-    width: 8,
+    width: 9.5,
     style: 'extra',
     cell: ({ key }) => (key === null ? <span class="muted">null</span> : shown(key)),
   },
