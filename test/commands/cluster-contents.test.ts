@@ -57,8 +57,8 @@ test('a controller refuses contents', async () => {
     'listeners=CONTROLLER://127.0.0.1:0',
     'controller.listener.names=CONTROLLER',
   ];
-  const run = ottla(['start', '--memory', '--no-metrics', '--contents', 'kafka.json', '--config', ...configs]);
-  expect([await run.ended, run.output()]).toEqual([2, 'ottla: --contents is for a broker, not a controller\n']);
+  const run = ottla(['start', '--memory', '--no-metrics', '--topics', 'orders', '--config', ...configs]);
+  expect([await run.ended, run.output()]).toEqual([2, 'ottla: --topics is for a broker, not a controller\n']);
 });
 
 test.each([
