@@ -38,8 +38,9 @@ export async function testcontainersChecks(): Promise<Checks> {
   const classPath = await compiledJava([join(home, 'Start.java')], jars);
   const python = await pythonWith('python-testcontainers', 'testcontainers', '4.15.0', ['packaging']);
   const go = await compiledGo(join(home, 'go'), 'start');
-  const require = createRequire(join((await testcontainersForNode()).folder, 'package.json'));
-  const { KafkaContainer } = require('@testcontainers/kafka') as {
+  const { folder: packages } = await testcontainersForNode();
+  const require = createRequire(import.meta.url);
+  const { KafkaContainer } = require(join(packages, 'node_modules/@testcontainers/kafka')) as {
     KafkaContainer: new (image: string) => NodeContainer;
   };
 

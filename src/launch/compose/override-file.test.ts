@@ -47,6 +47,7 @@ test.each([
 
 test.each([
   ['nc -z localhost 9092', 'nc -z localhost 9092'],
+  ['test -f /tmp/kafka-logs/meta.properties', '/app/docker/bin/health-check'],
   ['kcat -L', '/app/docker/bin/health-check'],
 ])('the health check %s becomes %s', (check, expected) => {
   expect(overridden({ kafka: broker(1, { healthcheck: { test: check } }) })['kafka']?.healthCheck?.at(-1)).toBe(

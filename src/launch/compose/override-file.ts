@@ -179,7 +179,10 @@ function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: 
   // Redpanda's registry can have several ports.
   const ports = redpanda?.registryPorts.filter((port) => port !== REGISTRY_PORT) ?? [];
   const forward = ports.length === 0 ? '' : `${SCRIPTS}/forward-registry ${ports.join()} localhost:${REGISTRY_PORT} & `;
-  const keepsCheck = service.healthCheck === undefined || runsInImage(service, service.healthCheck);
+  const { healthCheck: check = [] } = service;
+  // The files that it would look for in the data folder are elsewhere now.
+  const readsData = check.some((word) => word.includes(dataMount(service, given) ?? 'meta.properties'));
+  const keepsCheck = !readsData && runsInImage(service, check);
   return {
     ...(redpanda && { entrypoint: ['bash', '-c', `${forward}exec ottla start`], command: [] }),
     ...(service.image.includes('strimzi') && service.workingFolder === undefined && { working_dir: '/opt/kafka' }),

@@ -10,6 +10,7 @@ import {
   type Statement,
   type Word,
 } from 'unbash';
+import { isError } from '../../../base/index.ts';
 import { expressionHolds } from './conditions.ts';
 import { calculate, fieldsOf, keyOf, patternOf, regExpOf, textOf } from './expansion.ts';
 import { bounded, Jump, known, notUnderstood, State, UNKNOWN, type Result, type Running, type Scope } from './state.ts';
@@ -48,7 +49,7 @@ export class Shell extends State {
     try {
       return yield* this.#subshell(this.#program(words, words.join(' ')));
     } catch (error) {
-      if (!(error instanceof Jump)) throw error;
+      if (!isError<Jump>(error, 'Jump')) throw error;
       if (error.kind === 'limit') return undefined;
       this.skipped.add(words.join(' '));
       return 0;
@@ -75,7 +76,7 @@ export class Shell extends State {
     try {
       return yield* work;
     } catch (error) {
-      if (!(error instanceof Jump) || error.kind === 'unknown' || error.kind === 'limit') throw error;
+      if (!isError<Jump>(error, 'Jump') || error.kind === 'unknown' || error.kind === 'limit') throw error;
       return error.kind === 'exit' || error.kind === 'return' ? error.value : 0;
     } finally {
       this.scope = scope;
@@ -91,7 +92,7 @@ export class Shell extends State {
     try {
       return yield* work;
     } catch (error) {
-      if (error instanceof Jump && error.kind === 'return') return error.value;
+      if (isError<Jump>(error, 'Jump') && error.kind === 'return') return error.value;
       throw error;
     } finally {
       this.#source = before;
@@ -126,7 +127,7 @@ export class Shell extends State {
         status = background === true ? 0 * (yield* this.#subshell(work)) : yield* work;
       } catch (error) {
         // A condition that is not understood decides about the statement around it.
-        if (!(error instanceof Jump) || error.kind !== 'unknown' || this.#conditions > 0) throw error;
+        if (!isError<Jump>(error, 'Jump') || error.kind !== 'unknown' || this.#conditions > 0) throw error;
         if (!this.isWaiting || command.type !== 'While') {
           this.skipped.add(text);
           for (const [name] of text.matchAll(ASSIGNED)) this.set(name, UNKNOWN);
@@ -240,7 +241,7 @@ export class Shell extends State {
       yield* this.#run(body);
       return true;
     } catch (error) {
-      if (!(error instanceof Jump) || (error.kind !== 'break' && error.kind !== 'continue')) throw error;
+      if (!isError<Jump>(error, 'Jump') || (error.kind !== 'break' && error.kind !== 'continue')) throw error;
       if (error.value > 1) throw new Jump(error.kind, error.value - 1);
       return error.kind === 'continue';
     }
