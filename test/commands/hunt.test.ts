@@ -88,11 +88,11 @@ const LIMIT_MS = 300_000;
 
 (process.platform === 'linux' ? describe : describe.skip)('ottla hunt', () => {
   test(
-    'warns once of what its contents state in vain',
+    'refuses contents that a start refuses',
     async () => {
       const file = saved('replicas.yaml', 'topics: [{ name: o, replicas: 3 }]');
-      const [, output] = await hunt(['--contents', file, '--runs', '1'], 'true');
-      expect(output.match(/warning: .*line 1: the topic o has no replicas/g)).toHaveLength(1);
+      const [code, output] = await hunt(['--contents', file, '--runs', '1'], 'true');
+      expect([code, output]).toEqual([1, expect.stringContaining('line 1: the topic o has no replicas')]);
     },
     LIMIT_MS,
   );

@@ -19,6 +19,9 @@ import {
 /** An application that sends no request for new records has read them after this time. */
 const READING_MS = 50;
 
+/** The input is spread over this part of the time that the old instance took to start, because a second start is often quicker. */
+const SHARE_OF_START = 0.8;
+
 interface Rule extends AtRequest {
   /** With `rolling`, the new instance joins the group before the old one gets SIGTERM. */
   readonly deploy: 'restart' | 'rolling';
@@ -30,7 +33,7 @@ export type Deployment = FaultOf<'deployment', Rule>;
 
 /**
  * The old instance goes on working while the new one starts, so that what the new one loads at its start gets stale. Half of the
- * remaining steps come in that time: spread over a usual start, and the last of them when the new instance asks to join.
+ * remaining steps come in that time: spread over the start, and the last of them when the new instance asks to join.
  */
 function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
   let start: { readonly atMs: number; readonly steps: number } | undefined;
@@ -38,7 +41,11 @@ function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
     if (app?.service.deployment !== 'starting') return app?.service.deployment === 'stopping' && stepsLeft === 1;
     start ??= { atMs: systemClock.elapsed(), steps: stepsLeft };
     const share = Math.floor(start.steps / 2);
-    const progress = Math.min((systemClock.elapsed() - start.atMs) / app.readyMs, 1);
+    const fetchesMs = [...history.callers.values()].flatMap(({ api, times }) =>
+      api.endsWith('Fetch') ? times.slice(0, 1) : [],
+    );
+    const readyMs = Math.min(start.atMs, ...fetchesMs) - (app.service.instances[0]?.startMs ?? 0);
+    const progress = Math.min((systemClock.elapsed() - start.atMs) / (SHARE_OF_START * readyMs), 1);
     const allowed = history.joining.size > 0 ? share : Math.floor(progress * (share - 1));
     return start.steps - stepsLeft >= allowed;
   };

@@ -66,10 +66,6 @@ export class Supervisor {
     return this.#missed;
   }
 
-  get readyMs(): number {
-    return this.#run.habits?.readyMs ?? 0;
-  }
-
   /** Many services exit with 0 after an error. Only one that does so in a calm run has finished its work. */
   get replacesEachExit(): boolean {
     return this.#run.habits?.hasExited === false;
