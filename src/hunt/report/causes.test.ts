@@ -21,10 +21,10 @@ const CASES: [string, Facts, keyof typeof CAUSES | (keyof typeof MISTAKES)[]][] 
   [
     'a failed send of a process that has ended',
     { ...COMMITTED, ...WRITES, send: 'failed' },
-    ['onlyInMemory', 'ignoredFailure', 'forgottenState'],
+    ['onlyInMemory', 'droppedSend', 'forgottenState'],
   ],
-  ['a failed send beside others', { ...MISSING, ...WRITES, send: 'moved' }, ['leftOut', 'ignoredFailure']],
-  ['a gap in sequence numbers', { ...MISSING, ...WRITES, send: 'sequence gap' }, ['sequenceGap', 'ignoredFailure']],
+  ['a failed send beside others', { ...MISSING, ...WRITES, send: 'moved' }, ['leftOut', 'droppedSend']],
+  ['a gap in sequence numbers', { ...MISSING, ...WRITES, send: 'sequence gap' }, ['sequenceGap', 'droppedSend']],
   ['an aborted result', { ...MISSING, send: 'aborted' }, ['abortedWork']],
   ['a commit, no result, and a kill', COMMITTED, 'earlyCommit'],
   [

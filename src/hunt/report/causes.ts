@@ -230,13 +230,21 @@ export const MISTAKES = {
     text: 'A record that is delivered again is applied again.',
     fits: (facts) => repeats(facts) && facts.isRedelivered === true,
   },
+  staleCache: {
+    text: 'An instance loads its state at its start, not when it gets its partitions, and so misses what the other one wrote meanwhile.',
+    fits: (facts) => isWrong(facts) && had(facts, 'overlapped'),
+  },
   onlyInMemory: {
     text: 'An offset is committed while its result is only in memory, as in a queue or a batch, or by the automatic commit at a close.',
     fits: (facts) => lacks(facts) && facts.commit === 'before an end' && facts.wasStored !== true,
   },
   ignoredFailure: {
     text: 'A failed write is logged, or given up after some retries, and the application goes on.',
-    fits: (facts) => lacks(facts) && had(facts, 'dependency', 'writes'),
+    fits: (facts) => lacks(facts) && had(facts, 'dependency'),
+  },
+  droppedSend: {
+    text: 'The application or its producer drops a record after a failed send.',
+    fits: (facts) => lacks(facts) && had(facts, 'writes'),
     bugs: [SARAMA_SEQUENCES],
   },
   retriedWrite: {
@@ -250,10 +258,6 @@ export const MISTAKES = {
   markedEarly: {
     text: 'A record is marked as seen before its result is stored, and so is skipped when it is tried again.',
     fits: (facts) => lacks(facts) && (facts.isRedelivered === true || had(facts, 'dependency', 'registry')),
-  },
-  staleCache: {
-    text: 'An instance loads its state at its start, not when it gets its partitions, and so misses what the other one wrote meanwhile.',
-    fits: (facts) => isWrong(facts) && had(facts, 'overlapped'),
   },
   forgottenState: {
     text: 'The result depends on state in memory, which a new instance does not have.',
