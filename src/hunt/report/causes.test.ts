@@ -25,6 +25,7 @@ const CASES: [string, Facts, keyof typeof CAUSES | (keyof typeof MISTAKES)[]][] 
   ],
   ['a failed send beside others', { ...MISSING, ...WRITES, send: 'moved' }, ['leftOut', 'droppedSend']],
   ['a gap in sequence numbers', { ...MISSING, ...WRITES, send: 'sequence gap' }, ['sequenceGap', 'droppedSend']],
+  ['a restart behind the input', { ...MISSING, ...KILLED, isPassedOver: true }, ['beginsBehind', 'forgottenState']],
   ['an aborted result', { ...MISSING, send: 'aborted' }, ['abortedWork']],
   ['a commit, no result, and a kill', COMMITTED, 'earlyCommit'],
   [

@@ -18,6 +18,8 @@ export interface Facts {
   readonly commit?: 'before an end' | 'lasting' | undefined;
   /** What a consumer had when it began at the end of the partition, behind the input. */
   readonly skippedWith?: 'offset' | 'no offset' | 'no group' | undefined;
+  /** Whether a new instance began behind the input, which was not committed. */
+  readonly isPassedOver?: boolean;
   /** Whether the result was stored when the first instance had ended. Undefined if that is unknown. */
   readonly wasStored?: boolean | undefined;
   /** Whether the application reads nothing from Kafka. */
@@ -42,6 +44,11 @@ interface Cause extends Mistake {
 const SARAMA_SEQUENCES = [
   /sarama/,
   'Sarama 1.42.1 mixes up sequence numbers when its idempotent AsyncProducer retries (https://github.com/IBM/sarama/issues/2803).',
+] as const;
+
+const KAFKA_GO_START = [
+  /(?<!confluent-)kafka-go/,
+  'kafka-go with StartOffset: LastOffset loses all records before its first commit (https://github.com/segmentio/kafka-go/issues/1319).',
 ] as const;
 
 // The requests do not show whether a commit is automatic.
@@ -72,12 +79,7 @@ export const CAUSES = {
     text: 'The group had no committed offset yet, so its consumer began again at the end of the partition.',
     fix: FIXES.earliest,
     fits: (facts) => isMissing(facts) && facts.skippedWith === 'no offset',
-    bugs: [
-      [
-        /(?<!confluent-)kafka-go/,
-        'kafka-go with StartOffset: LastOffset loses all records before its first commit (https://github.com/segmentio/kafka-go/issues/1319).',
-      ],
-    ],
+    bugs: [KAFKA_GO_START],
   },
   ignoredOffset: {
     text: 'The consumer began at the end of the partition, although its group had a committed offset.',
@@ -171,6 +173,11 @@ export const MISTAKES = {
   removedAtStart: {
     text: 'The application deletes or replaces its stored results when it starts.',
     fits: (facts) => isMissing(facts) && facts.wasStored === true,
+  },
+  beginsBehind: {
+    text: 'A new instance does not begin at the committed offset, as with auto.offset.reset=latest before the first commit.',
+    fits: (facts) => lacks(facts) && facts.isPassedOver === true,
+    bugs: [KAFKA_GO_START],
   },
   sequenceGap: {
     text: 'The idempotent producer does not recover from a gap in its sequence numbers, and the application keeps using it.',

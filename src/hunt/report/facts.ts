@@ -9,6 +9,8 @@ import { attemptsOf, endedIn } from './timeline.ts';
 import { instancesOf, type Trace } from './trace.ts';
 
 export const SEQUENCE_GAP = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
+/** The last request of a process can arrive this much after its end. */
+const ARRIVAL_MS = 100;
 const FAULTS = {
   dependency: 'dependency',
   registry: 'registry',
@@ -37,17 +39,23 @@ function commitOf({ deliveries, commit }: Trace, run: Run): Facts['commit'] {
   const last = deliveries.at(-1);
   if (commit === undefined || last === undefined || last.atMs > commit.request.arrivedMs) return undefined;
   const holders = instancesOf(last.request, run).map((number) => run.instances[number - 1]);
-  return endedIn(run).some((life) => holders.includes(life)) ? 'before an end' : 'lasting';
+  const ended = endedIn(run).find((life) => holders.includes(life));
+  if (ended === undefined) return 'lasting';
+  // A later instance can commit past a record that it never got.
+  return commit.request.link.openedMs <= ended.endMs && commit.request.arrivedMs <= ended.endMs + ARRIVAL_MS
+    ? 'before an end'
+    : undefined;
 }
 
 export function factsOfInput(
   traces: readonly Trace[],
   run: Run,
-): Pick<Facts, 'isRedelivered' | 'commit' | 'skippedWith'> {
+): Pick<Facts, 'isRedelivered' | 'commit' | 'skippedWith' | 'isPassedOver'> {
   const commits = traces.map((trace) => commitOf(trace, run));
   return {
     isRedelivered: traces.some(({ deliveries }) => deliveries.length > 1),
     commit: commits.includes('before an end') ? 'before an end' : commits.find(Boolean),
+    isPassedOver: traces.some(({ resumption }) => resumption !== undefined),
     skippedWith: traces.find(({ jump }) => jump !== undefined)?.jump?.had,
   };
 }

@@ -137,3 +137,16 @@ test.each<[string, ...Parameters<typeof reportOf>, RegExp, RegExp]>([
   expect(report).toMatch(said);
   expect(report).not.toMatch(unsaid);
 });
+
+test('does not blame a commit of a later instance that never got the input', () => {
+  const seen = {
+    deliveries: [delivery(1_000, 0, 2), delivery(3_000, 2, 3)],
+    commits: [commit(3_500, 3)],
+    linesBeforeRestart: [],
+  };
+  const report = reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-3', RESTART, seen);
+  expect(report).toMatch(
+    /instance 2 gets offset 2 of[^]*a new instance began behind it[^]*does not begin at the committed offset/,
+  );
+  expect(report).not.toMatch(/^Cause/m);
+});

@@ -77,9 +77,10 @@ const timesOf = (count: number): string => ['never', 'once', 'twice'][count] ?? 
 const isWrittenBy = ({ second }: Baseline, { topicName }: Written): boolean => second.application.writes.has(topicName);
 
 /** What the deliveries and commits of one input prove. */
-function fateOf({ deliveries, commit }: Trace, { hasCommitted }: Baseline): string {
+function fateOf({ deliveries, commit, resumption }: Trace, { hasCommitted }: Baseline): string {
   const delivered = deliveries.length === 0 ? 'was never delivered' : `was delivered ${timesOf(deliveries.length)}`;
   if (commit === undefined) return hasCommitted ? `${delivered}, and not committed` : delivered;
+  if (resumption !== undefined) return `${delivered}, and a new instance began behind it before it was committed`;
   const before = deliveries.filter(({ atMs }) => atMs <= commit.request.arrivedMs).length;
   const when =
     before === deliveries.length ? (before === 2 ? 'the second delivery' : 'the last delivery') : `delivery ${before}`;
@@ -165,7 +166,7 @@ function inputAccountOf(
     // One of several inputs proves no cause.
     facts: only || suspects.every(({ jump }) => jump) ? { ...facts, skippedWith } : facts,
     word,
-    client: (suspects[0]?.jump ?? suspects[0]?.deliveries.at(-1))?.request.client,
+    client: (suspects[0]?.jump ?? suspects[0]?.resumption ?? suspects[0]?.deliveries.at(-1))?.request.client,
   };
 }
 
@@ -211,7 +212,8 @@ function lossOf(
       : [];
   const isOwn = isWrittenBy(baseline, record);
   const writer = (attempts.at(-1) ?? attemptsOf(record, baseline.second)[0])?.request.client;
-  const isOfConsumer = input.facts.skippedWith !== undefined || input.facts.commit === 'before an end';
+  const isOfConsumer =
+    input.facts.skippedWith !== undefined || input.facts.isPassedOver || input.facts.commit === 'before an end';
   return {
     ...input,
     opening: [

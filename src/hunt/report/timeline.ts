@@ -45,8 +45,8 @@ export function traceEvents(traces: readonly Trace[], run: Run): Event[] {
   const events = new Map<object, Event>();
   const add = (event: { request: SeenRequest }, atMs: number, what: string): void =>
     void events.set(event, { atMs, text: `${senderOf(event.request, run, true)} ${what}` });
-  for (const { deliveries, commit, jump } of traces) {
-    for (const each of excerpt(deliveries)) {
+  for (const { deliveries, commit, jump, resumption } of traces) {
+    for (const each of [...excerpt(deliveries), ...(resumption ? [resumption] : [])]) {
       const offsets = each.to - each.from > 1 ? `offsets ${each.from} to ${each.to - 1}` : `offset ${each.from}`;
       add(each, each.atMs, `gets ${offsets} of ${placeName(each)}`);
     }

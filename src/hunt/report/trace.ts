@@ -17,6 +17,8 @@ export interface Trace {
   readonly commit: Commit | undefined;
   /** A consumer has begun behind it. */
   readonly jump: History['jumps'][number] | undefined;
+  /** The first delivery after a restart, if it lies behind the input although that was not committed. */
+  readonly resumption: Move | undefined;
 }
 
 /** The input records that a result can stem from. None for a record that the command writes. */
@@ -36,7 +38,7 @@ export function inputsBehind(result: Written, { history }: Run, { second: { appl
   return byNumber && results.length > 1 ? { word: byNumber.word, inputs: [byNumber.input] } : group;
 }
 
-export function tracesOf(inputs: readonly StoredRecord[], { history }: Run, { second }: Baseline): Trace[] {
+export function tracesOf(inputs: readonly StoredRecord[], { history, instances }: Run, { second }: Baseline): Trace[] {
   // A test may read the same topic.
   const clientIds = new Set(second.application.callers.map(({ clientId }) => clientId));
   const known = new Set([...second.history.callers.values()].map(({ clientId }) => clientId));
@@ -47,10 +49,18 @@ export function tracesOf(inputs: readonly StoredRecord[], { history }: Run, { se
   return inputs.map((input) => {
     const key = placeKey(input);
     const covers = ({ from, to }: Move): boolean => from <= input.offset && input.offset < to;
+    const all = deliveries.get(key) ?? [];
+    const own = all.filter(covers);
+    const commit = commits.get(key)?.find(({ offset }) => offset > input.offset);
+    const restart = instances.slice(1).find(({ startMs }) => startMs > (own.at(-1)?.atMs ?? -Infinity));
+    const next = restart && all.find(({ request }) => request.link.openedMs > restart.startMs);
+    const isPassedOver =
+      next !== undefined && next.from > input.offset && (commit?.request.arrivedMs ?? Infinity) > next.atMs;
     return {
       input,
-      deliveries: deliveries.get(key)?.filter(covers) ?? [],
-      commit: commits.get(key)?.find(({ offset }) => offset > input.offset),
+      deliveries: own,
+      commit,
+      resumption: isPassedOver ? next : undefined,
       jump: history.jumps.find((each) => placeKey(each) === key && isOwn(each) && covers(each)),
     };
   });
