@@ -2,12 +2,22 @@ import { isError } from '../../base/index.ts';
 
 export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
 
+/** Judges by the name and the text of a file. */
+export function schemaTypeOf(file: string, schema: string): SchemaType | undefined {
+  if (/\.(avsc|avro)$/i.test(file)) return 'AVRO';
+  if (/\.proto$/i.test(file) || /^[ \t]*(syntax|edition)\s*=/m.test(schema)) return 'PROTOBUF';
+  if (/"\$schema"|"type"\s*:\s*"object"/.test(schema)) return 'JSON';
+  return /"type"\s*:\s*"(record|enum|fixed)"/.test(schema) ? 'AVRO' : undefined;
+}
+
 /** A schema with the schemas that it refers to. */
 export interface SchemaSource {
   readonly type: SchemaType;
   readonly text: string;
   /** Texts by the name of the reference. Each comes after the schemas that it refers to. */
   readonly references: ReadonlyMap<string, string>;
+  /** Set for records in the plain binary encoding, without Confluent's additions. `message` is as for `encoder`. */
+  readonly bare?: { readonly message: string | undefined };
 }
 
 /**

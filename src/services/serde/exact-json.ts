@@ -2,7 +2,7 @@
 import { compareNumber, isInteger, isLosslessNumber, LosslessNumber, parse, stringify } from 'lossless-json';
 
 /** A double keeps 15 digits, and exponents of two digits. */
-const MAY_LOSE_DIGITS = /[\d.]{16}|\d[eE][+-]?\d{3}/;
+const MAY_LOSE_DIGITS = /\d(?:[\d.]{15}|[eE][+-]?\d{3})/;
 /** The conversion of longer integers to bigint and back takes more than linear time. */
 const MAX_BIGINT_DIGITS = 1_000;
 
@@ -33,9 +33,20 @@ export const parseJsonWithNumbersAsText = (
     },
   });
 
+/** The search and `JSON.stringify` together take a third of the time of the library. */
+function hasExactNumber(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return typeof value === 'bigint';
+  if (Array.isArray(value)) return value.some(hasExactNumber);
+  if ('isLosslessNumber' in value || 'toJSON' in value) return true;
+  for (const name in value) if (hasExactNumber((value as Record<string, unknown>)[name])) return true;
+  return false;
+}
+
 /** Like `JSON.stringify`, also for the numbers of `parseExactJson`. Throws for a value without JSON, such as a function. */
 export function exactJson(value: unknown, indent?: number): string {
-  const text = stringify(value, undefined, indent);
+  const text = hasExactNumber(value)
+    ? stringify(value, undefined, indent)
+    : (JSON.stringify(value, undefined, indent) as string | undefined);
   if (text === undefined) throw new Error(`a value of type ${typeof value} cannot be written as JSON`);
   return text;
 }
@@ -54,4 +65,4 @@ export const isSameNumber = (one: string, other: string): boolean => compareNumb
 
 /** Whether a value consists of its properties, unlike a list, a date, bytes or a number. Instances of classes count. */
 export const isPlainObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  Object.prototype.toString.call(value) === '[object Object]' && !isLosslessNumber(value);
+  typeof value === 'object' && Object.prototype.toString.call(value) === '[object Object]' && !isLosslessNumber(value);

@@ -1,6 +1,6 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
 export { checkerOf } from './checker.ts';
-export { isUndecided, type Checker, type SchemaSource, type SchemaType } from './codec.ts';
+export { isUndecided, schemaTypeOf, type Checker, type SchemaSource, type SchemaType } from './codec.ts';
 export {
   compareNumbers,
   exactJson,
@@ -14,6 +14,8 @@ export { compactJson, JsonScanner, membersOf } from './json-text.ts';
 export {
   DEFAULT_SCHEMAS_TOPIC,
   httpTransport,
+  latestVersions,
+  type RegisteredVersion,
   RegistryClient,
   RegistryRequestError,
   subjectPath,
@@ -23,5 +25,13 @@ export {
 export { registryTls } from './registry-tls.ts';
 export { bytesOfBase64 } from './scalars.ts';
 export { hasSchemaId, PREFIX_BYTES, schemaHeaderName, schemaHeaderOf, unframe, type Part } from './schema-id.ts';
-export { decodedJson, Serde, type Decoded, type Encoder, type SchemaChoice } from './serde.ts';
+export {
+  bareSerde,
+  decodedJson,
+  Serde,
+  type BareSerde,
+  type Decoded,
+  type Encoder,
+  type SchemaChoice,
+} from './serde.ts';
 export { checkedTime, hasTimeZone } from './times.ts';

@@ -3,6 +3,7 @@ import type { RequestOptions } from 'node:https';
 import { isError } from '../../base/index.ts';
 import { httpSender } from '../../adapters/http/index.ts';
 import { asPathPart } from '../../client/index.ts';
+import type { SchemaType } from './codec.ts';
 import { exactJson, isPlainObject, parseExactJson } from './exact-json.ts';
 
 /** The default of a registry's `kafkastore.topic`. */
@@ -129,4 +130,25 @@ export class RegistryClient {
     if (!response.ok) throw new RegistryRequestError(response.status, json);
     return json as T;
   }
+}
+
+export interface RegisteredVersion {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+  /** Missing for Avro. */
+  readonly schemaType?: SchemaType;
+  readonly schema: string;
+}
+
+/** The latest version of each subject. */
+export async function latestVersions(registry: RegistryClient): Promise<Map<string, RegisteredVersion>> {
+  const versions = new Map<string, RegisteredVersion>();
+  // A registry limits the length of its responses, and one that ignores `offset` repeats them.
+  for (let before = -1; versions.size > before;) {
+    before = versions.size;
+    for (const each of await registry.request<RegisteredVersion[]>('GET', `/schemas?latestOnly=true&offset=${before}`))
+      if (each.version > (versions.get(each.subject)?.version ?? 0)) versions.set(each.subject, each);
+  }
+  return versions;
 }

@@ -21,6 +21,7 @@ export type SchemaChoice = (
 export type Encoder = (value: unknown, json?: Buffer) => Buffer;
 
 export interface Decoded {
+  /** 0 for the schema of a file. */
   readonly schemaId: number;
   readonly type: SchemaType;
   /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
@@ -58,6 +59,8 @@ interface Compiled {
 
 interface Identified extends Compiled {
   readonly schemaId: number;
+  /** The path of a schema that is not registered. */
+  readonly file?: string;
 }
 
 /** The JSON of a decoded key or value, in one line. */
@@ -67,11 +70,58 @@ export const decodedJson = ({ json, value }: Decoded): string =>
 const versionPath = (subject: string, version: number | 'latest'): string =>
   `${subjectPath(subject)}/versions/${version}`;
 
+function decodedWith({ schemaId, type, codec, file }: Identified, payload: Buffer, isStandardJson = false): Decoded {
+  try {
+    const { value, json, message, normalize } = codec.decode(payload, isStandardJson);
+    return { schemaId, type, value, json, message, normalize };
+  } catch (cause) {
+    throw new DecodeError(`the bytes do not fit ${file ?? `schema ${schemaId}`}: ${(cause as Error).message}`, {
+      cause,
+    });
+  }
+}
+
+const encoderWith =
+  (name: string, prefix: Buffer, encode: ReturnType<Codec['encoder']>): Encoder =>
+  (value, json) => {
+    try {
+      return Buffer.concat([prefix, encode(value, json)]);
+    } catch (cause) {
+      throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
+    }
+  };
+
+/** For records without the id of a registered schema. */
+export interface BareSerde {
+  readonly encode: Encoder;
+  /** Throws an error of the name `DecodeError`. */
+  readonly decode: (bytes: Buffer) => Decoded;
+}
+
+/** Rejects if the schema is invalid. @param file names the schema in messages */
+export async function bareSerde(
+  file: string,
+  type: SchemaType,
+  text: string,
+  message: string | undefined,
+): Promise<BareSerde> {
+  if (message !== undefined && type !== 'PROTOBUF')
+    throw new Error(`the schema has no message ${message}, because its type is ${type}`);
+  const { codecOf } = await import('./codecs/codec-of.ts');
+  const codec = await codecOf({ type, text, references: new Map(), bare: { message } });
+  const schema = { schemaId: 0, type, codec, file };
+  return {
+    encode: encoderWith(file, Buffer.alloc(0), codec.encoder(message)),
+    decode: (bytes) => decodedWith(schema, bytes),
+  };
+}
+
 /** Encodes and decodes keys and values. It remembers the schema of each id. */
 export class Serde {
   readonly #registry: RegistryClient;
   readonly #isStandardJson: boolean;
   readonly #byId = new Map<number | string, Promise<Identified | undefined>>();
+  readonly #loaded = new Map<number | string, Identified | undefined>();
 
   /** @param options.isStandardJson whether values have Avro's JSON encoding and ProtoJSON, as in Confluent's REST Proxy */
   constructor(registry: RegistryClient, { isStandardJson = false } = {}) {
@@ -87,15 +137,14 @@ export class Serde {
   async decode(bytes: Buffer, header?: Buffer): Promise<Decoded | undefined> {
     const framed = unframe(bytes, header);
     const schema = framed && (await this.#withId(framed.id));
-    if (framed === undefined || schema === undefined) return undefined;
-    const { schemaId } = schema;
-    try {
-      const { value, json, message, normalize } = schema.codec.decode(framed.payload, this.#isStandardJson);
-      return { schemaId, type: schema.type, value, json, message, normalize };
-    } catch (cause) {
-      const message = `the bytes do not fit schema ${schemaId}: ${(cause as Error).message}`;
-      throw new DecodeError(message, { cause });
-    }
+    return framed && schema && decodedWith(schema, framed.payload, this.#isStandardJson);
+  }
+
+  /** Like `decode` without a promise, which would cost more than a small record; undefined also if the schema is not loaded yet. */
+  decodeKnown(bytes: Buffer, header?: Buffer): Decoded | undefined {
+    const framed = unframe(bytes, header);
+    const schema = framed && this.#loaded.get(framed.id);
+    return framed && schema && decodedWith(schema, framed.payload, this.#isStandardJson);
   }
 
   /** Rejects with RegistryRequestError if the schema is not registered. */
@@ -117,13 +166,7 @@ export class Serde {
     const encode = codec.encoder(choice.message, this.#isStandardJson);
     const prefix = Buffer.alloc(PREFIX_BYTES);
     prefix.writeInt32BE('id' in choice ? choice.id : registered.id, 1);
-    return (value, json) => {
-      try {
-        return Buffer.concat([prefix, encode(value, json)]);
-      } catch (cause) {
-        throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
-      }
-    };
+    return encoderWith(name, prefix, encode);
   }
 
   /** The name by which RecordNameStrategy calls the subject of a schema; for Protobuf that of its first message. */
@@ -140,10 +183,13 @@ export class Serde {
   #withId(id: number | string): Promise<Identified | undefined> {
     const known = this.#byId.get(id);
     if (known !== undefined) return known;
-    if (this.#byId.size >= MAX_CACHED_IDS) this.#byId.clear();
+    if (this.#byId.size >= MAX_CACHED_IDS) for (const each of [this.#byId, this.#loaded]) each.clear();
     const loading = this.#load(id);
     this.#byId.set(id, loading);
-    loading.catch(() => this.#byId.delete(id));
+    loading.then(
+      (schema) => this.#loaded.set(id, schema),
+      () => this.#byId.delete(id),
+    );
     return loading;
   }
 

@@ -20,7 +20,9 @@ type Fields = Readonly<Record<string, unknown>>;
 /** Returns a field of an object as it is written. It is called only for fields that are not text, because it reads the object again. */
 type JsonOf = (name: string) => Buffer;
 
-const fieldsOfPart = (part: Part): string[] => [part, `${part}Base64`, `${part}SchemaId`];
+const BASE64 = { key: 'keyBase64', value: 'valueBase64' };
+const SCHEMA_ID = { key: 'keySchemaId', value: 'valueSchemaId' };
+const fieldsOfPart = (part: Part): string[] => [part, BASE64[part], SCHEMA_ID[part]];
 export const RECORD_FIELDS = [
   'topic',
   'partition',
@@ -30,6 +32,7 @@ export const RECORD_FIELDS = [
   ...fieldsOfPart('key'),
   ...fieldsOfPart('value'),
 ];
+const [QUOTE, BACKSLASH] = [0x22, 0x5c];
 const HEADER_FIELDS = ['key', 'value', 'valueBase64'];
 const ADVICE = 'expected {"key": …, "value": …, "headers": …}; to send each JSON value as it is, use --json-values';
 
@@ -57,8 +60,9 @@ export async function readJsonRecord(
   const { timestamp } = fields;
   const jsonOf = fieldsIn(() => json);
   const headers = headersOf(fields['headers'] ?? [], () => jsonOf('headers'));
-  const key = await bytesOfPart({ fields, jsonOf, headers }, 'key', schemas, parts.key);
-  const value = await bytesOfPart({ fields, jsonOf, headers }, 'value', schemas, parts.value);
+  const given = { fields, jsonOf, headers };
+  const key = plainPart(given, 'key', parts.key) ?? (await encodedPart(given, 'key', schemas, parts.key));
+  const value = plainPart(given, 'value', parts.value) ?? (await encodedPart(given, 'value', schemas, parts.value));
   // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
   const outdated = [key.isEncoded && schemaHeaderName('key'), value.isEncoded && schemaHeaderName('value')];
   return {
@@ -67,7 +71,7 @@ export async function readJsonRecord(
     timestampMs: typeof timestamp === 'string' ? checkedTime(timestamp) : wholeNumberIn(fields, 'timestamp', -1),
     key: key.bytes,
     value: value.bytes,
-    headers: headers.filter((header) => !outdated.includes(header.key)),
+    headers: key.isEncoded || value.isEncoded ? headers.filter((header) => !outdated.includes(header.key)) : headers,
     isCopy: fields['offset'] !== undefined,
   };
 }
@@ -100,7 +104,7 @@ function fieldsIn(object: () => Buffer): JsonOf {
 }
 
 function plainBytes(fields: Fields, part: Part, jsonOf: JsonOf): Buffer | null {
-  const [content = null, base64 = null] = [fields[part], fields[`${part}Base64`]];
+  const [content = null, base64 = null] = [fields[part], fields[BASE64[part]]];
   if (content === null) return base64 === null ? null : bytesOfBase64(base64);
   if (base64 !== null) throw new Error(`"${part}" and "${part}Base64" are both set`);
   return typeof content === 'string' ? Buffer.from(content) : jsonOf(part);
@@ -112,20 +116,30 @@ interface GivenRecord {
   readonly headers: readonly RecordHeader[];
 }
 
-async function bytesOfPart(
-  { fields, jsonOf, headers }: GivenRecord,
-  part: Part,
-  schemas: Schemas,
-  { encode, message }: PartSchema,
-): Promise<{ readonly bytes: Buffer | null; readonly isEncoded?: true }> {
-  const [content, base64] = [fields[part], fields[`${part}Base64`]];
-  const id = wholeNumberIn(fields, `${part}SchemaId`, 0);
-  if (encode !== undefined && content === undefined && base64 !== undefined)
+interface PartBytes {
+  readonly bytes: Buffer | null;
+  readonly isEncoded?: true;
+}
+
+/** Undefined if the part needs the registry. */
+function plainPart({ fields, jsonOf }: GivenRecord, part: Part, { encode }: PartSchema): PartBytes | undefined {
+  const content = fields[part];
+  const id = wholeNumberIn(fields, SCHEMA_ID[part], 0);
+  if (encode !== undefined && content === undefined && fields[BASE64[part]] !== undefined)
     throw new Error(`--${part}-schema needs "${part}" instead of "${part}Base64"`);
   if (content === undefined || (content === null && id === undefined))
     return { bytes: plainBytes(fields, part, jsonOf) };
   if (encode !== undefined) return { bytes: encode(content, jsonOf(part)), isEncoded: true };
-  if (id === undefined) return { bytes: plainBytes(fields, part, jsonOf) };
+  return id === undefined ? { bytes: plainBytes(fields, part, jsonOf) } : undefined;
+}
+
+async function encodedPart(
+  { fields, jsonOf, headers }: GivenRecord,
+  part: Part,
+  schemas: Schemas,
+  { message }: PartSchema,
+): Promise<PartBytes> {
+  const [content, base64, id] = [fields[part], fields[BASE64[part]], fields[SCHEMA_ID[part]] as number];
   if (base64 === undefined)
     return { bytes: (await schemas.encoder({ id, message }))(content, jsonOf(part)), isEncoded: true };
   // The bytes make the copy exact, also without a registry. An edit of the decoded form must not get lost.
@@ -141,7 +155,10 @@ function headersOf(headers: unknown, json: () => Buffer): RecordHeader[] {
   if (isPlainObject(headers))
     return membersOf(json()).map(({ name, json }) => ({
       key: name,
-      value: plainBytes({ value: JSON.parse(json.toString()) }, 'value', () => json),
+      value:
+        json[0] === QUOTE && !json.includes(BACKSLASH)
+          ? json.subarray(1, -1)
+          : plainBytes({ value: JSON.parse(json.toString()) }, 'value', () => json),
     }));
   const advice = 'expected {"name": "text"} or [{"key": "name", "value": "text"}]';
   if (!Array.isArray(headers)) throw new Error(`"headers" is neither an object nor a list: ${advice}`);

@@ -41,6 +41,7 @@ export class JsonSplitter {
       this.#scanner = new JsonScanner();
     };
     for (let at = 0; at < chunk.length; at++) {
+      at = this.#scanner.skipText(chunk, at);
       const byte = chunk[at] as number;
       if (this.#endsBefore(byte)) finish(at);
       if (this.#state === 'between') {

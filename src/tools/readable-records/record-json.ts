@@ -23,7 +23,6 @@ function jsonFields(name: string, bytes: Buffer | null, decoded?: Decoded): stri
   if (bytes === null) return `"${name}":null`;
   if (decoded === undefined && bytes[0] !== 0 && isUtf8(bytes)) return `"${name}":${JSON.stringify(bytes.toString())}`;
   const base64 = `"${name}Base64":"${bytes.toString('base64')}"`;
-  return decoded === undefined
-    ? base64
-    : `"${name}":${decodedJson(decoded)},"${name}SchemaId":${decoded.schemaId},${base64}`;
+  if (decoded === undefined) return base64;
+  return `"${name}":${decodedJson(decoded)},${decoded.schemaId === 0 ? '' : `"${name}SchemaId":${decoded.schemaId},`}${base64}`;
 }

@@ -14,6 +14,7 @@ export class Schemas {
   readonly #onProblem: (error: Error) => void;
   readonly #encoders = new Map<string, Promise<Encoder>>();
   #serde: Promise<Serde> | undefined;
+  #opened: Serde | undefined;
   #isUnavailable = false;
 
   /** @param onProblem gets the errors of `decode`, and may throw them */
@@ -39,6 +40,16 @@ export class Schemas {
     }
   }
 
+  /** Like `decode`, but returns a promise only while it must wait for the registry or report a problem. */
+  decodeSoon(bytes: Buffer | null, header: Buffer | undefined): Decoded | undefined | Promise<Decoded | undefined> {
+    if (!this.mayDecode(bytes, header)) return undefined;
+    try {
+      return this.#opened?.decodeKnown(bytes, header) ?? this.decode(bytes, header);
+    } catch {
+      return this.decode(bytes, header);
+    }
+  }
+
   encoder(choice: SchemaChoice): Promise<Encoder> {
     const key = JSON.stringify(choice);
     const encoder = this.#encoders.get(key) ?? this.#open().then((serde) => serde.encoder(choice));
@@ -47,7 +58,7 @@ export class Schemas {
   }
 
   #open(): Promise<Serde> {
-    return (this.#serde ??= this.#registry().then((registry) => new Serde(registry)));
+    return (this.#serde ??= this.#registry().then((registry) => (this.#opened = new Serde(registry))));
   }
 }
 

@@ -1,5 +1,5 @@
 import type { ConsumedRecord } from '../../client/index.ts';
-import { schemaHeaderOf } from '../../services/serde/index.ts';
+import { schemaHeaderOf, type Decoded, type Part } from '../../services/serde/index.ts';
 import type { Column } from './columns.ts';
 import { hasUnreadFields } from './filter/field-path.ts';
 import type { Filter } from './filter/filter.ts';
@@ -22,6 +22,9 @@ export interface Filters {
 /** Decodes records, and returns those that pass all filters. */
 export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly ShownRecord[]>;
 
+/** Decode keys or values with the schema of a file instead of the registry. */
+export type FileDecoders = Partial<Record<Part, ((bytes: Buffer | null) => Decoded | undefined) | undefined>>;
+
 /** Why a filter or a column has no result for some records. */
 export const UNREAD_FIELDS = 'their keys or values are neither JSON nor have a known schema';
 
@@ -33,6 +36,7 @@ export function selection(
   filters: Filters,
   schemas: Schemas | undefined,
   onUnread: (record: ShownRecord) => void = () => {},
+  files: FileDecoders = {},
 ): Select {
   const tests = testsOf(filters, onUnread);
   return async (records) => {
@@ -40,23 +44,33 @@ export function selection(
       schemas !== undefined &&
       records.some(
         ({ key, value, headers }) =>
+          (files.key ?? files.value) !== undefined ||
           schemas.mayDecode(key, schemaHeaderOf(headers, 'key')) ||
           schemas.mayDecode(value, schemaHeaderOf(headers, 'value')),
       );
-    const shown = hasSchemas ? await decodeAll(records, schemas) : records;
+    const shown = hasSchemas ? await decodeAll(records, schemas, files) : records;
     if (hasSchemas && filters.keyPartition !== undefined) shown.forEach(checkPlainKey);
     return tests.length === 0 ? shown : shown.filter((record) => tests.every((passes) => passes(record)));
   };
 }
 
-async function decodeAll(records: readonly ConsumedRecord[], schemas: Schemas): Promise<ShownRecord[]> {
+async function decodeAll(
+  records: readonly ConsumedRecord[],
+  schemas: Schemas,
+  files: FileDecoders,
+): Promise<ShownRecord[]> {
   const shown: ShownRecord[] = [];
-  for (const record of records)
-    shown.push({
-      ...record,
-      decodedKey: await schemas.decode(record.key, schemaHeaderOf(record.headers, 'key')),
-      decodedValue: await schemas.decode(record.value, schemaHeaderOf(record.headers, 'value')),
-    });
+  for (const record of records) {
+    const key = files.key
+      ? files.key(record.key)
+      : schemas.decodeSoon(record.key, schemaHeaderOf(record.headers, 'key'));
+    const decodedKey = key instanceof Promise ? await key : key;
+    const value = files.value
+      ? files.value(record.value)
+      : schemas.decodeSoon(record.value, schemaHeaderOf(record.headers, 'value'));
+    // V8 copies an object much faster if no further property follows the spread.
+    shown.push({ decodedKey, decodedValue: value instanceof Promise ? await value : value, ...record });
+  }
   return shown;
 }
 

@@ -3,7 +3,7 @@ import { types } from 'node:util';
 import { numberText } from '../exact-json.ts';
 import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
 import { checkedTime } from '../times.ts';
-import { nameAt, type Definition } from './avro-types.ts';
+import { isShortLong, nameAt, type Definition } from './avro-types.ts';
 
 /** Nanoseconds in the unit of each logical type that is a point in time. */
 const TIME_UNITS: ReadonlyMap<string | undefined, bigint> = new Map([
@@ -33,6 +33,8 @@ function integerOf(value: unknown, { logicalType }: Definition): bigint {
 }
 
 function floatOf(value: unknown, { type }: Definition): number {
+  // As text, -0 would become 0 too.
+  if (typeof value === 'number' && Number.isFinite(Math.fround(value))) return value + 0;
   const isSpecial = /^(NaN|-?Infinity)$/.test(
     typeof value === 'string' || typeof value === 'number' ? String(value) : '',
   );
@@ -55,6 +57,8 @@ export function scalarToAvro(definition: Definition, value: unknown): unknown {
   switch (type) {
     case 'int':
     case 'long': {
+      if (type === 'int' ? typeof value === 'number' && (value | 0) === value : isShortLong(value))
+        return (value as number) + 0;
       const integer = integerOf(value, definition);
       if (BigInt.asIntN(type === 'int' ? 32 : 64, integer) !== integer) throw misfit(value, `in the range of ${type}`);
       return type === 'int' ? Number(integer) : integer;

@@ -28,7 +28,9 @@ export const nameAt = (index: number): string => `_${index}`;
 
 const definitions = new WeakMap<Type, Definition>();
 
-export const definitionOf = (type: Type): Definition => definitions.get(type) ?? { type: 'union' };
+const UNION: Definition = { type: 'union' };
+
+export const definitionOf = (type: Type): Definition => definitions.get(type) ?? UNION;
 
 /** Elements such as null take no bytes, so a record may have this many more elements than bytes. */
 const MAX_EMPTY_ELEMENTS = 10_000;
@@ -80,19 +82,46 @@ function skip(type: Type, payload: Buffer, start: number): number {
   return offset;
 }
 
-const bigintType = (): Type =>
-  avsc.types.LongType.__with({
-    fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
-    toBuffer: (long: bigint) => {
-      const bytes = Buffer.allocUnsafe(8);
-      bytes.writeBigInt64LE(long);
-      return bytes;
-    },
-    fromJSON: BigInt,
-    toJSON: Number,
-    isValid: (long: unknown) => typeof long === 'bigint',
-    compare: (one: bigint, other: bigint) => Math.sign(Number(one - other)),
-  });
+const BIGINT = avsc.types.LongType.__with({
+  fromBuffer: (bytes: Buffer) => bytes.readBigInt64LE(),
+  toBuffer: (long: bigint) => {
+    const bytes = Buffer.allocUnsafe(8);
+    bytes.writeBigInt64LE(long);
+    return bytes;
+  },
+  fromJSON: BigInt,
+  toJSON: Number,
+  isValid: (long: unknown) => typeof long === 'bigint',
+  compare: (one: bigint, other: bigint) => Math.sign(Number(one - other)),
+});
+
+/** The cursor of avsc. */
+interface Tap {
+  pos: number;
+  readLong(): number;
+  writeLong(long: number): void;
+}
+
+/** A varint of up to 7 bytes has 49 bits, which a number holds. */
+const MAX_SHORT_BYTES = 7;
+export const isShortLong = (value: unknown): value is number =>
+  Number.isInteger(value) && Math.abs(value as number) < 2 ** 48;
+
+/** A number where that is exact, because the conversion of bigints is slow; otherwise a bigint. */
+class Long extends avsc.types.LongType {
+  _read(tap: Tap): unknown {
+    const start = tap.pos;
+    const long = tap.readLong();
+    if (tap.pos - start <= MAX_SHORT_BYTES) return long;
+    tap.pos = start;
+    return (BIGINT as Long)._read(tap);
+  }
+
+  _write(tap: Tap, long: unknown): void {
+    if (typeof long === 'number') tap.writeLong(long);
+    else (BIGINT as Long)._write(tap, long);
+  }
+}
 
 const PRIMITIVE = /^(null|boolean|int|long|float|double|bytes|string)$/;
 const NAMED = /^(record|error|enum|fixed)$/;
@@ -114,7 +143,7 @@ export function avroTypeOf({ text, references }: SchemaSource): Type {
 
   const build = (definition: Definition, namespace: string): Type => {
     const { type, name, size, symbols, items, values, fields = [] } = definition;
-    if (type === 'long') return bigintType();
+    if (type === 'long') return new Long();
     if (type === 'array') return create({ type, items: new Element(typeOf(items, namespace)) });
     if (type === 'map') return create({ type, values: new Element(typeOf(values, namespace)) });
     if (name === undefined) return create({ type });

@@ -6,14 +6,14 @@ import type { Type, types } from 'avsc';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { misfit } from '../scalars.ts';
 import { scalarFromAvro, scalarToAvro } from './avro-scalars.ts';
-import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, nameAt, readBinary } from './avro-types.ts';
-import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
+import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary } from './avro-types.ts';
+import { attempt, cached, hasFields, mapValues, setField, withField, type Fields } from './objects.ts';
 
 export function avroCodec(source: SchemaSource): Codec {
   const type = avroTypeOf(source);
   const normalize = (part: unknown): unknown => normalized(type, part);
   // Confluent's serializers write a value of the schema "bytes" without its length.
-  const isRaw = kindOf(type) === 'bytes';
+  const isRaw = kindOf(type) === 'bytes' && source.bare === undefined;
   return {
     decode: (payload, isStandardJson) => ({
       value: fromAvro(type, isRaw ? payload : readBinary(type, payload), isStandardJson),
@@ -33,56 +33,65 @@ export function avroCodec(source: SchemaSource): Codec {
 const kindOf = (type: Type): unknown => definitionOf(type).type;
 const isObjectType = (type: Type): boolean => kindOf(type) === 'record' || kindOf(type) === 'map';
 
-const fieldTypes = new WeakMap<Type, ReadonlyMap<string, Type>>();
-
-function fieldTypeOf(record: Type, name: string): Type | undefined {
-  let byName = fieldTypes.get(record);
-  if (byName === undefined) {
-    const { fields = [] } = definitionOf(record);
-    byName = new Map((record as types.RecordType).fields.map(({ type }, at) => [fields[at]?.name ?? '', type]));
-    fieldTypes.set(record, byName);
-  }
-  return byName.get(name);
-}
+/** The fields of a record; `key` is the name in the values of avsc. */
+const fieldsOf = cached((record: Type) =>
+  (record as types.RecordType).fields.map(({ type, name: key }, at) => {
+    const { name = '', default: fallback } = definitionOf(record).fields?.[at] ?? {};
+    return { name, key, type, fallback };
+  }),
+);
+const fieldTypes = cached((record: Type) => new Map(fieldsOf(record).map(({ name, type }) => [name, type])));
+const fieldTypeOf = (record: Type, name: string): Type | undefined => fieldTypes(record).get(name);
 
 /** The name of a branch in users' values, and in those of avsc. */
 const branchNameOf = (branch: Type): string => definitionOf(branch).name ?? avscNameOf(branch);
-const avscNameOf = ({ branchName = '' }: Type): string => branchName;
+const avscNameOf = cached(({ branchName = '' }: Type): string => branchName);
 
 /** @param isDefault whether the value is in Avro's JSON encoding, as a default is, where bytes are characters up to U+00FF */
 function toAvro(type: Type, value: unknown, isDefault = false): unknown {
-  const kind = kindOf(type);
-  const element = (each: unknown, at: string | number): unknown =>
-    inField(at, () => toAvro(elementTypeOf(type), each, isDefault));
+  const definition = definitionOf(type);
+  const kind = definition.type;
   if (kind === 'union') return unionToAvro(type, value, isDefault);
   if (kind === 'array') {
     if (!Array.isArray(value)) throw misfit(value, 'an array');
-    return Array.from(value, element);
+    return [...(value as unknown[])].map((each, at) => fieldToAvro(at, elementTypeOf(type), each, isDefault));
   }
-  if (isObjectType(type)) {
+  if (kind === 'record' || kind === 'map') {
     if (!hasFields(value)) throw misfit(value, 'an object');
-    return kind === 'map' ? mapValues(value, element) : recordToAvro(type, value, isDefault);
+    if (kind === 'record') return recordToAvro(type, value, isDefault);
+    return mapValues(value, (each, name) => fieldToAvro(name, elementTypeOf(type), each, isDefault));
   }
   const isLatin1 = isDefault && typeof value === 'string' && (kind === 'bytes' || kind === 'fixed');
-  return scalarToAvro(definitionOf(type), isLatin1 ? Buffer.from(value, 'latin1') : value);
+  return scalarToAvro(definition, isLatin1 ? Buffer.from(value, 'latin1') : value);
 }
 
-const unknownField = (record: Type, value: Fields): string | undefined =>
-  Object.keys(value).find((name) => value[name] !== undefined && fieldTypeOf(record, name) === undefined);
+function fieldToAvro(name: string | number, type: Type, value: unknown, isDefault: boolean): unknown {
+  try {
+    return toAvro(type, value, isDefault);
+  } catch (error) {
+    throw withField(name, error);
+  }
+}
+
+function unknownField(record: Type, value: Fields): string | undefined {
+  const known = fieldTypes(record);
+  return Object.keys(value).find((name) => !known.has(name) && value[name] !== undefined);
+}
 
 function recordToAvro(record: Type, value: Fields, isDefault: boolean): Fields {
-  const { name: recordName = '', fields = [] } = definitionOf(record);
-  const unknown = unknownField(record, value);
+  const [fields, unknown] = [fieldsOf(record), unknownField(record, value)];
   if (unknown !== undefined)
-    throw new Error(`${recordName} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`);
-  return Object.fromEntries(
-    fields.map(({ name, default: fallback }, at) => {
-      const isGiven = Object.hasOwn(value, name) && value[name] !== undefined;
-      const given = isGiven ? value[name] : fallback;
-      if (given === undefined) throw new Error(`the field ${name} is missing`);
-      return [nameAt(at), inField(name, () => toAvro(fieldTypeOf(record, name) as Type, given, isDefault || !isGiven))];
-    }),
-  );
+    throw new Error(
+      `${definitionOf(record).name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`,
+    );
+  const converted: Record<string, unknown> = {};
+  for (const { name, key, type, fallback } of fields) {
+    const given = Object.hasOwn(value, name) ? value[name] : undefined;
+    if (given === undefined && fallback === undefined) throw new Error(`the field ${name} is missing`);
+    converted[key] =
+      given === undefined ? fieldToAvro(name, type, fallback, true) : fieldToAvro(name, type, given, isDefault);
+  }
+  return converted;
 }
 
 /** A plain value selects the first of these kinds that accepts it, so that text stays text and numbers stay exact. */
@@ -101,17 +110,25 @@ const PREFERRED: readonly unknown[] = [
 
 const branchesOf = (union: Type): readonly Type[] => (union as types.WrappedUnionType).types;
 
+const preferredBranches = cached((union: Type) => {
+  const ordered = branchesOf(union).toSorted(
+    (one, other) => PREFERRED.indexOf(kindOf(one)) - PREFERRED.indexOf(kindOf(other)),
+  );
+  return {
+    nulls: ordered.filter((each) => kindOf(each) === 'null'),
+    others: ordered.filter((each) => kindOf(each) !== 'null'),
+  };
+});
+
 const candidatesFor = (union: Type, value: unknown): readonly Type[] =>
-  branchesOf(union)
-    .filter((branch) => (kindOf(branch) === 'null') === (value === null))
-    .sort((one, other) => PREFERRED.indexOf(kindOf(one)) - PREFERRED.indexOf(kindOf(other)));
+  preferredBranches(union)[value === null ? 'nulls' : 'others'];
 
 /** Reads `{ "branch": value }`. */
 function namedBranch(union: Type, value: unknown, nameOf = branchNameOf): { branch: Type; inner: unknown } | undefined {
-  const [entry, second] = hasFields(value) ? Object.entries(value) : [];
-  if (entry === undefined || second !== undefined) return undefined;
-  const branch = branchesOf(union).find((each) => nameOf(each) === entry[0]);
-  return branch && { branch, inner: entry[1] };
+  if (!hasFields(value)) return undefined;
+  const names = Object.keys(value);
+  const branch = names.length === 1 ? branchesOf(union).find((each) => nameOf(each) === names[0]) : undefined;
+  return branch && { branch, inner: value[names[0] as string] };
 }
 
 function unionToAvro(union: Type, value: unknown, isDefault: boolean): unknown {
@@ -140,7 +157,8 @@ function unambiguous(union: Type, branch: Type, value: unknown): unknown {
 
 /** @param isStandard for Avro's JSON encoding: every union names its branch, and bytes are characters up to U+00FF */
 function fromAvro(type: Type, value: unknown, isStandard = false): unknown {
-  switch (kindOf(type)) {
+  const definition = definitionOf(type);
+  switch (definition.type) {
     case 'union': {
       const named = namedBranch(type, value, avscNameOf);
       if (named === undefined) return null;
@@ -151,17 +169,14 @@ function fromAvro(type: Type, value: unknown, isStandard = false): unknown {
       return (value as readonly unknown[]).map((each) => fromAvro(elementTypeOf(type), each, isStandard));
     case 'map':
       return mapValues(value as Fields, (each) => fromAvro(elementTypeOf(type), each, isStandard));
-    case 'record':
-      return Object.fromEntries(
-        (type as types.RecordType).fields.map((field, at) => [
-          definitionOf(type).fields?.[at]?.name,
-          fromAvro(field.type, (value as Fields)[field.name], isStandard),
-        ]),
-      );
+    case 'record': {
+      const record = {};
+      for (const field of fieldsOf(type))
+        setField(record, field.name, fromAvro(field.type, (value as Fields)[field.key], isStandard));
+      return record;
+    }
     default:
-      return isStandard && Buffer.isBuffer(value)
-        ? value.toString('latin1')
-        : scalarFromAvro(definitionOf(type), value);
+      return isStandard && Buffer.isBuffer(value) ? value.toString('latin1') : scalarFromAvro(definition, value);
   }
 }
 

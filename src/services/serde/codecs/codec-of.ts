@@ -19,7 +19,7 @@ export async function compilerOf(type: SchemaType): Promise<(source: SchemaSourc
 }
 
 export async function codecOf(source: SchemaSource): Promise<Codec> {
-  const key = JSON.stringify([source.type, source.text, ...source.references]);
+  const key = JSON.stringify([source.type, source.text, source.bare, ...source.references]);
   try {
     const codec = compiled.get(key) ?? (await compilerOf(source.type))(source);
     if (compiled.size >= MAX_COMPILED) compiled.clear();

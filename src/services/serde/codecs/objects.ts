@@ -2,20 +2,39 @@ import { isPlainObject } from '../exact-json.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-export const mapValues = (object: Fields, convert: (value: unknown, name: string) => unknown): Fields =>
-  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, convert(value, name)]));
+/** An assignment to `__proto__` would change the prototype. */
+export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+  if (name !== '__proto__') object[name] = value;
+  else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
+}
+
+export function mapValues(object: Fields, convert: (value: unknown, name: string) => unknown): Fields {
+  const result = {};
+  for (const name of Object.keys(object)) setField(result, name, convert(object[name], name));
+  return result;
+}
+
+/** Remembers the result for each object. */
+export function cached<Key extends object, T>(compute: (key: Key) => T): (key: Key) => T {
+  const results = new WeakMap<Key, T>();
+  return (key) => results.get(key) ?? (results.set(key, compute(key)).get(key) as T);
+}
 
 /** Whether a value is an object with data, and not a matcher such as `expect.any(String)`. */
 export const hasFields = (value: unknown): value is Fields =>
   isPlainObject(value) && typeof value['asymmetricMatch'] !== 'function';
 
 /** Adds the name of a field to the message of an error. */
+export function withField(name: string | number, error: unknown): Error {
+  (error as Error).message = `${name}: ${(error as Error).message}`.slice(-1_000);
+  return error as Error;
+}
+
 export function inField<T>(name: string | number, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    (error as Error).message = `${name}: ${(error as Error).message}`.slice(-1_000);
-    throw error;
+    throw withField(name, error);
   }
 }
 

@@ -7,8 +7,9 @@ import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { exactJson, numberText } from '../exact-json.ts';
 import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
-import { attempt, hasFields, inField, mapValues, type Fields } from './objects.ts';
+import { attempt, cached, hasFields, inField, mapValues, setField, type Fields } from './objects.ts';
 import { FROM_ENTRIES } from './protobuf-maps.ts';
+import { plainMessage } from './protobuf-plain.ts';
 
 const DECIMAL = '.confluent.type.Decimal';
 const WRAPPER = /^\.google\.protobuf\.(Double|Float|U?Int(32|64)|Bool|String|Bytes)Value$/;
@@ -20,6 +21,9 @@ const messageTypeOf = ({ resolvedType }: Field): Type | undefined =>
   resolvedType instanceof protobuf.Type ? resolvedType : undefined;
 const wrappedFieldOf = (type: Type): Field | undefined =>
   WRAPPER.test(type.fullName) ? type.fields['value'] : undefined;
+const hasOwnForm = cached(
+  ({ fullName }: Type) => WRAPPER.test(fullName) || SPECIAL.test(fullName) || fullName === DECIMAL,
+);
 
 /** A map that the schema declares as repeated entries can also be given in that form. */
 const mapOf = (entries: readonly unknown[]): unknown =>
@@ -81,15 +85,21 @@ function singleJson(field: Field, value: unknown): unknown {
   return numberText(value) === undefined ? value : Number(numberText(value));
 }
 
-export const toMessage = (type: Type, value: unknown): object => protojson.fromJson(type, messageJson(type, value));
+export const toMessage = (type: Type, value: unknown): object => plainMessage(type, value) ?? viaProtoJson(type, value);
+
+export const viaProtoJson = (type: Type, value: unknown): object => protojson.fromJson(type, messageJson(type, value));
 
 export function fromMessage(type: Type, message: object): unknown {
   const fields = message as Fields;
-  const wrapped = wrappedFieldOf(type);
-  if (wrapped !== undefined) return singleValue(wrapped, fields['value']);
-  if (SPECIAL.test(type.fullName)) return protojson.toJson(type, message);
-  if (type.fullName === DECIMAL) return decimalText(fields['value'] as Uint8Array, fields['scale'] as number);
-  return Object.fromEntries(type.fieldsArray.map((field) => [field.name, fieldValue(field, fields)]));
+  if (hasOwnForm(type)) {
+    const wrapped = wrappedFieldOf(type);
+    if (wrapped !== undefined) return singleValue(wrapped, fields['value']);
+    if (type.fullName !== DECIMAL) return protojson.toJson(type, message);
+    return decimalText(fields['value'] as Uint8Array, fields['scale'] as number);
+  }
+  const value = {};
+  for (const field of type.fieldsArray) setField(value, field.name, fieldValue(field, fields));
+  return value;
 }
 
 /** Null for a field with presence that is not set. */
@@ -98,8 +108,8 @@ function fieldValue(field: Field, message: Fields): unknown {
   if (field.repeated) return (value as readonly unknown[]).map((each) => singleValue(field, each));
   if (!field.map) return field.hasPresence && !Object.hasOwn(message, field.name) ? null : singleValue(field, value);
   const { keyType } = field as unknown as MapField;
-  const keyOf = (key: string): string =>
-    isLong(keyType) ? longText(protobuf.util.longFromKey(key, /^(uint|fixed)/.test(keyType))) : key;
+  if (!isLong(keyType)) return mapValues(value as Fields, (each) => singleValue(field, each));
+  const keyOf = (key: string): string => longText(protobuf.util.longFromKey(key, /^(uint|fixed)/.test(keyType)));
   return Object.fromEntries(
     Object.entries(value as Fields).map(([key, each]) => [keyOf(key), singleValue(field, each)]),
   );
@@ -112,7 +122,11 @@ function singleValue(field: Field, value: unknown): unknown {
   if (value === null || value === undefined) return null;
   if (resolvedType instanceof protobuf.Type) return fromMessage(resolvedType, value);
   if (resolvedType instanceof protobuf.Enum) return resolvedType.valuesById[value as number] ?? value;
-  if (isLong(type)) return narrowed(BigInt(longText(value)));
+  if (type === 'string') return value;
+  if (isLong(type)) {
+    const number = (value as { toNumber?: () => number }).toNumber?.();
+    return Number.isSafeInteger(number) ? number : narrowed(BigInt(longText(value)));
+  }
   if (type === 'float' || type === 'double') return floatValue(value as number, type);
   return type === 'bytes' ? Buffer.from(value as Uint8Array).toString('base64') : value;
 }

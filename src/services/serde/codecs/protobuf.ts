@@ -2,7 +2,7 @@
  * A Protobuf record names its message by the indexes that lead to it in the schema: their count and each index, as zigzag varints.
  * The count 0 stands for the first message (Confluent's MessageIndexes).
  */
-import protobuf, { type Field, type NamespaceBase, type Reader, type Type } from 'protobufjs';
+import protobuf, { type Field, type NamespaceBase, type Reader, type ReflectionObject, type Type } from 'protobufjs';
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
 import { checkFields } from './protobuf-check.ts';
 import { mayBeGroup, withGroupsAsMessages, withoutGroupsInOneofs } from './protobuf-groups.ts';
@@ -49,10 +49,17 @@ const hasField = (parent: NamespaceBase, fits: (field: Field) => boolean): boole
   (parent instanceof protobuf.Type && parent.fieldsArray.some(fits)) ||
   parent.nestedArray.some((nested) => nested instanceof protobuf.Namespace && hasField(nested, fits));
 
+/** protobufjs computes a full name at each use, which takes a tenth of the time of a conversion. */
+function fixFullNames(object: ReflectionObject): void {
+  Object.defineProperty(object, 'fullName', { value: object.fullName, configurable: true });
+  if (object instanceof protobuf.Type) object.fieldsArray.forEach(fixFullNames);
+  if (object instanceof protobuf.Namespace) object.nestedArray.forEach(fixFullNames);
+}
+
 const FIRST_TAG = 8;
 const NEWER_SYNTAX = /^(syntax = "proto3"|edition = )/m;
 
-export function protobufCodec({ text, references }: SchemaSource): Codec {
+export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
   const parsed = protobuf.parse(withoutGroupsInOneofs(text), { keepCase: true });
   const { root, package: packageName, imports = [], weakImports = [] } = parsed;
   // Before the imports, which can add messages to the same package.
@@ -63,6 +70,8 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
   root.resolveAll();
   restoreMaps(root);
   root.resolveAll();
+  fixFullNames(root);
+  const bareMessage = bare && messageNamed(messages, bare.message);
   const mayHaveGroups =
     [text, ...references.values()].some((each) => !NEWER_SYNTAX.test(each)) && hasField(root, mayBeGroup);
   const readable = (type: Type, bytes: Uint8Array): Uint8Array =>
@@ -70,10 +79,12 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
   const byIndexes = new Map(messages.map((message) => [message.indexes.join(), message]));
   /** The message that a payload names, and its bytes. */
   const open = (payload: Buffer): readonly [Message, Buffer] => {
+    if (bareMessage !== undefined) return [bareMessage, payload];
     // @kafkajs/confluent-schema-registry writes no indexes. The tag of a field is at least 8, which would be 4 levels of messages.
     const [first = FIRST_TAG] = payload;
     const hasIndexes = first < FIRST_TAG || messages.some(({ indexes }) => 2 * indexes.length === first);
     if (!hasIndexes) return [messageNamed(messages, undefined), payload];
+    if (first === 0 && messages[0] !== undefined) return [messages[0], payload.subarray(1)];
     const reader = protobuf.Reader.create(payload);
     const indexes = readIndexes(reader).join();
     const message = byIndexes.get(indexes);
@@ -101,7 +112,7 @@ export function protobufCodec({ text, references }: SchemaSource): Codec {
     }),
     encoder: (name) => {
       const { type, indexes } = messageNamed(messages, name);
-      const prefix = indexes.join() === '0' ? indexes : [indexes.length, ...indexes];
+      const prefix = bare !== undefined ? [] : indexes.join() === '0' ? indexes : [indexes.length, ...indexes];
       return (value) => {
         const writer = protobuf.Writer.create();
         for (const number of prefix) writer.sint32(number);

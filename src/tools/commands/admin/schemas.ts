@@ -1,6 +1,12 @@
 import { Command, InvalidArgumentError } from 'commander';
 import { isError } from '../../../base/index.ts';
-import { subjectPath, type RegistryRequestError } from '../../../services/serde/index.ts';
+import {
+  latestVersions,
+  schemaTypeOf,
+  subjectPath,
+  type RegisteredVersion as Version,
+  type RegistryRequestError,
+} from '../../../services/serde/index.ts';
 import { counted } from '../output/text.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
@@ -40,15 +46,6 @@ export function schemasCommand(define: Define): Command {
   return schemas;
 }
 
-interface Version {
-  readonly subject: string;
-  readonly version: number;
-  readonly id: number;
-  /** Missing for Avro. */
-  readonly schemaType?: SchemaType;
-  readonly schema: string;
-}
-
 interface Reference {
   readonly name: string;
   readonly subject: string;
@@ -64,12 +61,17 @@ function reference(text: string): Reference {
 const refusal = (message: string): Error => new UsageError(message);
 const pathOf = (subject: string): string => subjectPath(subject, { refusal });
 
-/** Requests each version, because not all registries have `/schemas`, and Confluent's returns only its first page. */
-async function showVersions(session: Session, paths: readonly string[]): Promise<void> {
+/** @param paths versions, or the paths at which they are requested */
+async function showVersions(session: Session, paths: readonly (string | Version)[]): Promise<void> {
   const registry = await session.registry();
   const rows = [];
   for (const path of paths) {
-    const { subject, version, id, schemaType: type = 'AVRO' } = await registry.request<Version>('GET', path);
+    const {
+      subject,
+      version,
+      id,
+      schemaType: type = 'AVRO',
+    } = typeof path === 'string' ? await registry.request<Version>('GET', path) : path;
     rows.push({ subject, version, id, type });
     session.progress.show(`Read ${rows.length} of ${paths.length} schemas`);
   }
@@ -83,10 +85,13 @@ async function showVersions(session: Session, paths: readonly string[]): Promise
 }
 
 async function list(session: Session): Promise<void> {
-  const subjects = await (await session.registry()).request<string[]>('GET', '/subjects');
+  const registry = await session.registry();
+  const subjects = await registry.request<string[]>('GET', '/subjects');
+  // Not all registries have the list of all schemas.
+  const latest = await latestVersions(registry).catch(() => undefined);
   await showVersions(
     session,
-    subjects.sort().map((subject) => `${pathOf(subject)}/versions/latest`),
+    subjects.sort().map((subject) => latest?.get(subject) ?? `${pathOf(subject)}/versions/latest`),
   );
 }
 
@@ -122,15 +127,10 @@ async function schemaIn(
   { type, reference: references = [] }: FileOptions,
 ): Promise<object> {
   const schema = await session.readText(file);
-  return { schema, schemaType: type ?? typeOf(file, schema), references };
-}
-
-function typeOf(file: string, schema: string): SchemaType {
-  if (/\.(avsc|avro)$/i.test(file)) return 'AVRO';
-  if (/\.proto$/i.test(file) || /^[ \t]*(syntax|edition)\s*=/m.test(schema)) return 'PROTOBUF';
-  if (/"\$schema"|"type"\s*:\s*"object"/.test(schema)) return 'JSON';
-  if (/"type"\s*:\s*"(record|enum|fixed)"/.test(schema)) return 'AVRO';
-  throw new UsageError(`the type of the schema in ${file} is unclear: give --type avro, protobuf or json`);
+  const schemaType = type ?? schemaTypeOf(file, schema);
+  if (schemaType === undefined)
+    throw new UsageError(`the type of the schema in ${file} is unclear: give --type avro, protobuf or json`);
+  return { schema, schemaType, references };
 }
 
 async function register(session: Session, subject: string, file: string, options: FileOptions): Promise<void> {

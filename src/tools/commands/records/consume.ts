@@ -1,11 +1,12 @@
 import { InvalidArgumentError, Command, Option } from 'commander';
 import { KEY_HASHES, MAX_LAST, parseColumns, parseFilter } from '../../readable-records/index.ts';
 import type { Define } from '../session/action.ts';
-import { duration, listOf, repeated, wholeNumber } from '../session/arguments.ts';
+import { duration, listOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import { Consuming } from './consuming.ts';
 import { asFlag, withFilter } from './filtering.ts';
 import type { ConsumeOptions } from './reading.ts';
 import { FIELD_NAMES, unescaped } from './record-formats.ts';
+import { readSchemaFiles, schemaFileOptions } from './schema-files.ts';
 
 const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
 
@@ -77,14 +78,22 @@ export function consumeCommand(define: Define): Command {
         "error: unknown option '--from-beginning': consume starts at the beginning by default. Use --follow to keep reading, and --from earliest to override auto.offset.reset.",
       ),
     );
-  return define(command, async (session, topics: string[], options: ConsumeOptions) =>
-    new Consuming(
+  for (const option of schemaFileOptions('decode')) command.addOption(option.conflicts('raw'));
+  command
+    .option('--value-message <name>', 'the Protobuf message of that file (default: the first)')
+    .option('--key-message <name>', 'likewise for keys');
+  return define(command, async (session, topics: string[], options: ConsumeOptions) => {
+    for (const part of ['key', 'value'] as const)
+      if (options[`${part}Message`] !== undefined && options[`${part}SchemaFile`] === undefined)
+        throw new UsageError(`--${part}-message needs --${part}-schema-file`);
+    await new Consuming(
       session,
       await session.client(),
       await session.properties(),
       await withFilter(session, topics, options),
-    ).run(topics),
-  );
+      await readSchemaFiles(session, options),
+    ).run(topics);
+  });
 }
 
 /** Names the equivalent of each form of kcat's -o. */

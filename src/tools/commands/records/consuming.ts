@@ -28,14 +28,17 @@ import {
   Schemas,
   selection,
   UNREAD_FIELDS,
+  type FileDecoders,
   type Select,
   type ShownRecord,
 } from '../../readable-records/index.ts';
+import type { BareSerde } from '../../../services/serde/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { counted } from '../output/text.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 import { readingOf, type ConsumeOptions, type Reading } from './reading.ts';
+import type { SchemaFiles } from './schema-files.ts';
 import { csvFormat, jsonFormat, templateFormat, type Format } from './record-formats.ts';
 
 const LONG_FORMAT = '%d  %t-%p@%o  %k  [%h]  %v\n';
@@ -44,6 +47,8 @@ const WARNING_MS = 60_000;
 
 /** With --idle, the time between two checks whether the consumer has reached the end, ms. */
 const IDLE_CHECK_MS = 250;
+
+const SLICE_RECORDS = 200;
 
 type Partition = TopicPartition & { readonly topicId: string };
 
@@ -70,7 +75,7 @@ export class Consuming {
   #read = 0;
   #printed = 0;
 
-  constructor(session: Session, client: Client, properties: Properties, options: ConsumeOptions) {
+  constructor(session: Session, client: Client, properties: Properties, options: ConsumeOptions, files: SchemaFiles) {
     this.#session = session;
     this.#client = client;
     this.#options = options;
@@ -105,7 +110,19 @@ export class Consuming {
           );
       },
     );
-    this.#selection = selection(options, raw === true ? undefined : schemas, this.#reportUnreadFields);
+    const decoderOf = (serde: BareSerde | undefined): FileDecoders['key'] =>
+      serde &&
+      ((bytes) => {
+        try {
+          return bytes === null ? undefined : serde.decode(bytes);
+        } catch (error) {
+          return void this.#warn('bytes', `Some records are printed as bytes: ${(error as Error).message}`);
+        }
+      });
+    this.#selection = selection(options, raw === true ? undefined : schemas, this.#reportUnreadFields, {
+      key: decoderOf(files.key),
+      value: decoderOf(files.value),
+    });
     if (group === undefined && properties.has('group.id'))
       session.output.note('The property group.id is not used; --group joins a group.');
   }
@@ -281,9 +298,9 @@ export class Consuming {
         const last = records.at(-1);
         if (last === undefined && consumer.isAtEnd) continue;
         if (last === undefined) break;
-        const shown = (await this.#select(records)).slice(0, this.#left);
-        if (shown.length > 0 && !(await this.#print(this.#format(shown), shown.length))) break;
-        consumer.processed(this.#left === 0 ? (shown.at(-1) ?? last) : last);
+        const { output, count, lastShown = last } = await this.#outputOf(records);
+        if (count > 0 && !(await this.#print(output, count))) break;
+        consumer.processed(this.#left === 0 ? lastShown : last);
         // If this check fails, the next one covers its records too.
         if (this.#samples.isDue) await this.#confirmSamples().catch(asValue);
       }
@@ -294,6 +311,22 @@ export class Consuming {
       throw error;
     }
     await consumer.close();
+  }
+
+  /** Works in slices, so that decoded values are garbage before a collection has to copy them. */
+  async #outputOf(
+    records: readonly ConsumedRecord[],
+  ): Promise<{ output: Buffer; count: number; lastShown: ConsumedRecord | undefined }> {
+    const pieces: Buffer[] = [];
+    let count = 0;
+    let lastShown: ConsumedRecord | undefined;
+    for (let at = 0; at < records.length && count < this.#left; at += SLICE_RECORDS) {
+      const shown = (await this.#select(records.slice(at, at + SLICE_RECORDS))).slice(0, this.#left - count);
+      pieces.push(this.#format(shown));
+      count += shown.length;
+      lastShown = shown.at(-1) ?? lastShown;
+    }
+    return { output: Buffer.concat(pieces), count, lastShown };
   }
 
   #endsHere(consumer: Consumer): boolean {

@@ -13,6 +13,7 @@ import { Input } from './input.ts';
 import { RecordChecks, type CheckOptions } from './record-checks.ts';
 import { unescaped } from './record-formats.ts';
 import { framingOf, recordParser, type ParseRecord, type ParserOptions } from './record-parser.ts';
+import { schemaFileOptions } from './schema-files.ts';
 
 interface ProduceOptions extends ParserOptions, CheckOptions {
   readonly compression?: CompressionType;
@@ -54,6 +55,8 @@ export function produceCommand(define: Define): Command {
     .option('--key-message <name>', 'likewise for keys')
     .option('--without-schema', 'send keys and values as they are, although the topic has a schema')
     .option('--allow-expired', 'send records whose timestamps are beyond the retention of the topic');
+  for (const option of schemaFileOptions('encode'))
+    command.addOption(option.conflicts(option.attributeName().replace('File', '')));
   return define(command, produce);
 }
 
@@ -95,7 +98,7 @@ async function produce(
 }
 
 function checkUsage({ environment, terminal }: Session, files: readonly string[], options: ProduceOptions): void {
-  const { keySeparator, keySchema, key, json } = options;
+  const { keySeparator, keySchemaFile, keySchema = keySchemaFile, key, json } = options;
   if (keySeparator === '') throw new UsageError('--key-separator is empty');
   if (keySchema !== undefined && (key ?? keySeparator ?? json) === undefined)
     throw new UsageError('--key-schema needs --key, --key-separator or --json');

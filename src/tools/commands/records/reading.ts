@@ -4,8 +4,9 @@ import type { Properties } from '../../../config/index.ts';
 import type { Column, Filters } from '../../readable-records/index.ts';
 import type { Output } from '../output/output.ts';
 import { pointInTime, UsageError } from '../session/arguments.ts';
+import type { SchemaFileOptions } from './schema-files.ts';
 
-export interface ConsumeOptions extends Filters {
+export interface ConsumeOptions extends Filters, SchemaFileOptions {
   readonly follow?: boolean;
   readonly last?: number;
   readonly from?: string;

@@ -13,8 +13,9 @@ import { compactJson, type Encoder, type Part } from '../../../services/serde/in
 import { UsageError, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import type { Framing } from './input.ts';
+import { readSchemaFiles, type SchemaFileOptions } from './schema-files.ts';
 
-export interface ParserOptions {
+export interface ParserOptions extends SchemaFileOptions {
   readonly json?: boolean;
   readonly jsonValues?: boolean;
   readonly whole?: boolean;
@@ -28,8 +29,6 @@ export interface ParserOptions {
   /** True for the subject of the topic. */
   readonly keySchema?: string | true;
   readonly valueSchema?: string | true;
-  readonly keyMessage?: string;
-  readonly valueMessage?: string;
 }
 
 /**
@@ -42,7 +41,8 @@ export function framingOf({
   json,
   jsonValues,
   whole,
-  valueSchema,
+  valueSchemaFile,
+  valueSchema = valueSchemaFile,
   keySeparator,
   null: marker,
 }: ParserOptions): Framing {
@@ -60,7 +60,9 @@ export async function recordParser(session: Session, topic: string, options: Par
         session.output.note(`Records with schemas are copied from their Base64 fields unchecked: ${error.message}`);
     },
   );
+  const files = await readSchemaFiles(session, options);
   const schemaOf = async (part: Part): Promise<PartSchema> => {
+    if (files[part] !== undefined) return { message: undefined, encode: files[part].encode };
     const [named, message] = [options[`${part}Schema`], options[`${part}Message`]];
     if (named === undefined && message !== undefined && options.json !== true)
       throw new UsageError(`--${part}-message needs --${part}-schema`);
@@ -97,7 +99,7 @@ export async function recordParser(session: Session, topic: string, options: Par
       partition,
       key: key ?? common.key,
       value,
-      headers: [...headers, ...(common.headers ?? [])],
+      headers: common.headers === undefined ? headers : [...headers, ...common.headers],
       timestampMs,
     };
   };

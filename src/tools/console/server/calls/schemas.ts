@@ -1,6 +1,6 @@
 import { isError } from '../../../../base/index.ts';
 import { compareNames } from '../../../../client/index.ts';
-import { decodedJson, subjectPath } from '../../../../services/serde/index.ts';
+import { latestVersions, decodedJson, subjectPath } from '../../../../services/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
@@ -81,15 +81,8 @@ export const schemaCalls: Handlers<
   },
 
   async subjects(session) {
-    const registry = await session.registry();
-    const rows = new Map<string, SubjectRow>();
-    // A registry limits the length of its responses, and one that ignores `offset` repeats them.
-    for (let before = -1; rows.size > before;) {
-      before = rows.size;
-      for (const each of await registry.request<Registered[]>('GET', `/schemas?latestOnly=true&offset=${before}`))
-        rows.set(each.subject, rowOf(each));
-    }
-    return [...rows.values()].sort((one, other) => compareNames(one.name, other.name));
+    const versions = await latestVersions(await session.registry());
+    return [...versions.values()].map(rowOf).sort((one, other) => compareNames(one.name, other.name));
   },
 
   async subject(session, input) {
