@@ -1,16 +1,18 @@
 /**
- * Measures `ottla topics`, `produce` and `consume` beside Apache Kafka's tools: whole processes, in turn, with the same broker.
- * Prints a table of median times and peak memory. Needs Java 17, Maven, Python 3 and a build.
+ * Measures the commands beside Apache Kafka's tools, a script on confluent-kafka for Python, and kcat: whole processes, in turn, with
+ * the same broker. Prints a table of median times. Needs Java 17, Maven, Python 3 and a build.
  *
- *   node --import tsx bench/commands.ts [--broker ottla|apache] [--lines 1000000] [--topics 10000] [--rounds 3] [--smoke]
+ *   node --import tsx bench/commands.ts [--broker ottla|apache] [--records 1000,300000] [--topics 10,1000] [--rounds 3] [--smoke]
  */
 import { equal } from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { appendFileSync, mkdtempSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
+import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { Broker, reference, repository } from '../compat-tests/brokers.ts';
+import { confluentRegistryPython, kcat } from '../compat-tests/toolchain.ts';
+import { startBroker } from '../src/testing/index.ts';
 import { systemClock } from '../src/base/index.ts';
 import { allSucceeded, Client, createTopics, networkTransport, parseBootstrapServers } from '../src/client/index.ts';
 import { connectTcp } from '../src/adapters/network/index.ts';
@@ -18,19 +20,42 @@ import { connectTcp } from '../src/adapters/network/index.ts';
 const { values } = parseArgs({
   options: {
     broker: { type: 'string', default: 'ottla' },
-    lines: { type: 'string', default: '1000000' },
-    topics: { type: 'string', default: '10000' },
+    records: { type: 'string', default: '1000,300000' },
+    topics: { type: 'string', default: '10,1000' },
     rounds: { type: 'string', default: '3' },
     smoke: { type: 'boolean', default: false },
   },
 });
-const [lines, topics, rounds] = values.smoke
-  ? [1_000, 20, 1]
-  : [Number(values.lines), Number(values.topics), Number(values.rounds)];
+const numbers = (text: string): number[] => text.split(',').map(Number);
+const [recordCounts, topicCounts, rounds] = values.smoke
+  ? [[1_000], [20], 1]
+  : [numbers(values.records), numbers(values.topics), Number(values.rounds)];
 
-const LINE_BYTES = 100;
-/** The larger input, which shows that memory does not grow with it. */
-const TIMES = 10;
+const AVRO = {
+  type: 'record',
+  name: 'Reading',
+  fields: Object.entries({
+    device: 'string',
+    sequence: 'long',
+    isCalibrated: 'boolean',
+    battery: ['null', 'int'],
+    samples: { type: 'array', items: 'double' },
+    place: { type: 'record', name: 'Place', fields: ['site', 'room'].map((name) => ({ name, type: 'string' })) },
+  }).map(([name, type]) => ({ name, type })),
+};
+const PROTOBUF = `syntax = "proto3";
+message Reading { string device = 1; int64 sequence = 2; bool isCalibrated = 3; optional int32 battery = 4; repeated double samples = 5; Place place = 6; }
+message Place { string site = 1; string room = 2; }`;
+
+const reading = (n: number): string =>
+  JSON.stringify({
+    device: `sensor-${n % 313}`,
+    sequence: 5_000_000_000 + n,
+    isCalibrated: n % 2 === 0,
+    battery: n % 5 === 0 ? null : n % 100,
+    samples: [n % 40, 0.5, 21.25],
+    place: { site: 'Zürich', room: `lab ${n % 17}` },
+  });
 
 /** Node cannot read the resource usage of a child process. */
 const MEASURE = `
@@ -48,12 +73,19 @@ interface Figures {
 
 /** Returns the command line for a round. */
 type Line = (round: number) => readonly string[];
+type Tool = 'ottla' | 'apache' | 'script' | 'kcat';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-bench-'));
 const [input, output] = [join(folder, 'input'), join(folder, 'output')];
 const broker = await Broker.start(values.broker === 'apache' ? 'apache' : 'ottla', {
   'group.initial.rebalance.delay.ms': '0',
 });
+const avroFile = join(folder, 'reading.avsc');
+const [python, kcatProgram] = [await confluentRegistryPython(), await kcat()];
+const registry = await startBroker({
+  schemas: { avro: { schema: AVRO }, protobuf: { schema: PROTOBUF, schemaType: 'PROTOBUF' } },
+});
+const registryUrl = registry.schemaRegistryUrl ?? '';
 const client = new Client({
   transport: networkTransport(parseBootstrapServers(broker.address), connectTcp),
   clock: systemClock,
@@ -74,32 +106,32 @@ async function measure(line: readonly string[]): Promise<Figures> {
     input,
     output,
     ...line,
-    '--bootstrap-server',
+    line[0] === reference ? '--bootstrap-server' : '-b',
     broker.address,
   ]);
   const [seconds = 0, cpuSeconds = 0, mib = 0] = stdout.split(' ').map(Number);
   return { seconds, cpuSeconds, mib };
 }
 
-function summary(runs: readonly Figures[]): Figures | undefined {
-  const median = runs.toSorted((one, other) => one.seconds - other.seconds)[runs.length >> 1];
-  return median && { ...median, mib: Math.max(...runs.map(({ mib }) => mib)) };
-}
+const median = (runs: readonly Figures[]): Figures | undefined =>
+  runs.toSorted((one, other) => one.seconds - other.seconds)[runs.length >> 1];
 
-/** Without a tool to compare with, there is one round. */
-async function row(task: string, tools: readonly Line[], check = (): void => {}): Promise<void> {
-  const runs = tools.map((): Figures[] => []);
-  for (let round = 0; round < (tools.length > 1 ? rounds : 1); round++)
-    for (const [at, line] of tools.entries()) {
-      runs[at]?.push(await measure(line(round)));
+async function row(task: string, tools: Partial<Record<Tool, Line>>, check = (): void => {}): Promise<void> {
+  const runs: Record<Tool, Figures[]> = { ottla: [], apache: [], script: [], kcat: [] };
+  for (let round = 0; round < rounds; round++)
+    for (const [tool, line] of Object.entries(tools)) {
+      runs[tool as Tool].push(await measure(line(round)));
       check();
     }
-  const [own, theirs] = runs.map(summary);
-  const cell = (each?: Figures): string =>
-    each ? `${each.seconds.toFixed(2)} s (CPU ${each.cpuSeconds.toFixed(2)} s), ${each.mib.toFixed(0)} MiB` : '';
-  console.log(
-    `| ${task} | ${cell(own)} | ${cell(theirs)} | ${own && theirs ? (own.seconds / theirs.seconds).toFixed(2) : ''} |`,
+  const all = Object.values(runs).map(median);
+  const [own = NaN, ofApache = Infinity, ofScript = Infinity, ofKcat = Infinity] = all.map((each) => each?.seconds);
+  const cells = all.map((each) =>
+    each ? `${each.seconds.toFixed(2)} (CPU ${each.cpuSeconds.toFixed(2)}, ${each.mib.toFixed(0)} MiB)` : '',
   );
+  const ratios = [Math.min(ofApache, ofScript), ofKcat].map((peer) =>
+    peer === Infinity ? '' : (own / peer).toFixed(2),
+  );
+  console.log(`| ${[task, ...cells, ...ratios].join(' | ')} |`);
 }
 
 const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, at) => from + at);
@@ -107,58 +139,107 @@ const create = async (names: readonly string[]): Promise<unknown> =>
   allSucceeded(
     await createTopics(
       client,
-      names.map((name) => ({ name })),
+      names.map((name) => ({ name, partitions: 1 })),
     ),
   );
-const hasLines = (count: number) => (): void => equal(statSync(output).size, count * LINE_BYTES);
+const hasLines = (count: number) => (): void => equal(readFileSync(output, 'latin1').split('\n').length - 1, count);
 
-async function listing(existing: number, count: number): Promise<void> {
-  for (let from = existing; from < count; from += 500)
-    await create(range(from, Math.min(from + 500, count)).map((n) => `listed-${n}`));
-  const check = (): void => equal(readFileSync(output, 'utf8').match(/^listed-/gm)?.length, count);
-  await row(`list ${count} topics`, [() => ottla('topics'), () => apache('TopicCommand', '--list')], check);
+async function topicRows(count: number): Promise<void> {
+  const file = (round: number): string => {
+    const path = join(folder, 'topics.json');
+    writeFileSync(path, JSON.stringify({ topics: range(0, count).map((n) => `listed-${count}-${round}-${n}`) }));
+    return path;
+  };
+  await row(`apply ${count} topics`, { ottla: (round) => ottla('apply', file(round), '--execute') });
+  const check = (): void => equal(readFileSync(output, 'utf8').split(`listed-${count}-`).length - 1, count * rounds);
+  await row(
+    `list ${count * rounds} topics`,
+    { ottla: () => ottla('topics'), apache: () => apache('TopicCommand', '--list') },
+    check,
+  );
+}
+
+async function recordRows(count: number): Promise<void> {
+  writeFileSync(
+    input,
+    range(0, count)
+      .map((n) => `${reading(n)}\n`)
+      .join(''),
+  );
+  const topic = (kind: string, round = 0): string => `${kind}-${count}-${round}`;
+  const kinds = ['ottla', 'apache', 'script', 'kcat', 'json', 'avro', 'script-avro', 'protobuf'];
+  await create(range(0, rounds).flatMap((round) => kinds.map((kind) => topic(kind, round))));
+  const script = (task: string, name: string, ...schema: string[]): string[] => [
+    python,
+    join(import.meta.dirname, 'stock-script.py'),
+    task,
+    name,
+    `${count}`,
+    registryUrl,
+    ...schema,
+  ];
+  await row(`produce ${count} lines`, {
+    ottla: (round) => ottla('produce', topic('ottla', round)),
+    apache: (round) => apache('ConsoleProducer', '--topic', topic('apache', round)),
+    script: (round) => script('produce', topic('script', round)),
+    kcat: (round) => [kcatProgram, '-P', '-t', topic('kcat', round)],
+  });
+  const filled = topic('apache');
+  await row(
+    'consume them',
+    {
+      ottla: () => ottla('consume', filled),
+      apache: () =>
+        apache('consumer.ConsoleConsumer', '--topic', filled, '--from-beginning', '--max-messages', `${count}`),
+      script: () => script('consume', filled),
+      kcat: () => [kcatProgram, '-C', '-t', filled, '-q', '-c', `${count}`],
+    },
+    hasLines(count),
+  );
+  await row(
+    'consume them as JSON',
+    {
+      kcat: () => [kcatProgram, '-C', '-t', filled, '-q', '-J', '-c', `${count}`],
+      ottla: () => ottla('consume', filled, '--json'),
+    },
+    hasLines(count),
+  );
+  renameSync(output, `${output}.json`);
+  await row('produce that JSON', {
+    ottla: (round) => ottla('produce', topic('json', round), `${output}.json`, '--json'),
+  });
+  const encoding =
+    (kind: string): Line =>
+    (round) =>
+      ottla('produce', topic(kind, round), '--value-schema', kind, '--schema-registry', registryUrl);
+  const decoding =
+    (kind: string): Line =>
+    () =>
+      ottla('consume', topic(kind), '--schema-registry', registryUrl);
+  await row('produce Avro', {
+    ottla: encoding('avro'),
+    script: (round) => script('produce', topic('script-avro', round), avroFile),
+  });
+  // Each tool reads what the other has written.
+  await row(
+    'consume Avro',
+    { ottla: decoding('script-avro'), script: () => script('consume', topic('avro'), avroFile) },
+    hasLines(count),
+  );
+  await row('produce Protobuf', { ottla: encoding('protobuf') });
+  await row('consume Protobuf', { ottla: decoding('protobuf') }, hasLines(count));
 }
 
 try {
-  for (let from = 0; from < lines; from += 10_000)
-    appendFileSync(
-      input,
-      range(from, Math.min(from + 10_000, lines))
-        .map((n) => `${String(n).padEnd(LINE_BYTES - 1, ' line')}\n`)
-        .join(''),
-    );
-  console.log("| task | `ottla` | Apache Kafka's tool | ratio of times |\n| --- | --- | --- | --: |");
-  await listing(0, 10);
-  await create(['large', 'copy', ...range(0, rounds).flatMap((round) => [`ottla-${round}`, `apache-${round}`])]);
-  await row(`produce ${lines} lines of ${LINE_BYTES} bytes`, [
-    (round) => ottla('produce', `ottla-${round}`),
-    (round) => apache('ConsoleProducer', '--topic', `apache-${round}`),
-  ]);
-  // Each tool reads what the other has written.
-  await row(
-    'consume them',
-    [
-      (round) => ottla('consume', `apache-${round}`),
-      (round) =>
-        apache(
-          'consumer.ConsoleConsumer',
-          '--topic',
-          `ottla-${round}`,
-          '--from-beginning',
-          '--max-messages',
-          `${lines}`,
-        ),
-    ],
-    hasLines(lines),
+  writeFileSync(avroFile, JSON.stringify(AVRO));
+  console.log(
+    "| seconds | `ottla` | Apache Kafka's tool | script | kcat | to the faster of tool and script | to kcat |",
   );
-  await row('consume them with `--json`', [() => ottla('consume', 'ottla-0', '--json')]);
-  renameSync(output, `${output}.json`);
-  await row('produce that with `--json`', [() => ottla('produce', 'copy', `${output}.json`, '--json')]);
-  await row(`produce ${TIMES * lines} lines`, [() => ottla('produce', 'large', ...range(0, TIMES).map(() => input))]);
-  await row('consume them', [() => ottla('consume', 'large')], hasLines(TIMES * lines));
-  await listing(10, topics);
+  console.log(`| --- |${' --: |'.repeat(6)}`);
+  for (const count of recordCounts) await recordRows(count);
+  for (const count of topicCounts) await topicRows(count);
 } finally {
   client.close();
-  await broker.dispose();
+  await Promise.all([broker.dispose(), registry.stop()]);
   rmSync(folder, { recursive: true });
 }

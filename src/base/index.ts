@@ -26,7 +26,7 @@ export { EventLoopDelay, eventLoopTimes } from './event-loop-delay.ts';
 export { every } from './every.ts';
 export { extended } from './extended.ts';
 export { diskFileSystem } from './disk-file-system.ts';
-export { streamOfFile } from './file-stream.ts';
+export { readUnsized, streamOfFile } from './file-stream.ts';
 export {
   FileError,
   isFileError,

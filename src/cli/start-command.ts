@@ -36,9 +36,9 @@ export const testKit: TestKit = {
   loadContents,
   runScript: async ({ access }, name, args) =>
     (await import('../tools/kafka-scripts/index.ts')).runScriptOn(access, name, args),
-  async warnOfDifferences(target, files, flags, logger) {
-    const command = ['ottla', 'apply', ...files, ...flags, '--execute'].map(shellWord).join(' ');
-    await warnOfDifferences(target, files, command, logger);
+  async warnOfDifferences(target, contents, flags, logger) {
+    const command = ['ottla', 'apply', ...contents.files, ...flags, '--execute'].map(shellWord).join(' ');
+    await warnOfDifferences(target, contents, command, logger);
   },
 };
 

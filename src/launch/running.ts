@@ -73,7 +73,7 @@ export interface TestKit {
   /** @param flags those with which `ottla apply` reaches the brokers */
   warnOfDifferences(
     target: ContentsTarget,
-    files: readonly string[],
+    contents: { readonly files: readonly string[]; readonly sources: InitialContents['sources'] },
     flags: readonly string[],
     logger: Logger,
   ): Promise<void>;

@@ -101,7 +101,7 @@ test('metrics are only available on this machine, unless --metrics-port or a con
   const others = { OTTLA_METRICS_LISTENER: ':9404', OTTLA_METRICS_AUTHENTICATION: 'required' };
   expect(metrics({}, others)).toEqual({ host: '', port: 9404, hasTls: false, hasUsers: true });
   expect(metrics({ metricsPort: 7 }, others)).toMatchObject({ host: '', port: 7 });
-  expect(metrics({ metricsPort: 7 }, { OTTLA_METRICS_LISTENER: '' })).toMatchObject({ host: '', port: 7 });
+  expect(metrics({ metricsPort: 7 }, { OTTLA_METRICS_LISTENER: '' })).toMatchObject({ ...local, port: 7 });
   expect(metrics({}, { OTTLA_METRICS_LISTENER: 'https://[::1]:1' })).toMatchObject({ host: '::1', hasTls: true });
 });
 

@@ -38,7 +38,8 @@ export function parseYaml(name: string, text: string, tags: readonly string[] = 
   const refuse = (reason: string, offset = 0): never => {
     throw new Error(`${name} is not YAML: ${reason} at line ${lineCounter.linePos(offset).line}`);
   };
-  const options = { merge: true, prettyErrors: false, lineCounter };
+  // The library's check for repeated keys takes quadratic time.
+  const options = { uniqueKeys: false, merge: true, prettyErrors: false, lineCounter };
   return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).flatMap((document) => {
     const problem = [...document.errors, ...document.warnings].find(
       ({ code, pos }) => code !== 'TAG_RESOLVE_FAILED' || !tags.includes(text.slice(...pos)),
@@ -83,6 +84,7 @@ function expandAliases(
     const before = bytes;
     if (isPair(node)) [node.key, node.value] = [expand(node.key, true), expand(node.value)];
     else bytes += BYTES_OF_VALUE + (isScalar(node) ? (node.source?.length ?? 0) : 0);
+    if (isMap(node)) checkKeys(node, refuse);
     if (isCollection(node)) node.items = node.items.map((each) => expand(each));
     if (isScalar(node) && typeof node.value === 'number')
       if (!isKey && JSON_NUMBER.test(node.source ?? '')) scalars.push([node, 'number']);
@@ -96,6 +98,15 @@ function expandAliases(
   };
   expand(root);
   return scalars;
+}
+
+function checkKeys({ items }: YAMLMap, refuse: (reason: string, offset?: number) => never): void {
+  const keys = new Set<unknown>();
+  for (const { key } of items) {
+    if (!isScalar(key)) continue;
+    if (keys.has(key.value)) refuse('Map keys must be unique', key.range?.[0]);
+    keys.add(key.value);
+  }
 }
 
 /** Where a property starts; for one that `<<` has merged, where its object starts. */

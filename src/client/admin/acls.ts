@@ -3,11 +3,14 @@ import { ErrorCode } from '../../wire/index.ts';
 import { CreateAcls, DeleteAcls, DescribeAcls, type DescribeAclsRequest } from '../../wire/messages/index.ts';
 import type { Client } from '../client.ts';
 import { asValue, checked, isKafkaError, errorIn, type Outcome } from '../kafka-error.ts';
+import { inBatches, MAX_RECORDS } from './batches.ts';
 
 /** An omitted field matches every ACL. The codes are in the module `metadata`. */
 export type AclFilter = { readonly [Field in keyof Acl]?: Acl[Field] | undefined };
 
 const ANY = 1;
+/** The resource type. */
+const CLUSTER = 4;
 
 export async function describeAcls(client: Client, filter: AclFilter = {}): Promise<Acl[]> {
   const { resources } = checked(await client.toAny(DescribeAcls, onWire(filter)));
@@ -27,18 +30,28 @@ export async function unlimitedRightsWarning(client: Client, user: string): Prom
 
 /** Rejects if the brokers have no authorizer. */
 export async function createAcls(client: Client, acls: readonly Acl[]): Promise<(Acl & Outcome)[]> {
-  const creations = acls.map((acl) => ({ ...acl, resourcePatternType: acl.patternType }));
-  const { results } = await client.toAny(CreateAcls, { creations });
-  if (results[0]?.errorCode === ErrorCode.SECURITY_DISABLED) checked(results[0]);
-  return acls.map((acl, index) => ({ ...acl, error: errorIn(results[index]) }));
+  // The first ACL on the cluster can take away the right to create others, so those come last, and together.
+  const ofCluster = acls.length > MAX_RECORDS ? acls.filter(({ resourceType }) => resourceType === CLUSTER) : [];
+  const others = ofCluster.length === 0 ? acls : acls.filter(({ resourceType }) => resourceType !== CLUSTER);
+  const errors = new Map<Acl, Outcome['error']>();
+  for (const part of [others, ofCluster])
+    await inBatches(part, MAX_RECORDS, async (batch) => {
+      const creations = batch.map((acl) => ({ ...acl, resourcePatternType: acl.patternType }));
+      const { results } = await client.toAny(CreateAcls, { creations });
+      if (results[0]?.errorCode === ErrorCode.SECURITY_DISABLED) checked(results[0]);
+      return batch.map((acl, at) => ({ error: errors.set(acl, errorIn(results[at])).get(acl) }));
+    });
+  return acls.map((acl) => ({ ...acl, error: errors.get(acl) }));
 }
 
 /** Returns the ACLs that match one of the filters. Rejects if a filter is refused. */
 export async function deleteAcls(client: Client, filters: readonly AclFilter[]): Promise<(Acl & Outcome)[]> {
-  const { filterResults } = await client.toAny(DeleteAcls, { filters: filters.map(onWire) });
-  return filterResults
-    .flatMap((result) => checked(result).matchingAcls)
-    .map(({ errorCode, errorMessage, ...acl }) => ({ ...acl, error: errorIn({ errorCode, errorMessage }) }));
+  return inBatches(filters, MAX_RECORDS, async (batch) => {
+    const { filterResults } = await client.toAny(DeleteAcls, { filters: batch.map(onWire) });
+    return filterResults
+      .flatMap((result) => checked(result).matchingAcls)
+      .map(({ errorCode, errorMessage, ...acl }) => ({ ...acl, error: errorIn({ errorCode, errorMessage }) }));
+  });
 }
 
 const onWire = (filter: AclFilter): DescribeAclsRequest => ({

@@ -11,6 +11,7 @@ import { checked, errorIn, type Outcome } from '../kafka-error.ts';
 import { compareNames } from '../partitions.ts';
 import { changeSameTopics, currentTopicId, type WithTopicId } from './same-topics.ts';
 import type { ChangeOptions } from './topics.ts';
+import { inBatches, MAX_TOPICS } from './batches.ts';
 
 /** Codes of org.apache.kafka.common.config.ConfigResource.Type. */
 export const CONFIG_RESOURCE_TYPES = {
@@ -103,15 +104,17 @@ export async function alterConfigs(
     })),
   });
   const seen = resources.map(({ name: topic, topicId }) => ({ topic, topicId }));
-  return changeSameTopics(client, seen, '; check the configs of the new topic', async (guarded) => {
-    const answers = await toOwners(client, resources, IncrementalAlterConfigs, bodyOf, guarded);
-    const partOf = byResource(answers.flatMap(({ responses }) => responses));
-    return resources.map(({ type, name }) => ({
-      type,
-      name,
-      error: errorIn(partOf({ type, name }), `${type} ${name}`.trim()),
-    }));
-  });
+  return changeSameTopics(client, seen, '; check the configs of the new topic', (guarded) =>
+    inBatches(resources, MAX_TOPICS, async (batch) => {
+      const answers = await toOwners(client, batch, IncrementalAlterConfigs, bodyOf, guarded);
+      const partOf = byResource(answers.flatMap(({ responses }) => responses));
+      return batch.map(({ type, name }) => ({
+        type,
+        name,
+        error: errorIn(partOf({ type, name }), `${type} ${name}`.trim()),
+      }));
+    }),
+  );
 }
 
 interface WireResource {

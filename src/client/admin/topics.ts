@@ -19,6 +19,7 @@ import {
 } from '../kafka-error.ts';
 import { compareNames, type TopicPartition } from '../partitions.ts';
 import { changeSameTopics, type WithTopicId } from './same-topics.ts';
+import { inBatches, MAX_TOPICS } from './batches.ts';
 
 export interface PartitionDescription extends TopicPartition {
   /** -1 without a leader. */
@@ -210,14 +211,16 @@ async function changeTopics<
   topics: readonly T[],
   change: (open: readonly T[]) => Promise<readonly P[]>,
 ): Promise<(TopicOutcome & { readonly part: P | undefined })[]> {
-  const deadline = client.deadline();
-  const parts = new Map<string | null, P>();
-  for (let open = topics; open.length > 0;) {
-    for (const part of await change(open)) parts.set(part.name, part);
-    open = open.filter(({ name }) => NOT_ATTEMPTED.has(parts.get(name)?.errorCode));
-    if (open.length > 0 && !(await deadline.backOff())) break;
-  }
-  return topics.map(({ name }) => ({ name, part: parts.get(name), error: errorIn(parts.get(name), `topic ${name}`) }));
+  return inBatches(topics, MAX_TOPICS, async (batch) => {
+    const deadline = client.deadline();
+    const parts = new Map<string | null, P>();
+    for (let open = batch; open.length > 0;) {
+      for (const part of await change(open)) parts.set(part.name, part);
+      open = open.filter(({ name }) => NOT_ATTEMPTED.has(parts.get(name)?.errorCode));
+      if (open.length > 0 && !(await deadline.backOff())) break;
+    }
+    return batch.map(({ name }) => ({ name, part: parts.get(name), error: errorIn(parts.get(name), `topic ${name}`) }));
+  });
 }
 
 /** Limit of the wait for brokers whose metadata lags, ms. */

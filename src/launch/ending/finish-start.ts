@@ -9,7 +9,7 @@ import { keepOutOfGit } from '../../storage/index.ts';
 import { followController, writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
-import type { Host, Running, RunningBrokers } from '../running.ts';
+import type { Host, InitialContents, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import { protectOwnFolders } from './private-data.ts';
@@ -44,9 +44,12 @@ export async function finishStart(
   const { single } = running;
   let webConsole: StartedConsole | undefined;
   try {
-    await loadContents(plan, running, host);
+    // Empty if the test kit has loaded them.
+    const sources = plan.contents?.splice(0) ?? [];
+    await loadContents(plan, sources, running, host);
     if (stopping.isRequested) return undefined;
-    await compareContents(plan, running, host);
+    await compareContents(plan, sources, running, host);
+    sources.length = 0;
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
@@ -102,13 +105,14 @@ async function serveProxy(
   return proxyLines(endpoint, settings, running, proxy.url);
 }
 
+type Sources = InitialContents['sources'];
+
 async function loadContents(
-  { contents, container }: StartPlan,
+  { container }: StartPlan,
+  sources: Sources,
   running: RunningBrokers,
   { testKit, stopping, logger }: Host,
 ): Promise<void> {
-  // Empty if the test kit has loaded them.
-  const sources = contents?.splice(0) ?? [];
   const { topics = [], users = [], isOfCluster = false } = container?.contents ?? {};
   if (sources.length + topics.length + users.length === 0) return;
   const loading = Promise.resolve(running.contentsTarget()).then(async (target) => {
@@ -125,7 +129,12 @@ async function loadContents(
 }
 
 /** A start adds only what is missing, so an existing folder can differ from a changed file. */
-async function compareContents(plan: StartPlan, running: RunningBrokers, { testKit, logger }: Host): Promise<void> {
+async function compareContents(
+  plan: StartPlan,
+  sources: Sources,
+  running: RunningBrokers,
+  { testKit, logger }: Host,
+): Promise<void> {
   const { contents = [], secure } = plan.options;
   const isNew = plan.isInMemory ? plan.isPreloaded !== true : plan.newFolders.length === plan.folders.length;
   if (contents.length === 0 || isNew) return;
@@ -135,7 +144,7 @@ async function compareContents(plan: StartPlan, running: RunningBrokers, { testK
     ...(registryUrl === undefined ? [] : ['--schema-registry', registryUrl]),
     ...(isSecured ? ['-F', `${typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER}/client.properties`] : []),
   ];
-  await testKit.warnOfDifferences(await running.contentsTarget(), contents, flags, logger);
+  await testKit.warnOfDifferences(await running.contentsTarget(), { files: contents, sources }, flags, logger);
 }
 
 /** After a power loss, the schemas and groups can be unavailable for longer than the timeout of a request. */

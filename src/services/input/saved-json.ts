@@ -1,13 +1,23 @@
 /** Reads text and JSON as editors and shells save them. */
-import { decodeTextFile, diskFileSystem, type FileError } from '../../base/index.ts';
-import { parseExactJson, parseJsonWithNumbersAsText } from '../serde/index.ts';
+import { decodeTextFile, diskFileSystem, readUnsized, type FileError } from '../../base/index.ts';
+import { JsonScanner, parseExactJson, parseJsonWithNumbersAsText } from '../serde/index.ts';
 
 /** Half of the longest string of V8. */
 export const MAX_JSON_BYTES = 256 * 1024 * 1024;
 
+/** Checks and conversions are recursive. */
+const MAX_DEPTH = 500;
+
 export function readFile(path: string): Buffer {
   try {
-    if ((diskFileSystem.info(path)?.size ?? 0) <= MAX_JSON_BYTES) return diskFileSystem.readFile(path);
+    const size = diskFileSystem.info(path)?.size ?? 0;
+    const bytes =
+      size === 0
+        ? readUnsized(path, MAX_JSON_BYTES)
+        : size > MAX_JSON_BYTES
+          ? undefined
+          : diskFileSystem.readFile(path);
+    if (bytes !== undefined) return bytes;
   } catch (cause) {
     throw new Error(`${path} cannot be read: ${(cause as FileError).code}`, { cause });
   }
@@ -28,6 +38,10 @@ export function repeatedProperty(name: string, text: string): string[] {
 /** Keeps all digits of numbers. Throws an error with the name and the place of a mistake. */
 export function readJson(name: string, bytes: Buffer): unknown {
   const text = decodeTextFile(bytes, name);
+  const scanner = new JsonScanner();
+  for (let at = 0; at < text.length; at++)
+    if (scanner.step(text.charCodeAt(at)) && scanner.depth > MAX_DEPTH)
+      throw new Error(`${name}, line ${lineAt(text, at)}: lists and objects can be nested at most ${MAX_DEPTH} deep`);
   try {
     return parseExactJson(text);
   } catch (cause) {

@@ -43,7 +43,15 @@ export function* loadingBatches(
   upTo: number,
 ): Generator<RecordBatch | Promise<void>, void, undefined> {
   const { truncations } = log;
-  for (const step of scanningBatches(() => log.viewOfAll(), from, upTo)) {
+  const writing = log.writer.wouldBlock ? log.writer.untilInFile() : undefined;
+  if (writing !== undefined) {
+    yield writing;
+    log.assertUnchanged(truncations);
+  }
+  // Later batches can stay in the queue.
+  const viewNow = (): ReadView =>
+    log.writer.fileEnd.writtenEndOffset >= upTo ? { ...log.view(), ...log.writer.fileEnd } : log.viewOfAll();
+  for (const step of scanningBatches(viewNow, from, upTo)) {
     const next = typeof step === 'function' ? step() : step;
     if (next !== undefined) yield next;
     log.assertUnchanged(truncations);

@@ -48,13 +48,14 @@ export interface JsonRecord extends Omit<ProducerRecord, 'topic'> {
   readonly isCopy: boolean;
 }
 
-/** Rejects with an error that names the field. */
+/** Rejects with an error that names the field. @param parsed the result of `jsonIn` */
 export async function readJsonRecord(
   json: Buffer,
   schemas: Schemas,
   parts: Readonly<Record<Part, PartSchema>>,
+  parsed: unknown = jsonIn(json),
 ): Promise<JsonRecord> {
-  const fields = fieldsOf(jsonIn(json), RECORD_FIELDS, 'record', ADVICE);
+  const fields = fieldsOf(parsed, RECORD_FIELDS, 'record', ADVICE);
   if (fields['value'] === undefined && fields['valueBase64'] === undefined)
     throw new Error('the record has no "value"; null is a tombstone');
   const { timestamp } = fields;

@@ -17,8 +17,13 @@ export type Encoding = (typeof ENCODINGS)[number];
 
 /** The parts of an item that spans several chunks. */
 export class Parts {
+  readonly #maxMib: number;
   #parts: Buffer[] = [];
   #bytes = 0;
+
+  constructor(maxMib = MAX_ITEM_MIB) {
+    this.#maxMib = maxMib;
+  }
 
   get isEmpty(): boolean {
     return this.#bytes === 0;
@@ -28,7 +33,7 @@ export class Parts {
   add(part: Buffer): void {
     if (part.length > 0) this.#parts.push(part);
     this.#bytes += part.length;
-    if (this.#bytes > MAX_ITEM_MIB * 1024 * 1024) throw new InputError(`the record is larger than ${MAX_ITEM_MIB} MiB`);
+    if (this.#bytes > this.#maxMib * 1024 * 1024) throw new InputError(`the record is larger than ${this.#maxMib} MiB`);
   }
 
   take(last: Buffer = Buffer.alloc(0)): Buffer {
@@ -40,6 +45,13 @@ export class Parts {
   }
 }
 
+const CHUNK_BYTES = 64 * 1024;
+
+/** A file in memory as a stream. */
+export async function* chunksOf(file: Buffer): AsyncGenerator<Buffer> {
+  for (let at = 0; at < file.length; at += CHUNK_BYTES) yield file.subarray(at, at + CHUNK_BYTES);
+}
+
 /** Limit of the lines in one result, so that their objects are short-lived. */
 const MAX_LINES = 1_000;
 
@@ -47,9 +59,13 @@ const MAX_LINES = 1_000;
  * Yields lines in UTF-8 as soon as they end, without line ends and byte-order marks. Invalid UTF-8 stays as it is. With `binary`,
  * only LF ends a line and no byte changes. Throws InputError.
  */
-export async function* readLines(input: AsyncIterable<Buffer>, encoding?: Encoding): AsyncGenerator<Buffer[], void> {
+export async function* readLines(
+  input: AsyncIterable<Buffer>,
+  encoding?: Encoding,
+  maxMib?: number,
+): AsyncGenerator<Buffer[], void> {
   const isText = encoding !== 'binary';
-  const open = new Parts();
+  const open = new Parts(maxMib);
   // Concatenated files have a mark at the start of each.
   const lineOf = (last?: Buffer): Buffer => (isText ? withoutByteOrderMark(open.take(last)) : open.take(last));
   for await (const chunk of isText ? cleanText(input, encoding) : input) {

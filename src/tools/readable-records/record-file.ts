@@ -1,10 +1,10 @@
 /** Judges whether JSON is a record of `produce --json` or a value, and what a whole file has. */
-import { Readable } from 'node:stream';
-import { similarNames } from '../../base/index.ts';
+import { isUtf8 } from 'node:buffer';
+import { NOT_TEXT, similarNames } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import { jsonIn, RECORD_FIELDS } from './json-record.ts';
 import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
-import { readLines } from './lines.ts';
+import { chunksOf, cleanText, readLines } from './lines.ts';
 
 const FIELDS = new Set(RECORD_FIELDS.map((name) => name.toLowerCase()));
 const AS_TEXT = 'to send each line as one value, give the file the ending .txt';
@@ -12,17 +12,20 @@ const AS_TEXT = 'to send each line as one value, give the file the ending .txt';
 /** `either` is an object such as `{"timestamp": 1, "value": 7}`, and `text` is no JSON. */
 type Form = 'record' | 'either' | 'object' | 'other JSON' | 'text';
 
-export function formOf(bytes: Buffer): Form {
+export const formOf = (bytes: Buffer): Form => judged(bytes).form;
+
+function judged(bytes: Buffer): { readonly form: Form; readonly json?: unknown; readonly error?: Error } {
   let json: unknown;
   try {
     json = jsonIn(bytes);
-  } catch {
-    return 'text';
+  } catch (error) {
+    return { form: 'text', error: error as Error };
   }
-  if (!isPlainObject(json)) return 'other JSON';
+  if (!isPlainObject(json)) return { form: 'other JSON', json };
   const names = Object.keys(json).map((name) => name.toLowerCase());
-  if (!names.every((name) => FIELDS.has(name)) || !names.some((name) => name.startsWith('value'))) return 'object';
-  return names.some((name) => /^(key|headers|offset|value.)/.test(name)) ? 'record' : 'either';
+  if (!names.every((name) => FIELDS.has(name)) || !names.some((name) => name.startsWith('value')))
+    return { form: 'object', json };
+  return { form: names.some((name) => /^(key|headers|offset|value.)/.test(name)) ? 'record' : 'either', json };
 }
 
 /** The fields that make a value of what is probably meant as a record: one with a typing error, or from the export of another tool. */
@@ -39,51 +42,77 @@ export function strayFieldsOf(bytes: Buffer): string[] {
 export interface FileItem extends Item {
   /** `json` can be indented. `malformed` is a line without JSON in a file of JSON. */
   readonly kind: 'record' | 'json' | 'line' | 'malformed';
+  /** The parsed item, if it is JSON. */
+  readonly json: unknown;
 }
 
-/** Divides a file as `ottla produce` does. Rejects if it mixes records with values, or has another format. */
-export async function itemsOfFile(path: string, text: string): Promise<FileItem[]> {
+type Items = () => AsyncGenerator<Item[]>;
+
+/** Divides a file as `ottla produce` does, in steps. Throws if it mixes records with values, or has another format. */
+export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<FileItem[]> {
   const [format] = /(?<=\.)(csv|tsv|xml|ya?ml)$/i.exec(path) ?? [];
   if (format !== undefined)
     throw new Error(`records cannot be in ${format.toUpperCase()}: write JSON lines; ${AS_TEXT}`);
-  const all: Buffer[] = [];
-  for await (const some of readLines(Readable.from([Buffer.from(text)]), 'utf-8')) all.push(...some);
-  const lines = all.flatMap((bytes, at) => (isBlank(bytes) ? [] : { bytes, line: at + 1, form: formOf(bytes) }));
   const [isJson, isJsonLines] = [/\.json$/i.test(path), /\.(jsonl|ndjson)$/i.test(path)];
-  const startsWithValue = lines[0]?.form !== 'text';
-  const whole = isJson || (isJsonLines && !startsWithValue) ? jsonValuesOf(all) : undefined;
-  if (typeof whole === 'string' && isJson && (!startsWithValue || lines.length === 1)) throw new Error(whole);
-  const items = Array.isArray(whole) ? whole : lines;
-  const [record, value] = [/^record$/, /^(object|other JSON)$/].map((form) =>
-    items.find((each) => form.test(each.form)),
-  );
-  if (record !== undefined && value !== undefined)
-    throw new Error(
-      `line ${record.line} has a record, but line ${value.line} has a value: write each as {"key": …, "value": …}, without other fields`,
-    );
-  if (isJsonLines && items.length > 1 && items.every(({ form }) => form === 'text'))
-    throw new Error(`no line is JSON; ${AS_TEXT}`);
-  const hasJson = isJson || isJsonLines || record !== undefined;
-  const kindOf = (form: Form): FileItem['kind'] => {
-    if (form === 'text') return hasJson ? 'malformed' : 'line';
-    return record === undefined ? (isJson || items === whole ? 'json' : 'line') : 'record';
-  };
-  return items.map(({ bytes, line, form }) => ({ bytes, line, kind: kindOf(form) }));
+  const [lines, values]: [Items, Items] = [() => linesOf(file), () => valuesOf(file)];
+  const isSplit = (isJson || isJsonLines) && (await hasValues(isJson, lines, values));
+  const items = isSplit ? values : lines;
+  // The first item that is clearly one of the two decides for those that can be either.
+  const first = await findItem(items, (bytes) => /^(record|object|other JSON)$/.test(formOf(bytes)));
+  const hasRecords = first !== undefined && formOf(first.bytes) === 'record';
+  let [count, texts] = [0, 0];
+  for await (const some of items())
+    yield some.map(({ bytes, line }) => {
+      const { form, json, error } = judged(bytes);
+      if (!isUtf8(bytes) || bytes.includes(0)) throw new Error(`line ${line}: ${NOT_TEXT}`);
+      if (isSplit && error !== undefined) throw new Error(`line ${line}: ${error.message}`);
+      if (first !== undefined && (hasRecords ? form === 'object' || form === 'other JSON' : form === 'record')) {
+        const [record, value] = hasRecords ? [first.line, line] : [line, first.line];
+        throw new Error(
+          `line ${record} has a record, but line ${value} has a value: write each as {"key": …, "value": …}, without other fields`,
+        );
+      }
+      count++;
+      if (form !== 'text')
+        return { bytes, line, json, kind: hasRecords ? 'record' : isJson || isSplit ? 'json' : 'line' };
+      texts++;
+      return { bytes, line, json, kind: isJson || isJsonLines || hasRecords ? 'malformed' : 'line' };
+    });
+  if (isJsonLines && count > 1 && texts === count) throw new Error(`no line is JSON; ${AS_TEXT}`);
 }
 
-/** The values of indented JSON or of a list, or the first mistake. */
-function jsonValuesOf(lines: readonly Buffer[]): (Item & { readonly form: Form })[] | string {
+/** Whether a file is read as a list or as indented JSON, and not line by line. */
+async function hasValues(isJson: boolean, lines: Items, values: Items): Promise<boolean> {
+  const first = await findItem(lines, () => true);
+  if (first === undefined) return false;
+  if (isJson && (await findItem(lines, (_, at) => at > 0)) === undefined) return true;
+  const startsWithValue = formOf(first.bytes) !== 'text';
+  if (isJson !== startsWithValue) return isJson;
+  const malformed = await findItem(values, (bytes) => formOf(bytes) === 'text').catch(() => first);
+  return malformed === undefined;
+}
+
+async function findItem(items: Items, fits: (bytes: Buffer, at: number) => boolean): Promise<Item | undefined> {
+  let at = 0;
+  for await (const some of items()) {
+    const found = some.find(({ bytes }) => fits(bytes, at++));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+async function* linesOf(file: Buffer): AsyncGenerator<Item[]> {
+  let line = 0;
+  for await (const some of readLines(chunksOf(file), undefined, Infinity))
+    yield some.map((bytes) => ({ bytes, line: ++line })).filter(({ bytes }) => !isBlank(bytes));
+}
+
+async function* valuesOf(file: Buffer): AsyncGenerator<Item[]> {
   const splitter = new JsonSplitter();
-  const end = Buffer.from('\n');
-  let line: number | undefined;
   try {
-    return [...splitter.add(Buffer.concat(lines.flatMap((each) => [each, end]))), ...splitter.end()].map((item) => {
-      const form = formOf(item.bytes);
-      line = item.line;
-      if (form === 'text') jsonIn(item.bytes);
-      return { ...item, form };
-    });
+    for await (const chunk of cleanText(chunksOf(file), undefined)) yield splitter.add(chunk);
+    yield splitter.end();
   } catch (cause) {
-    return `line ${line ?? splitter.line}: ${(cause as Error).message}`;
+    throw new Error(`line ${splitter.line}: ${(cause as Error).message}`, { cause });
   }
 }

@@ -5,7 +5,7 @@ import { runSeed } from './accidents.ts';
 const SEEDS = Number(process.env['OTTLA_CLUSTER_SEEDS'] ?? 2);
 const FIRST_SEED = Number(process.env['OTTLA_CLUSTER_FIRST_SEED'] ?? 1);
 /** Seeds that have failed. A change of timing gives a seed other events, so each fault of the broker also has a test of its own. */
-const FAILED_SEEDS = [8, 16, 40, 86, 158, 273, 298, 7001, 7005, 7040, 7078, 7532];
+const FAILED_SEEDS = [8, 16, 40, 86, 158, 273, 298, 7001, 7005, 7040, 7078, 7532, 219122];
 /** A long search tries all of them. */
 const KEPT_SEEDS = FAILED_SEEDS.slice(0, SEEDS);
 

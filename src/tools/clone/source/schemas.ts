@@ -51,14 +51,26 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
       mode: (await optional(`/mode${path}`, MODE))?.mode,
     };
   };
+  /** The versions that the list of all schemas has. Not all registries have it, so it only saves requests. */
+  const listedVersions = async (): Promise<Map<string, v.InferOutput<typeof VERSION>>> => {
+    const found = new Map<string, v.InferOutput<typeof VERSION>>();
+    for (let before = -1; found.size > before;) {
+      before = found.size;
+      for (const each of await get(`/schemas?offset=${before}`, v.array(VERSION)).catch(() => []))
+        found.set(`${each.version} ${each.subject}`, each);
+    }
+    return found;
+  };
+  const liveVersions = await listedVersions();
   const versionsOf = async (subject: string) => {
     const path = `${subjectPath(subject)}/versions`;
     // Records can have the id of a version that is soft-deleted.
     const all = await get(`${path}?deleted=true`, v.array(v.number()));
-    const live = new Set(await optional(path, v.array(v.number())));
+    const listed = (number: number) => liveVersions.get(`${number} ${subject}`);
+    const live = new Set(all.every(listed) ? all : await optional(path, v.array(v.number())));
     return Promise.all(
       all.map(async (number) => ({
-        ...(await get(`${path}/${number}?deleted=true`, VERSION)),
+        ...(listed(number) ?? (await get(`${path}/${number}?deleted=true`, VERSION))),
         subject,
         deleted: !live.has(number),
       })),

@@ -25,6 +25,7 @@ const INTERVAL_MS = 5_000;
 const AFTER_USE_MS = 15 * 60_000;
 /** On a large cluster, the pause after a sample is this multiple of its duration. */
 const PAUSE_FACTOR = 8;
+const MANY_PARTITIONS = 2_000;
 /** Offsets advance in bursts, so a rate over a shorter time would be a spike, ms. */
 const MIN_RATE_MS = 1_000;
 const HISTORY_MS = 15 * 60_000;
@@ -54,6 +55,7 @@ export class Sampler {
   /** The sample of the last point. */
   #plotted: { readonly sample: Sample; readonly resets: number } | undefined;
   #examining: Promise<Health> | undefined;
+  #examined: { readonly health: Health; readonly sample: Sample | undefined } | undefined;
   #points: Point[] = [];
   #last: Sample | undefined;
   #taking: Promise<Sample> | undefined;
@@ -71,9 +73,21 @@ export class Sampler {
 
   /** Not a part of the samples, because a controller that does not answer would delay them. */
   health(): Promise<Health> {
-    return (this.#examining ??= examineHealth(this.#client, this.#controllerLane).finally(() => {
-      this.#examining = undefined;
-    }));
+    const partitions = this.#last?.topics.reduce((sum, topic) => sum + topic.partitions.length, 0) ?? 0;
+    const [examined, sample] = [this.#examined, this.#last];
+    // A large cluster is examined once for each sample.
+    if (
+      partitions > MANY_PARTITIONS &&
+      examined?.sample === sample &&
+      this.#client.clock.elapsed() < this.#freshUntilMs &&
+      examined
+    )
+      return Promise.resolve(examined.health);
+    return (this.#examining ??= examineHealth(this.#client, this.#controllerLane)
+      .then((health) => (this.#examined = { health, sample: this.#last }).health)
+      .finally(() => {
+        this.#examining = undefined;
+      }));
   }
 
   current(): Promise<Sample> {

@@ -4,7 +4,7 @@ import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Session } from '../../commands/index.ts';
 import { readAllContents } from '../files/contents-input.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
-import { registryOf } from '../../target/index.ts';
+import { registryOf, type Contents } from '../../target/index.ts';
 import type { Cluster, Difference } from './difference.ts';
 import { aclDifferences, userDifferences } from './rights-differences.ts';
 import { schemaDifferences } from './schema-differences.ts';
@@ -84,18 +84,19 @@ export async function applyFiles(session: Session, files: readonly string[], opt
 
 /**
  * Names what a start has not changed, because it existed already.
+ * `sources` are the contents of the files, if they are still in memory.
  * @param command the command line of `ottla apply` for these files and brokers
  */
 export function warnOfDifferences(
   running: ContentsTarget,
-  files: readonly string[],
+  { files, sources }: { readonly files: readonly string[]; readonly sources: readonly Contents[] },
   command: string,
   logger: Logger,
 ): Promise<void> {
   const names = files.join(', ');
   return withTargetOf(running, async (target) => {
     const cluster = { client: target.client, registry: async () => registryOf(target), note: () => {} };
-    const wanted = wantedBy(await readAllContents(files));
+    const wanted = wantedBy(sources.length > 0 ? sources : await readAllContents(files));
     const differences = await differencesOf(cluster, wanted);
     for (const each of differences) logger.warn(`the data differ from ${names}: ${lineOf(each)}`);
     if (differences.some(({ kind }) => kind === 'change')) logger.warn(`to apply ${names}, run: ${command}`);

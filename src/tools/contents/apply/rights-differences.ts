@@ -105,7 +105,7 @@ export async function aclDifferences({ client, note }: Cluster, wanted: Wanted):
       `The cluster also has ${counted(others.length - kept.length, 'ACL')} for other principals and resources; \`ottla acls list\` shows all.`,
     );
   const missing = [...open.values()];
-  // One request, because the first ACL of the cluster can take away the right to create the others.
+  // One call, because the first ACL of the cluster can take away the right to create the others.
   let creating: ReturnType<typeof createAcls> | undefined;
   const changes = missing.map((acl, at): Difference => ({
     resource: `ACL of ${acl.principal}`,

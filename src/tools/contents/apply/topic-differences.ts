@@ -23,15 +23,41 @@ import type { Cluster, Difference } from './difference.ts';
 /** A preview needs only the rights to describe. */
 const DENIED: readonly number[] = [ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.CLUSTER_AUTHORIZATION_FAILED];
 
-type Request = (options: { readonly validateOnly: boolean }) => Promise<readonly Outcome[]>;
+/** Sends changes of one kind. */
+type Send<T> = (changes: readonly T[], options: { readonly validateOnly: boolean }) => Promise<readonly Outcome[]>;
 
-/** Asks the brokers whether they would accept the request. */
-async function change(resource: string, text: string, request: Request): Promise<Difference> {
-  const error = (await request({ validateOnly: true }))[0]?.error;
-  if (error !== undefined && !DENIED.includes(error.code))
-    return { resource, kind: 'impossible', text: `cannot ${text}: ${error.message.replace(`${resource}: `, '')}` };
-  return { resource, kind: 'change', text, apply: async () => allSucceeded(await request({ validateOnly: false })) };
+/** Collects the changes of one kind, so that they are checked together, and applied together. */
+class Changes<T> {
+  readonly #send: Send<T>;
+  readonly #all: T[] = [];
+  readonly #valid: T[] = [];
+  #checking: Promise<readonly Outcome[]> | undefined;
+  #applying: Promise<readonly Outcome[]> | undefined;
+
+  constructor(send: Send<T>) {
+    this.#send = send;
+  }
+
+  /** Call the result after all changes are added. It asks the brokers whether they would accept the change. */
+  add(resource: string, text: string, change: T): Unchecked {
+    const at = this.#all.push(change) - 1;
+    return async () => {
+      const error = (await (this.#checking ??= this.#send(this.#all, { validateOnly: true })))[at]?.error;
+      if (error !== undefined && !DENIED.includes(error.code))
+        return { resource, kind: 'impossible', text: `cannot ${text}: ${error.message.replace(`${resource}: `, '')}` };
+      const place = this.#valid.push(change) - 1;
+      const apply = async (): Promise<unknown> =>
+        allSucceeded(
+          (await (this.#applying ??= this.#send(this.#valid, { validateOnly: false }))).slice(place, place + 1),
+        );
+      return { resource, kind: 'change', text, apply };
+    };
+  }
 }
+
+type Unchecked = Difference | (() => Promise<Difference>);
+type Growths = Changes<Parameters<typeof createPartitions>[1][number]>;
+type Alterations = Changes<Parameters<typeof alterConfigs>[1][number]>;
 
 /** Counts brokers that are down too, because a restart must not lower the replicas of a topic. */
 async function brokersFor(client: Client, topics: readonly NewTopic[]): Promise<number> {
@@ -56,7 +82,10 @@ export async function topicDifferences(cluster: Cluster, topics: readonly NewTop
     ),
   );
   const known = new Map(existing.map((actual, at) => [actual.name, { actual, entries: configs[at]?.configs ?? [] }]));
-  const differences: Difference[] = [];
+  const creations = new Changes(creating(cluster));
+  const growths: Growths = new Changes((changes, options) => createPartitions(client, changes, options));
+  const alterations: Alterations = new Changes((changes, options) => alterConfigs(client, changes, options));
+  const unchecked: Unchecked[] = [];
   for (const stated of topics) {
     const { actual, entries = [] } = known.get(stated.name) ?? {};
     // One file serves a laptop and a large cluster, so a topic gets at most one replica on each broker.
@@ -67,33 +96,40 @@ export async function topicDifferences(cluster: Cluster, topics: readonly NewTop
       cluster.note(`Topic ${topic.name}: ${lowered}.`);
       cluster.onTooFewBrokers?.();
     }
-    if (actual === undefined) differences.push(await creation(cluster, topic, isLowered ? ` (${lowered})` : ''));
-    else differences.push(...(await ofPartitions(client, topic, actual)), ...(await ofConfigs(client, topic, entries)));
+    if (actual === undefined)
+      unchecked.push(
+        creations.add(`topic ${topic.name}`, creationText(topic) + (isLowered ? ` (${lowered})` : ''), topic),
+      );
+    else unchecked.push(...ofPartitions(growths, topic, actual), ...ofConfigs(alterations, topic, entries));
   }
+  const differences: Difference[] = [];
+  for (const each of unchecked) differences.push(typeof each === 'function' ? await each() : each);
   return differences;
 }
 
-function creation({ client, note }: Cluster, topic: NewTopic, remark: string): Promise<Difference> {
-  const { name, partitions, replicationFactor, configs } = topic;
+function creationText({ partitions, replicationFactor, configs }: NewTopic): string {
   const settings = Object.entries({ partitions, replicationFactor, ...configs }).filter(
     ([, value]) => value !== undefined,
   );
-  const text = settings.length === 0 ? 'create' : `create with ${settings.map((each) => each.join('=')).join(', ')}`;
-  return change(`topic ${name}`, text + remark, async (options) => {
-    const results = await createTopics(client, [topic], options);
-    const created = options.validateOnly ? undefined : results.find(({ error }) => error === undefined);
-    const warning = created && (await spareReplicaWarning(client, name, created.replicationFactor));
-    if (warning !== undefined) note(warning);
-    return results;
-  });
+  return settings.length === 0 ? 'create' : `create with ${settings.map((each) => each.join('=')).join(', ')}`;
 }
 
-async function ofPartitions(client: Client, wanted: NewTopic, actual: TopicDescription): Promise<Difference[]> {
+const creating =
+  ({ client, note }: Cluster): Send<NewTopic> =>
+  async (topics, options) => {
+    const results = await createTopics(client, topics, options);
+    const created = options.validateOnly ? [] : results.filter(({ error }) => error === undefined);
+    const warnings = created.map(({ name, replicationFactor }) => spareReplicaWarning(client, name, replicationFactor));
+    for (const warning of await Promise.all(warnings)) if (warning !== undefined) note(warning);
+    return results;
+  };
+
+function ofPartitions(growths: Growths, wanted: NewTopic, actual: TopicDescription): Unchecked[] {
   const { name, partitions: count = actual.partitions.length, replicationFactor } = wanted;
   const resource = `topic ${name}`;
   const present = actual.partitions.length;
   const replicas = actual.partitions.reduce((least, each) => Math.min(least, each.replicas.length), Infinity);
-  const differences: Difference[] = [];
+  const differences: Unchecked[] = [];
   if (count < present)
     differences.push({
       resource,
@@ -102,11 +138,11 @@ async function ofPartitions(client: Client, wanted: NewTopic, actual: TopicDescr
     });
   if (count > present)
     differences.push(
-      await change(
-        resource,
-        `grow from ${present} to ${count} partitions, which moves keys to other partitions`,
-        (options) => createPartitions(client, [{ name, count, topicId: actual.id }], options),
-      ),
+      growths.add(resource, `grow from ${present} to ${count} partitions, which moves keys to other partitions`, {
+        name,
+        count,
+        topicId: actual.id,
+      }),
     );
   if (replicationFactor !== undefined && replicas !== replicationFactor) {
     const text = `has the replication factor ${replicas}; run: ottla topics replicate ${name} -r ${replicationFactor}`;
@@ -127,11 +163,11 @@ function canonical(name: string, value: string): string {
   return /^-?(\d*\.\d+(e-?\d+)?|\d{1,15})$/i.test(text) ? String(Number(text)) : text;
 }
 
-async function ofConfigs(
-  client: Client,
+function ofConfigs(
+  alterations: Alterations,
   { name: topic, configs }: NewTopic,
   entries: readonly ConfigEntry[],
-): Promise<Difference[]> {
+): Unchecked[] {
   if (configs === undefined) return [];
   const resource = `topic ${topic}`;
   const throttles: readonly string[] = Object.values(THROTTLE_CONFIGS.replicas);
@@ -160,7 +196,6 @@ async function ofConfigs(
     ({ name, value, from }) =>
       `${name}=${value} (now ${from && !isSet(name) ? 'the default ' : ''}${from || 'unset'}${deletesRecords(name, from, value) ? '; the brokers may then delete records' : ''})`,
   );
-  // One request, because a config can be valid only together with another.
-  const request: Request = (options) => alterConfigs(client, [{ type: 'topic', name: topic, changes }], options);
-  return [await change(resource, `set ${texts.join(', ')}`, request), ...kept];
+  // One change, because a config can be valid only together with another.
+  return [alterations.add(resource, `set ${texts.join(', ')}`, { type: 'topic', name: topic, changes }), ...kept];
 }

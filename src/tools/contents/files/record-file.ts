@@ -1,4 +1,4 @@
-import { counted, decodeTextFile, messageOf } from '../../../base/index.ts';
+import { counted, messageOf } from '../../../base/index.ts';
 import { compactJson, type Part } from '../../../services/serde/index.ts';
 import {
   itemsOfFile,
@@ -6,6 +6,7 @@ import {
   readJsonRecord,
   Schemas,
   strayFieldsOf,
+  type FileItem,
   type PartSchema,
 } from '../../readable-records/index.ts';
 import {
@@ -21,22 +22,30 @@ import {
 import { readFile } from '../../../services/input/index.ts';
 import { isRecordFile } from './contents-input.ts';
 
-/** Converts the records that contents have for a topic to bytes. Rejects with an error that has the place of an invalid one. */
-export const recordsOf = (
+/** Converts the records that contents have for a topic to bytes, in steps. Throws an error that has the place of an invalid one. */
+export async function* recordsInSteps(
   target: Target,
   topic: string,
   given: readonly RecordToProduce[] | RecordFile,
   onWarning: (text: string) => void,
-): Promise<RecordToAppend[]> =>
-  isRecordFile(given) ? readRecordFile(target, topic, given, onWarning) : encodeRecords(target, topic, given);
+): AsyncGenerator<RecordToAppend[]> {
+  if (isRecordFile(given)) yield* readRecordFile(target, topic, given, onWarning);
+  else yield await encodeRecords(target, topic, given);
+}
 
-async function readRecordFile(
+export async function recordsOf(...args: Parameters<typeof recordsInSteps>): Promise<RecordToAppend[]> {
+  const steps: RecordToAppend[][] = [];
+  for await (const records of recordsInSteps(...args)) steps.push(records);
+  return steps.flat();
+}
+
+async function* readRecordFile(
   target: Target,
   topic: string,
   { file, schema, keySchema }: RecordFile,
   onWarning: (text: string) => void,
-): Promise<RecordToAppend[]> {
-  const text = decodeTextFile(readFile(file), file);
+): AsyncGenerator<RecordToAppend[]> {
+  const content = readFile(file);
   const schemas = new Schemas(
     async () => registryOf(target),
     () => {},
@@ -45,42 +54,47 @@ async function readRecordFile(
     encode: given === undefined ? undefined : await schemas.encoder(schemaChoice(given, topic, part)),
     message: undefined,
   });
-  const records: RecordToAppend[] = [];
   let line: number | undefined;
+  let [count, malformed, firstMalformed] = [0, 0, 0];
+  let stray: string[] = [];
   try {
     const parts = { key: await partOf(keySchema, 'key'), value: await partOf(schema, 'value') };
-    const valueOf = (bytes: Buffer, kind: string): Buffer =>
+    const valueOf = ({ bytes, kind, json }: FileItem): Buffer =>
       kind === 'malformed'
         ? bytes
-        : (parts.value.encode?.(jsonIn(bytes), bytes) ?? (kind === 'json' ? compactJson(bytes) : bytes));
-    const items = await itemsOfFile(file, text);
-    if (items.length === 0) onWarning(`${file} has no records`);
-    const [first, ...others] = items.filter(({ kind }) => kind === 'malformed');
-    const more = others.length > 0 ? `, like ${counted(others.length, 'later line')}` : '';
-    if (first !== undefined)
-      onWarning(`${file}, line ${first.line} is not JSON, and is sent as a value as it is${more}`);
-    const stray = items[0] && !/\.txt$/i.test(file) ? strayFieldsOf(items[0].bytes) : [];
-    if (stray.length > 0)
-      onWarning(
-        `each entry of ${file} is sent as one value without a key, because a record has no field ${stray.join(', ')}`,
-      );
-    for (const { bytes, line: itsLine, kind } of items) {
-      line = itsLine;
-      const { key, value, headers, partition, timestampMs, isCopy } =
-        kind === 'record'
-          ? await readJsonRecord(bytes, schemas, parts)
-          : { key: null, value: valueOf(bytes, kind), isCopy: false };
-      records.push({
-        key: key ?? null,
-        value,
-        headers: headers ?? [],
-        // This topic may lack the partitions of a copy, and retention would delete a copy with its old timestamp.
-        partition: isCopy ? undefined : partition,
-        timestampMs: (isCopy ? undefined : timestampMs) ?? target.clock.now(),
-      });
+        : (parts.value.encode?.(json ?? jsonIn(bytes), bytes) ?? (kind === 'json' ? compactJson(bytes) : bytes));
+    for await (const items of itemsOfFile(file, content)) {
+      const records: RecordToAppend[] = [];
+      for (const item of items) {
+        line = item.line;
+        if (count++ === 0 && !/\.txt$/i.test(file)) stray = strayFieldsOf(item.bytes);
+        if (item.kind === 'malformed' && malformed++ === 0) firstMalformed = line;
+        const { key, value, headers, partition, timestampMs, isCopy } =
+          item.kind === 'record'
+            ? await readJsonRecord(item.bytes, schemas, parts, item.json)
+            : { key: null, value: valueOf(item), isCopy: false };
+        records.push({
+          key: key ?? null,
+          value,
+          headers: headers ?? [],
+          // This topic may lack the partitions of a copy, and retention would delete a copy with its old timestamp.
+          partition: isCopy ? undefined : partition,
+          timestampMs: (isCopy ? undefined : timestampMs) ?? target.clock.now(),
+        });
+      }
+      line = undefined;
+      if (records.length > 0) yield records;
     }
   } catch (cause) {
-    throw new Error(`${file}${line === undefined ? '' : `, line ${line}`}: ${messageOf(cause)}`, { cause });
+    // Contents have no flag for the encoding.
+    const reason = messageOf(cause).replace(', or name the encoding with --encoding', '');
+    throw new Error(`${file}${line === undefined ? '' : `, line ${line}`}: ${reason}`, { cause });
   }
-  return records;
+  if (count === 0) onWarning(`${file} has no records`);
+  const more = malformed > 1 ? `, like ${counted(malformed - 1, 'later line')}` : '';
+  if (malformed > 0) onWarning(`${file}, line ${firstMalformed} is not JSON, and is sent as a value as it is${more}`);
+  if (stray.length > 0)
+    onWarning(
+      `each entry of ${file} is sent as one value without a key, because a record has no field ${stray.join(', ')}`,
+    );
 }

@@ -14,7 +14,7 @@ import {
 } from '../../../client/index.ts';
 import type { ContentsTarget } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
-import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
+import type { Part } from '../../../services/serde/index.ts';
 import { expiryCheckOf } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import {
@@ -25,13 +25,13 @@ import {
   unencodedParts,
   type Contents,
   type OffsetsToCommit,
-  type RecordToAppend,
   type Target,
 } from '../../target/index.ts';
 import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
-import { recordsOf } from '../files/record-file.ts';
+import { recordsInSteps } from '../files/record-file.ts';
 import { addSchemas, type Undo } from '../files/schemas.ts';
 import { wantedBy } from '../files/wanted.ts';
+import { CheckedRecords } from './checked-records.ts';
 import { withTargetOf } from './running-target.ts';
 
 /**
@@ -81,11 +81,12 @@ async function addTopics(
   const missing = topics
     .filter(({ name }) => !exists(name))
     .map((topic) => ((topic.replicationFactor ?? 0) > brokers ? { ...topic, replicationFactor: undefined } : topic));
-  const encoded: { readonly topic: string; readonly records: readonly RecordToAppend[]; readonly parts: Part[] }[] = [];
+  const encoded: { readonly topic: string; readonly records: CheckedRecords; readonly parts: Part[] }[] = [];
   for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
     if (exists(topic)) continue;
-    const records = await recordsOf(target, topic, given, onWarning);
-    const parts = isRecordFile(given) ? partsWithoutSchemaId(records) : unencodedParts(given);
+    const records = new CheckedRecords();
+    for await (const some of recordsInSteps(target, topic, given, onWarning)) records.add(some);
+    const parts = isRecordFile(given) ? [...records.partsWithoutSchemaId].sort() : unencodedParts(given);
     encoded.push({ topic, records, parts });
   }
   undo.push(async () => {
@@ -97,31 +98,16 @@ async function addTopics(
   if (problems.length > 0) throw new Error(problems.join('\n'));
   for (const { topic, records, parts } of encoded) {
     await refuseUnencoded(target, topic, parts);
-    await refuseExpired(target, topic, records);
+    await refuseExpired(target, topic, records.oldestMs);
   }
-  for (const { topic, records } of encoded) await appendRecords(target, topic, records);
+  for (const { topic, records } of encoded) for (const some of records.take()) await appendRecords(target, topic, some);
 }
 
-async function refuseExpired(
-  { client, clock }: Target,
-  topic: string,
-  records: readonly RecordToAppend[],
-): Promise<void> {
-  if (records.length === 0) return;
-  const oldestMs = records.reduce(
-    (oldest, { timestampMs }) => (timestampMs < 0 ? oldest : Math.min(oldest, timestampMs)),
-    Infinity,
-  );
+async function refuseExpired({ client, clock }: Target, topic: string, oldestMs: number): Promise<void> {
+  if (oldestMs === Infinity) return;
   const problem = (await expiryCheckOf(client, topic, clock.now()))(oldestMs);
   if (problem !== undefined) throw new Error(`${problem}. Give the topic the config retention.ms: -1`);
 }
-
-const partsWithoutSchemaId = (records: readonly RecordToAppend[]): Part[] =>
-  (['key', 'value'] as const).filter((part) =>
-    records.some(
-      ({ [part]: bytes, headers = [] }) => bytes !== null && !hasSchemaId(bytes, schemaHeaderOf(headers, part)),
-    ),
-  );
 
 function offsetsOf(target: Target, groupId: string, offsets: OffsetsToCommit): PartitionOffset[] {
   return Object.entries(offsets).flatMap(([topic, given]) => {

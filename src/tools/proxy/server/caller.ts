@@ -1,5 +1,5 @@
 import { systemClock, type Logger } from '../../../base/index.ts';
-import { Client, Producer, producerOptions } from '../../../client/index.ts';
+import { Client, describeTopics, Producer, producerOptions } from '../../../client/index.ts';
 import { registryOf, transportOf, type Identity, type Target } from '../../caller/index.ts';
 import { Schemas } from './schemas.ts';
 
@@ -10,13 +10,19 @@ const OPEN_MS = 2_000;
 /** The time for which a record that the broker cannot validate holds up its partition, ms. It covers the broker's pause after a long check. */
 const UNDECIDED_MS = 2_000;
 
+const FIRST_CHECK_TOPICS = 100;
+
 /** The connections for the requests with the same credentials. All of them have the rights of that user. */
 export class Caller {
   readonly client: Client;
-  readonly producer: Producer;
   readonly schemas: Schemas;
   readonly target: Target;
   readonly logger: Logger;
+  readonly #newProducer: () => Producer;
+  #producer: Producer;
+  /** Those that the producer has opened. */
+  #topics = new Set<string>();
+  #checkAt = FIRST_CHECK_TOPICS;
 
   constructor(target: Target, identity: Identity, logger: Logger) {
     const { properties } = target;
@@ -30,7 +36,24 @@ export class Caller {
       failsFast: true,
     });
     const options = producerOptions(new Map([['delivery.timeout.ms', String(TIMEOUT_MS)], ...properties]));
-    this.producer = new Producer(this.client, { ...options, openTimeoutMs: OPEN_MS, undecidedTimeoutMs: UNDECIDED_MS });
+    this.#newProducer = () =>
+      new Producer(this.client, { ...options, openTimeoutMs: OPEN_MS, undecidedTimeoutMs: UNDECIDED_MS });
+    this.#producer = this.#newProducer();
     this.schemas = new Schemas(() => registryOf(target, identity));
+  }
+
+  /** A producer must keep the sequence numbers of all its topics, so it is replaced when most of them are deleted. */
+  producerFor(topic: string): Producer {
+    if (this.#topics.add(topic).size > this.#checkAt) {
+      this.#checkAt *= 2;
+      describeTopics(this.client, [...this.#topics]).then(
+        (topics) => {
+          if (2 * topics.filter(({ error }) => error === undefined).length > topics.length) return;
+          [this.#producer, this.#topics, this.#checkAt] = [this.#newProducer(), new Set(), FIRST_CHECK_TOPICS];
+        },
+        () => undefined,
+      );
+    }
+    return this.#producer;
   }
 }

@@ -120,7 +120,7 @@ async function recordsOf(
 
 async function produce(call: Call, topic: string, number?: string): Promise<PlainResponse> {
   const { records, schemas } = await recordsOf(call, topic, number);
-  const { producer } = call.caller;
+  const producer = call.caller.producerFor(topic);
   const count = await producer.open(topic);
   if (number !== undefined && !(/^\d+$/.test(number) && Number(number) < count)) throw noPartition(topic, number);
   const results = await producer.sendEach(records);

@@ -175,7 +175,7 @@ export async function produceEach(
   topic: string,
   records: readonly Buffer[],
 ): Promise<(Delivered | ErrorBody)[]> {
-  const { producer } = call.caller;
+  const producer = call.caller.producerFor(topic);
   // A record has twice as many objects as in v2.
   call.held.add(2 * RECORD_BYTES * records.length);
   const encoded = await encodeEach(call, topic, records);

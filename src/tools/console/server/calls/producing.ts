@@ -1,6 +1,7 @@
 import { counted, messageOf } from '../../../../base/index.ts';
 import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/index.ts';
 import {
+  chunksOf,
   cleanText,
   ENCODINGS,
   expiryCheckOf,
@@ -22,7 +23,6 @@ import { checking, Refusal } from '../refusal.ts';
 import type { Session } from '../session.ts';
 import { hasSubject } from './schemas.ts';
 
-const CHUNK_BYTES = 64 * 1024;
 /** After this time, a step of an import reports its progress, ms. */
 const STEP_MS = 300;
 const AS_IN_RECORD = { encode: undefined, message: undefined };
@@ -68,10 +68,6 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
     return place as RecordPlace;
   },
 };
-
-async function* chunksOf(file: Buffer): AsyncGenerator<Buffer> {
-  for (let at = 0; at < file.length; at += CHUNK_BYTES) yield file.subarray(at, at + CHUNK_BYTES);
-}
 
 /** Returns a function that reads a line again if its key or value lacks the schema that the topic has. */
 async function followingSchemas(
