@@ -6,11 +6,10 @@ import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { ConfigResourceTypes, Kafka, logLevel, type Admin } from 'kafkajs';
 import { stringify } from 'yaml';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { applyCommand } from '../../src/cli/apply-command.ts';
 import { startBroker, startCluster, type TestBroker } from '../../src/testing/index.ts';
-import * as commands from '../../src/tools/commands/index.ts';
+import { apply } from '../kit/apply.ts';
 import { broker } from '../kit/broker.ts';
-import { commandsFor, onTerminal, type Ran } from '../kit/client-command.ts';
+import { commandsFor } from '../kit/client-command.ts';
 import { endAll, ottla, printed } from '../kit/command.ts';
 import { fc } from '../kit/fast-check.ts';
 import { until } from '../kit/until.ts';
@@ -22,14 +21,6 @@ afterAll(() => rmSync(folder, { recursive: true, maxRetries: 5 }));
 function saved(text: string, name = 'kafka.yaml'): string {
   writeFileSync(join(folder, name), text);
   return join(folder, name);
-}
-
-function apply(target: TestBroker, words: readonly string[], variables: Record<string, string> = {}): Promise<Ran> {
-  const env = { KAFKA_BOOTSTRAP_SERVERS: target.bootstrapServers, SCHEMA_REGISTRY_URL: target.schemaRegistryUrl };
-  return onTerminal(
-    async (terminal) => void (await applyCommand(commands, terminal).parseAsync(words, { from: 'user' })),
-    { env: { ...env, ...variables } },
-  );
 }
 
 async function asAdmin<T>(address: string, work: (admin: Admin) => Promise<T>, security: object = {}): Promise<T> {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import avsc from 'avsc';
+import { apply } from '../kit/apply.ts';
 import { broker } from '../kit/broker.ts';
 import { commandsFor } from '../kit/client-command.ts';
 
@@ -39,8 +40,8 @@ test('apply checks and creates all topics together, and an invalid one stops no 
   const kafka = await broker({});
   const requests = kafka.addFault({ api: 'CreateTopics', delay: 0 });
   const topics = [{ name: 'bad', config: { 'retention.ms': 'long' } }, ...many(50, (at) => `t${at}`)];
-  const { run, json } = commandsFor(kafka.bootstrapServers);
-  const { out } = await run(`apply ${file('topics.json', JSON.stringify({ topics }))} --execute`);
+  const { json } = commandsFor(kafka.bootstrapServers);
+  const { out } = await apply(kafka, [file('topics.json', JSON.stringify({ topics })), '--execute']);
   expect([out.match(/^!.*bad/gm)?.length, out.match(/^\+/gm)?.length, requests.count]).toEqual([1, 50, 2]);
   expect(await json('topics')).toHaveLength(50);
 });
@@ -54,16 +55,18 @@ test('apply creates more than 10,000 ACLs, also if one of them takes away its ri
     { principal: 'ANONYMOUS', operations: ['Describe'], cluster: true },
     ...many(5_001, (at) => ({ principal: 'app', operations: ['Read', 'Write'], topic: `t${at}` })),
   ];
-  const [path, { run }] = [file('acls.json', JSON.stringify({ acls })), commandsFor(kafka.bootstrapServers)];
-  expect([(await run(`apply ${path} --execute`)).code, (await run(`apply ${path}`)).code]).toEqual([0, 0]);
+  const path = file('acls.json', JSON.stringify({ acls }));
+  expect([(await apply(kafka, [path, '--execute'])).code, (await apply(kafka, [path])).code]).toEqual([0, 0]);
 });
 
 test('a long file of records keeps its order and its partitions, and a bad last line loads nothing', async () => {
   const lines = many(20_000, (at) => JSON.stringify({ key: null, partition: at % 2, value: `${at}`.padEnd(80) }));
   const start = (text: string) =>
     broker({ topics: [{ name: 'orders', partitions: 2 }], records: { orders: { file: file('orders.jsonl', text) } } });
-  const records = await (await start(lines.join('\r\n'))).records('orders', { partition: 1 });
-  expect(records.map(({ value }) => Number(value))).toEqual(many(10_000, (at) => 2 * at + 1));
+  const records = await (await start(lines.join('\r\n'))).records('orders');
+  expect(records.filter(({ partition }) => partition === 1).map(({ value }) => Number(value))).toEqual(
+    many(10_000, (at) => 2 * at + 1),
+  );
   await expect(start(`${lines.join('\n')}\n{"id":1}`)).rejects.toThrow(
     'line 1 has a record, but line 20001 has a value',
   );
@@ -73,7 +76,7 @@ test.each([
   ['deep.json', `{"records":${'['.repeat(20_000)}${']'.repeat(20_000)}}`, /deep\.json, line 1: .* at most 500 deep/],
   ['twice.yaml', 'topics: [a]\nusers: {}\ntopics: [b]\n', /twice\.yaml is not YAML: .*unique at line 3/],
 ])('%s is refused with its line', async (name, text, message) => {
-  const { err } = await commandsFor((await broker({})).bootstrapServers).run(`apply ${file(name, text)}`);
+  const { err } = await apply(await broker({}), [file(name, text)]);
   expect(err).toMatch(message);
 });
 
