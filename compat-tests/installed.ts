@@ -36,6 +36,7 @@ export const installed = {
   /** The commands of a virtual environment with the wheel. */
   pythonBin: join(home, 'python/bin'),
   jar: join(artifacts, `maven/ottla/ottla/${version}/ottla-${version}.jar`),
+  switchJar: join(artifacts, `maven/ottla/ottla-switch/${version}/ottla-switch-${version}.jar`),
   platformJar: join(artifacts, `maven/ottla/ottla-${platform}/${version}/ottla-${platform}-${version}.jar`),
   goModule: join(home, 'ottla-go'),
 } as const;

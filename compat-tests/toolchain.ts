@@ -377,6 +377,8 @@ async function condaProgram(name: string, version: string, program: string): Pro
   return join(home, 'bin', program);
 }
 
+export const gradle = (): Promise<string> => condaProgram('gradle', '9.3.1', 'gradle');
+
 /** The command and the variables that run conda-forge's Node for Windows under Wine. Installing Wine needs root. */
 export const windowsNode = once(() =>
   orMissing('Wine (apt-get install wine wine64), and micromamba with conda-forge', async () => {

@@ -3,7 +3,7 @@ import { match } from 'node:assert/strict';
 import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { version } from '../../scripts/artifacts/checkout.ts';
+import { platform, version } from '../../scripts/artifacts/checkout.ts';
 import { repository } from '../brokers.ts';
 import { downloadVariables } from '../extra-certificates.ts';
 import { run, withoutNode } from '../installed.ts';
@@ -28,10 +28,10 @@ export const cloneChecks: Checks = {
     await run(['pip', 'install', '-q', `${url}#subdirectory=packages/python`], folder, env);
     await run(['ottla', 'run', '--', 'ottla', 'topics', 'create', 'orders'], folder, env);
   },
-  'install:java prints a dependency with which the example passes': async (folder) => {
+  'install:java prints a dependency with which the example passes without Node': async (folder) => {
     const printed = await installFromClone(folder, 'install:java', 'junit5');
-    match(printed, new RegExp(`<artifactId>ottla</artifactId>\\s+<version>${version}<`));
-    await run(['mvn', '-q', '-B', 'test'], join(folder, 'shop'));
+    match(printed, new RegExp(`<artifactId>ottla-switch</artifactId>\\s+<version>${version}<`));
+    await run(['mvn', '-q', '-B', 'test', `-Dottla.artifact=ottla-${platform}`], join(folder, 'shop'), withoutNode());
   },
   'install:go adds a relative path to go.mod, with which the example passes': async (folder) => {
     await installFromClone(folder, 'install:go', 'go');

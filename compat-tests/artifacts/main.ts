@@ -7,6 +7,7 @@ import { Tally } from '../tally.ts';
 import { executableChecks } from './executable.ts';
 import { cloneChecks } from './from-clone.ts';
 import { packageChecks } from './packages.ts';
+import { longSwitchChecks, switchChecks } from './switch.ts';
 
 const { values: options } = parseArgs({
   options: { only: { type: 'string', default: '' }, long: { type: 'boolean' } },
@@ -15,8 +16,9 @@ const { values: options } = parseArgs({
 const home = mkdtempSync(join(tmpdir(), 'ottla-artifacts-'));
 const tally = new Tally('artifacts');
 const waiting = Object.entries({
-  ...(options.long === true && cloneChecks),
+  ...(options.long === true && { ...cloneChecks, ...longSwitchChecks }),
   ...packageChecks,
+  ...switchChecks,
   ...executableChecks,
 }).filter(([name]) => new RegExp(options.only).test(name));
 

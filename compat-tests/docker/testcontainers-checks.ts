@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { eventually } from '../../test/kit/until.ts';
 import { repository } from '../brokers.ts';
 import { assertServes, STORE_PASSWORD, writeSecrets } from '../image/clients.ts';
+import { install, installed } from '../installed.ts';
 import {
   compiledGo,
   compiledJava,
@@ -36,6 +37,7 @@ export async function testcontainersChecks(): Promise<Checks> {
   Object.assign(process.env, { TESTCONTAINERS_RYUK_DISABLED: 'true', TESTCONTAINERS_CHECKS_DISABLE: 'true' });
   const jars = `${await mavenJars('org.testcontainers:testcontainers-kafka:2.0.5')}/*:${await kafkaClassPath()}`;
   const classPath = await compiledJava([join(home, 'Start.java')], jars);
+  await install();
   const python = await pythonWith('python-testcontainers', 'testcontainers', '4.15.0', ['packaging']);
   const go = await compiledGo(join(home, 'go'), 'start');
   const { folder: packages } = await testcontainersForNode();
@@ -46,12 +48,18 @@ export async function testcontainersChecks(): Promise<Checks> {
 
   const java = (kind: string) => async () =>
     assert.match(await output('java', ['-cp', classPath, 'Start', IMAGE, kind]), /\[orders\]/);
+  const switched = (image: string, kind: string) => async () => {
+    const flags = [`-Dottla.image=${IMAGE}`, '-cp', [classPath, installed.jar, installed.switchJar].join(':')];
+    assert.match(await output('java', [...flags, 'Start', image, kind]), /\[orders\]/);
+  };
   const inPython = (kind: string) => async () =>
     assert.equal(await output(python, [join(home, 'start.py'), IMAGE, kind, ...WRITE_AND_READ]), 'first');
   return {
     'Testcontainers for Java: KafkaContainer': java('apache'),
     'Testcontainers for Java: ConfluentKafkaContainer': java('confluent'),
     'Testcontainers for Java: the deprecated KafkaContainer, with ZooKeeper': java('zookeeper'),
+    'ottla-switch replaces apache/kafka-native': switched('apache/kafka-native:4.0.0', 'apache'),
+    'ottla-switch replaces confluentinc/cp-kafka': switched('confluentinc/cp-kafka:7.6.1', 'zookeeper'),
     'Testcontainers for Python: ZooKeeper': inPython('ZooKeeper'),
     'Testcontainers for Python: KRaft': inPython('KRaft'),
     'Testcontainers for Go': async () => assert.equal(await output(go, [IMAGE, ...WRITE_AND_READ]), 'first'),

@@ -7,7 +7,7 @@ import { repository } from '../brokers.ts';
 import { downloadVariables } from '../extra-certificates.ts';
 import { install, installed, installJars, LIMIT_MS, run, withoutNode } from '../installed.ts';
 import { Tally } from '../tally.ts';
-import { cache } from '../toolchain.ts';
+import { cache, gradle } from '../toolchain.ts';
 
 const { values: options } = parseArgs({
   options: { only: { type: 'string', default: '' }, long: { type: 'boolean' } },
@@ -34,6 +34,13 @@ const longExamples: readonly Example[] = [
     test: (folder) => underRun(folder, ['cargo', 'test', '--locked'], { CARGO_TARGET_DIR: join(cache, 'rust-target') }),
   },
   { name: 'run-spring-boot', test: (folder) => underRun(folder, ['mvn', '-q', '-B', 'test']) },
+  {
+    name: 'spring-switch',
+    async test(folder) {
+      installJars();
+      await run([await gradle(), '--no-daemon', '-q', 'test'], folder);
+    },
+  },
 ];
 
 /** The slowest ones come first, because two run at a time. */

@@ -21,6 +21,8 @@
       <groupId>com.grack</groupId>
       <artifactId>nanojson</artifactId>
       <version>1.9</version>
+      <!-- The jar has a renamed copy, so that it changes no version in a project. -->
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -65,6 +67,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+      <version>2.0.5</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
       <version>3.5.7</version>
@@ -85,6 +93,18 @@
           </compilerArgs>
           <showWarnings>true</showWarnings>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <!-- The classes of the switch do nothing without the service files, which are the jar ottla-switch. -->
+              <compileSourceRoots>
+                <root>${basedir}/src/main/java</root>
+                <root>${basedir}/src/switch/java</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -95,11 +115,24 @@
         <version>3.4.2</version>
       </plugin>
       <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <version>3.6.1</version>
+        <configuration>
+          <createDependencyReducedPom>false</createDependencyReducedPom>
+          <relocations>
+            <relocation>
+              <pattern>com.grack.nanojson</pattern>
+              <shadedPattern>ottla.nanojson</shadedPattern>
+            </relocation>
+          </relocations>
+        </configuration>
+      </plugin>
+      <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>
         <version>3.6.0</version>
         <configuration>
           <configLocation>checkstyle.xml</configLocation>
-          <includeTestSourceDirectory>true</includeTestSourceDirectory>
+          <sourceDirectories>src</sourceDirectories>
         </configuration>
       </plugin>
     </plugins>

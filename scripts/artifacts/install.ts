@@ -1,33 +1,53 @@
 /** Installs the package for Java or Go of the built checkout for this user, and prints the lines that a project needs. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
-import { executableSuffix, root, run, version } from './checkout.ts';
+import { executableSuffix, platform, root, run, version } from './checkout.ts';
 import { buildExecutable } from './executable.ts';
-import { buildJar } from './jars.ts';
+import { buildJar, buildPlatformJar } from './jars.ts';
 
 const GO_COPY = 'third_party/ottla';
 
+/** Returns the sentence for the user. Not every build of Node makes an executable, and tests with Node need none. */
+async function addPlatformJar(repository: string, work: string): Promise<string> {
+  try {
+    await run(process.execPath, ['scripts/tools/install.mjs']);
+    const executable = join(work, `ottla${executableSuffix}`);
+    await buildExecutable(executable, work);
+    await buildPlatformJar(repository, executable, work);
+    return `For tests without Node on the path, add ottla:ottla-${platform} too.`;
+  } catch (error) {
+    return `The tests need Node on the path, because ottla:ottla-${platform} cannot be built: ${(error as Error).message}`;
+  }
+}
+
 async function installForJava(work: string): Promise<string> {
   const repository = join(work, 'maven');
-  await buildJar(repository, work);
-  const file = join(repository, 'ottla/ottla', version, `ottla-${version}`);
-  const files = [`-Dfile=${file}.jar`, `-Dsources=${file}-sources.jar`, `-DpomFile=${file}.pom`];
-  await run('mvn', ['-q', '-B', 'install:install-file', ...files], work);
-  return `Ottla ${version} is in your local Maven repository. Its tests need Node on the path. Add to pom.xml:
+  await buildJar(repository, mkdtempSync(join(work, 'jar-')));
+  const withoutNode = await addPlatformJar(repository, mkdtempSync(join(work, 'platform-')));
+  for (const artifact of readdirSync(join(repository, 'ottla'))) {
+    const file = join(repository, 'ottla', artifact, version, `${artifact}-${version}`);
+    const sources = existsSync(`${file}-sources.jar`) ? [`-Dsources=${file}-sources.jar`] : [];
+    const files = [`-Dfile=${file}.jar`, `-DpomFile=${file}.pom`, ...sources];
+    await run('mvn', ['-q', '-B', 'install:install-file', ...files], work);
+  }
+  return `Ottla ${version} is in your local Maven repository. To run @EmbeddedKafka and Testcontainers on it, add to pom.xml:
 
   <dependency>
     <groupId>ottla</groupId>
-    <artifactId>ottla</artifactId>
+    <artifactId>ottla-switch</artifactId>
     <version>${version}</version>
     <scope>test</scope>
   </dependency>
 
 or to build.gradle:
 
-  repositories { mavenLocal() }
-  dependencies { testImplementation("ottla:ottla:${version}") }`;
+  repositories { mavenLocal { content { includeGroup("ottla") } } }
+  dependencies { testImplementation("ottla:ottla-switch:${version}") }
+
+The artifact ottla:ottla has the same API, and replaces nothing.
+${withoutNode}`;
 }
 
 /** A copy inside the user's module gives go.mod a relative path, which a team can commit. */

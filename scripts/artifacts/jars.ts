@@ -24,11 +24,11 @@ function nameInCache(resource: string): void {
   writeFileSync(`${resource}.id`, `${version}-${hash.slice(0, 16)}`);
 }
 
-/** The classes, with the runtime for an installed Node. @param work an empty folder */
+/** The classes, with the runtime for an installed Node, and the jar that turns the switch on. @param work an empty folder */
 export async function buildJar(repository: string, work: string): Promise<void> {
   const pom = readFileSync(join(sources, 'pom.xml'), 'utf8').replace('0-SNAPSHOT', version);
   writeFileSync(join(work, 'pom.xml'), pom);
-  cpSync(join(sources, 'src/main'), join(work, 'src/main'), { recursive: true });
+  for (const part of ['src/main', 'src/switch']) cpSync(join(sources, part), join(work, part), { recursive: true });
   const resources = join(work, 'src/main/resources');
   copyFileSync(join(root, 'LICENSE'), join(resources, 'META-INF/LICENSE'));
   copyRuntime(join(work, 'runtime'));
@@ -36,13 +36,22 @@ export async function buildJar(repository: string, work: string): Promise<void> 
   const zip = join(resources, 'ottla/runtime.zip');
   await run('jar', ['--create', '--no-manifest', '--file', zip, '-C', 'runtime', '.'], work);
   nameInCache(zip);
-  await run('mvn', ['-q', '-B', 'compile', 'jar:jar'], work);
+  await run('mvn', ['-q', '-B', 'compile', 'jar:jar', 'shade:shade'], work);
   // Editors show the Javadoc from this jar.
-  await run('jar', ['--create', '--file', 'sources.jar', '-C', 'src/main/java', '.'], work);
+  await run(
+    'jar',
+    ['--create', '--file', 'sources.jar', '-C', 'src/main/java', '.', '-C', 'src/switch/java', 'ottla/switching'],
+    work,
+  );
   deploy(repository, 'ottla', {
     '.jar': readFileSync(join(work, `target/ottla-${version}.jar`)),
     '-sources.jar': readFileSync(join(work, 'sources.jar')),
     '.pom': pom,
+  });
+  await run('jar', ['--create', '--file', 'switch.jar', '-C', 'src/switch/resources', '.'], work);
+  deploy(repository, 'ottla-switch', {
+    '.jar': readFileSync(join(work, 'switch.jar')),
+    '.pom': readFileSync(join(sources, 'switch-pom.xml'), 'utf8').replaceAll('0-SNAPSHOT', version),
   });
 }
 

@@ -124,6 +124,11 @@ export function startCommand(): Command {
     .addOption(
       new Option('--started-by <package>', 'the language of advice').choices(['python', 'java', 'go']).hideHelp(),
     )
+    .addOption(
+      new Option('--broker-port <port>', 'with --brokers and --control: the port of the next broker')
+        .argParser((text, before: readonly number[] = []) => [...before, parsePort(text)])
+        .hideHelp(),
+    )
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
     .addOption(
       new Option('--image [file]', 'read the variables of Kafka images, and their server.properties').hideHelp(),
@@ -206,6 +211,8 @@ export function launchOptions(command: Command): LaunchOptions {
   if (options.withServices === true && options.compose === undefined)
     command.error('error: --with-services needs --compose');
   const control = controlEndpoint(command);
+  if (options.brokerPort !== undefined && (control === undefined || options.brokerPort.length !== options.brokers))
+    command.error('error: --broker-port needs --control, and must be given once for each of --brokers');
   // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
   const isRegistryForSchemas = options.startedBy !== undefined && !options.schemaRegistry;
   return { ...options, isRegistryForSchemas, ...(control && { control }) };

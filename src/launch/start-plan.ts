@@ -23,7 +23,7 @@ import { refuseBusyPorts, refuseControllers } from './plan/refusals.ts';
 import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
-import { testClusterNodes, testDefaults } from './plan/test-nodes.ts';
+import { testClusterNodes, testDefaults, withBrokerPorts } from './plan/test-nodes.ts';
 import type { ContentsTarget, Host } from './running.ts';
 import { withImpliedOptions, type PlanInput } from './plan/plan-input.ts';
 import type { Contents } from '../tools/target/index.ts';
@@ -149,7 +149,7 @@ async function planCluster(
   return {
     ...(options.control === undefined
       ? clusterNodes(common, folders, layout.controller)
-      : testClusterNodes(common, folders, options.controllers)),
+      : withBrokerPorts(testClusterNodes(common, folders, options.controllers), options.brokerPort)),
     schemaRegistry: settings.schemaRegistry,
     newClusterId: folders.clusterId ?? settings.clusterId,
     settings,

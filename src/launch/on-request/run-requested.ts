@@ -26,6 +26,7 @@ export interface Requested {
 const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   host: true,
   port: true,
+  brokerPort: true,
   memory: true,
   from: true,
   remoteStorage: true,

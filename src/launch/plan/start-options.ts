@@ -56,6 +56,8 @@ export interface FindingFlags {
 export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly host?: string;
   readonly port?: number;
+  /** The port of each broker of a test cluster, for ports that are not consecutive; 0 is a free one. */
+  readonly brokerPort?: readonly number[] | undefined;
   readonly dataDir?: string | undefined;
   readonly memory?: true | undefined;
   /** A data folder, of which the nodes get a copy in memory. */

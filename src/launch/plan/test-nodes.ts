@@ -90,3 +90,12 @@ export function testClusterNodes(given: Properties, folders: ClusterFolders, con
   }));
   return { ...nodes, brokers, candidates: controllers === 1 ? undefined : voters.map(candidateOf) };
 }
+
+/** Gives the first listener of each broker its port. */
+export const withBrokerPorts = (nodes: PlannedNodes, ports: readonly number[] = []): PlannedNodes => ({
+  ...nodes,
+  brokers: nodes.brokers.map((broker, index) => ({
+    ...broker,
+    listeners: broker.listeners.map((each, at) => (at === 0 ? { ...each, port: ports[index] ?? each.port } : each)),
+  })),
+});

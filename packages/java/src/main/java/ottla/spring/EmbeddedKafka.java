@@ -28,7 +28,7 @@ public @interface EmbeddedKafka {
     @AliasFor("value")
     int count() default 1;
 
-    /** One for each broker: all 0 for free ports, or consecutive. An earlier context that has them is closed. */
+    /** One for each broker, and 0 is a free port. An earlier context that has them is closed. */
     int[] ports() default {0};
 
     /** Of each topic. */

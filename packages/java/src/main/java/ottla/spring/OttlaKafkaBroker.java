@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClient;
@@ -24,9 +23,9 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import ottla.Ottla;
-import ottla.OttlaBuilder;
 import ottla.OttlaException;
 import ottla.Topic;
 import ottla.UncheckedReads;
@@ -41,12 +40,12 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private final int count;
     private final int partitions;
     private final Set<String> topics = ConcurrentHashMap.newKeySet();
-    private final Map<String, String> configs = new HashMap<>();
+    private final Map<String, String> configs;
     private Runnable restoreProperties = () -> {};
     private boolean isOfAnnotation;
     private boolean hasSchemaRegistry;
     private boolean isSecure;
-    private int firstPort;
+    private int[] ports;
     /** The ports that were asked for, as opposed to free ones. */
     private volatile Set<Integer> fixedPorts = Set.of();
     /** Null unless an annotation has started the broker for a Spring context. */
@@ -59,12 +58,8 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         this.count = count;
         this.partitions = partitions;
         this.topics.addAll(List.of(topics));
-        // The configs of Spring's broker, where a cluster of Ottla has other defaults.
-        configs.put("num.partitions", String.valueOf(partitions));
-        configs.put("group.initial.rebalance.delay.ms", "0");
-        configs.put("default.replication.factor", "1");
-        configs.put("min.insync.replicas", "1");
-        configs.put("offsets.topic.replication.factor", String.valueOf(count));
+        configs = BrokerPlan.defaults(count, partitions);
+        ports = new int[count];
     }
 
     /** For records, waits, faults and the clock. */
@@ -77,14 +72,12 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
 
     @Override
     public OttlaKafkaBroker kafkaPorts(int... ports) {
-        boolean fit = ports.length == count
-                && IntStream.range(0, count).allMatch(i -> ports[i] == (ports[0] == 0 ? 0 : ports[0] + i));
-        if (!fit) {
+        if (ports.length != count) {
             throw new IllegalArgumentException(
-                    "ports must be " + count + " consecutive numbers, or all 0, but are " + Arrays.toString(ports));
+                    "ports must have one number for each of " + count + " brokers, but is " + Arrays.toString(ports));
         }
         checkNotStarted("kafkaPorts");
-        firstPort = ports[0];
+        this.ports = ports.clone();
         return this;
     }
 
@@ -128,19 +121,14 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         if (ottla != null) {
             return;
         }
-        Map<String, String> adapted = BrokerConfigs.adapted(configs, firstPort);
-        fixedPorts = BrokerConfigs.fixedPorts(adapted, firstPort, count);
-        isSecure = BrokerConfigs.isSecure(adapted);
+        BrokerPlan plan = BrokerPlan.of(configs, ports);
+        fixedPorts = plan.fixedPorts();
+        isSecure = plan.isSecure();
         freeFixedPorts();
-        OttlaBuilder options = Ottla.builder().port(adapted.containsKey("listeners") ? 0 : firstPort);
-        if (count != 1) {
-            options.brokers(count);
-        }
         if (hasSchemaRegistry) {
-            options.schemaRegistry();
+            plan.options().schemaRegistry();
         }
-        adapted.forEach(options::config);
-        ottla = options.start();
+        ottla = plan.options().start();
         RUNNING.add(this);
         try {
             addTopics(topics.toArray(String[]::new));
@@ -389,11 +377,22 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         }
     }
 
-    private static void throwFirst(Map<String, Exception> failures) {
+    private void throwFirst(Map<String, Exception> failures) {
         for (Exception failure : failures.values()) {
             if (failure != null) {
-                throw new KafkaException(failure);
+                throw new KafkaException(failure + releaseAdvice(failure), failure);
             }
         }
+    }
+
+    /** Kafka 4 has removed topic configs, and has stricter limits for others. */
+    private String releaseAdvice(Exception failure) {
+        boolean mayHelp = failure.getCause() instanceof InvalidConfigurationException
+                && !configs.containsKey(ProjectRelease.CONFIG);
+        return ProjectRelease.find()
+                .filter(release -> mayHelp && !release.startsWith("4."))
+                .map(release -> "; these are the rules of Kafka 4, and the broker property " + ProjectRelease.CONFIG
+                        + "=" + release + " gives those of the release in this project")
+                .orElse("");
     }
 }

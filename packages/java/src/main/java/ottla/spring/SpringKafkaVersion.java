@@ -13,7 +13,7 @@ final class SpringKafkaVersion {
         // Before 3.1, it is a class that needs Apache Kafka's broker.
         if (!ClassUtils.isPresent(BROKER, loader) || !ClassUtils.resolveClassName(BROKER, loader).isInterface()) {
             throw new IllegalStateException("ottla.spring needs spring-kafka-test 3.1 or newer. "
-                    + "Before Spring Boot 3.2, set the version of that dependency to 3.1.10");
+                    + "Before Spring Boot 3.2, keep Spring's annotation, and add the dependency ottla:ottla-switch");
         }
     }
 }

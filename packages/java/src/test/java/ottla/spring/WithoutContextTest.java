@@ -36,6 +36,6 @@ class WithoutContextTest {
     void wrongTopicsAndPortsAreRefused(EmbeddedKafkaBroker broker) {
         assertInstanceOf(TopicExistsException.class, broker.addTopicsWithResults("orders").get("orders").getCause());
         assertThrows(IllegalArgumentException.class, () -> broker.addTopics(new NewTopic("bills", 1, (short) 3)));
-        assertThrows(IllegalArgumentException.class, () -> new OttlaKafkaBroker(2, 1).kafkaPorts(7000, 7002));
+        assertThrows(IllegalArgumentException.class, () -> new OttlaKafkaBroker(2, 1).kafkaPorts(9092));
     }
 }
