@@ -129,6 +129,7 @@ export function startCommand(): Command {
         .argParser((text, before: readonly number[] = []) => [...before, parsePort(text)])
         .hideHelp(),
     )
+    .addOption(new Option('--default-as <release>', 'like --as, unless anything else names a release').hideHelp())
     .addOption(new Option('--secrets <file>', 'secret configs of a broker that --brokers starts').hideHelp())
     .addOption(
       new Option('--image [file]', 'read the variables of Kafka images, and their server.properties').hideHelp(),

@@ -50,6 +50,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   acls: true,
   config: true,
   as: true,
+  defaultAs: true,
   strict: true,
   stopWithStdin: true,
   contents: true,

@@ -88,6 +88,8 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly secrets?: string;
   /** The release of Apache Kafka whose APIs and versions are offered to clients. */
   readonly as?: string | undefined;
+  /** The release of a project's own broker, for which neither a test nor its run has chosen one. */
+  readonly defaultAs?: string | undefined;
   readonly strict?: true | undefined;
   readonly stopWithStdin?: true;
   /** YAML or JSON files with topics, records, users and groups. */

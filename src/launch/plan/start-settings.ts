@@ -140,8 +140,10 @@ export function gatherConfigs(
 const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partitions';
 
 /** Sets the configs that options stand for. */
-function setChoices(given: Map<string, string>, { as, strict, remoteStorage, control }: StartOptions): void {
-  if (as !== undefined) given.set(imitationConfigs.release, as);
+function setChoices(given: Map<string, string>, options: StartOptions): void {
+  const { strict, remoteStorage, control } = options;
+  const release = options.as ?? given.get(imitationConfigs.release) ?? options.defaultAs;
+  if (release !== undefined) given.set(imitationConfigs.release, release);
   if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
   else if ((remoteStorage === 'memory' || (control && given.has(REMOTE_STORAGE))) && !given.has(METADATA_PARTITIONS))

@@ -33,6 +33,16 @@ class WithoutContextTest {
     }
 
     @Test
+    void aBrokerPropertyChoosesAnotherRelease() throws Exception {
+        NewTopic small = new NewTopic("prices", 1, (short) 1).configs(Map.of("segment.bytes", "4096"));
+        EmbeddedKafkaBroker broker = newBroker(HAS_KRAFT, 1);
+        broker.brokerProperties(Map.of("ottla.as", IS_KAFKA_3 ? "4.0" : "3.9")).afterPropertiesSet();
+        Exception failure = broker.addTopicsWithResults(small).get("prices");
+        broker.destroy();
+        assertThat(failure != null).isEqualTo(IS_KAFKA_3);
+    }
+
+    @Test
     void theGlobalBrokerHasItsTopicsAndTheNodeIdOfSprings() throws Exception {
         // Spring's listener needs a newer launcher than that of Spring Boot 3.0.
         assumeTrue(HAS_KRAFT);

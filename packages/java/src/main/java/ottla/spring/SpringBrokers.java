@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.springframework.util.ReflectionUtils;
 import ottla.Ottla;
+import ottla.OttlaBuilder;
 import ottla.Topic;
 import ottla.UncheckedReads;
 
@@ -84,9 +85,11 @@ public final class SpringBrokers {
         if (ports.length == 1 && !configs.containsKey("broker.id")) {
             configs.putIfAbsent("node.id", "0");
         }
-        ProjectRelease.find().ifPresent(release -> configs.putIfAbsent(ProjectRelease.CONFIG, release));
         BrokerPlan plan = BrokerPlan.of(configs, ports);
-        Ottla ottla = (hasZooKeeper ? plan : withUsablePorts(plan, configs, ports.length)).options().start();
+        OttlaBuilder options = (hasZooKeeper ? plan : withUsablePorts(plan, configs, ports.length)).options();
+        ProjectRelease.find().ifPresent(release -> options.flags("--default-as=" + release));
+        Ottla ottla = options.start();
+        System.getLogger("ottla").log(System.Logger.Level.INFO, "the embedded broker is Ottla, by ottla-switch");
         RUNNING.put(broker, ottla);
         try {
             if (hasZooKeeper) {
