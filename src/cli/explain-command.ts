@@ -1,4 +1,4 @@
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { isError } from '../base/index.ts';
 import { formatAddress, type HttpAddress } from '../adapters/http/index.ts';
 import { printError } from '../launch/index.ts';
@@ -26,7 +26,12 @@ export function explainCommand(): Command {
   for (const command of [group, findings])
     explain.addCommand(
       command
-        .requiredOption('--control <address>', 'the address given to `ottla start --control`', controlAddress)
+        .addOption(
+          new Option('--control <address>', 'the address given to `ottla start --control`')
+            .env('OTTLA_CONTROL_URL')
+            .argParser((text) => controlAddress(text.trim().replace(/^http:\/\/|\/$/g, '')))
+            .makeOptionMandatory(),
+        )
         .addOption(controlTokenOption()),
     );
   return explain;

@@ -30,5 +30,13 @@ export { readStartPlan } from './start-plan.ts';
 export { repeatRuns } from './repeat.ts';
 export { runWithBrokers } from './run.ts';
 export { fenceEarlierBrokers } from './runners/cluster-controller.ts';
-export type { ContentsTarget, ControlledPlan, InitialContents, RunningBrokers, TestKit } from './running.ts';
+export { surroundingRun, type SurroundingRun, type TestBrokerReport } from './test-brokers.ts';
+export type {
+  ContentsTarget,
+  ControlledPlan,
+  InitialContents,
+  ReportFindings,
+  RunningBrokers,
+  TestKit,
+} from './running.ts';
 export type { TopicFlag } from './plan/start-options.ts';

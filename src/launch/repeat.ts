@@ -1,6 +1,6 @@
 /** `ottla run --repeat`: each run is a process of its own, so that it leaves nothing to the next one. */
 import { constants } from 'node:os';
-import { diskFileSystem, readFileIfThere } from '../base/index.ts';
+import { diskFileSystem, readFileIfThere, shellWord } from '../base/index.ts';
 import { MAX_TURBULENCE_SEED, type LaunchOptions } from './plan/start-options.ts';
 import { UserCommand } from './process/user-command.ts';
 import { temporaryFolder } from './process/temporary-folder.ts';
@@ -8,6 +8,15 @@ import { temporaryFolder } from './process/temporary-folder.ts';
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGQUIT'] as const;
 
 const say = (text: string): void => void process.stderr.write(`ottla: ${text}\n`);
+
+/** @param given the words between `ottla` and `--` */
+function commandOfRun(given: readonly string[], seed: number | undefined, words: readonly string[]): string {
+  const kept = given.filter(
+    (word, at) => !/^--(repeat|turbulence)(=|$)/.test(word) && !/^--(repeat|turbulence)$/.test(given[at - 1] ?? ''),
+  );
+  const ofSeed = seed === undefined ? [] : ['--turbulence', String(seed)];
+  return ['ottla', ...kept, ...ofSeed, '--', ...words].map(shellWord).join(' ');
+}
 
 /** Runs this command again and again, with consecutive seeds. Exits with the code of the first run that fails. */
 export async function repeatRuns(
@@ -40,6 +49,7 @@ export async function repeatRuns(
     if (kinds) withFindings.push(`${name}: ${kinds}`);
     if (code === 0 && received === undefined) continue;
     say(`${name} ${received === undefined ? `failed with the exit code ${code}` : `was ended by ${received}`}`);
+    if (received === undefined) say(`to repeat it: ${commandOfRun(own.slice(1), seed, words)}`);
     process.exit(code === 0 && received !== undefined ? 128 + constants.signals[received] : code);
   }
   if (withFindings.length === 0) say(`all ${times} runs passed`);

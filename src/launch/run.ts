@@ -1,5 +1,6 @@
 /** `ottla run`: a start whose ending runs a command of the user. */
 import { resolve } from 'node:path';
+import { diskFileSystem } from '../base/index.ts';
 import { formatAddress } from '../adapters/http/index.ts';
 import { metricsConfigs } from '../services/metrics/index.ts';
 import { registryConfigs } from '../services/registry/index.ts';
@@ -11,6 +12,7 @@ import type { ControlEndpoint, LaunchOptions } from './plan/start-options.ts';
 import { temporaryFolder } from './process/temporary-folder.ts';
 import { UserCommand } from './process/user-command.ts';
 import type { TestKit } from './running.ts';
+import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './test-brokers.ts';
 
 /** Variables of the command, which the broker would read as its own configs. */
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
@@ -21,6 +23,8 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
   // A compose file may refer to them, and its brokers do not read them.
   if (given.compose === undefined)
     for (const name of Object.keys(inherited)) if (OF_APPLICATION.test(name)) Reflect.deleteProperty(process.env, name);
+  // A run inside another one makes its own report.
+  Reflect.deleteProperty(process.env, RUN_VARIABLE);
   const options = withDefaults(given);
   await launch(options, testKit, [], (plan, running, stopping, readyMessage) => {
     // Standard output belongs to the command.
@@ -36,9 +40,13 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
       secureFolder: isSecured && typeof options.secure === 'string' ? resolve(options.secure) : undefined,
     });
     const report = running.watchFindings?.(options);
-    stopping.follow(new UserCommand(words, variables), async (code) =>
-      reportTurbulence(running, (await report?.(code)) ?? code),
-    );
+    const { as, strict, turbulence } = options;
+    const run: SurroundingRun = { folder: temporaryFolder(), as, strict, turbulence };
+    diskFileSystem.makeDirectory(run.folder);
+    stopping.follow(new UserCommand(words, { ...variables, [RUN_VARIABLE]: JSON.stringify(run) }), async (code) => {
+      const ofTests = await readTestBrokerReports(run.folder);
+      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code);
+    });
   });
 }
 

@@ -8,6 +8,7 @@ import type { MetadataImage } from '../metadata/index.ts';
 import type { Plan } from './plan/plan.ts';
 import type { ControlEndpoint, FindingFlags, ProxyEndpoint, StartOptions } from './plan/start-options.ts';
 import type { Stoppable, Stopping } from './process/stopping.ts';
+import type { TestBrokerReport } from './test-brokers.ts';
 import type { Contents } from '../tools/target/index.ts';
 
 /** The process of the command. A runner calls `stopping.started` as soon as a signal must stop its nodes cleanly. */
@@ -52,9 +53,12 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
-  /** Only for brokers of the test kit. Returns the function that reports the findings, and gives the exit code for that of a command. */
-  readonly watchFindings?: (flags: FindingFlags) => (code: number) => Promise<number>;
+  /** Only for brokers of the test kit. */
+  readonly watchFindings?: (flags: FindingFlags) => ReportFindings;
 }
+
+/** Prints the findings, with those of the tests' own brokers, and gives the exit code for that of the command. */
+export type ReportFindings = (code: number, ofTests: readonly TestBrokerReport[]) => Promise<number>;
 
 /** The modules `testing`, `contents` and `kafka-scripts`, which are not in lower layers. Each function loads its code on the first call. */
 export interface TestKit {

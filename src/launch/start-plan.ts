@@ -25,6 +25,7 @@ import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
 import { testClusterNodes, testDefaults, withBrokerPorts } from './plan/test-nodes.ts';
 import type { ContentsTarget, Host } from './running.ts';
+import { withOptionsOfRun } from './test-brokers.ts';
 import { withImpliedOptions, type PlanInput } from './plan/plan-input.ts';
 import type { Contents } from '../tools/target/index.ts';
 
@@ -57,7 +58,7 @@ type Planned = Omit<StartPlan, 'options' | 'fs' | 'isInMemory'>;
 
 /** Logs the warnings, and prepares the folders. Rejects with an error whose message is meant for the user. */
 export async function readStartPlan(given: LaunchOptions, input: StartInput): Promise<StartPlan> {
-  const options = withImpliedOptions(given, input);
+  const options = withImpliedOptions(withOptionsOfRun(given), input);
   const plan = await (options.compose === undefined || input.planCompose === undefined
     ? planNodes(options, input)
     : input.planCompose(options.compose, options, input.logger));

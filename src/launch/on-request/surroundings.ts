@@ -13,7 +13,7 @@ export interface SurroundingsOfTest {
  * `config.providers` can read them.
  */
 const HAS_EFFECT =
-  /^((NODE|UV|SSL|OPENSSL|LD|DYLD|LC|AWS|KAFKA|OTTLA|SCHEMA_REGISTRY)_|(PATH|TZ|LANG|CLUSTER_ID|\w+_PROXY)=)/i;
+  /^((NODE|UV|SSL|OPENSSL|LD|DYLD|LC|AWS|KAFKA|OTTLA|SCHEMA_REGISTRY)_|(PATH|TZ|LANG|CLUSTER_ID|RUN_BY_OTTLA|\w+_PROXY)=)/i;
 
 /** The variables and the working directory of this process, which all its brokers share. */
 export class Surroundings {

@@ -59,7 +59,11 @@ async function withOthers(first: RunningBrokers, plans: readonly StartPlan[], ho
     watchFindings(flags) {
       const { findingsJunit: _, findingKindsFile: __, ...withoutFiles } = flags;
       const reports = all.map((each) => each.watchFindings?.(each === first ? flags : withoutFiles));
-      return (code) => reports.reduce((last, report) => last.then(report), Promise.resolve(code));
+      return async (given, ofTests) => {
+        let code = given;
+        for (const [at, report] of reports.entries()) code = (await report?.(code, at === 0 ? ofTests : [])) ?? code;
+        return code;
+      };
     },
   };
 }

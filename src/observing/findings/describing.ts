@@ -2,6 +2,7 @@
 import { counted, groupBy } from '../../base/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { FINDING_KINDS } from './kinds.ts';
+import type { TestFinding } from './report.ts';
 
 /** More would not fit on a screen. */
 const MAX_LISTED = 5;
@@ -14,9 +15,10 @@ export function describeFindings(findings: readonly Finding[]): string {
     : summariseFindings(findings, 'The method findings lists all.');
 }
 
-export function listFindings(findings: readonly Finding[]): string {
-  const equal = groupBy(findings, ({ kind, severity, fix, client, message, evidence }) =>
+export function listFindings(findings: readonly TestFinding[]): string {
+  const equal = groupBy(findings, ({ kind, severity, fix, client, message, evidence, test }) =>
     JSON.stringify([
+      test,
       kind,
       severity,
       fix,
@@ -65,11 +67,12 @@ export function summariseFindings(findings: readonly Finding[], howToSeeAll: str
 }
 
 function countsOf(ofKind: readonly Finding[]): string {
-  const distinct = (noun: string, nameOf: (finding: Finding) => string | undefined): string[] => {
-    const { size } = new Set(ofKind.flatMap((finding) => nameOf(finding) ?? []));
+  const distinct = (noun: string, valueOf: (finding: TestFinding) => string | undefined): string[] => {
+    const { size } = new Set(ofKind.flatMap((finding) => valueOf(finding) ?? []));
     return size === 0 ? [] : [counted(size, noun)];
   };
   const about = [
+    ...distinct('test', ({ test }) => test),
     ...distinct('client', ({ client }) => client?.id),
     ...distinct('topic', ({ evidence }) => evidence.topic),
     ...distinct('group', ({ evidence }) => evidence.group),
@@ -77,23 +80,27 @@ function countsOf(ofKind: readonly Finding[]): string {
   return `This is one of ${ofKind.length} findings of this kind${about.length === 0 ? '' : `, for ${about.join(', ')}`}.`;
 }
 
+const nameOf = (client: Finding['client']): string => (client?.id ? JSON.stringify(client.id) : 'without an id');
+
 const MAX_NAMED_CLIENTS = 10;
 
 function alsoOf(others: readonly Finding[]): string {
   if (others.length === 0) return '';
-  const ids = others.slice(0, MAX_NAMED_CLIENTS).map(({ client }) => printable(JSON.stringify(client?.id)));
+  const ids = others.slice(0, MAX_NAMED_CLIENTS).map(({ client }) => printable(nameOf(client)));
   return `\n  The same for ${counted(others.length, 'other client')}: ${ids.join(', ')}${others.length > ids.length ? ', ...' : ''}`;
 }
 
-export function describeFinding({ kind, severity, message, fix, count, client, evidence }: Finding): string {
+export function describeFinding({ kind, severity, message, fix, count, client, evidence, test }: TestFinding): string {
   const library = client?.library ? ` (${client.library})` : '';
-  const who = client === null ? '' : `, client ${JSON.stringify(client.id)}${library}`;
+  const who = client === null ? '' : `, client ${nameOf(client)}${library}`;
   const requests = evidence.requests.map(
     ({ at, api, version, nodeId, connection }) =>
       `Request: ${at} ${api} v${version}, connection ${connection} of broker ${nodeId}`,
   );
   const head = `${severity} ${kind}${who}${count > 1 ? `, ${count} times` : ''}`;
-  return [head, message, `Fix: ${fix}`, ...requests].map(printable).join('\n  ');
+  return [head, ...(test === undefined ? [] : [`Test: ${test}`]), message, `Fix: ${fix}`, ...requests]
+    .map(printable)
+    .join('\n  ');
 }
 
 /** Names and keys come from clients. Terminals obey control characters, and XML refuses them. */

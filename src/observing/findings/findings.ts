@@ -8,11 +8,14 @@ import { describeFindings } from './describing.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
 import { Observation } from './observation.ts';
 import type { Report } from './report.ts';
+import { RunReporter } from './run-reporter.ts';
 import { placeKey } from '../traffic/stored-records.ts';
 
 /** Gets the findings of some brokers before a test forgets them. Only `ottla run` has one, because the last check takes time. */
 export interface Archive {
   readonly report: Report;
+  /** Gets `Observation.doubts`. */
+  readonly doubts?: Report;
   readonly sources: Set<Findings>;
   hasSeenRequests: boolean;
 }
@@ -23,6 +26,7 @@ export class Findings {
   readonly #oldEnds = new Map<string, number>();
   #observation: Observation | undefined;
   #archive: Archive | undefined;
+  #reporter: RunReporter | undefined;
 
   constructor(brokers: ObservedBrokers, extra: CheckFactory | undefined) {
     this.#extra = extra;
@@ -42,7 +46,18 @@ export class Findings {
 
   async list(allow: readonly FindingKind[]): Promise<Finding[]> {
     await this.#brokers.ready();
+    this.#reporter?.allow(allow);
     return withoutAllowed(await this.#current(), allow);
+  }
+
+  /** Undefined unless a test has started the brokers under `ottla run`. */
+  get reporter(): RunReporter | undefined {
+    return this.#reporter;
+  }
+
+  /** Call it after the start, and after each clear or reset. */
+  reportTo(folder: string): void {
+    this.#reporter = new RunReporter(folder, this.observation);
   }
 
   get archive(): Archive | undefined {
@@ -56,10 +71,12 @@ export class Findings {
 
   /** Call it before a clear or a reset. */
   async keep(): Promise<void> {
+    this.#reporter?.end(await this.#current());
     const archive = this.#archive;
     if (archive === undefined) return;
     archive.hasSeenRequests ||= this.observation.hasSeenRequests;
     for (const finding of await this.#current()) archive.report.merge(finding);
+    for (const doubt of this.observation.doubts()) archive.doubts?.merge(doubt);
   }
 
   /** Gives the last findings to the archive. */
@@ -67,6 +84,7 @@ export class Findings {
     await this.keep();
     this.#archive?.sources.delete(this);
     this.#archive = undefined;
+    this.#reporter = undefined;
   }
 
   /** Forgets everything about the clients, whose connections are closed. */

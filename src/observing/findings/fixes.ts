@@ -10,6 +10,7 @@ export const FIXES = {
     kafkajs: 'Create the producer with createPartitioner: Partitioners.DefaultPartitioner, not with LegacyPartitioner.',
     'franz-go': 'Use kgo.RecordPartitioner(kgo.StickyKeyPartitioner(nil)), which is the default.',
     sarama: "Set Producer.Partitioner to one that hashes with murmur2, as Java's default does.",
+    'kafka-go': 'Set Balancer: kafka.Murmur2Balancer{} in the Writer.',
     other: "Give all producers of the topic the same partitioner; Java's default hashes keys with murmur2.",
   },
   ownPartition: {
@@ -22,7 +23,9 @@ export const FIXES = {
     kafkajs: 'Create the producer with idempotent: true and maxInFlightRequests: 1.',
     'franz-go': 'Remove kgo.DisableIdempotentWrite().',
     sarama: 'Set Producer.Idempotent = true, Producer.RequiredAcks = sarama.WaitForAll and Net.MaxOpenRequests = 1.',
-    other: 'Turn on idempotence in the producer (enable.idempotence=true).',
+    'kafka-go':
+      'kafka-go has no idempotent producer. Let consumers drop repeated records, or use a library that has one, such as franz-go.',
+    other: 'Turn on idempotence in the producer, if its library has it; most call it enable.idempotence.',
   },
   sendAgain: {
     java: 'Check the result of each send(), and send a failed record again. Leave retries at its default.',
@@ -51,12 +54,14 @@ export const FIXES = {
     kafkajs: 'Subscribe with fromBeginning: true.',
     'franz-go': 'Use kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()).',
     sarama: 'Set Consumer.Offsets.Initial = sarama.OffsetOldest.',
+    'kafka-go': 'Set StartOffset: kafka.FirstOffset in the ReaderConfig.',
     other: 'Set auto.offset.reset=earliest.',
   },
   readCommitted: {
     kafkajs: 'Create the consumer without readUncommitted: true.',
     'franz-go': 'Use kgo.FetchIsolationLevel(kgo.ReadCommitted()).',
     sarama: 'Set Consumer.IsolationLevel = sarama.ReadCommitted.',
+    'kafka-go': 'Set IsolationLevel: kafka.ReadCommitted in the ReaderConfig.',
     other: 'Set isolation.level=read_committed.',
   },
   pollInterval: {
@@ -83,6 +88,7 @@ export const FIXES = {
     kafkajs: 'Send with acks: -1, which is the default.',
     'franz-go': 'Use kgo.RequiredAcks(kgo.AllISRAcks()).',
     sarama: 'Set Producer.RequiredAcks = sarama.WaitForAll.',
+    'kafka-go': 'Set RequiredAcks: kafka.RequireAll in the Writer.',
     other: 'Set acks=all.',
   },
   topicName: {

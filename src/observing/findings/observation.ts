@@ -39,14 +39,17 @@ const DEPENDENT_KINDS = { members: KINDS_OF_MEMBERS, fetches: ['read-aborted'], 
 
 export class Observation {
   readonly account: Account;
+  /** Called after the first proven finding of each kind. */
+  onNewKind: (() => void) | undefined;
   readonly #brokers: ObservedBrokers;
-  readonly #report = new Report();
+  readonly #report = new Report(() => this.onNewKind?.());
   readonly #stored: StoredRecords;
   readonly #clients = new Clients((link) => this.#closed(link));
   readonly #writes: Writes;
   readonly #lostWrites: LostWrites;
   readonly #departures: Departures;
   readonly #reads: AbortedReads;
+  readonly #unknownTopics: UnknownTopics;
   readonly #checks: readonly Check[];
   readonly #ofUnreadRecords: readonly Check[];
   readonly #checksByApi = new Map<number, Check[]>();
@@ -65,6 +68,7 @@ export class Observation {
     this.#lostWrites = new LostWrites(context);
     this.#departures = new Departures(context, brokers);
     this.#reads = reads;
+    this.#unknownTopics = new UnknownTopics(context);
     this.#ofUnreadRecords = [
       new Skips(context, oldEnds),
       new AutomaticTopics(
@@ -82,7 +86,7 @@ export class Observation {
       reads,
       this.#departures,
       ...this.#ofUnreadRecords,
-      new UnknownTopics(context),
+      this.#unknownTopics,
       ...(extra === undefined ? [] : [extra(context)]),
     ];
     for (const check of this.#checks)
@@ -156,6 +160,32 @@ export class Observation {
     while (this.#lostWrites.awaitsClose && systemClock.elapsed() < closedMs) await sleep(systemClock, RECHECK_MS);
     await this.#awaitLeaders();
     await this.inspect();
+    return this.#withStanding(standing);
+  }
+
+  /** Like `findings`, for a process that cannot wait. */
+  findingsNow(): Finding[] {
+    this.#writes.scanNow(new Set(this.#stored.topics().map(({ id }) => id)));
+    for (const check of this.#checks) check.inspect?.();
+    return this.#withStanding(new Report());
+  }
+
+  /** The findings that no later request can undo. */
+  proven(): Finding[] {
+    return this.#report.findings;
+  }
+
+  /** What is a finding only with a setting of the client that no request shows. */
+  doubts(): Finding[] {
+    return this.#unknownTopics.doubts.findings;
+  }
+
+  /** Whether the test has made a node, a disk or the network fail. */
+  hasHadFailureSince(ms: number): boolean {
+    return !this.#brokers.isCalmSince(ms) || this.#brokers.hasDiskFault();
+  }
+
+  #withStanding(standing: Report): Finding[] {
     for (const check of this.#checks) check.standing?.(standing);
     const all = new Report();
     for (const finding of [...this.#report.findings, ...standing.findings]) all.merge(finding);

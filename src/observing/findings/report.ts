@@ -16,16 +16,24 @@ export interface Observed extends Omit<Partial<FindingEvidence>, 'requests' | 'k
   readonly count?: number;
 }
 
+/** `ottla run` adds the name of the test, if it is known. */
+export type TestFinding = Finding & { readonly test?: string | undefined };
+
 /** Findings that agree in these are counted as one. */
-function keyOf({ kind, severity, client, fix, message, evidence }: Finding): string {
+export function keyOf({ kind, severity, client, fix, message, evidence, test }: TestFinding): string {
   const { topic, group, transactionalId } = evidence;
-  return JSON.stringify([kind, severity, client?.id ?? message, fix, topic, group, transactionalId]);
+  return JSON.stringify([kind, severity, client?.id ?? message, fix, topic, group, transactionalId, test]);
 }
 
 /** Collects findings, up to a limit for each kind. */
 export class Report {
   readonly #findings = new Map<string, Finding>();
   readonly #counts = new Map<FindingKind, number>();
+  readonly #onNewKind: (() => void) | undefined;
+
+  constructor(onNewKind?: () => void) {
+    this.#onNewKind = onNewKind;
+  }
 
   /** Errors first, and otherwise in the order in which they were found. */
   get findings(): Finding[] {
@@ -68,7 +76,7 @@ export class Report {
     });
   }
 
-  merge(finding: Finding): void {
+  merge(finding: TestFinding): void {
     const { kind } = finding;
     const key = keyOf(finding);
     const known = this.#findings.get(key);
@@ -81,6 +89,7 @@ export class Report {
     if (kept >= 2 * MAX_FINDINGS_OF_KIND) return;
     this.#counts.set(room, kept + 1);
     this.#findings.set(key, finding);
+    if (kept === 0) this.#onNewKind?.();
   }
 
   clear(): void {

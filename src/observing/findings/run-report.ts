@@ -1,13 +1,13 @@
-/** The findings of `ottla run`: those of all tests of its command, also from before a reset and from forks. */
+/** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
 import { dirname, resolve } from 'node:path';
 import { diskFileSystem } from '../../base/index.ts';
-import type { FindingFlags } from '../../launch/index.ts';
+import type { FindingFlags, ReportFindings, TestBrokerReport } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { listFindings, summariseFindings } from './describing.ts';
 import type { Archive, Findings } from './findings.ts';
 import { findingsXml } from './junit.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
-import { Report } from './report.ts';
+import { Report, type TestFinding } from './report.ts';
 
 const EXIT_FINDINGS = 3;
 const HOW_TO_SEE_ALL = 'To see each finding, add --all-findings. To accept a kind, add --allow-findings KIND.';
@@ -16,17 +16,23 @@ const NO_CLIENT: Finding = {
   kind: 'incomplete',
   severity: 'warning',
   message: 'Nothing was checked, because no client has connected.',
-  fix: 'Use the address in KAFKA_BOOTSTRAP_SERVERS, or ask the brokers that the tests start themselves for their findings.',
+  fix: 'Use the address in KAFKA_BOOTSTRAP_SERVERS, or start a test broker of Ottla in the tests.',
   count: 1,
   client: null,
   evidence: { offsets: [], requests: [] },
+};
+
+const UNCHECKED: Finding = {
+  ...NO_CLIENT,
+  message: 'The last requests to a test broker were not checked, because it was killed or has not stopped.',
+  fix: 'Stop the broker at the end of its tests.',
 };
 
 /**
  * Throws FileError before the command has run if the report cannot be written. Returns the function that reports after the command,
  * and turns its exit code into that of the run.
  */
-export function watchFindings(findings: Findings, flags: FindingFlags): (code: number) => Promise<number> {
+export function watchFindings(findings: Findings, flags: FindingFlags): ReportFindings {
   const allow = allowedKinds({ allow: (flags.allowFindings ?? []) as readonly FindingKind[] });
   const path = flags.findingsJunit && resolve(flags.findingsJunit);
   if (path) {
@@ -35,14 +41,25 @@ export function watchFindings(findings: Findings, flags: FindingFlags): (code: n
     diskFileSystem.replaceFile(path, '');
     diskFileSystem.remove(path);
   }
-  const archive: Archive = { report: new Report(), sources: new Set(), hasSeenRequests: false };
+  const doubts = new Report();
+  const archive: Archive = { report: new Report(), doubts, sources: new Set(), hasSeenRequests: false };
   findings.keepIn(archive);
-  return async (code) => {
+  return async (code, ofTests) => {
     for (const source of archive.sources) await source.end();
-    if (!archive.hasSeenRequests && (path || flags.failOnFindings === true)) archive.report.merge(NO_CLIENT);
+    for (const report of ofTests as readonly TestBrokerReport<TestFinding>[]) {
+      for (const finding of report.findings) archive.report.merge(finding);
+      for (const doubt of report.doubts) doubts.merge(doubt);
+      if (report.state === 'unchecked') archive.report.merge({ ...UNCHECKED, test: report.test });
+    }
+    if (!archive.hasSeenRequests && ofTests.length === 0 && (path || flags.failOnFindings === true))
+      archive.report.merge(NO_CLIENT);
     const found = withoutAllowed(archive.report.findings, allow);
-    const text = flags.allFindings === true ? listFindings(found) : summariseFindings(found, HOW_TO_SEE_ALL);
-    if (found.length > 0) await new Promise((written) => process.stderr.write(`ottla: ${text}\n`, written));
+    const print = async (head: string, shown: readonly Finding[]): Promise<void> => {
+      const text = flags.allFindings === true ? listFindings(shown) : summariseFindings(shown, HOW_TO_SEE_ALL);
+      if (shown.length > 0) await new Promise((written) => process.stderr.write(`ottla: ${head}${text}\n`, written));
+    };
+    await print('unproven, and without effect on the exit code: ', withoutAllowed(doubts.findings, allow));
+    await print('', found);
     if (flags.findingKindsFile !== undefined)
       diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
     if (path) diskFileSystem.replaceFile(path, findingsXml(archive.report.findings, allow));

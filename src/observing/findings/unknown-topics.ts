@@ -4,20 +4,18 @@
  */
 import { ApiVersions, JoinGroup, Metadata, Produce } from '../../wire/messages/index.ts';
 import { BoundedMap } from '../traffic/bounded-map.ts';
-import type { Link, SeenRequest } from '../traffic/clients.ts';
+import { KAFKA_GO, type Link, type SeenRequest } from '../traffic/clients.ts';
 import type { Exchange } from '../traffic/exchange.ts';
 import { subscribedIn } from '../traffic/member-requests.ts';
 import type { Check, CheckContext } from './check.ts';
 import { FIXES } from './fixes.ts';
-import type { Observed, Report } from './report.ts';
+import { Report, type Observed } from './report.ts';
 
 const MAX_TOPICS = 10_000;
 
-/** kafka-go sends no name. Its Reader joins and then asks for the partitions on one connection; its Writer has a newer Metadata. */
-const KAFKA_GO = { apiVersions: 0, maxJoinGroup: 2, readerMetadata: 6, writerMetadata: 8 } as const;
-
 const FAILURES = {
   subscribe: 'subscribe() of kafkajs throws UNKNOWN_TOPIC_OR_PARTITION',
+  send: 'send() of kafkajs throws UNKNOWN_TOPIC_OR_PARTITION unless it may retry',
   reader: 'a Reader of kafka-go gets no partition of it, and keeps waiting',
   writer: 'WriteMessages of kafka-go returns UnknownTopicOrPartition',
 } as const;
@@ -32,6 +30,8 @@ interface Created {
 
 export class UnknownTopics implements Check {
   readonly apis = [ApiVersions, JoinGroup, Metadata, Produce];
+  /** The first sends of kafkajs. No request shows whether its producer has retries. */
+  readonly doubts = new Report();
   readonly #context: CheckContext;
   readonly #ofKafkaGo = new WeakMap<Link, 'connected' | 'joined'>();
   /** By name, until the client has shown what it is. */
@@ -66,6 +66,7 @@ export class UnknownTopics implements Check {
 
   clear(): void {
     this.#created.clear();
+    this.doubts.clear();
   }
 
   #callOf({ client, link, version }: SeenRequest): keyof typeof FAILURES | undefined {
@@ -86,7 +87,10 @@ export class UnknownTopics implements Check {
       const created = this.#created.get(name);
       if (created?.request.client !== client) continue;
       if (created.hasOtherAsker) created.isWritten = true;
-      else this.#created.delete(name);
+      else {
+        this.#created.delete(name);
+        this.doubts.add(findingOf(name, 'send', created.request));
+      }
     }
     for (const topic of subscribedIn(exchange, () => undefined)) {
       const created = this.#created.get(topic);
@@ -102,7 +106,7 @@ const findingOf = (topic: string, call: keyof typeof FAILURES, request: SeenRequ
   severity: 'warning',
   client: request.client,
   message:
-    `This passes here, and fails on Apache Kafka with KRaft: the client's request has created the topic ${topic}. Apache Kafka ` +
+    `This passes here, and ${call === 'send' ? 'can fail' : 'fails'} on Apache Kafka with KRaft: the client's request has created the topic ${topic}. Apache Kafka ` +
     `reports such a topic as unknown at first, and ${FAILURES[call]}.`,
   fix: FIXES.createTopic,
   topic,

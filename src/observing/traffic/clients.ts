@@ -4,7 +4,7 @@ import type { ConnectionContext } from '../../server/index.ts';
 import { ApiVersions, ListOffsets, Metadata, OffsetFetch } from '../../wire/messages/index.ts';
 import type { Exchange } from './exchange.ts';
 
-export type Library = 'java' | 'librdkafka' | 'kafkajs' | 'franz-go' | 'sarama';
+export type Library = 'java' | 'librdkafka' | 'kafkajs' | 'franz-go' | 'sarama' | 'kafka-go';
 
 /** By the name in ApiVersions (KIP-511), or else by the default client id. */
 const LIBRARIES: readonly (readonly [RegExp, Library])[] = [
@@ -12,12 +12,16 @@ const LIBRARIES: readonly (readonly [RegExp, Library])[] = [
   [/rdkafka|^confluent-kafka-/, 'librdkafka'],
   [/^kgo$/, 'franz-go'],
   [/^sarama$/, 'sarama'],
+  [/segmentio\/kafka-go/, 'kafka-go'],
 ];
 
 export const libraryOf = (name: string): Library | undefined => LIBRARIES.find(([pattern]) => pattern.test(name))?.[1];
 
 /** kafkajs sends no name. Only Java's client 2.0, which Kafka 4 does not support, has the same two highest versions. */
 const KAFKAJS = { apiVersions: 2, metadata: 6 } as const;
+
+/** kafka-go sends no name. Its Reader joins and then asks for the partitions on one connection; its Writer has a newer Metadata. */
+export const KAFKA_GO = { apiVersions: 0, maxJoinGroup: 2, readerMetadata: 6, writerMetadata: 8 } as const;
 
 /** A consumer sends these between its assignment and its first fetch. */
 const LOOKUPS: ReadonlySet<number> = new Set(
@@ -96,8 +100,12 @@ export class Client {
       this.#software = `${name} ${release}`;
       this.#library = libraryOf(name);
     } else if (api.apiKey === ApiVersions.request.apiKey) this.#apiVersionsVersion = version;
-    else if (api.apiKey === Metadata.request.apiKey && version === KAFKAJS.metadata)
-      if (this.#apiVersionsVersion === KAFKAJS.apiVersions) this.#software = this.#library = 'kafkajs';
+    else if (api.apiKey === Metadata.request.apiKey) {
+      if (version === KAFKAJS.metadata && this.#apiVersionsVersion === KAFKAJS.apiVersions)
+        this.#software = this.#library = 'kafkajs';
+      if (version === KAFKA_GO.writerMetadata && this.#apiVersionsVersion === KAFKA_GO.apiVersions)
+        this.#library ??= 'kafka-go';
+    }
   }
 }
 

@@ -1,4 +1,4 @@
-/** Reads how long the running test or hook may take, so that a wait can fail before its runner does, and say what is missing. */
+/** Reads the name of the running test, and how long it may take, so that a wait can fail before its runner does, and say what is missing. */
 import { systemClock } from '../../base/index.ts';
 
 export interface TestLimit {
@@ -15,6 +15,7 @@ interface JestStep {
 }
 
 interface VitestTask {
+  readonly name?: string;
   readonly concurrent?: boolean;
 }
 
@@ -65,6 +66,14 @@ function vitestLimit(): TestLimit | undefined {
   if (vitestStep === undefined || vitestStep.task !== task || task?.concurrent === true) return undefined;
   const { ms, startedMs } = vitestStep;
   return { ms, startedMs, runner: 'Vitest', howToRaise: 'set testTimeout and hookTimeout to 30_000 in its config' };
+}
+
+/** Undefined outside Jest and Vitest, and for concurrent tests. */
+export function testName(): string | undefined {
+  const task = globals.__vitest_worker__?.current;
+  if (task !== undefined) return task.concurrent === true ? undefined : task.name;
+  const ofJest = globals[Symbol.for('$$jest-matchers-object')] as { state?: { currentTestName?: string } } | undefined;
+  return Array.isArray(jestHandlers) && jestStep === undefined ? undefined : ofJest?.state?.currentTestName;
 }
 
 /** Undefined without a limit, and if the runner does not tell it. */

@@ -1,6 +1,7 @@
 /** Translates the options of `startBroker` and `startCluster` for the planner, and its messages back. */
 import { isError, MAX_PORT, silentLogger } from '../../base/index.ts';
-import { MAX_BROKERS, MAX_CONTROLLERS, readStartPlan, type LaunchOptions } from '../../launch/index.ts';
+import { MAX_BROKERS, MAX_CONTROLLERS, readStartPlan, surroundingRun, type LaunchOptions } from '../../launch/index.ts';
+import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
   anyJson,
@@ -104,9 +105,10 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
     if (isError(error, 'UnusableConfigError')) error.message = inOptions(error.message);
     throw error;
   });
-  const turbulenceSeed = turbulence && seedOf(turbulence);
+  const turbulenceSeed = turbulence === undefined ? plan.options.turbulence : seedOf(turbulence);
   // Jest and Vitest do not tell a broker that a test has failed, and without the seed nobody could repeat it.
-  if (turbulenceSeed !== turbulence?.seed) warn(logger, `turbulence has the random seed ${turbulenceSeed}`);
+  if (turbulence !== undefined && turbulenceSeed !== turbulence.seed)
+    warn(logger, `turbulence has the random seed ${turbulenceSeed}`);
   const proxy = options.proxy === true ? ANY_LOCAL_PORT : undefined;
   return { settings: { ...plan, logger, security: credentials, turbulenceSeed, proxy }, contents: contents.splice(0) };
 }
@@ -117,6 +119,8 @@ function startOptionsOf(options: TestClusterOptions, defaultBrokers: number | un
   const port = Number(options.port ?? 0);
   check(between(0, MAX_PORT), port, 'port');
   const config = propertiesOf(options.config);
+  if (options.strict === false && surroundingRun()?.strict && !config.has(imitationConfigs.strict))
+    config.set(imitationConfigs.strict, 'false');
   if (options.stampRecords === true) config.set('log.message.timestamp.type', 'LogAppendTime');
   if (options.schemaRegistry === true && !config.has(registryConfigs.listener))
     config.set(registryConfigs.listener, '127.0.0.1:0');

@@ -1,5 +1,6 @@
 /** The HTTP control API of a test broker. Its listener refuses the requests of web pages. */
 import { createHash, timingSafeEqual } from 'node:crypto';
+import { unescape } from 'node:querystring';
 import { Hono } from 'hono';
 import { isLoopback, parseAddress, silentLogger, systemClock, type Logger } from '../../base/index.ts';
 import { readBody } from '../../adapters/http/index.ts';
@@ -22,6 +23,8 @@ export interface ControlAppOptions {
   readonly brokers?: Brokers;
   /** The warnings about the test that no response has carried yet. */
   readonly pendingWarnings?: Set<string>;
+  /** Gets the name of a test, which the packages send percent-encoded in the header `ottla-test`. */
+  readonly onTest?: (name: string) => void;
   /** The ids of snapshots are above this number. */
   readonly snapshotIdBase?: number;
 }
@@ -36,6 +39,11 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
   };
   const app = new Hono();
   app.use(async ({ req }, next) => refusalOf(req.raw, token) ?? next());
+  app.use(async ({ req }, next) => {
+    const test = req.header('ottla-test');
+    if (test) options.onTest?.(unescape(test));
+    await next();
+  });
   app.get('/', ({ json, req }) =>
     json(overviewOf(known.brokers.find(req.query('broker') ?? MAIN_BROKER), pendingWarnings.size > 0)),
   );

@@ -73,7 +73,8 @@ async function withControl(
   const controlled = nodes.isCluster ? testCluster(kit) : testBroker(kit);
   const brokers = new Brokers(controlled);
   const snapshotIdBase = SNAPSHOT_IDS + systemRandom.below(SNAPSHOT_IDS);
-  const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase };
+  const onTest = (name: string): void => void (kit.traffic.namedTest = name);
+  const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase, onTest };
   const http = new HttpListener({
     name: 'the control API',
     listener,

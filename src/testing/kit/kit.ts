@@ -124,6 +124,7 @@ export class Kit {
     const state = saved ?? (await this.save());
     const fork = await new Kit(forkSettings(settings), this.traffic.usedProducerIds).#start([], state);
     fork.traffic.findings.keepIn(this.traffic.findings.archive);
+    fork.traffic.namedTest = this.traffic.namedTest;
     return fork;
   }
 
@@ -186,7 +187,8 @@ export class Kit {
 
   async stop(): Promise<void> {
     const mistake = this.traffic.emptyReads.takeMistake();
-    if (this.traffic.findings.archive !== undefined) await this.traffic.findings.end();
+    if ((this.traffic.findings.archive ?? this.traffic.findings.reporter) !== undefined)
+      await this.traffic.findings.end();
     if (this.proxy !== undefined) await this.proxy.close();
     const stopped = this.nodes.stop();
     this.traffic.faults.end();
@@ -203,10 +205,11 @@ export class Kit {
     this.proxy = await startProxy(proxy, nodes.first.settings, brokers, logger);
   }
 
-  /** Begins the faults and the turbulence that the options ask for. */
+  /** Begins the faults and the turbulence that the options ask for, and the report to a surrounding run. */
   #startFaults(): void {
     const { initialFaults = [], turbulenceSeed } = this.nodes.settings;
-    const { faults } = this.traffic;
+    const { faults, findings, run } = this.traffic;
+    if (run !== undefined) findings.reportTo(run.folder);
     if (this.#hunter !== undefined) faults.add(this.#hunter.decide);
     try {
       const unused = new Set(this.unusedRules);

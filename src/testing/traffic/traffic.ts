@@ -1,17 +1,19 @@
 import type { Clock, FaultHook } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
 import type { GroupEvent } from '../../groups/index.ts';
+import { surroundingRun, type SurroundingRun } from '../../launch/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import type { StoreFault, StoreOperation } from '../../adapters/object-store/index.ts';
 import type { Interceptor, RunRequest } from '../../server/index.ts';
 import type { Events } from '../faults/events.ts';
-import { Faults } from '../faults/faults.ts';
+import { Faults, type FaultsOptions } from '../faults/faults.ts';
 import { Exchange, Findings, GroupHistory, type Account } from '../../observing/index.ts';
 import { warn } from '../../services/input/index.ts';
 import type { BrokerHooks } from '../nodes/broker-node.ts';
 import type { Nodes } from '../nodes/nodes.ts';
 import { hasMemoryStore, type KitSettings } from '../nodes/settings.ts';
 import { Recorder } from '../recording/recorder.ts';
+import { testName } from '../access/test-runner.ts';
 import type { Activity } from '../access/waiting.ts';
 import type { Turbulence } from '../turbulence/turbulence.ts';
 import { EmptyReads } from './empty-reads.ts';
@@ -49,6 +51,10 @@ export class Traffic implements BrokerHooks {
   /** It stays after its stop, for its report. */
   turbulence: Turbulence | undefined;
   readonly findings: Findings;
+  /** The `ottla run` whose command has started these brokers. */
+  readonly run: SurroundingRun | undefined;
+  /** The test that has last used the control API, if its package names it. */
+  namedTest: string | undefined;
   readonly usedProducerIds: Set<number>;
   readonly #activity: Activity;
   readonly #observers: readonly Observer[];
@@ -60,6 +66,7 @@ export class Traffic implements BrokerHooks {
     const config = brokers[0]?.config as BrokerConfig;
     const names = (topicId: string): string | undefined => image()?.topics.byId(topicId)?.name;
     const nodeIds = brokers.map((broker) => broker.config.get('node.id'));
+    this.run = hunter === undefined ? surroundingRun() : undefined;
     this.recorder = new Recorder(clock);
     this.history = new GroupHistory(clock, config.get('group.initial.rebalance.delay.ms'));
     this.returning = new ReturningClients(logger);
@@ -75,7 +82,7 @@ export class Traffic implements BrokerHooks {
       logger,
       turbulence: () => this.turbulence,
       showsGaps: hunter !== undefined,
-      onChange: hunter?.onChange,
+      onChange: this.run === undefined ? hunter?.onChange : this.#reportChange,
       checkNames: ({ topic, group }) => {
         if (topic !== undefined) this.emptyReads.noteUse(topic, `a fault for ${topic} has changed no request`);
         const doubt = group === undefined ? undefined : this.history.doubtOf(group);
@@ -96,6 +103,11 @@ export class Traffic implements BrokerHooks {
     return this.findings.observation.account;
   }
 
+  readonly #reportChange: FaultsOptions['onChange'] = (_, { clientId }, isOfTurbulence) => {
+    if (isOfTurbulence && this.turbulence?.seed === this.run?.turbulence) this.findings.reporter?.disturbed();
+    else this.findings.reporter?.provoked(clientId ?? '');
+  };
+
   readonly onGroupEvent = (event: GroupEvent): void => {
     this.history.changed(event);
     this.findings.observation.groupChanged(event);
@@ -114,6 +126,7 @@ export class Traffic implements BrokerHooks {
     const observed = this.#activity.observed((frame, connection, run) => {
       const exchange = Exchange.read(frame, connection);
       if (exchange === undefined) return run();
+      this.findings.reporter?.requested(this.namedTest ?? testName());
       for (const observer of this.#observers) observer.requested(exchange);
       const runObserved: RunRequest = (change, other) =>
         run((given) => {

@@ -160,7 +160,7 @@ test('the console shows the findings', async () => {
   }, 120_000);
 
   test('passes with an allowed kind, which ottla explain findings still shows', async () => {
-    const script = `"$0" --eval "$1" && "$0" "${COMMAND}" explain findings --control "\${OTTLA_CONTROL_URL#http://}"`;
+    const script = `"$0" --eval "$1" && "$0" "${COMMAND}" explain findings`;
     const run = ottla([
       'run',
       '--fail-on-findings',
