@@ -58,6 +58,12 @@ export interface Composition {
   readonly warnings: readonly string[];
 }
 
+/** For `port_for` of pytest-docker: the ports on the host, by service and by the port of its container. */
+function publishedLine(services: readonly Service[]): string {
+  const portsOf = ({ ports }: Service): object => Object.fromEntries(ports.map(({ target, port }) => [target, port]));
+  return `Published: ${JSON.stringify(Object.fromEntries(services.map((each) => [each.name, portsOf(each)])))}`;
+}
+
 interface Node extends ServiceBroker {
   readonly redpanda: Redpanda | undefined;
 }
@@ -200,6 +206,7 @@ export function readCompose(files: readonly string[], options: StartOptions, env
         (names) => `Left out, because they need Kafka in a container: ${names}; see ottla compose-override`,
       ),
       ...ofProfiles,
+      ...(options.startedBy === 'python' ? [publishedLine(active.filter((each) => taken.has(each.name)))] : []),
       ...unread
         .filter((each) => !independent.includes(each))
         .map(

@@ -2,22 +2,25 @@
 
 import asyncio
 import json
+import os
 import re
 import threading
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
-from http.client import HTTPConnection, HTTPException
-from typing import Any
-from urllib.parse import urlencode
+from http.client import HTTPException, HTTPResponse
+from typing import Any, cast
+from urllib.parse import quote, urlencode
 
 from . import _shared
 from ._json import json_text, json_value
+from ._unmocked import Channel
 from ._warnings import OttlaWarning, warn
 
 # How long a process may take for an answer, in addition to the timeout of a wait.
 _ANSWER_SECONDS = 120.0
 _OPTIONAL_SECONDS = 10.0
+_MAX_TEST_NAME = 500
 # A socket takes at most 2**31 milliseconds.
 _MAX_SOCKET_SECONDS = 2_000_000
 # By the first letters of a unit.
@@ -120,21 +123,29 @@ class Control:
         if self.ended.is_set():
             raise OttlaError("the broker does not answer; it may have stopped (its output has ended)")
         query = "" if self.fork is None else "?" + urlencode({"broker": self.fork})
-        # Not urllib, which would follow http_proxy.
-        connection = HTTPConnection(self.host, self.port, timeout=limit)
-        headers = {"content-type": "application/json"}
+        host = f"[{self.host}]" if ":" in self.host else self.host
+        headers = {
+            "host": f"{host}:{self.port}",
+            "content-type": "application/json",
+            "content-length": len(body or b""),
+        }
+        # For the findings of `ottla run`.
+        if test := os.environ.get("PYTEST_CURRENT_TEST"):
+            headers["ottla-test"] = quote(test.rpartition(" ")[0][:_MAX_TEST_NAME], errors="replace")
         if self.token:
             headers["authorization"] = f"Bearer {self.token}"
+        head = [f"{method} /{operation}{query} HTTP/1.1", *(f"{name}: {value}" for name, value in headers.items())]
         try:
-            connection.request(method, f"/{operation}{query}", body, headers)
-            response = connection.getresponse()
-            answer = json.load(response)
+            # Not urllib, which would follow http_proxy, and not HTTPConnection, which pook and others replace.
+            with Channel(self.host, self.port, limit) as channel:
+                channel.send("\r\n".join([*head, "", ""]).encode() + (body or b""))
+                with HTTPResponse(cast(Any, channel)) as response:
+                    response.begin()
+                    answer = json.load(response)
         except TimeoutError as error:
             raise OttlaError(f"the broker has not answered /{operation} in {limit:g} s; it may be paused") from error
         except (OSError, HTTPException) as error:
             raise OttlaError(f"the broker does not answer; it may have stopped ({error})") from error
-        finally:
-            connection.close()
         for warning in answer.pop("warnings", ()):
             warn(OttlaWarning(warning))
         if response.status != 200:

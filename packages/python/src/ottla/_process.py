@@ -16,6 +16,7 @@ from tempfile import mkdtemp
 
 from ._control import OttlaError
 from ._shared import STOP_SECONDS, Connection, keeper, kill
+from ._unmocked import real_files
 
 _START_SECONDS = 120
 _KEPT_LINES = 200
@@ -40,7 +41,8 @@ def command() -> list[str]:
 def _delete(folder: str | None, owner_pid: int) -> None:
     """A forked copy of this process must leave the folder to the original."""
     if folder is not None and os.getpid() == owner_pid:
-        shutil.rmtree(folder, ignore_errors=True)
+        with real_files():
+            shutil.rmtree(folder, ignore_errors=True)
 
 
 class _OwnProcess:
@@ -75,7 +77,11 @@ class _OwnProcess:
 class Process:
     """`ottla start` with a control API. It ends with its input, so also when this process is killed."""
 
-    def __init__(self, flags: Sequence[str], *, is_secure: bool = False) -> None:
+    @real_files()
+    def __init__(
+        self, flags: Sequence[str], *, is_secure: bool = False, variables: Mapping[str, str] | None = None
+    ) -> None:
+        """A broker with `variables` gets a process of its own."""
         fixed = ["--control=127.0.0.1:0", "--stop-with-stdin", "--log-format=text", "--started-by=python"]
         self.keys = mkdtemp(prefix="ottla-") if is_secure else None
         """The folder of --secure."""
@@ -83,13 +89,15 @@ class Process:
         if self.keys is not None:
             fixed.append(f"--secure={self.keys}")
         flags = [*fixed, *flags]
-        variables = {name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)}
+        can_share = variables is None
+        if variables is None:
+            variables = {name: value for name, value in os.environ.items() if not _SETTINGS.fullmatch(name)}
         self.control_port = 0
         self._owner_pid: int | None = os.getpid()
         """None after `stop`."""
         self._is_ready = False
         try:
-            shared = keeper.request(command(), flags, variables)
+            shared = keeper.request(command(), flags, variables) if can_share else None
             # A broker that ends before it is ready needs a process of its own, which also reports a failure.
             if shared is None or (self._follow(shared) and not self._is_ready):
                 self._follow(_OwnProcess(flags, variables))

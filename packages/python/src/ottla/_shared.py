@@ -1,9 +1,9 @@
 """The process that starts brokers on request, so that only the first one waits for Node."""
 
+import io
 import json
 import os
 import re
-import socket
 import subprocess
 import sys
 import threading
@@ -11,6 +11,7 @@ from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from typing import Any, TextIO
 
+from ._unmocked import Channel
 from ._warnings import OttlaWarning, warn
 
 STOP_SECONDS = 30.0
@@ -34,8 +35,8 @@ class _Child(subprocess.Popen[bytes]):
 class Connection:
     """The input and the output of one broker in a shared process."""
 
-    def __init__(self, channel: socket.socket, owner: _Child) -> None:
-        self.output: TextIO = channel.makefile(encoding="utf-8", errors="replace")
+    def __init__(self, channel: Channel, owner: _Child) -> None:
+        self.output: TextIO = io.TextIOWrapper(io.BufferedReader(channel), encoding="utf-8", errors="replace")
         self._channel = channel
         self.child = owner
         self._pid = os.getpid()
@@ -46,7 +47,7 @@ class Connection:
             # A forked copy of this process does not own the broker.
             if os.getpid() == self._pid:
                 with suppress(OSError):
-                    self._channel.shutdown(socket.SHUT_WR)
+                    self._channel.end_input()
                 reader.join(STOP_SECONDS)
                 if reader.is_alive():
                     kill(self.child, reader)
@@ -93,23 +94,21 @@ class _Shared:
         # Another program can have the port of a process that has ended.
         if self._port == 0 or self.child.poll() is not None:
             return None
-        channel = socket.socket()
+        channel = None
         connection = None
         try:
-            channel.settimeout(STOP_SECONDS)
-            channel.connect(("127.0.0.1", self._port))
-            channel.sendall(f"{self._token}{request}\n".encode())
+            channel = Channel("127.0.0.1", self._port, STOP_SECONDS)
+            channel.send(f"{self._token}{request}\n".encode())
             # Without a buffer, which would take the first output of the broker.
-            with channel.makefile("rb", buffering=0) as answer:
-                if answer.readline() == b"accepted\n":
-                    channel.settimeout(None)
-                    connection = Connection(channel, self.child)
+            if channel.readline() == b"accepted\n":
+                channel.seconds = None
+                connection = Connection(channel, self.child)
         except TimeoutError:
             self.child.kill()
         except OSError:
             pass
         finally:
-            if connection is None:
+            if connection is None and channel is not None:
                 channel.close()
         return connection
 

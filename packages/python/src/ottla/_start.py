@@ -9,6 +9,7 @@ from ._broker import Broker, topic_json
 from ._control import Control
 from ._options import check_options
 from ._process import Process
+from ._unmocked import real_files
 from ._values import Configs, Topic
 
 _Path: TypeAlias = str | os.PathLike[str]
@@ -77,7 +78,8 @@ def start(
         words.append(f"--turbulence={turbulence}")
     process = Process([*words, *flags], is_secure=security)
     try:
-        broker = Broker(process, Control(process.control_port, process.ended))
+        with real_files():
+            broker = Broker(process, Control(process.control_port, process.ended))
         if broker._has_warnings_of_start:
             broker.report_warnings()
     except BaseException:

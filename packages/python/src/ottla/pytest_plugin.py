@@ -6,6 +6,7 @@ import warnings
 from collections.abc import Generator, Iterable, Iterator
 from contextlib import suppress
 from difflib import SequenceMatcher
+from importlib.util import find_spec
 from typing import Any
 
 import pytest
@@ -69,7 +70,17 @@ def _misspelt_options(session: pytest.Session) -> str | None:
     return None
 
 
+def pytest_addoption(parser: pytest.Parser) -> None:
+    text = "serve the fixtures of pytest-docker from Ottla, which starts the Kafka of the compose file"
+    parser.addoption("--ottla-compose", action="store_true", help=text)
+
+
 def pytest_configure(config: pytest.Config) -> None:
+    if config.getoption("--ottla-compose"):
+        if find_spec("pytest_docker") is None:
+            raise pytest.UsageError("--ottla-compose needs the package pytest-docker")
+        # The fixtures of a later plug-in take precedence.
+        config.pluginmanager.import_plugin("ottla._docker")
     config.addinivalue_line("markers", "ottla(**options): options of ottla.start for the fixture ottla")
 
 
