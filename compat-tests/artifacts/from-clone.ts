@@ -1,6 +1,6 @@
 /** The one step for Python, Java and Go, as the README gives it, from the last commit. Each builds Ottla anew, so they are in the long form. */
-import { match } from 'node:assert/strict';
-import { cpSync, readFileSync } from 'node:fs';
+import { equal, match } from 'node:assert/strict';
+import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { platform, version } from '../../scripts/artifacts/checkout.ts';
@@ -33,9 +33,16 @@ export const cloneChecks: Checks = {
     match(printed, new RegExp(`<artifactId>ottla-switch</artifactId>\\s+<version>${version}<`));
     await run(['mvn', '-q', '-B', 'test', `-Dottla.artifact=ottla-${platform}`], join(folder, 'shop'), withoutNode());
   },
-  'install:go adds a relative path to go.mod, with which the example passes': async (folder) => {
-    await installFromClone(folder, 'install:go', 'go');
-    match(readFileSync(join(folder, 'shop/go.mod'), 'utf8'), /^replace ottla => \.\/third_party\/ottla$/m);
+  'install:go adds a package and leaves go.mod valid for others, and the example passes': async (folder) => {
+    const printed = await installFromClone(folder, 'install:go', 'go');
+    const shop = join(folder, 'shop');
+    match(printed, /import "shop\/third_party\/ottla"/);
+    const read = (...parts: string[]): string => readFileSync(join(...parts), 'utf8');
+    equal(read(shop, 'go.mod'), read(repository, 'docs/examples/go/go.mod'));
+    // The example is written for the archive.
+    await run(['go', 'mod', 'edit', '-droprequire', 'ottla', '-dropreplace', 'ottla'], shop);
+    for (const name of readdirSync(shop).filter((each) => each.endsWith('.go')))
+      writeFileSync(join(shop, name), read(shop, name).replace('\t"ottla"', '\t"shop/third_party/ottla"'));
     await run(['go', 'test', '-count=1', '.'], join(folder, 'shop'), { GOBIN: join(folder, 'bin') });
   },
 };

@@ -29,6 +29,9 @@ func (e *Error) Error() string { return "ottla: " + e.Message }
 // Without a proxy, and without idle connections that a detector of leaked goroutines would report.
 var client = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
+// testKey is the key of a test's name in a context.
+type testKey struct{}
+
 type object map[string]any
 
 // set adds a property unless its value is the zero value, and returns the object.
@@ -134,6 +137,9 @@ func (b *Broker) send(ctx context.Context, method, operation string, body io.Rea
 		return fmt.Errorf("ottla: %w", err)
 	}
 	request.Header.Set("Content-Type", "application/json")
+	if test, is := ctx.Value(testKey{}).(string); is {
+		request.Header.Set("Ottla-Test", url.PathEscape(test))
+	}
 	if b.process.token != "" {
 		request.Header.Set("Authorization", "Bearer "+b.process.token)
 	}

@@ -9,10 +9,14 @@ package ottla
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"log"
+	"net/http"
 	"os"
+	"runtime"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 )
@@ -141,6 +145,10 @@ func (b *Broker) ReportTo(t testing.TB) {
 		t.Fatal("ottla: the broker has died before this test:\n" + b.Log())
 	}
 	b.overlaps.watch(t)
+	if os.Getenv("RUN_BY_OTTLA") != "" {
+		// "ottla run" names the test in its findings. A failure shows at the next call.
+		_ = b.send(context.WithValue(contextOf(t), testKey{}, t.Name()), http.MethodGet, "", nil, nil)
+	}
 	b.process.reporters.Add(1)
 	t.Cleanup(func() {
 		defer b.process.reporters.Add(-1)
@@ -165,7 +173,18 @@ func Run(ctx context.Context, options ...Option) (*Broker, error) {
 	return run(ctx, options, func(warning string) { log.Print("ottla: warning: " + warning) })
 }
 
+// isInSynctest reads the first line of the stack, because the package synctest has no function for this.
+func isInSynctest() bool {
+	stack := make([]byte, 256)
+	head, _, _ := strings.Cut(string(stack[:runtime.Stack(stack, false)]), "\n")
+	return strings.Contains(head, ", synctest ")
+}
+
 func run(ctx context.Context, options []Option, report func(warning string)) (broker *Broker, err error) {
+	if isInSynctest() {
+		return nil, errors.New("ottla: a broker that starts inside synctest would stop its clock; " +
+			"write broker := ottla.Start(t) before synctest.Test")
+	}
 	s := settings{config: map[string]string{}}
 	for _, option := range options {
 		option(&s)

@@ -1,6 +1,16 @@
 /** Installs the package for Java or Go of the built checkout for this user, and prints the lines that a project needs. */
 import { execFileSync } from 'node:child_process';
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  cpSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join, resolve } from 'node:path';
 import { executableSuffix, platform, root, run, version } from './checkout.ts';
@@ -50,25 +60,33 @@ The artifact ottla:ottla has the same API, and replaces nothing.
 ${withoutNode}`;
 }
 
-/** A copy inside the user's module gives go.mod a relative path, which a team can commit. */
+/** The copy is a package of the user's module. A `replace` in go.mod would break `go install` and all who import that module. */
 async function addToGoModule(module: string): Promise<string> {
   const copy = join(module, GO_COPY);
+  const source = join(root, 'packages/go');
   if (!existsSync(join(module, 'go.mod'))) throw new Error(`${module} has no go.mod; name the folder of your module`);
   const isEarlierCopy = (): boolean =>
-    existsSync(join(copy, 'go.mod')) && /^module ottla$/m.test(readFileSync(join(copy, 'go.mod'), 'utf8'));
-  if (existsSync(copy) && !isEarlierCopy()) throw new Error(`${copy} exists, and is not Ottla's module; move it away`);
+    existsSync(join(copy, 'start.go')) && /^package ottla\r?$/m.test(readFileSync(join(copy, 'start.go'), 'utf8'));
+  if (existsSync(copy) && !isEarlierCopy()) throw new Error(`${copy} exists, and is not Ottla's package; move it away`);
+  const read = execFileSync('go', ['mod', 'edit', '-json'], { cwd: module, encoding: 'utf8' });
+  const { Module } = JSON.parse(read) as { Module: { Path: string } };
+  const wasModule = existsSync(join(copy, 'go.mod'));
+  if (wasModule) await run('go', ['mod', 'edit', '-droprequire', 'ottla', '-dropreplace', 'ottla'], module);
   rmSync(copy, { recursive: true, force: true });
-  cpSync(join(root, 'packages/go'), copy, { recursive: true, filter: (path) => !path.endsWith('_test.go') });
+  mkdirSync(copy, { recursive: true });
+  // The constraint sets the version of the language, which the user's go.mod may have lower.
+  for (const name of readdirSync(source).filter((each) => /(?<!_test)\.go$/.test(each)))
+    writeFileSync(join(copy, name), `//go:build go1.23\n\n${readFileSync(join(source, name), 'utf8')}`);
   cpSync(join(root, 'LICENSE'), join(copy, 'LICENSE'));
-  await run('go', ['mod', 'edit', '-require', 'ottla@v0.0.0', '-replace', `ottla=./${GO_COPY}`], module);
-  return `The Go module is in ${copy}. Commit it with go.mod, and write: import "ottla"`;
+  const how = wasModule ? 'Commit it with go.mod, and change your imports of ottla to' : 'Commit it, and write';
+  return `The Go package is in ${copy}. ${how}: import "${Module.Path}/${GO_COPY}"`;
 }
 
 async function installForGo(work: string, module: string | undefined): Promise<string> {
   // npm runs a script in the clone, and keeps the user's folder in INIT_CWD.
   const added =
     module === undefined
-      ? 'To add the Go module to a project, run: npm run install:go -- FOLDER-OF-YOUR-MODULE'
+      ? 'To add the Go package to a project, run: npm run install:go -- FOLDER-OF-YOUR-MODULE'
       : await addToGoModule(resolve(process.env['INIT_CWD'] ?? '.', module));
   const env = execFileSync('go', ['env', '-json', 'GOBIN', 'GOPATH'], { encoding: 'utf8' });
   const { GOBIN, GOPATH } = JSON.parse(env) as Record<'GOBIN' | 'GOPATH', string>;
