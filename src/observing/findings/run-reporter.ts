@@ -7,6 +7,8 @@ import type { Observation } from './observation.ts';
 import { keyOf, type TestFinding } from './report.ts';
 
 const CHECK_MS = 250;
+/** A test can be killed right after a response. Checking before every one would slow a long test. */
+const CHECKED_RESPONSES = 200;
 
 /** The kinds that a failed request or broker can cause. */
 const OF_FAILURES: ReadonlySet<FindingKind> = new Set([
@@ -39,6 +41,9 @@ export class RunReporter {
   #test: string | undefined;
   #firstRequestMs: number | undefined;
   #disturbed = 0;
+  #responses = 0;
+  /** Those of the last check. */
+  #checked: readonly Finding[] = [];
   #timer: Timer | undefined;
   #hasEnded = false;
 
@@ -64,6 +69,14 @@ export class RunReporter {
     this.#changed(false);
   }
 
+  /** Call it before a response is sent. */
+  answered(): void {
+    if (this.#hasEnded || ++this.#responses > CHECKED_RESPONSES) return;
+    const before = this.#checked.map(keyOf).join();
+    this.#checked = this.#observation.findingsNow();
+    if (this.#checked.map(keyOf).join() !== before) this.#changed(true);
+  }
+
   /** The turbulence of the run has changed a request. */
   disturbed(): void {
     this.#disturbed++;
@@ -83,9 +96,9 @@ export class RunReporter {
   }
 
   check(state: 'checked' | 'ended'): void {
-    const findings = this.#observation.findingsNow();
+    this.#checked = this.#observation.findingsNow();
     this.#cancelCheck();
-    this.#write(state, findings);
+    this.#write(state, this.#checked);
   }
 
   end(findings: readonly Finding[]): void {
@@ -97,8 +110,17 @@ export class RunReporter {
 
   #changed(isUrgent: boolean): void {
     if (this.#hasEnded || this.#firstRequestMs === undefined) return;
-    if (isUrgent || this.#timer === undefined) this.#write('unchecked', this.#observation.proven());
-    this.#timer ??= systemClock.after(CHECK_MS, () => this.check('checked'));
+    if (isUrgent || this.#timer === undefined) {
+      const known = new Map([...this.#checked, ...this.#observation.proven()].map((each) => [keyOf(each), each]));
+      this.#write('unchecked', [...known.values()]);
+    }
+    this.#timer ??= systemClock.after(CHECK_MS, () => void this.#checkWithSchemas());
+  }
+
+  async #checkWithSchemas(): Promise<void> {
+    // It fails if the test has stopped the brokers, which the last check then reports.
+    await this.#observation.inspect().catch(() => {});
+    if (!this.#hasEnded) this.check('checked');
   }
 
   #cancelCheck(): void {

@@ -133,6 +133,7 @@ export class Traffic implements BrokerHooks {
           const changed = change === undefined ? given : change(given);
           const reply = this.#hunter?.replyOf(exchange.api.name, changed) ?? changed;
           for (const observer of this.#observers) observer.answered?.(exchange, reply);
+          this.findings.reporter?.answered();
           return reply;
         }, other);
       return this.findings.observation.observe(nodeId, exchange, runObserved, (next) =>

@@ -132,7 +132,7 @@ test('the console shows the findings', async () => {
         for (const topic of ['declared', 'missing']) await consumer.subscribe({ topic });
         process.exit();
       })()`;
-      const run = ottla(['run', '--topics', 'declared:2', ...flags, ...node(suite)]);
+      const run = ottla(['run', '--topics', 'declared:2', 'a', 'b', 'c', ...flags, ...node(suite)]);
       expect(await run.ended).toBe(0);
       expect(run.output().match(/(?<=^warning )[a-z-]+/gm)).toEqual(kinds);
       expect(run.output().trimEnd().split('\n').at(-1)).toContain(ending);

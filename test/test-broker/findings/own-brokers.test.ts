@@ -69,7 +69,7 @@ test('a broker takes --as and --strict unless its test sets them', async () => {
       const broker = await startBroker(options);
       const consumer = new Kafka({ brokers: broker.addresses, logLevel: 0, connectionTimeout: 20000 }).consumer({ groupId: 'a' });
       const outcome = await consumer.subscribe({ topic: 'new' }).then(() => 'lenient', () => 'strict');
-      const { apiKeys } = broker.requests().find(({ api }) => api === 'ApiVersions').response;
+      const { apiKeys } = broker.requests().find(({ api }) => api === 'ApiVersions').answer;
       console.log(outcome, 'with', apiKeys.some(({ apiKey }) => apiKey === 68) ? 'new' : 'old', 'groups');
       await consumer.disconnect();
       await broker.stop();
