@@ -24,7 +24,7 @@ const changes: Readonly<Record<string, (admin: WireClient) => Promise<unknown>>>
 };
 
 test.each(Object.entries(changes))('a fetch that waits at the leader ends at once when %s', async (_, change) => {
-  cluster = await startCluster();
+  cluster = await startCluster({ config: { 'ottla.test.pace': false } });
   const [first, second] = cluster.brokers;
   if (first === undefined || second === undefined) throw new Error('there are three brokers');
   const assignments = [{ partitionIndex: 0, brokerIds: [second.nodeId, first.nodeId] }];

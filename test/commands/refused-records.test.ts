@@ -23,6 +23,15 @@ describe('a value without the schema of its topic', () => {
     expect(await started.records('payments')).toHaveLength(1);
   });
 
+  test('is refused also if the command does not know the address of the registry', async () => {
+    const started = await broker({ ...withSchema, topics: ['payments', 'other'] });
+    const { run } = commandsFor(started.bootstrapServers);
+    const codeOf = async (topic: string) => (await run(`produce ${topic}`, { input })).code;
+    expect([await codeOf('payments'), await codeOf('other')]).toEqual([1, 0]);
+    await fetch(`${started.schemaRegistryUrl}/subjects/payments-value`, { method: 'DELETE' });
+    expect(await codeOf('payments')).toBe(0);
+  });
+
   test('is refused by the test kit as an object, and stored as text', async () => {
     const started = await broker(withSchema);
     await expect(started.produce('payments', { value: { cents: 1 } })).rejects.toThrow('schema: true');

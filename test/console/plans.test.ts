@@ -76,6 +76,14 @@ test("a broker's retention names the topics that lose records", async () => {
   expect(await planFor(5)).toMatchObject({ losesRecords: false });
 });
 
+test('the default retention names the records that it deletes', async () => {
+  const old = { value: 'old', timestamp: Date.now() - 30 * DAY_MS };
+  const topics = [{ name: 'orders', config: { 'retention.ms': -1 } }];
+  const { call } = await started({ topics, records: { orders: [old, old, { value: 'new' }] } });
+  const { effects } = await call('planConfig', { type: 'topic', name: 'orders', config: 'retention.ms', value: null });
+  expect(effects).toEqual([expect.stringContaining('up to 2 records of orders')]);
+});
+
 test.each(['ann lee', ' ann', 'zoë', 'a:b'])('the new user "%s" is refused', async (name) => {
   const { call } = await started({});
   await expect(call('setUser', { name, mechanism: 'SCRAM-SHA-256', password: 'a', isNew: true })).rejects.toThrow(

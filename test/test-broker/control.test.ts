@@ -86,8 +86,7 @@ test('mistakes, and requests that a web page could send, are refused', async () 
   expect(await post('/waitForRecords', { topic: 'orders', counts: 1 })).toEqual({
     status: 400,
     code: 'invalid',
-    error:
-      'waitForRecords has no counts, only topic, match, count, exact, ordered, timeout, during, predicates, broker',
+    error: 'waitForRecords has no counts: write count',
   });
   expect(await post('/restore', { snapshot: 'x' })).toMatchObject({ status: 404 });
   expect(await post('/reset', {}, { ...json, host: 'pages.example' })).toMatchObject({ status: 403 });

@@ -235,7 +235,8 @@ describe('with queued.max.request.bytes', () => {
     const started = await limited(10_000);
     const wire = await client(started);
     await createTopic(wire, 'orders');
-    const fetch = { maxWaitMs: 60_000, minBytes: 1, topics: [], forgottenTopicsData: [] };
+    // A test broker ends a fetch early unless it asks for a minimum of bytes.
+    const fetch = { maxWaitMs: 60_000, minBytes: 2, topics: [], forgottenTopicsData: [] };
     const topics = [{ topic: 'orders', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000 }] }];
     const waiting = [];
     for (let i = 0; i < 20; i++)

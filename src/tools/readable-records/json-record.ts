@@ -107,7 +107,10 @@ function fieldsIn(object: () => Buffer): JsonOf {
 function plainBytes(fields: Fields, part: Part, jsonOf: JsonOf): Buffer | null {
   const [content = null, base64 = null] = [fields[part], fields[BASE64[part]]];
   if (content === null) return base64 === null ? null : bytesOfBase64(base64);
-  if (base64 !== null) throw new Error(`"${part}" and "${part}Base64" are both set`);
+  if (base64 !== null)
+    throw new Error(
+      `"${part}" and "${part}Base64" are both set: remove one, or give --${part}-schema-file to encode "${part}"`,
+    );
   return typeof content === 'string' ? Buffer.from(content) : jsonOf(part);
 }
 

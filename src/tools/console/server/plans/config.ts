@@ -32,11 +32,27 @@ export const ownerIn = (input: Fields): ConfigOwner => ({
   name: input.text('name'),
 });
 
-/** The value that applies without the owner's own. A broker can have the retention in minutes or hours. */
-function inherited({ synonyms }: ConfigEntry, { type }: ConfigOwner): string | undefined {
-  const { name = '', value } = synonyms.find(({ source }) => source !== OWN_SOURCES[type]) ?? {};
+/** A broker can have the retention in minutes or hours. */
+function inMs({ name, value }: Pick<ConfigEntry, 'name' | 'value'>): string | undefined {
   const unitMs = name.endsWith('.hours') ? 3_600_000 : name.endsWith('.minutes') ? 60_000 : undefined;
   return unitMs === undefined ? (value ?? undefined) : String(Math.max(-1, Number(value) * unitMs));
+}
+
+/** The value that applies without the owner's own. */
+function inherited({ synonyms }: ConfigEntry, { type }: ConfigOwner): string | undefined {
+  const synonym = synonyms.find(({ source }) => source !== OWN_SOURCES[type]);
+  return synonym && inMs(synonym);
+}
+
+/** The synonyms of `retention.ms` lack the broker's default, which is in hours. */
+async function defaultRetentionMs(client: Client): Promise<string | undefined> {
+  const [broker] = (await client.metadata([])).brokers;
+  const names = ['log.retention.minutes', 'log.retention.hours'];
+  const [described] = await describeConfigs(client, [{ type: 'broker', name: String(broker?.nodeId) }], { names });
+  const [set] = names.flatMap(
+    (name) => described?.configs.find((each) => each.name === name && each.value !== null) ?? [],
+  );
+  return set && inMs(set);
 }
 
 /** The number of records that the brokers may delete with these configs; undefined if it is unknown. */
@@ -126,7 +142,10 @@ export const configPlanner =
         await describeConfigs(client, [owner], { names: [name], includeSynonyms: true }),
       );
       const [entry] = described?.configs ?? [];
-      const value = change.value ?? (entry && inherited(entry, owner));
+      const value =
+        change.value ??
+        (entry && inherited(entry, owner)) ??
+        (config === 'retention.ms' ? await defaultRetentionMs(client).catch(leftOut) : undefined);
       losses =
         value === undefined
           ? ['The inherited value is unknown, so records may be deleted for good.']
