@@ -1,7 +1,11 @@
 package ottla.switching;
 
 import com.github.dockerjava.api.exception.NotFoundException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Field;
+import java.nio.charset.StandardCharsets;
 import java.util.ServiceLoader;
 import java.util.function.UnaryOperator;
 import org.testcontainers.DockerClientFactory;
@@ -70,11 +74,25 @@ public final class KafkaImages extends ImageNameSubstitutor {
         if (!Switch.isOn() || !original.getRepository().matches(KAFKA) && !chosen.getRepository().matches(KAFKA)) {
             return chosen;
         }
+        checkModule();
         String image = System.getProperty("ottla.image", BUILT_IMAGE);
         if (image.equals(BUILT_IMAGE)) {
             checkIsBuilt(original);
         }
         return DockerImageName.parse(image).asCompatibleSubstituteFor(original);
+    }
+
+    /** Older releases change advertised.listeners of the running broker, which only Kafka with ZooKeeper allows. */
+    private static void checkModule() {
+        String name = "/org/testcontainers/containers/KafkaContainer.class";
+        try (InputStream code = KafkaImages.class.getResourceAsStream(name)) {
+            if (code != null && new String(code.readAllBytes(), StandardCharsets.ISO_8859_1).contains("--add-config")) {
+                throw new IllegalStateException(
+                        "Ottla's image needs org.testcontainers:kafka 1.18 or newer; " + Switch.WAY_BACK);
+            }
+        } catch (IOException error) {
+            throw new UncheckedIOException(error);
+        }
     }
 
     /** Testcontainers would try to pull it, but no registry has it. */
