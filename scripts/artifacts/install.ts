@@ -25,7 +25,7 @@ async function addPlatformJar(repository: string, work: string): Promise<string>
     await run(process.execPath, ['scripts/tools/install.mjs']);
     const executable = join(work, `ottla${executableSuffix}`);
     await buildExecutable(executable, work);
-    await buildPlatformJar(repository, executable, work);
+    await buildPlatformJar(repository, executable, mkdtempSync(join(work, 'jar-')));
     return `For tests without Node on the path, add ottla:ottla-${platform} too.`;
   } catch (error) {
     return `The tests need Node on the path, because ottla:ottla-${platform} cannot be built: ${(error as Error).message}`;
