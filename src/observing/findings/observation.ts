@@ -163,9 +163,13 @@ export class Observation {
     return this.#withStanding(standing);
   }
 
-  /** Like `findings`, for a process that cannot wait. */
+  get hasRegistry(): boolean {
+    return this.#brokers.settings().schemaRegistry !== undefined;
+  }
+
+  /** Like `findings`, for a process that cannot wait. With a registry it reads no records, because their schemas can come later. */
   findingsNow(): Finding[] {
-    this.#writes.scanNow(new Set(this.#stored.topics().map(({ id }) => id)));
+    if (!this.hasRegistry) this.#writes.scanNow(new Set(this.#stored.topics().map(({ id }) => id)));
     for (const check of this.#checks) check.inspect?.();
     return this.#withStanding(new Report());
   }

@@ -98,7 +98,7 @@ export class RunReporter {
   check(state: 'checked' | 'ended'): void {
     this.#checked = this.#observation.findingsNow();
     this.#cancelCheck();
-    this.#write(state, this.#checked);
+    this.#write(this.#observation.hasRegistry ? 'unchecked' : state, this.#checked);
   }
 
   end(findings: readonly Finding[]): void {
@@ -114,13 +114,7 @@ export class RunReporter {
       const known = new Map([...this.#checked, ...this.#observation.proven()].map((each) => [keyOf(each), each]));
       this.#write('unchecked', [...known.values()]);
     }
-    this.#timer ??= systemClock.after(CHECK_MS, () => void this.#checkWithSchemas());
-  }
-
-  async #checkWithSchemas(): Promise<void> {
-    // It fails if the test has stopped the brokers, which the last check then reports.
-    await this.#observation.inspect().catch(() => {});
-    if (!this.#hasEnded) this.check('checked');
+    this.#timer ??= systemClock.after(CHECK_MS, () => this.check('checked'));
   }
 
   #cancelCheck(): void {

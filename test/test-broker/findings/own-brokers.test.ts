@@ -3,7 +3,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
+import { ApiVersions, Metadata, Produce } from '../../../src/wire/messages/index.ts';
+import { batchOf } from '../../kit/broker.ts';
 import { COMMAND, endAll, ottla } from '../../kit/command.ts';
+import { WireClient } from '../../kit/wire-client.ts';
+import { broker } from './stage.ts';
 
 afterEach(endAll);
 
@@ -87,6 +91,17 @@ test('--repeat searches the brokers of a suite with turbulence, and prints the c
   expect(output).toMatch(/to repeat it: ottla run --fail-on-findings --turbulence \d+ -- /);
   expect(code).toBe(3);
 }, 120_000);
+
+test('a Writer of kafka-go, which has no id, gets advice in its own terms', async () => {
+  const started = await broker({ topics: ['orders'] });
+  const wire = await WireClient.connect(started.port);
+  await wire.request(ApiVersions, 0, {}, '');
+  await wire.request(Metadata, 8, { topics: [{ name: 'orders' }] }, '');
+  const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batchOf(['coffee']) }] }];
+  await wire.request(Produce, 7, { acks: 1, timeoutMs: 1_000, topicData }, '');
+  wire.close();
+  await expect(started.assertNoFindings()).rejects.toThrow(/client without an id\n.*\n.*kafka\.RequireAll/);
+});
 
 test('a first send that needs a retry on Apache Kafka gets a warning, which does not fail the run', async () => {
   const suite = `const broker = await startBroker(); await send(broker, 'till', -1); await broker.stop();`;

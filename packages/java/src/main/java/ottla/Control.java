@@ -10,6 +10,7 @@ import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,6 +58,13 @@ record Control(
 
     JsonObject overview() {
         return send("", null, answerMs);
+    }
+
+    /** Tells the broker which test runs now, for the findings of {@code ottla run}. */
+    void nameTest(String test) {
+        if (System.getenv("RUN_BY_OTTLA") != null) {
+            send("", null, answerMs, URLEncoder.encode(test, StandardCharsets.UTF_8).replace("+", "%20"));
+        }
     }
 
     /** Whether the process leaves a request that needs no work without a response. */
@@ -113,8 +121,12 @@ record Control(
         }
     }
 
-    /** Not with java.net.http, which takes longer to load than the broker to start. */
     private JsonObject send(String operation, byte[] body, int limitMs) {
+        return send(operation, body, limitMs, null);
+    }
+
+    /** Not with java.net.http, which takes longer to load than the broker to start. */
+    private JsonObject send(String operation, byte[] body, int limitMs, String test) {
         try {
             if (!isRunning.getAsBoolean()) {
                 throw new IOException("the broker has ended");
@@ -124,6 +136,9 @@ record Control(
             connection.setConnectTimeout(answerMs);
             connection.setReadTimeout(limitMs);
             connection.setRequestProperty("Connection", "close");
+            if (test != null) {
+                connection.setRequestProperty("Ottla-Test", test);
+            }
             if (token != null) {
                 connection.setRequestProperty("Authorization", "Bearer " + token);
             }

@@ -171,6 +171,12 @@ public final class Ottla implements AutoCloseable {
         control.gate().set(gate);
     }
 
+    void nameTest(String test) {
+        if (!isClosed.get() && !process.isStopped()) {
+            control.nameTest(test);
+        }
+    }
+
     /** For the beginning of a test: throws if the broker has died or hangs, but not if it is closed. */
     public void checkAlive() {
         if (isClosed.get() || process.isStopped()) {

@@ -118,6 +118,10 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
             beforeTest = state.use(classOf(context).getUniqueId());
             broker().clearRequests();
         }
+        if (broker != null) {
+            String method = context.getRequiredTestMethod().getName();
+            broker.nameTest(context.getRequiredTestClass().getName() + "." + method);
+        }
     }
 
     @Override
