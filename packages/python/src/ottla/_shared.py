@@ -42,15 +42,16 @@ class Connection:
         self._pid = os.getpid()
 
     def stop(self, reader: threading.Thread) -> None:
-        """`reader` ends with the output."""
-        with self._channel:
-            # A forked copy of this process does not own the broker.
-            if os.getpid() == self._pid:
-                with suppress(OSError):
-                    self._channel.end_input()
-                reader.join(STOP_SECONDS)
-                if reader.is_alive():
-                    kill(self.child, reader)
+        """`reader` ends with the output, and closes the channel."""
+        # A forked copy of this process does not own the broker.
+        if os.getpid() != self._pid:
+            self._channel.close()
+            return
+        with suppress(OSError):
+            self._channel.end_input()
+        reader.join(STOP_SECONDS)
+        if reader.is_alive():
+            kill(self.child, reader)
 
 
 class _Shared:
