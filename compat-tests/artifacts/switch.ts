@@ -13,9 +13,8 @@ const onBoot =
     const pom = join(folder, 'pom.xml');
     writeFileSync(pom, readFileSync(pom, 'utf8').replace('BOOT', boot));
     const { MAVEN_OPTS } = withoutNode();
-    await run(['mvn', '-q', '-B', 'test', `-DargLine=${MAVEN_OPTS}`, ...installJars(), ...flags], folder, {
-      MAVEN_OPTS,
-    });
+    const maven = ['mvn', '-q', '-B', 'test', `-DargLine=${MAVEN_OPTS}`, ...installJars(), ...flags];
+    await run([installed.executable, 'run', '--', ...maven], folder, { MAVEN_OPTS });
   };
 
 export const switchChecks: Checks = {

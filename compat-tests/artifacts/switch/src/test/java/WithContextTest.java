@@ -27,6 +27,11 @@ class WithContextTest {
     }
 
     @Test
+    void theContextLacksTheAddressOfASurroundingRun(@Value("${kafka.bootstrap-servers:none}") String address) {
+        assertEquals("none", address);
+    }
+
+    @Test
     void kafkaTestUtilsReadsWhatWasWritten() throws Exception {
         try (var producer = new KafkaProducer<Integer, String>(KafkaTestUtils.producerProps(broker));
                 var consumer = new KafkaConsumer<Integer, String>(KafkaTestUtils.consumerProps("g", "false", broker))) {
