@@ -1,9 +1,7 @@
 /** Replaces the application, which gets SIGTERM. */
 import { systemClock } from '../../base/index.ts';
-import { fitsName } from '../../testing/index.ts';
 import { atWork, earlyRequests, firstHalfOf, isInGroup, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
-  atRecords,
   atRequest,
   checkChoice,
   checkedRequest,
@@ -15,9 +13,7 @@ import {
   type FaultOf,
   type Stage,
 } from './fault.ts';
-
-/** An application that sends no request for new records has read them after this time. */
-const READING_MS = 50;
+import { atWorkOnRecords } from './work-on-records.ts';
 
 /** The input is spread over this part of the time that the old instance took to start, because a second start is often quicker. */
 const SHARE_OF_START = 0.8;
@@ -51,27 +47,6 @@ function rollingInput({ app, history }: Stage): (stepsLeft: number) => boolean {
   };
 }
 
-/** Calls `begin` at the first sign that the application has read new records: its next request to a broker or a dependency. */
-function atWorkOnRecords(rule: Rule, { relays }: Stage, begin: (moment: string) => void): Effect {
-  let moment: string | undefined;
-  const beginIfDue = (): undefined => {
-    if (moment !== undefined) begin(moment);
-    moment = undefined;
-  };
-  const effect = atRecords(rule, (request) => {
-    moment = `as it gets records after ${request}`;
-    systemClock.after(READING_MS, beginIfDue);
-  });
-  for (const relay of relays.values()) relay.intercept(beginIfDue);
-  return {
-    ...effect,
-    decide: (request) => {
-      if (['Fetch', 'Produce'].includes(request.api) && fitsName(rule.clientId ?? '', request.clientId)) beginIfDue();
-      return effect.decide?.(request);
-    },
-  };
-}
-
 function arm(rule: Rule, stage: Stage): Effect {
   const begin = (moment: string): undefined => {
     stage.tell(
@@ -80,7 +55,7 @@ function arm(rule: Rule, stage: Stage): Effect {
     stage.app?.deploy(rule.deploy);
   };
   const trigger = rule.withRecords
-    ? atWorkOnRecords(rule, stage, begin)
+    ? atWorkOnRecords(rule, stage, ['Fetch', 'Produce'], begin)
     : { decide: atRequest(rule, (request) => begin(`at ${request}`)) };
   return { ...trigger, ...(rule.deploy === 'rolling' && { holdsInput: rollingInput(stage) }) };
 }

@@ -1,5 +1,5 @@
 /** SIGKILL for the application at one of its requests. It then starts again. */
-import { at, atWork, early, earlyRequests, NEEDS, ofApp, type Aim } from './aim.ts';
+import { at, atWork, early, earlyRequests, firstHalfOf, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRequest,
   checkChoice,
@@ -10,10 +10,13 @@ import {
   type FaultKind,
   type FaultOf,
 } from './fault.ts';
+import { atWorkOnRecords } from './work-on-records.ts';
 
 interface Rule extends AtRequest {
   /** With `before`, the request is not handled. */
   readonly kill: 'before' | 'after';
+  /** Waits from that Fetch request on until the application works on records. */
+  readonly withRecords?: true;
 }
 
 export type Kill = FaultOf<'kill', Rule>;
@@ -23,14 +26,33 @@ export const kill = (rule: Rule): Kill => ({
   rule,
   endsApplication: true,
   aimsAtCommit: COMMITS.includes(rule.api),
-  arm: ({ app, tell }) => ({
-    decide: atRequest(rule, (request) => {
-      tell(`the application is killed just ${rule.kill} ${request}`);
-      app?.kill();
-      return rule.kill === 'before' && { close: 'before' };
-    }),
-  }),
+  arm(stage) {
+    const killAt = (moment: string): void => {
+      stage.tell(`the application is killed ${moment}`);
+      stage.app?.kill();
+    };
+    // A client fetches again in the background, before the application has begun its work.
+    if (rule.withRecords) return atWorkOnRecords(rule, stage, ['Produce'], killAt);
+    return {
+      decide: atRequest(rule, (request) => {
+        killAt(`just ${rule.kill} ${request}`);
+        return rule.kill === 'before' && { close: 'before' };
+      }),
+    };
+  },
 });
+
+/** A Fetch request alone can come while the application is idle. */
+function duringWork(aim: Aim): Kill[] {
+  const target = atWork(aim);
+  if (target?.api === 'Fetch' && aim.round % 2 === 0)
+    return earlyRequests(aim, firstHalfOf(target)).map((request) =>
+      kill({ ...request, kill: 'after', withRecords: true }),
+    );
+  return earlyRequests(aim, target).map((request) =>
+    kill({ ...request, kill: aim.round % 2 === 0 ? 'before' : 'after' }),
+  );
+}
 
 function atCommit(aim: Aim, when: Rule['kill']): Kill[] {
   const { first, second, round } = aim;
@@ -47,7 +69,12 @@ export const KILL: FaultKind<Kill> = {
   read(rule) {
     if (!('kill' in rule)) return undefined;
     checkChoice('kill', rule.kill, ['before', 'after']);
-    return kill(checkedRequest('a kill', rule, { kill: TEXT }));
+    return kill(
+      checkedRequest('a kill', rule, {
+        kill: TEXT,
+        ...('api' in rule && rule.api === 'Fetch' && { withRecords: ['boolean'] }),
+      }),
+    );
   },
   scenarios: [
     {
@@ -69,10 +96,7 @@ export const KILL: FaultKind<Kill> = {
       name: 'a kill during the work',
       needs: NEEDS.app,
       place: [4, 0],
-      plan: (aim) =>
-        earlyRequests(aim, atWork(aim)).map((request) =>
-          kill({ ...request, kill: aim.round % 2 === 0 ? 'before' : 'after' }),
-        ),
+      plan: duringWork,
     },
   ],
 };

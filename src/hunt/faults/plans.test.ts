@@ -49,6 +49,7 @@ test.each([
 
 test.each([
   [{ api: 'Fetch', call: 1, kill: 'after' }, 'kill'],
+  [{ api: 'Fetch', call: 1, kill: 'after', withRecords: true }, 'kill'],
   [{ api: 'Fetch', clientId: 'shop', call: 1, deploy: 'rolling' }, 'deployment'],
   [{ api: 'Fetch', call: 1, freeze: true }, 'freeze'],
   [{ dependency: 'DB', call: 1, freeze: true }, 'freeze'],
