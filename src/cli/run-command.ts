@@ -20,7 +20,7 @@ const DESCRIPTIONS: Readonly<Record<string, string>> = {
   '--log-format': 'format of log messages',
   '--control': 'host:port for the control API (default a free port of this machine)',
   '--turbulence':
-    'lose responses, move leaders and rebalance groups; the seed is a number or random (docs/testing/turbulence.md)',
+    'lose responses, move leaders and rebalance groups; the seed is a number, by default a random one (docs/testing/turbulence.md)',
   '--faults': 'a JSON list of fault rules, such as turbulence prints',
 };
 

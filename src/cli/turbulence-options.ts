@@ -4,9 +4,11 @@ import { MAX_TURBULENCE_SEED } from '../launch/index.ts';
 
 export const turbulenceOption = (): Option =>
   new Option(
-    '--turbulence <seed>',
-    'with --control: lose responses, move leaders and rebalance groups; the seed is a number or random (docs/testing/turbulence.md)',
-  ).argParser(parseSeed);
+    '--turbulence [seed]',
+    'with --control: lose responses, move leaders and rebalance groups; the seed is a number, by default a random one (docs/testing/turbulence.md)',
+  )
+    .argParser(parseSeed)
+    .preset('random');
 
 export const faultsOption = (): Option =>
   new Option('--faults <file>', 'with --control: a JSON list of fault rules, such as turbulence prints');

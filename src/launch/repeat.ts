@@ -12,10 +12,16 @@ const say = (text: string): void => void process.stderr.write(`ottla: ${text}\n`
 /** @param given the words between `ottla` and `--` */
 function commandOfRun(given: readonly string[], seed: number | undefined, words: readonly string[]): string {
   const kept = given.filter(
-    (word, at) => !/^--(repeat|turbulence)(=|$)/.test(word) && !/^--(repeat|turbulence)$/.test(given[at - 1] ?? ''),
+    (word, at) =>
+      !/^--(repeat|turbulence)(=|$)/.test(word) &&
+      (word.startsWith('-') || !/^--(repeat|turbulence)$/.test(given[at - 1] ?? '')),
   );
   const ofSeed = seed === undefined ? [] : ['--turbulence', String(seed)];
-  return ['ottla', ...kept, ...ofSeed, '--', ...words].map(shellWord).join(' ');
+  // A package manager has put the command on the path only for this run.
+  const program = /\bottla\b/.test(process.env['npm_lifecycle_script'] ?? '')
+    ? ['npx', '--no-install', 'ottla']
+    : ['ottla'];
+  return [...program, ...kept, ...ofSeed, '--', ...words].map(shellWord).join(' ');
 }
 
 /** Runs this command again and again, with consecutive seeds. Exits with the code of the first run that fails. */

@@ -14,6 +14,7 @@ afterEach(endAll);
     [['run', '--repeat', '0', '--', 'true'], 2, 'at least 1'],
     [['run', '--faults', 'package.json', '--', 'true'], 1, 'package.json'],
     [['run', '--turbulence', 'random', '--', 'true'], 1, 'turbulence has tested nothing'],
+    [['run', '--turbulence', '--repeat', '2', '--', 'true'], 1, 'to repeat it: ottla run --turbulence '],
   ])(
     '%j is refused',
     async (args, code, message) => {

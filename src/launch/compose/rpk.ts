@@ -1,5 +1,5 @@
 /** Translates the commands of Redpanda's `rpk` into those of Apache Kafka's scripts. */
-import { parseArgs } from 'node:util';
+import { parseArgs, type ParseArgsConfig } from 'node:util';
 import { splitList } from '../../config/index.ts';
 import type { Variables } from '../container/variables.ts';
 
@@ -53,7 +53,7 @@ const SHORT: Readonly<Record<string, string>> = {
   num: 'n',
 };
 const SWITCHES = ['cluster', 'if-not-exists', 'tls-enabled', 'exit-when-healthy', 'watch', 'no-confirm', 'verbose'];
-const OPTIONS = Object.fromEntries([
+const OPTIONS = Object.fromEntries<NonNullable<ParseArgsConfig['options']>[string]>([
   ...[...OF_ACLS, ...WITH_VALUE].map((name) => [name, { type: 'string', multiple: true }] as const),
   ...Object.entries(SHORT).map(([name, short]) => [name, { type: 'string', multiple: true, short }] as const),
   ...SWITCHES.map((name) => [name, { type: 'boolean' }] as const),

@@ -3,7 +3,6 @@ package ottla.switching;
 import java.util.List;
 import org.junit.platform.launcher.LauncherSessionListener;
 import org.junit.platform.launcher.TestExecutionListener;
-import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.test.context.ContextConfigurationAttributes;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
@@ -37,16 +36,7 @@ public final class Hooks {
 
         @Override
         public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> all) {
-            String address = System.getenv("KAFKA_BOOTSTRAP_SERVERS");
-            boolean isUnderRun = address != null && System.getenv("OTTLA_CONTROL_URL") != null;
-            return isUnderRun && hasEmbeddedKafka(test) ? new WithoutRunAddress(address) : null;
-        }
-
-        /** By name, because a project with Testcontainers can lack the annotation's class. */
-        private static boolean hasEmbeddedKafka(Class<?> test) {
-            return MergedAnnotations.from(test, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY)
-                            .isPresent("org.springframework.kafka.test.context.EmbeddedKafka")
-                    || test.getEnclosingClass() != null && hasEmbeddedKafka(test.getEnclosingClass());
+            return null;
         }
     }
 }

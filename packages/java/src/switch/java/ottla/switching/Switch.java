@@ -12,10 +12,10 @@ final class Switch {
 
     static boolean isOn() {
         String value = System.getProperty(PROPERTY, "on").trim();
-        if (!value.matches("on|off")) {
+        if (!value.matches("on|off|true|false")) {
             throw new IllegalArgumentException(PROPERTY + " must be on or off, not \"" + value + "\"");
         }
-        return value.equals("on");
+        return value.matches("on|true");
     }
 
     /** After a failure, each call throws it, so that no test passes on Apache Kafka unnoticed. */
