@@ -196,7 +196,7 @@ export function differencesPage(): string {
     'Produce requests of one connection run concurrently. Each partition keeps their order, and so do the responses. With a slow disk or `flush.messages`,',
     'a later request to another partition can become readable first, or survive a crash that loses the unacknowledged earlier one.',
     '',
-    'A producer without idempotence can write more duplicates after a timeout. If a follower stalls, up to 64 of its requests are stored, not one.',
+    'If a follower stalls under load, up to 64 requests of a producer are stored before it times out, not one. Without idempotence, each becomes a duplicate.',
     'And Node cannot limit the receive buffer of a socket, so megabytes of a throttled producer wait there: at a quota of 100 kB/s, longer than',
     "librdkafka's timeout. Set `enable.idempotence=true`.",
     '',
