@@ -1,5 +1,5 @@
 /** The image without a container engine: its files in a folder, and its settings from the Dockerfile. */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync, chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -37,7 +37,8 @@ export function makeBase(root: string, busybox: string): void {
   const programs = { '/bin/busybox': busybox, '/bin/bash': '/bin/bash', '/usr/local/bin/node': process.execPath };
   for (const [path, source] of Object.entries(programs)) {
     cpSync(source, join(root, path), { dereference: true });
-    for (const library of output('ldd', source).match(/\/\S+/g) ?? [])
+    // For a static program, such as that of the package busybox-static, ldd fails and prints no library.
+    for (const library of spawnSync('ldd', [source], { encoding: 'utf8' }).stdout.match(/\/\S+/g) ?? [])
       cpSync(library, join(root, library), { dereference: true });
   }
   for (const path of output(busybox, '--list-full').trim().split('\n'))

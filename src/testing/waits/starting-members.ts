@@ -7,7 +7,7 @@ import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedP
 
 /** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
 const IDLE_MS = 2_000;
-/** With the consumer protocol, a long poll of the Java client 3.9 sleeps up to 5 s before it asks for the offsets of its assignment. */
+/** With the consumer protocol, a long poll of the Java client 3.9 sleeps up to 5 s before each of its two requests for the offsets of its assignment. */
 const ASLEEP_MS = 5_000 + IDLE_MS;
 const MAX_WAIT_MS = 15_000;
 
@@ -64,8 +64,8 @@ function isIdle({ traffic }: Kit, groupId: string, { memberId, needsLookup }: St
   const { members } = traffic.account;
   const member = members.get(groupId, memberId);
   const assignedMs = members.assignedMs(groupId);
-  const lookedUpMs = member?.last.client.lookedUpMs ?? 0;
-  const mayBeAsleep = needsLookup && member?.last.api === 'ConsumerGroupHeartbeat' && lookedUpMs < assignedMs;
+  const { lookedUpMs = 0, listedMs = 0 } = member?.last.client ?? {};
+  const mayBeAsleep = needsLookup && member?.last.api === 'ConsumerGroupHeartbeat' && listedMs < assignedMs;
   return systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= (mayBeAsleep ? ASLEEP_MS : IDLE_MS);
 }
 
@@ -100,11 +100,14 @@ async function startingMembers(
     };
     const hasNoOffset = (each: TopicPartition): boolean => storedOf(each) === undefined;
     // A reader without a group can have the same id too. The member fetches only after it has the partition, and has asked where it begins.
+    const isNewFetch = (each: TopicPartition): boolean =>
+      positionsOf(each).some(({ sinceMs }) => sinceMs >= firstAssignedMs);
     const isOwnFetch = (each: TopicPartition): boolean =>
-      positionsOf(each).some(({ sinceMs }) => sinceMs >= firstAssignedMs) &&
-      (!hasNoOffset(each) || (last?.client.listedMs ?? 0) >= firstAssignedMs);
+      isNewFetch(each) && (!hasNoOffset(each) || (last?.client.listedMs ?? 0) >= firstAssignedMs);
     const waiting = assignment.filter((each) => (isShare ? hasNoOffset(each) : !(isFetched(each) && isOwnFetch(each))));
     const unknown = waiting.filter((each) => hasNoOffset(each) && (isShare || !isFetched(each)));
-    return waiting.length === 0 ? [] : { memberId, unknown, needsLookup: waiting.some(hasNoOffset) };
+    return waiting.length === 0
+      ? []
+      : { memberId, unknown, needsLookup: waiting.some((each) => hasNoOffset(each) && !isNewFetch(each)) };
   });
 }
