@@ -77,11 +77,11 @@ test(
 );
 
 test(
-  'a wait fails before the default limit of a test, and says how to raise both',
+  'a wait has its whole time in a test with a longer limit',
   async () => {
     const broker = await startBroker({ topics: ['orders'] });
     const error = await broker.waitForRecords('orders', 'tea').catch((thrown) => thrown);
-    expect(error.message).toMatch(/^after 4000 ms: orders has 0[^]*bun test --timeout/);
+    expect(error.message).toMatch(/^after 10000 ms: orders has 0/);
     await broker.stop();
   },
   PATIENT,
