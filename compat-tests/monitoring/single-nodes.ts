@@ -126,6 +126,7 @@ export async function startForClients(folder: string): Promise<{ metricsPorts: n
   const configs = {
     listeners: `PLAINTEXT://127.0.0.1:${port},SASL_PLAINTEXT://127.0.0.1:${saslPort}`,
     'sasl.enabled.mechanisms': 'PLAIN',
+    'ottla.metrics.authentication': 'none',
     'listener.name.sasl_plaintext.plain.sasl.jaas.config':
       'org.apache.kafka.common.security.plain.PlainLoginModule required user_alice="right";',
     'connection.failed.authentication.delay.ms': 0,
