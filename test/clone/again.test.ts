@@ -451,7 +451,10 @@ describe('refusals', () => {
 
   test.each([
     [['topics empty orders'], /records of orders-0 were deleted/],
-    [['topics delete orders', 'produce orders'], /topics, configs, ACLs, quotas or users have changed/],
+    [
+      ['topics delete orders', 'produce orders --without-schema'],
+      /topics, configs, ACLs, quotas or users have changed/,
+    ],
     [['configs set -t _schemas segment.ms=86400000'], /topics, configs, ACLs, quotas or users have changed/],
   ])('a folder without groups that has served %j', async (lines, reason) => {
     const schemas = { 'orders-value': { schema: '"string"' } };
