@@ -61,10 +61,10 @@ export const startScriptChecks: Checks = {
     await (await network.run(spec)).printed(/keeps its cluster id[^]*Ottla is ready/);
   },
 
-  async 'a script that appends to /etc/kafka/server.properties gets only its own configs'(network) {
+  async 'a script that writes /etc/kafka/server.properties gets only its own configs'(network) {
     const file = '/etc/kafka/server.properties';
     const lines = 'log.dir=/tmp/own\nlisteners=PLAINTEXT://:9092';
-    const command = bash(`echo '${lines}' >>${file}; exec kafka-server-start ${file}`);
+    const command = bash(`echo '${lines}' >${file}; exec kafka-server-start ${file}`);
     const kafka = await network.run({ names: [], hostname: 'kafka', command });
     await kafka.printed(/Kafka Server started/);
     assert.match(kafka.log, /ready on kafka:9092, data in \/tmp\/own /);

@@ -41,9 +41,14 @@ const MISTAKES: readonly (readonly [values: object, ...messages: RegExp[]])[] = 
         ...{ 'advertised.listeners': 'x', 'ottla.metrics.authentication': 'required' },
         'super.users': 'User:app',
       },
+      metrics: { serviceMonitor: { enabled: true } },
       extraEnvVars: ['KAFKA_CFG_LISTENERS', 'POD_NAME'].map((name) => ({ name, value: '1' })),
     },
-    ...[/cannot set advertised.listeners/, /probes of Kubernetes cannot sign in/, /write authorization.superUsers/],
+    ...[
+      /cannot set advertised.listeners/,
+      /ServiceMonitor of the chart does not sign in/,
+      /write authorization.superUsers/,
+    ],
     ...[/cannot set KAFKA_CFG_LISTENERS.*externalAccess/, /cannot set POD_NAME/],
   ],
   [

@@ -6,12 +6,14 @@ const CREDENTIAL = /(SCRAM-SHA-(?:256|512))=\[(?:iterations=(\d{1,9}),)?password
 
 /**
  * The users that a start script has written to ZooKeeper before its broker ran. docker/bin/kafka-script leaves each as its name and
- * the value of --add-config, both ended by a zero byte. Throws UnusableConfigError.
+ * the value of --add-config, both ended by the character U+001F. Throws UnusableConfigError.
  */
 export function queuedUsers(variables: Variables, container: Container): ScramUser[] {
   const path = `${variables['OTTLA_IMAGE_STATE']}.users`;
   const text = container.hasFile(path) ? container.readText(path, SCRIPT) : '';
-  const users = [...text.matchAll(/([^\0]*)\0([^\0]*)\0/g)].flatMap(([, user = '', configs = '']) =>
+  const fields = text.split('\x1f');
+  const entries = Array.from({ length: (fields.length - 1) >> 1 }, (_, at) => fields.slice(2 * at, 2 * at + 2));
+  const users = entries.flatMap(([user = '', configs = '']) =>
     configs.replace(CREDENTIAL, '').trim() === ''
       ? [...configs.matchAll(CREDENTIAL)].map(([, mechanism = '', iterations, password = '']) => ({
           user,
