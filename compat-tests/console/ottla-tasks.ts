@@ -51,10 +51,10 @@ export const OTTLA_TASKS: readonly Task[] = [
       await visitor.click('Remove the fault');
       await visitor.sees('No faults are active');
       await visitor.click('New fault');
-      await visitor.fill({ API: 'Produce', 'Close the connection': { choose: 'Before handling' }, Times: '1' });
+      await visitor.fill({ API: 'InitProducerId', 'Close the connection': { choose: 'Before handling' }, Times: '1' });
       await visitor.submit('Added the fault.');
-      // The next task needs the newest record of the topic unchanged, so this one is too large.
-      await assert.rejects(producer.send({ topic: 'orders', messages: [{ value: 'a'.repeat(2_000_000) }] }));
+      const idempotent = kafka.producer({ idempotent: true });
+      await idempotent.connect().finally(() => idempotent.disconnect());
       await visitor.seesRow('Requests', MARKUP, /closed/i);
       await visitor.click('Advance');
       await visitor.sees('1 h ahead');
