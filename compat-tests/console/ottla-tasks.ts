@@ -54,7 +54,8 @@ export const OTTLA_TASKS: readonly Task[] = [
       await visitor.fill({ API: 'InitProducerId', 'Close the connection': { choose: 'Before handling' }, Times: '1' });
       await visitor.submit('Added the fault.');
       const idempotent = kafka.producer({ idempotent: true });
-      await idempotent.connect().finally(() => idempotent.disconnect());
+      await assert.rejects(idempotent.connect(), /Closed connection/);
+      await idempotent.disconnect();
       await visitor.seesRow('Requests', MARKUP, /closed/i);
       await visitor.click('Advance');
       await visitor.sees('1 h ahead');
