@@ -45,7 +45,7 @@ function withSourceLinks(text, page) {
 }
 
 // VitePress takes a link with an unknown extension for a page, and appends `.html`.
-process.env.VITE_EXTRA_EXTENSIONS = 'go,java,py,rs';
+process.env.VITE_EXTRA_EXTENSIONS = 'go,gradle,java,py,rs';
 
 /** Empty at the top of a domain, and `/REPOSITORY` on the default address of GitHub Pages. */
 const base = `${process.env.SITE_BASE ?? ''}/`;
