@@ -1,10 +1,12 @@
 /** The dependency ottla-switch, in a project whose tests use Spring's own broker and Testcontainers. */
-import { deepEqual } from 'node:assert/strict';
+import { deepEqual, match } from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { repository } from '../brokers.ts';
 import { installed, installJars, run, withoutNode } from '../installed.ts';
 import type { Checks } from './packages.ts';
+
+const OFF = '-Dottla.switch=off';
 
 const onBoot =
   (boot: string, ...flags: readonly string[]) =>
@@ -14,7 +16,10 @@ const onBoot =
     writeFileSync(pom, readFileSync(pom, 'utf8').replace('BOOT', boot));
     const { MAVEN_OPTS } = withoutNode();
     const maven = ['mvn', '-q', '-B', 'test', `-DargLine=${MAVEN_OPTS}`, ...installJars(), ...flags];
-    await run([installed.executable, 'run', '--', ...maven], folder, { MAVEN_OPTS });
+    const findings = join(folder, 'findings.xml');
+    await run([installed.executable, 'run', '--findings-junit', findings, '--', ...maven], folder, { MAVEN_OPTS });
+    const expected = flags.includes(OFF) ? /no client has connected/ : /Test: WithContextTest.writesWithUnsafeAcks/;
+    match(readFileSync(findings, 'utf8'), expected);
   };
 
 export const switchChecks: Checks = {
@@ -32,5 +37,5 @@ export const switchChecks: Checks = {
 export const longSwitchChecks: Checks = {
   'ottla-switch on Spring Boot 3.0': onBoot('3.0.5'),
   'ottla-switch on Spring Boot 4': onBoot('4.2.0'),
-  'ottla.switch=off runs Apache Kafka': onBoot('3.5.7', '-Dottla.switch=off', '-Dtest=WithContextTest,ImagesTest'),
+  'ottla.switch=off runs Apache Kafka': onBoot('3.5.7', OFF, '-Dtest=WithContextTest,ImagesTest'),
 };

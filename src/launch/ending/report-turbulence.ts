@@ -27,8 +27,8 @@ export function reportTurbulence(running: RunningBrokers, ofTests: readonly Test
   if (code !== 0 || hasHadClients === true) return code;
   printError(
     new Error(
-      'turbulence has tested nothing, because no client has connected. Use the address in KAFKA_BOOTSTRAP_SERVERS, ' +
-        'or start a test broker of Ottla in the tests (docs/testing/turbulence.md)',
+      'turbulence has tested nothing, because no client has connected. Connect the clients to the address in ' +
+        'KAFKA_BOOTSTRAP_SERVERS, or to a test broker of Ottla (docs/testing/turbulence.md)',
     ),
   );
   return EXIT_FAILED;

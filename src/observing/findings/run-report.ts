@@ -16,7 +16,7 @@ const NO_CLIENT: Finding = {
   kind: 'incomplete',
   severity: 'warning',
   message: 'Nothing was checked, because no client has connected.',
-  fix: 'Use the address in KAFKA_BOOTSTRAP_SERVERS, or start a test broker of Ottla in the tests.',
+  fix: 'Connect the clients to the address in KAFKA_BOOTSTRAP_SERVERS, or to a test broker of Ottla.',
   count: 1,
   client: null,
   evidence: { offsets: [], requests: [] },

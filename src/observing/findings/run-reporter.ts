@@ -53,12 +53,12 @@ export class RunReporter {
     observation.onNewKind = () => this.#changed(true);
   }
 
-  /** Call it before each request of a client. */
+  /** Call it before each request of a client. @param test undefined keeps the last name, and an empty one ends it */
   requested(test: string | undefined): void {
     if (this.#hasEnded) return;
-    if (test !== undefined && test !== this.#test) {
+    if (test !== undefined && test !== (this.#test ?? '')) {
       if (this.#timer !== undefined) this.check('checked');
-      this.#test = test;
+      this.#test = test || undefined;
     }
     if (this.#firstRequestMs === undefined) {
       this.#firstRequestMs = systemClock.elapsed();

@@ -23,7 +23,7 @@ export interface ControlAppOptions {
   readonly brokers?: Brokers;
   /** The warnings about the test that no response has carried yet. */
   readonly pendingWarnings?: Set<string>;
-  /** Gets the name of a test, which the packages send percent-encoded in the header `ottla-test`. */
+  /** Gets the name of a test, which the packages send percent-encoded in the header `ottla-test`. Empty if it is not known. */
   readonly onTest?: (name: string) => void;
   /** The ids of snapshots are above this number. */
   readonly snapshotIdBase?: number;
@@ -41,7 +41,7 @@ export function controlApp(broker: Subject, options: ControlAppOptions = {}): Ho
   app.use(async ({ req }, next) => refusalOf(req.raw, token) ?? next());
   app.use(async ({ req }, next) => {
     const test = req.header('ottla-test');
-    if (test) options.onTest?.(unescape(test));
+    if (test !== undefined) options.onTest?.(unescape(test));
     await next();
   });
   app.get('/', ({ json, req }) =>

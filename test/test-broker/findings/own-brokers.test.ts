@@ -55,6 +55,20 @@ test('one report has the findings from before a clear and of a broker that nobod
   expect(code).toBe(3);
 }, 120_000);
 
+test('a finding has no name of a test once several tests run at a time', async () => {
+  const { output } = await run(
+    ['--all-findings'],
+    `const broker = await start({ control: true });
+    for (const [test, client] of [['alone', 'first'], ['', 'second']]) {
+      await fetch(broker.controlUrl, { headers: { 'ottla-test': test } });
+      await send(broker, client, 1);
+    }
+    await broker.stop();`,
+  );
+  expect(output).toMatch(/"first".*\n {2}Test: alone\n[^]*"second"/);
+  expect(output.match(/Test:/g)).toHaveLength(1);
+}, 120_000);
+
 test('a suite without findings passes', async () => {
   const suite = `const broker = await start(); await send(broker, 'shop', -1); await broker.stop();`;
   const { code, output } = await run(['--fail-on-findings'], suite);

@@ -42,6 +42,16 @@ class WithContextTest {
         }
     }
 
+    /** The check of this project expects the finding. */
+    @Test
+    void writesWithUnsafeAcks() throws Exception {
+        var settings = KafkaTestUtils.producerProps(broker);
+        settings.put("acks", "1");
+        try (var producer = new KafkaProducer<Integer, String>(settings)) {
+            assertEquals(0, producer.send(new ProducerRecord<>("bills", "paid")).get().offset());
+        }
+    }
+
     @Test
     void apacheKafkaRunsOnlyIfTheSwitchIsOff() {
         boolean runs = Thread.getAllStackTraces().keySet().stream().anyMatch(it -> it.getName().contains("data-plane"));

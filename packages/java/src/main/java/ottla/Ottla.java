@@ -62,6 +62,7 @@ public final class Ottla implements AutoCloseable {
         }
         if (control.fork() == null) {
             UncheckedReads.OPEN.add(this);
+            TestNames.follow(this);
         }
     }
 
@@ -221,6 +222,7 @@ public final class Ottla implements AutoCloseable {
             checkAtEnd();
         } finally {
             UncheckedReads.OPEN.remove(this);
+            TestNames.unfollow(this);
             if (control.fork() == null) {
                 process.stop();
                 process.checkStopped();

@@ -120,6 +120,7 @@ public final class OttlaExtension implements BeforeAllCallback, BeforeEachCallba
         }
         if (broker != null) {
             String method = context.getRequiredTestMethod().getName();
+            TestNames.unfollow(broker);
             broker.nameTest(context.getRequiredTestClass().getName() + "." + method);
         }
     }
