@@ -31,8 +31,12 @@ const shared = {
   target: 'node20',
   format: 'cjs',
   external,
-  // esbuild cannot follow the `require` calls of this package's default build.
-  alias: { 'jsonc-parser': 'jsonc-parser/lib/esm/main.js' },
+  alias: {
+    // esbuild cannot follow the `require` calls of this package's default build.
+    'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
+    // Without container files and RPC, which take longer to load than the types.
+    avsc: 'avsc/etc/browser/avsc-types.js',
+  },
   define: { 'import.meta.url': '__url' },
   banner: { js: PROLOGUE },
   // `import()` becomes `require`. Jest does not support it, nor does Node 20 in a script from a code cache.
@@ -72,6 +76,9 @@ const apart = {
   'managed-etcd': { entry: 'src/adapters/managed-etcd/index.ts', imported: /\/managed-etcd\/index\.ts$/ },
   yaml: { entry: 'src/adapters/yaml/index.ts', imported: /\/yaml\/index\.ts$/ },
   codecs: { entry: 'src/services/serde/codecs/codec-of.ts', imported: /\/codec-of\.ts$/ },
+  avro: { entry: 'src/services/serde/codecs/avro.ts', imported: /^\.\/avro\.ts$/ },
+  protobuf: { entry: 'src/services/serde/codecs/protobuf.ts', imported: /^\.\/protobuf\.ts$/ },
+  'json-schema': { entry: 'src/services/serde/codecs/json-schema/json-codec.ts', imported: /\/json-codec\.ts$/ },
   proxy: { entry: 'src/tools/proxy/server/proxy-app.ts', imported: /\/proxy-app\.ts$/ },
   console: { entry: 'src/tools/console/server/console-app.ts', imported: /\/console-app\.ts$/ },
 };
@@ -176,7 +183,7 @@ async function bundles() {
     plugins: [testingApart, loadedApart],
   });
   const programApart = await buildApart({ ...apart, ...apartForCommand }, 'cli', forProgram);
-  await Promise.all([broker, program.outputFiles[0].text].map(checkAscii));
+  await Promise.all([broker, program.outputFiles[0].text, programApart.files['cli/commands.cjs']].map(checkAscii));
   const page = await consolePage(root);
   return {
     files: {

@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { setFlagsFromString as setV8Flag } from 'node:v8';
 import { isBun, onHeavyReading, systemClock } from '../base/index.ts';
-import { startClientCommand } from './client-call.ts';
+import { isClientCommand, startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
 import { startScript } from './script-call.ts';
 import { unknownVariables } from './unknown-variables.ts';
@@ -39,13 +39,12 @@ const startsBroker = (): boolean => process.argv[2] === 'start' || process.argv[
 const needsTestBroker = (): boolean =>
   process.argv[2] === 'run' || (process.argv[2] === 'start' && ['--control', '--on-request'].some(hasFlag));
 
-/**
- * The modules of Node that a start needs. Node has compiled code for them, which V8 rejects once a flag has changed, so they are
- * loaded first.
- */
-if (startsBroker())
-  for (const name of ['net', 'os', 'tty', 'child_process', 'cluster', 'dns', 'dns/promises'])
-    createRequire(import.meta.url)(`node:${name}`);
+/** Node has compiled code for its modules, which V8 rejects once a flag has changed. So those that a command needs are loaded first. */
+const loadOfNode = (...names: string[]): void =>
+  names.forEach((name) => void createRequire(import.meta.url)(`node:${name}`));
+if (startsBroker() || isClientCommand()) loadOfNode('net', 'tty', 'child_process', 'dns', 'dns/promises');
+if (startsBroker()) loadOfNode('os', 'cluster');
+if (isClientCommand()) loadOfNode('fs/promises', 'http');
 
 /**
  * Collects the young generation on the event loop's own thread, permanently. Parallel collection waits for helper
@@ -57,7 +56,7 @@ setFlagsFromString('--no-parallel-scavenge');
 // Syncs and removals can occupy Node's four threads, and writes then wait for them. Node reads this at the pool's first use.
 if (process.argv[2] === 'start') process.env['UV_THREADPOOL_SIZE'] ??= '12';
 
-/** For commands that stream records: a larger young generation would keep their dead buffers longer, and save no time. */
+/** For scripts that stream records: a larger young generation would keep their dead buffers longer. */
 const keepYoungGenerationSmall = (): void => setFlagsFromString('--semi-space-growth-factor=1');
 
 /** For `ottla clone`, which reads the metadata of all partitions several times: V8 would let the heap grow to four times its live objects. */
@@ -89,7 +88,8 @@ if (process.pid === 1)
 if (process.argv[2] !== 'start')
   for (const warning of unknownVariables(process.env)) console.error(`ottla: ${warning}`);
 
-if (startScript() || startClientCommand()) keepYoungGenerationSmall();
+if (startScript()) keepYoungGenerationSmall();
+else if (isClientCommand()) startClientCommand(__dirname);
 else
   runCached(__dirname, createRequire(import.meta.url), {
     withTestBroker: needsTestBroker(),

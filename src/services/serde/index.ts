@@ -20,6 +20,7 @@ export {
   RegistryRequestError,
   subjectPath,
   type RegistryAddress,
+  type RegistryResponse,
   type RegistryTransport,
 } from './registry-client.ts';
 export { registryTls } from './registry-tls.ts';

@@ -1,7 +1,7 @@
 /** A client of the REST API of Confluent's Schema Registry. */
 import type { RequestOptions } from 'node:https';
 import { isError } from '../../base/index.ts';
-import { httpSender } from '../../adapters/http/index.ts';
+import { plainHttpSender } from '../../adapters/http/index.ts';
 import { asPathPart } from '../../client/index.ts';
 import type { SchemaType } from './codec.ts';
 import { exactJson, isPlainObject, parseExactJson } from './exact-json.ts';
@@ -26,6 +26,9 @@ export function subjectPath(subject: string, { below = 'subjects', refusal = Err
   return `/${below}/${part}`;
 }
 
+/** Not a whole `Response`, because Node takes longer to load that class than to run a short command. */
+export type RegistryResponse = Pick<Response, 'status' | 'text'>;
+
 /** Delivers a request to a registry. `path` starts with a slash and includes the query. */
 export type RegistryTransport = (
   path: string,
@@ -34,7 +37,7 @@ export type RegistryTransport = (
     readonly headers: Readonly<Record<string, string>>;
     readonly body: string | null;
   },
-) => Promise<Response>;
+) => Promise<RegistryResponse>;
 
 export interface RegistryAddress {
   /** Like `schema.registry.url`: several URLs are separated by commas, and each can contain a user and a password. */
@@ -61,13 +64,13 @@ export function httpTransport({
   timeoutMs = TIMEOUT_MS,
 }: RegistryAddress): RegistryTransport {
   const urls = url.split(',').map((each) => parseUrl(each.trim()));
-  const send = httpSender(() => tls);
+  const send = plainHttpSender(() => tls);
   return async (path, { method, headers, body }) => {
     const failures: string[] = [];
     for (const { origin, pathname, username, password } of urls) {
       const user = credentials ?? (username === '' ? undefined : decodeURIComponent(`${username}:${password}`));
       try {
-        return await send(origin + pathname.replace(/\/$/, '') + path, {
+        const response = await send(origin + pathname.replace(/\/$/, '') + path, {
           method,
           headers: {
             ...headers,
@@ -76,6 +79,7 @@ export function httpTransport({
           body: Buffer.from(body ?? ''),
           timeoutMs,
         });
+        return { status: response.status, text: async () => new TextDecoder().decode(response.body) };
       } catch (error) {
         const { name, message, code = name } = error as NodeJS.ErrnoException;
         failures.push(
@@ -121,13 +125,14 @@ export class RegistryClient {
       body: body === undefined ? null : exactJson(body),
     });
     const text = await response.text();
+    const isOk = response.status < 300;
     let json: unknown;
     try {
       json = text === '' ? undefined : parseExactJson(text);
     } catch (cause) {
-      if (response.ok) throw new Error(`the response to ${path} is not JSON; is this a schema registry?`, { cause });
+      if (isOk) throw new Error(`the response to ${path} is not JSON; is this a schema registry?`, { cause });
     }
-    if (!response.ok) throw new RegistryRequestError(response.status, json);
+    if (!isOk) throw new RegistryRequestError(response.status, json);
     return json as T;
   }
 }

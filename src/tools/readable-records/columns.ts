@@ -63,7 +63,7 @@ const VALUE: Column = {
 
 /** Spreadsheets also split at semicolons, tabs and line ends, whatever the quotes, if their locale expects another separator. */
 const FORMULA_START =
-  /(^|[;\t\r\n])(?=[ "\p{Zs}\p{Cf}\0-\x08]{0,200}[=+\-@＝＋－＠])|^(?=[ "\p{Zs}\p{Cf}\0-\x08]{200})/gu;
+  /(^|[;\t\r\n])(?=[ "\p{Zs}\p{Cf}\0-\x08]{0,200}[=+\-@\uff1d\uff0b\uff0d\uff20])|^(?=[ "\p{Zs}\p{Cf}\0-\x08]{200})/gu;
 
 /** An apostrophe keeps a spreadsheet from taking text for a formula. */
 function csvCell(text: string | null): string {

@@ -1,6 +1,12 @@
 import { numberIn, parseBootstrapServers, type Client, type ClientEnvironment } from '../../../client/index.ts';
 import type { Properties } from '../../../config/index.ts';
-import { httpTransport, RegistryClient, registryTls, type RegistryTransport } from '../../../services/serde/index.ts';
+import {
+  httpTransport,
+  RegistryClient,
+  registryTls,
+  type RegistryResponse,
+  type RegistryTransport,
+} from '../../../services/serde/index.ts';
 import { BOOTSTRAP, REGISTRY_URL } from './connection.ts';
 
 const PREFIX = 'schema.registry.';
@@ -57,7 +63,9 @@ export function registryPlace(properties: Properties, client: () => Promise<Clie
   };
 }
 
-async function clusterIdIn(response: Response): Promise<string | undefined> {
-  const { scope } = (await response.json()) as { readonly scope?: { readonly clusters?: Record<string, string> } };
+async function clusterIdIn(response: RegistryResponse): Promise<string | undefined> {
+  const { scope } = JSON.parse(await response.text()) as {
+    readonly scope?: { readonly clusters?: Record<string, string> };
+  };
   return scope?.clusters?.['kafka-cluster'];
 }
