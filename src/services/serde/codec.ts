@@ -59,7 +59,10 @@ export interface Codec {
     readonly normalize: Normalize;
     readonly message?: string;
   };
-  /** @param message the name of a Protobuf message; by default, the first of the schema */
+  /**
+   * The bytes of the function are valid until the next call of any encoder.
+   * @param message the name of a Protobuf message; by default, the first of the schema
+   */
   encoder(message: string | undefined, isStandardJson?: boolean): (value: unknown, json?: Buffer) => Uint8Array;
   checker(): Checker;
 }

@@ -1,6 +1,15 @@
 /** Works on valid JSON without parsing its values, so that `10.0` stays `10.0` and fields keep their order. */
-const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, SPACE] =
-  Buffer.from('"\\,:[]{} ');
+// Literals, which the bundler puts into the loops.
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const COMMA = 0x2c;
+const COLON = 0x3a;
+const OPEN_LIST = 0x5b;
+const CLOSE_LIST = 0x5d;
+const OPEN_OBJECT = 0x7b;
+const CLOSE_OBJECT = 0x7d;
+const SPACE = 0x20;
+const LF = 0x0a;
 
 /** Follows the strings and brackets of JSON, byte by byte. It validates nothing. */
 export class JsonScanner {
@@ -8,17 +17,29 @@ export class JsonScanner {
   depth = 0;
   isInString = false;
   #isEscaped = false;
+  /** The last byte that is no space and no part of a string, or the quote of the last string. Only `skip` keeps it. */
+  #previous = OPEN_LIST;
 
-  /** Inside a string, the position of the next quote, backslash or control character, or of the last byte; otherwise `start`. */
-  skipText(bytes: Buffer, start: number): number {
-    let at = start;
-    if (this.isInString && !this.#isEscaped)
-      for (
-        let byte = bytes[at] as number;
-        at < bytes.length - 1 && byte !== QUOTE && byte !== BACKSLASH && byte >= (SPACE as number);
-      )
-        byte = bytes[++at] as number;
-    return at;
+  /**
+   * Follows a string, list or object from `start`, and returns the position after it; -1 if it goes on in the next bytes. A malformed one
+   * ends early: before a line end in a string, or before a bracket at which no value can start.
+   */
+  skip(bytes: Buffer, start: number): number {
+    for (let at = start; at < bytes.length; at++) {
+      let byte = bytes[at] as number;
+      if (this.isInString) {
+        if (!this.#isEscaped)
+          while (byte !== QUOTE && byte !== BACKSLASH && byte !== LF && at < bytes.length - 1)
+            byte = bytes[++at] as number;
+        if (byte === LF) return at;
+      } else if (byte === OPEN_LIST || byte === OPEN_OBJECT) {
+        if (this.#previous !== COLON && this.#previous !== COMMA && this.#previous !== OPEN_LIST) return at;
+      } else if (byte <= SPACE) continue;
+      this.step(byte);
+      this.#previous = byte;
+      if (this.depth === 0 && !this.isInString) return at + 1;
+    }
+    return -1;
   }
 
   /** Returns whether the byte is outside of strings. The quotes belong to their string. */
@@ -49,7 +70,7 @@ export function compactJson(json: Buffer): Buffer {
   let length = 0;
   for (let at = 0; at < json.length; at++) {
     const byte = json[at] as number;
-    if (!scanner.step(byte) || byte > (SPACE as number)) compact[length++] = byte;
+    if (!scanner.step(byte) || byte > SPACE) compact[length++] = byte;
   }
   return compact.subarray(0, length);
 }
@@ -64,11 +85,14 @@ export interface JsonMember {
 /** The fields of an object or the elements of a list, in their order and with repeated names. */
 export function membersOf(json: Buffer): JsonMember[] {
   const members: JsonMember[] = [];
-  let [name, start, depth, hasSpace] = ['', 0, 0, false];
+  let name = '';
+  let start = 0;
+  let depth = 0;
+  let hasSpace = false;
   for (let at = 0; at < json.length; at++) {
     const byte = json[at] as number;
     if (byte === QUOTE) at = endOfString(json, at);
-    else if (byte <= (SPACE as number)) hasSpace = true;
+    else if (byte <= SPACE) hasSpace = true;
     else if (byte === OPEN_LIST || byte === OPEN_OBJECT) {
       if (++depth === 1) start = at + 1;
     } else if (byte === COLON && depth === 1) {

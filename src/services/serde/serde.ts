@@ -85,7 +85,11 @@ const encoderWith =
   (name: string, prefix: Buffer, encode: ReturnType<Codec['encoder']>): Encoder =>
   (value, json) => {
     try {
-      return Buffer.concat([prefix, encode(value, json)]);
+      const payload = encode(value, json);
+      const bytes = Buffer.allocUnsafe(prefix.length + payload.length);
+      bytes.set(prefix);
+      bytes.set(payload, prefix.length);
+      return bytes;
     } catch (cause) {
       throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
     }

@@ -48,22 +48,35 @@ export interface JsonRecord extends Omit<ProducerRecord, 'topic'> {
   readonly isCopy: boolean;
 }
 
-/** Rejects with an error that names the field. @param parsed the result of `jsonIn` */
-export async function readJsonRecord(
+/**
+ * Throws or rejects with an error that names the field. It returns a promise only if it needs the registry.
+ * @param parsed the result of `jsonIn`
+ */
+export function readJsonRecord(
   json: Buffer,
   schemas: Schemas,
   parts: Readonly<Record<Part, PartSchema>>,
   parsed: unknown = jsonIn(json),
-): Promise<JsonRecord> {
+): JsonRecord | Promise<JsonRecord> {
   const fields = fieldsOf(parsed, RECORD_FIELDS, 'record', ADVICE);
   if (fields['value'] === undefined && fields['valueBase64'] === undefined)
     throw new Error('the record has no "value"; null is a tombstone');
-  const { timestamp } = fields;
   const jsonOf = fieldsIn(() => json);
   const headers = headersOf(fields['headers'] ?? [], () => jsonOf('headers'));
   const given = { fields, jsonOf, headers };
-  const key = plainPart(given, 'key', parts.key) ?? (await encodedPart(given, 'key', schemas, parts.key));
-  const value = plainPart(given, 'value', parts.value) ?? (await encodedPart(given, 'value', schemas, parts.value));
+  const key = plainPart(given, 'key', parts.key);
+  const value = plainPart(given, 'value', parts.value);
+  if (key !== undefined && value !== undefined) return recordOf(given, key, value);
+  return (async () =>
+    recordOf(
+      given,
+      key ?? (await encodedPart(given, 'key', schemas, parts.key)),
+      value ?? (await encodedPart(given, 'value', schemas, parts.value)),
+    ))();
+}
+
+function recordOf({ fields, headers }: GivenRecord, key: PartBytes, value: PartBytes): JsonRecord {
+  const { timestamp } = fields;
   // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
   const outdated = [key.isEncoded && schemaHeaderName('key'), value.isEncoded && schemaHeaderName('value')];
   return {
@@ -105,7 +118,8 @@ function fieldsIn(object: () => Buffer): JsonOf {
 }
 
 function plainBytes(fields: Fields, part: Part, jsonOf: JsonOf): Buffer | null {
-  const [content = null, base64 = null] = [fields[part], fields[BASE64[part]]];
+  const content = fields[part] ?? null;
+  const base64 = fields[BASE64[part]] ?? null;
   if (content === null) return base64 === null ? null : bytesOfBase64(base64);
   if (base64 !== null)
     throw new Error(
@@ -184,10 +198,13 @@ export function checkText(bytes: Buffer): void {
 }
 
 export function jsonIn(bytes: Buffer): unknown {
-  checkText(bytes);
+  const text = bytes.toString();
+  // Invalid UTF-8 becomes this character, and a zero byte is invalid JSON.
+  if (text.includes('\ufffd')) checkText(bytes);
   try {
-    return parseExactJson(bytes.toString());
+    return parseExactJson(text);
   } catch (cause) {
+    checkText(bytes);
     throw new Error(`invalid JSON: ${(cause as Error).message}`, { cause });
   }
 }

@@ -9,10 +9,10 @@ export interface Item {
   readonly line: number;
 }
 
-const [QUOTE, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, SPACE, TAB] = Buffer.from('",:[]{ \t');
+const [QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, SPACE, TAB] = Buffer.from('",[]{ \t');
 
 const isSpace = (byte: number): boolean => byte === SPACE || byte === LF || byte === TAB;
-export const isBlank = (bytes: Buffer): boolean => bytes.every(isSpace);
+export const isBlank = (bytes: Buffer): boolean => isSpace(bytes[0] ?? LF) && bytes.every(isSpace);
 const opens = (byte: number): boolean => byte === OPEN_OBJECT || byte === OPEN_LIST;
 
 /**
@@ -26,31 +26,35 @@ export class JsonSplitter {
   readonly #open = new Parts();
   #state: 'between' | 'word' | 'delimited' = 'between';
   #scanner = new JsonScanner();
-  /** The last byte outside of strings that is no space. */
-  #previous = 0;
   #isInList = false;
 
   /** @param chunk from `cleanText` */
   add(chunk: Buffer): Item[] {
     const items: Item[] = [];
-    let start = 0;
-    const finish = (end: number): void => {
-      const bytes = withoutByteOrderMark(this.#open.take(chunk.subarray(start, end)));
+    let nextLf = chunk.indexOf(LF);
+    const countLinesBefore = (end: number): void => {
+      for (; nextLf !== -1 && nextLf < end; nextLf = chunk.indexOf(LF, nextLf + 1)) this.#currentLine++;
+    };
+    for (let at = 0; at < chunk.length;) {
+      if (this.#state === 'between') {
+        countLinesBefore(at);
+        this.#begin(chunk[at] as number);
+      }
+      if (this.#state === 'between') {
+        at++;
+        continue;
+      }
+      const end = this.#state === 'word' ? this.#endOfWord(chunk, at) : this.#scanner.skip(chunk, at);
+      if (end === -1) {
+        this.#open.add(chunk.subarray(at));
+        break;
+      }
+      const bytes = withoutByteOrderMark(this.#open.take(chunk.subarray(at, end)));
       if (!isBlank(bytes)) items.push({ bytes, line: this.line });
       this.#state = 'between';
-      this.#scanner = new JsonScanner();
-    };
-    for (let at = 0; at < chunk.length; at++) {
-      at = this.#scanner.skipText(chunk, at);
-      const byte = chunk[at] as number;
-      if (this.#endsBefore(byte)) finish(at);
-      if (this.#state === 'between') {
-        start = at;
-        this.#begin(byte);
-      } else if (this.#endsWith(byte)) finish(at + 1);
-      if (byte === LF) this.#currentLine++;
+      at = end;
     }
-    if (this.#state !== 'between') this.#open.add(chunk.subarray(start));
+    countLinesBefore(chunk.length);
     return items;
   }
 
@@ -65,28 +69,19 @@ export class JsonSplitter {
     this.line = this.#currentLine;
     if (isSpace(byte) || byte === COMMA) return;
     if (byte === (this.#isInList ? CLOSE_LIST : OPEN_LIST)) this.#isInList = !this.#isInList;
-    else {
-      this.#state = byte === QUOTE || opens(byte) ? 'delimited' : 'word';
-      this.#endsWith(byte);
+    else if (byte === QUOTE || opens(byte)) {
+      this.#state = 'delimited';
+      this.#scanner = new JsonScanner();
+    } else this.#state = 'word';
+  }
+
+  /** -1 if it goes on in the next chunk. */
+  #endOfWord(chunk: Buffer, start: number): number {
+    for (let at = start; at < chunk.length; at++) {
+      const byte = chunk[at] as number;
+      if (byte === LF || byte === QUOTE || opens(byte) || (this.#isInList && (byte === COMMA || byte === CLOSE_LIST)))
+        return at;
     }
-  }
-
-  #endsBefore(byte: number): boolean {
-    if (this.#state === 'word')
-      return (
-        byte === LF || byte === QUOTE || opens(byte) || (this.#isInList && (byte === COMMA || byte === CLOSE_LIST))
-      );
-    if (this.#state === 'between') return false;
-    if (this.#scanner.isInString) return byte === LF;
-    // No value can start here, so the one before lacks its end.
-    return opens(byte) && this.#previous !== COLON && this.#previous !== COMMA && this.#previous !== OPEN_LIST;
-  }
-
-  #endsWith(byte: number): boolean {
-    if (this.#state === 'word') return false;
-    this.#scanner.step(byte);
-    if (this.#scanner.isInString) return false;
-    if (!isSpace(byte)) this.#previous = byte;
-    return this.#scanner.depth === 0;
+    return -1;
   }
 }

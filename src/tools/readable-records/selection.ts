@@ -68,8 +68,23 @@ async function decodeAll(
     const value = files.value
       ? files.value(record.value)
       : schemas.decodeSoon(record.value, schemaHeaderOf(record.headers, 'value'));
-    // V8 copies an object much faster if no further property follows the spread.
-    shown.push({ decodedKey, decodedValue: value instanceof Promise ? await value : value, ...record });
+    const decodedValue = value instanceof Promise ? await value : value;
+    // A spread takes several times as long.
+    const { topic, partition, offset, timestampMs, timestampType, leaderEpoch, headers, isAborted } = record;
+    const copy = {
+      topic,
+      partition,
+      offset,
+      timestampMs,
+      timestampType,
+      leaderEpoch,
+      key: record.key,
+      value: record.value,
+      headers,
+      decodedKey,
+      decodedValue,
+    };
+    shown.push(isAborted ? { ...copy, isAborted } : copy);
   }
   return shown;
 }

@@ -58,6 +58,14 @@ export function readBinary(type: Type, payload: Buffer): unknown {
   return type.fromBuffer(payload);
 }
 
+const scratch = Buffer.allocUnsafeSlow(64 * 1024);
+
+/** The result is valid until the next call. `toBuffer` takes memory from the system for each value. */
+export function writeBinary(type: Type, value: unknown): Uint8Array {
+  const end = type.encode(value, scratch, 0);
+  return end < 0 ? type.toBuffer(value) : scratch.subarray(0, end);
+}
+
 /** Like `readBinary`, but the error names the field. */
 export function checkBinary(type: Type, payload: Buffer): void {
   try {

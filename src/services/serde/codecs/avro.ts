@@ -6,8 +6,8 @@ import type { Type, types } from 'avsc';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { misfit } from '../scalars.ts';
 import { scalarFromAvro, scalarToAvro } from './avro-scalars.ts';
-import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary } from './avro-types.ts';
-import { attempt, cached, hasFields, mapValues, setField, withField, type Fields } from './objects.ts';
+import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary, writeBinary } from './avro-types.ts';
+import { attempt, cached, fieldConverter, hasFields, mapValues, withField, type Fields } from './objects.ts';
 
 export function avroCodec(source: SchemaSource): Codec {
   const type = avroTypeOf(source);
@@ -21,7 +21,7 @@ export function avroCodec(source: SchemaSource): Codec {
     }),
     encoder: (_, isStandardJson) => (value) => {
       const converted = toAvro(type, value, isStandardJson);
-      return isRaw ? (converted as Buffer) : type.toBuffer(converted);
+      return isRaw ? (converted as Buffer) : writeBinary(type, converted);
     },
     checker: () => ({
       check: (payload) => (isRaw ? undefined : checkBinary(type, payload)),
@@ -32,6 +32,9 @@ export function avroCodec(source: SchemaSource): Codec {
 
 const kindOf = (type: Type): unknown => definitionOf(type).type;
 const isObjectType = (type: Type): boolean => kindOf(type) === 'record' || kindOf(type) === 'map';
+
+/** @param isStandard for Avro's JSON encoding, as in a default: every union names its branch, and bytes are characters up to U+00FF */
+type Convert = (value: unknown, isStandard: boolean) => unknown;
 
 /** The fields of a record; `key` is the name in the values of avsc. */
 const fieldsOf = cached((record: Type) =>
@@ -47,27 +50,37 @@ const fieldTypeOf = (record: Type, name: string): Type | undefined => fieldTypes
 const branchNameOf = (branch: Type): string => definitionOf(branch).name ?? avscNameOf(branch);
 const avscNameOf = cached(({ branchName = '' }: Type): string => branchName);
 
-/** @param isDefault whether the value is in Avro's JSON encoding, as a default is, where bytes are characters up to U+00FF */
-function toAvro(type: Type, value: unknown, isDefault = false): unknown {
+const toAvro = (type: Type, value: unknown, isStandard = false): unknown => writerOf(type)(value, isStandard);
+
+/** A function for each type, so that no value waits for a look at the schema. A record can contain itself, so it finds its fields later. */
+const writerOf = cached((type: Type): Convert => {
   const definition = definitionOf(type);
   const kind = definition.type;
-  if (kind === 'union') return unionToAvro(type, value, isDefault);
-  if (kind === 'array') {
-    if (!Array.isArray(value)) throw misfit(value, 'an array');
-    return [...(value as unknown[])].map((each, at) => fieldToAvro(at, elementTypeOf(type), each, isDefault));
+  if (kind === 'union') return (value, isStandard) => unionToAvro(type, value, isStandard);
+  if (kind === 'record') return recordWriter(type);
+  if (kind === 'array' || kind === 'map') {
+    const element = writerOf(elementTypeOf(type));
+    if (kind === 'map')
+      return (value, isStandard) => {
+        if (!hasFields(value)) throw misfit(value, 'an object');
+        return mapValues(value, (each, name) => fieldToAvro(name, element, each, isStandard));
+      };
+    return (value, isStandard) => {
+      if (!Array.isArray(value)) throw misfit(value, 'an array');
+      const converted: unknown[] = [];
+      for (let at = 0; at < value.length; at++) converted.push(fieldToAvro(at, element, value[at], isStandard));
+      return converted;
+    };
   }
-  if (kind === 'record' || kind === 'map') {
-    if (!hasFields(value)) throw misfit(value, 'an object');
-    if (kind === 'record') return recordToAvro(type, value, isDefault);
-    return mapValues(value, (each, name) => fieldToAvro(name, elementTypeOf(type), each, isDefault));
-  }
-  const isLatin1 = isDefault && typeof value === 'string' && (kind === 'bytes' || kind === 'fixed');
-  return scalarToAvro(definition, isLatin1 ? Buffer.from(value, 'latin1') : value);
-}
+  if (kind === 'bytes' || kind === 'fixed')
+    return (value, isStandard) =>
+      scalarToAvro(definition, isStandard && typeof value === 'string' ? Buffer.from(value, 'latin1') : value);
+  return (value) => scalarToAvro(definition, value);
+});
 
-function fieldToAvro(name: string | number, type: Type, value: unknown, isDefault: boolean): unknown {
+function fieldToAvro(name: string | number, convert: Convert, value: unknown, isStandard: boolean): unknown {
   try {
-    return toAvro(type, value, isDefault);
+    return convert(value, isStandard);
   } catch (error) {
     throw withField(name, error);
   }
@@ -78,20 +91,33 @@ function unknownField(record: Type, value: Fields): string | undefined {
   return Object.keys(value).find((name) => !known.has(name) && value[name] !== undefined);
 }
 
-function recordToAvro(record: Type, value: Fields, isDefault: boolean): Fields {
-  const [fields, unknown] = [fieldsOf(record), unknownField(record, value)];
-  if (unknown !== undefined)
-    throw new Error(
-      `${definitionOf(record).name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`,
+function recordWriter(record: Type): Convert {
+  const fields = fieldsOf(record);
+  // Such as `toString`, which must not stand for a missing field.
+  const hasNameOfObject = fields.some(({ name }) => name in {});
+  let convert: ReturnType<typeof fieldConverter<boolean>> | undefined;
+  return (value, isStandard) => {
+    if (!hasFields(value)) throw misfit(value, 'an object');
+    convert ??= fieldConverter(
+      fields.map((field) => ({ from: field.name, to: field.key, convert: fieldWriter(field) })),
     );
-  const converted: Record<string, unknown> = {};
-  for (const { name, key, type, fallback } of fields) {
-    const given = Object.hasOwn(value, name) ? value[name] : undefined;
-    if (given === undefined && fallback === undefined) throw new Error(`the field ${name} is missing`);
-    converted[key] =
-      given === undefined ? fieldToAvro(name, type, fallback, true) : fieldToAvro(name, type, given, isDefault);
-  }
-  return converted;
+    const unknown = unknownField(record, value);
+    if (unknown !== undefined)
+      throw new Error(
+        `${definitionOf(record).name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`,
+      );
+    const mayInherit = hasNameOfObject || value.constructor !== Object;
+    return convert(mayInherit ? Object.assign(Object.create(null) as Fields, value) : value, isStandard);
+  };
+}
+
+function fieldWriter({ name, type, fallback }: ReturnType<typeof fieldsOf>[number]): Convert {
+  const convert = writerOf(type);
+  return (given, isStandard) => {
+    if (given !== undefined) return fieldToAvro(name, convert, given, isStandard);
+    if (fallback === undefined) throw new Error(`the field ${name} is missing`);
+    return fieldToAvro(name, convert, fallback, true);
+  };
 }
 
 /** A plain value selects the first of these kinds that accepts it, so that text stays text and numbers stay exact. */
@@ -131,13 +157,13 @@ function namedBranch(union: Type, value: unknown, nameOf = branchNameOf): { bran
   return branch && { branch, inner: value[names[0] as string] };
 }
 
-function unionToAvro(union: Type, value: unknown, isDefault: boolean): unknown {
+function unionToAvro(union: Type, value: unknown, isStandard: boolean): unknown {
   const named = namedBranch(union, value);
   const plain = candidatesFor(union, value).map((branch) => ({ branch, inner: value }));
   const reasons: string[] = [];
   for (const { branch, inner } of named === undefined ? plain : [named, ...plain]) {
     try {
-      const converted = toAvro(branch, inner, isDefault);
+      const converted = toAvro(branch, inner, isStandard);
       return converted === null ? null : { [avscNameOf(branch)]: converted };
     } catch (error) {
       reasons.push((error as Error).message);
@@ -155,29 +181,39 @@ function unambiguous(union: Type, branch: Type, value: unknown): unknown {
   return isAmbiguous ? { [branchNameOf(branch)]: value } : value;
 }
 
-/** @param isStandard for Avro's JSON encoding: every union names its branch, and bytes are characters up to U+00FF */
-function fromAvro(type: Type, value: unknown, isStandard = false): unknown {
+const fromAvro = (type: Type, value: unknown, isStandard = false): unknown => readerOf(type)(value, isStandard);
+
+/** The reverse of `writerOf`. */
+const readerOf = cached((type: Type): Convert => {
   const definition = definitionOf(type);
-  switch (definition.type) {
-    case 'union': {
-      const named = namedBranch(type, value, avscNameOf);
-      if (named === undefined) return null;
-      const inner = fromAvro(named.branch, named.inner, isStandard);
-      return isStandard ? { [branchNameOf(named.branch)]: inner } : unambiguous(type, named.branch, inner);
-    }
-    case 'array':
-      return (value as readonly unknown[]).map((each) => fromAvro(elementTypeOf(type), each, isStandard));
-    case 'map':
-      return mapValues(value as Fields, (each) => fromAvro(elementTypeOf(type), each, isStandard));
-    case 'record': {
-      const record = {};
-      for (const field of fieldsOf(type))
-        setField(record, field.name, fromAvro(field.type, (value as Fields)[field.key], isStandard));
-      return record;
-    }
-    default:
-      return isStandard && Buffer.isBuffer(value) ? value.toString('latin1') : scalarFromAvro(definition, value);
+  const kind = definition.type;
+  if (kind === 'union') return (value, isStandard) => unionFromAvro(type, value, isStandard);
+  if (kind === 'array' || kind === 'map') {
+    const element = readerOf(elementTypeOf(type));
+    if (kind === 'map') return (value, isStandard) => mapValues(value as Fields, (each) => element(each, isStandard));
+    return (value, isStandard) => (value as readonly unknown[]).map((each) => element(each, isStandard));
   }
+  if (kind === 'record') return recordReader(type);
+  if (kind === 'string' || kind === 'int' || kind === 'boolean') return (value) => value;
+  return (value, isStandard) =>
+    isStandard && Buffer.isBuffer(value) ? value.toString('latin1') : scalarFromAvro(definition, value);
+});
+
+function recordReader(record: Type): Convert {
+  let convert: ReturnType<typeof fieldConverter<boolean>> | undefined;
+  return (value, isStandard) => {
+    convert ??= fieldConverter(
+      fieldsOf(record).map(({ name, key, type }) => ({ from: key, to: name, convert: readerOf(type) })),
+    );
+    return convert(value as Fields, isStandard);
+  };
+}
+
+function unionFromAvro(union: Type, value: unknown, isStandard: boolean): unknown {
+  const named = namedBranch(union, value, avscNameOf);
+  if (named === undefined) return null;
+  const inner = fromAvro(named.branch, named.inner, isStandard);
+  return isStandard ? { [branchNameOf(named.branch)]: inner } : unambiguous(union, named.branch, inner);
 }
 
 function normalized(type: Type, part: unknown): unknown {

@@ -3,7 +3,7 @@ import { isPlainObject } from '../exact-json.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** An assignment to `__proto__` would change the prototype. */
-export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+function setField(object: Record<string, unknown>, name: string, value: unknown): void {
   if (name !== '__proto__') object[name] = value;
   else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
 }
@@ -12,6 +12,29 @@ export function mapValues(object: Fields, convert: (value: unknown, name: string
   const result = {};
   for (const name of Object.keys(object)) setField(result, name, convert(object[name], name));
   return result;
+}
+
+export interface FieldConversion<Option> {
+  readonly from: string;
+  readonly to: string;
+  readonly convert: (value: unknown, option: Option) => unknown;
+}
+
+/**
+ * Makes a function that converts the fields of an object. It is generated, as in avsc and protobufjs, because a loop over names takes
+ * several times as long. Only quoted names get into the code.
+ */
+export function fieldConverter<Option>(
+  fields: readonly FieldConversion<Option>[],
+): (source: Fields, option: Option) => Fields {
+  const properties = fields.map(({ from, to }, at) => {
+    // In a literal, only a computed `__proto__` is a property.
+    const name = to === '__proto__' ? '["__proto__"]' : JSON.stringify(to);
+    return `${name}: convert${at}(source[${JSON.stringify(from)}], option)`;
+  });
+  const constants = fields.map((_, at) => `const convert${at} = fields[${at}].convert;`);
+  const code = `${constants.join('')} return (source, option) => ({ ${properties.join()} });`;
+  return (new Function('fields', code) as (given: typeof fields) => ReturnType<typeof fieldConverter<Option>>)(fields);
 }
 
 /** Remembers the result for each object. */

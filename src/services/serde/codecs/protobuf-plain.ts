@@ -3,7 +3,7 @@
  * Each function returns undefined for any other value, valid or not, and that way then decides.
  */
 import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
-import { cached, hasFields } from './objects.ts';
+import { cached, hasFields, mapValues } from './objects.ts';
 
 const MAX_DEPTH = 32;
 const SURROGATE = /[\ud800-\udfff]/;
@@ -40,14 +40,15 @@ function converterOf(field: Field): Convert | undefined {
   const single = singleOf(field);
   if (single === undefined || !(field.map || field.repeated)) return single;
   if (field.map && (field as unknown as MapField).keyType !== 'string') return undefined;
+  if (field.repeated)
+    return (value, depth) => {
+      const all = Array.isArray(value) ? value.map((each) => single(each, depth)) : undefined;
+      return all?.includes(undefined) === false ? all : undefined;
+    };
   return (value, depth) => {
-    if (field.repeated ? !Array.isArray(value) : !hasFields(value)) return undefined;
-    const all = (field.repeated ? [] : Object.create(null)) as Record<string | number, unknown>;
-    for (const key of Array.isArray(value) ? value.keys() : Object.keys(value as object)) {
-      all[key] = single((value as typeof all)[key], depth);
-      if (all[key] === undefined || (field.map && !isText(key))) return undefined;
-    }
-    return all;
+    if (!hasFields(value)) return undefined;
+    const all = mapValues(value, (each, key) => (isText(key) ? single(each, depth) : undefined));
+    return Object.values(all).includes(undefined) ? undefined : all;
   };
 }
 
@@ -61,21 +62,19 @@ const fieldsOf = cached((type: Type) => {
   );
 });
 
+const isOfLibrary = cached((type: Type) => /^\.(google|confluent)\./.test(type.fullName));
+
 export function plainMessage(type: Type, value: unknown, depth = 0): object | undefined {
   const fields = fieldsOf(type);
-  if (
-    fields === undefined ||
-    !hasFields(value) ||
-    depth > MAX_DEPTH ||
-    (depth === 0 && /^\.(google|confluent)\./.test(type.fullName))
-  )
+  if (fields === undefined || !hasFields(value) || depth > MAX_DEPTH || (depth === 0 && isOfLibrary(type)))
     return undefined;
   const message: Record<string, unknown> = {};
   for (const name of Object.keys(value)) {
     const field = fields.get(name);
     if (field?.convert === undefined) return undefined;
-    if (value[name] === null) continue;
-    const converted = field.convert(value[name], depth);
+    const given = value[name];
+    if (given === null) continue;
+    const converted = field.convert(given, depth);
     if (converted === undefined) return undefined;
     // A field without presence is not written if it has its default.
     if (field.hasPresence || (converted !== 0 && converted !== '' && converted !== false)) message[name] = converted;

@@ -7,7 +7,7 @@ import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { exactJson, numberText } from '../exact-json.ts';
 import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
-import { attempt, cached, hasFields, inField, mapValues, setField, type Fields } from './objects.ts';
+import { attempt, cached, fieldConverter, hasFields, inField, mapValues, type Fields } from './objects.ts';
 import { FROM_ENTRIES } from './protobuf-maps.ts';
 import { plainMessage } from './protobuf-plain.ts';
 
@@ -21,9 +21,6 @@ const messageTypeOf = ({ resolvedType }: Field): Type | undefined =>
   resolvedType instanceof protobuf.Type ? resolvedType : undefined;
 const wrappedFieldOf = (type: Type): Field | undefined =>
   WRAPPER.test(type.fullName) ? type.fields['value'] : undefined;
-const hasOwnForm = cached(
-  ({ fullName }: Type) => WRAPPER.test(fullName) || SPECIAL.test(fullName) || fullName === DECIMAL,
-);
 
 /** A map that the schema declares as repeated entries can also be given in that form. */
 const mapOf = (entries: readonly unknown[]): unknown =>
@@ -89,46 +86,53 @@ export const toMessage = (type: Type, value: unknown): object => plainMessage(ty
 
 export const viaProtoJson = (type: Type, value: unknown): object => protojson.fromJson(type, messageJson(type, value));
 
-export function fromMessage(type: Type, message: object): unknown {
-  const fields = message as Fields;
-  if (hasOwnForm(type)) {
-    const wrapped = wrappedFieldOf(type);
-    if (wrapped !== undefined) return singleValue(wrapped, fields['value']);
-    if (type.fullName !== DECIMAL) return protojson.toJson(type, message);
-    return decimalText(fields['value'] as Uint8Array, fields['scale'] as number);
-  }
-  const value = {};
-  for (const field of type.fieldsArray) setField(value, field.name, fieldValue(field, fields));
-  return value;
-}
+export const fromMessage = (type: Type, message: object): unknown => readerOf(type)(message as Fields);
 
-/** Null for a field with presence that is not set. */
-function fieldValue(field: Field, message: Fields): unknown {
-  const value = message[field.name];
-  if (field.repeated) return (value as readonly unknown[]).map((each) => singleValue(field, each));
-  if (!field.map) return field.hasPresence && !Object.hasOwn(message, field.name) ? null : singleValue(field, value);
-  const { keyType } = field as unknown as MapField;
-  if (!isLong(keyType)) return mapValues(value as Fields, (each) => singleValue(field, each));
-  const keyOf = (key: string): string => longText(protobuf.util.longFromKey(key, /^(uint|fixed)/.test(keyType)));
-  return Object.fromEntries(
-    Object.entries(value as Fields).map(([key, each]) => [keyOf(key), singleValue(field, each)]),
+/** A function for each type, so that no value waits for a look at the schema. */
+const readerOf = cached((type: Type): ((message: Fields) => unknown) => {
+  const wrapped = wrappedFieldOf(type);
+  if (wrapped !== undefined) return (message) => singleValue(wrapped, message['value']);
+  if (type.fullName === DECIMAL)
+    return (message) => decimalText(message['value'] as Uint8Array, message['scale'] as number);
+  if (SPECIAL.test(type.fullName)) return (message) => protojson.toJson(type, message);
+  const convert = fieldConverter(
+    type.fieldsArray.map((field) => ({ from: field.name, to: field.name, convert: fieldReader(field) })),
   );
+  return (message) => convert(message, message);
+});
+
+/** The function returns null for a field with presence that is not set. */
+function fieldReader(field: Field): (value: unknown, message: Fields) => unknown {
+  const single = singleReaderOf(field);
+  if (field.repeated) return (value) => (value as readonly unknown[]).map(single);
+  if (!field.map)
+    return field.hasPresence ? (value, message) => (Object.hasOwn(message, field.name) ? single(value) : null) : single;
+  const { keyType } = field as unknown as MapField;
+  if (!isLong(keyType)) return (value) => mapValues(value as Fields, single);
+  const keyOf = (key: string): string => longText(protobuf.util.longFromKey(key, /^(uint|fixed)/.test(keyType)));
+  return (value) =>
+    Object.fromEntries(Object.entries(value as Fields).map(([key, each]) => [keyOf(key), single(each)]));
 }
 
 const longText = (long: unknown): string => (long as { toString(): string }).toString();
 
-function singleValue(field: Field, value: unknown): unknown {
-  const { resolvedType, type } = field;
-  if (value === null || value === undefined) return null;
-  if (resolvedType instanceof protobuf.Type) return fromMessage(resolvedType, value);
-  if (resolvedType instanceof protobuf.Enum) return resolvedType.valuesById[value as number] ?? value;
-  if (type === 'string') return value;
-  if (isLong(type)) {
-    const number = (value as { toNumber?: () => number }).toNumber?.();
-    return Number.isSafeInteger(number) ? number : narrowed(BigInt(longText(value)));
-  }
-  if (type === 'float' || type === 'double') return floatValue(value as number, type);
-  return type === 'bytes' ? Buffer.from(value as Uint8Array).toString('base64') : value;
+const singleValue = (field: Field, value: unknown): unknown => singleReaderOf(field)(value);
+
+const singleReaderOf = cached((field: Field): ((value: unknown) => unknown) => {
+  const convert = presentReaderOf(field);
+  return (value) => (value === null || value === undefined ? null : convert(value));
+});
+
+function presentReaderOf({ resolvedType, type }: Field): (value: unknown) => unknown {
+  if (resolvedType instanceof protobuf.Type) return (value) => fromMessage(resolvedType, value as object);
+  if (resolvedType instanceof protobuf.Enum) return (value) => resolvedType.valuesById[value as number] ?? value;
+  if (isLong(type))
+    return (value) => {
+      const number = (value as { toNumber?: () => number }).toNumber?.();
+      return Number.isSafeInteger(number) ? number : narrowed(BigInt(longText(value)));
+    };
+  if (type === 'float' || type === 'double') return (value) => floatValue(value as number, type);
+  return type === 'bytes' ? (value) => Buffer.from(value as Uint8Array).toString('base64') : (value) => value;
 }
 
 export function normalizedMessage(type: Type, part: unknown): unknown {

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../../base/index.ts';
-import { contentOf, jsonOf, type ShownRecord } from '../../readable-records/index.ts';
+import { decodedJson, type Decoded } from '../../../services/serde/index.ts';
+import { jsonOf, LF, type ShownRecord } from '../../readable-records/index.ts';
 import { printable, printableLines } from '../output/text.ts';
 import { UsageError } from '../session/arguments.ts';
 
@@ -18,26 +19,45 @@ export const csvFormat =
     return Buffer.from(isTerminal ? printableLines(lines) : lines);
   };
 
-type Field = (record: ShownRecord) => Buffer;
+type Piece = Buffer | string;
+type Field = (record: ShownRecord) => Piece;
 
-const NULL = Buffer.from('null');
+const NULL = 'null';
 /** The range of JavaScript's dates, ms. */
 const MAX_TIME_MS = 8.64e15;
 
-const text = (value: string | number): Buffer => Buffer.from(String(value));
+const content = (bytes: Buffer | null, decoded: Decoded | undefined): Piece =>
+  decoded === undefined ? (bytes ?? NULL) : decodedJson(decoded);
+
+/** Faster than `Buffer.concat`, which would need a buffer for each text. */
+function joined(pieces: readonly Piece[]): Buffer {
+  if (pieces.every((piece) => typeof piece === 'string')) return Buffer.from(pieces.join(''));
+  // A UTF-16 unit has at most three bytes.
+  const output = Buffer.allocUnsafe(
+    pieces.reduce((sum, piece) => sum + piece.length * (typeof piece === 'string' ? 3 : 1), 0),
+  );
+  let end = 0;
+  for (const piece of pieces)
+    if (piece === '\n') output[end++] = LF;
+    else if (typeof piece === 'string') end += output.write(piece, end);
+    else {
+      output.set(piece, end);
+      end += piece.length;
+    }
+  return output.subarray(0, end);
+}
 
 /** The letters are those of kcat, plus `v` and `d` of rpk. */
 const FIELDS: Readonly<Record<string, Field>> = {
-  t: ({ topic }) => text(topic),
-  p: ({ partition }) => text(partition),
-  o: ({ offset }) => text(offset),
-  T: ({ timestampMs }) => text(timestampMs),
-  d: ({ timestampMs }) => text(Math.abs(timestampMs) > MAX_TIME_MS ? timestampMs : isoTime(timestampMs)),
-  k: ({ key, decodedKey }) => contentOf(key, decodedKey) ?? NULL,
-  v: ({ value, decodedValue }) => contentOf(value, decodedValue) ?? NULL,
-  h: ({ headers }) =>
-    Buffer.concat(headers.flatMap(({ key, value }, at) => [text(`${at > 0 ? ',' : ''}${key}=`), value ?? NULL])),
-  '%': () => text('%'),
+  t: ({ topic }) => topic,
+  p: ({ partition }) => String(partition),
+  o: ({ offset }) => String(offset),
+  T: ({ timestampMs }) => String(timestampMs),
+  d: ({ timestampMs }) => (Math.abs(timestampMs) > MAX_TIME_MS ? String(timestampMs) : isoTime(timestampMs)),
+  k: ({ key, decodedKey }) => content(key, decodedKey),
+  v: ({ value, decodedValue }) => content(value, decodedValue),
+  h: ({ headers }) => joined(headers.flatMap(({ key, value }, at) => [`${at > 0 ? ',' : ''}${key}=`, value ?? NULL])),
+  '%': () => '%',
 };
 
 export const FIELD_NAMES = '%v value, %k key, %h headers, %t topic, %p partition, %o offset, %d time, %T time in ms';
@@ -48,24 +68,23 @@ export function templateFormat(template: string, isTerminal: boolean): Format {
     .split(/(%.?)/s)
     .filter((piece) => piece !== '')
     .map((piece): Field => {
-      const literal = text(piece);
-      if (!piece.startsWith('%')) return () => literal;
+      if (!piece.startsWith('%')) return () => piece;
       const field = FIELDS[piece === '%s' ? 'v' : piece.slice(1)];
       if (field === undefined) throw new UsageError(`--format has no field ${piece}: use ${FIELD_NAMES}, or %%`);
       return isTerminal ? (record) => escaped(field(record)) : field;
     });
   return (records) => {
-    const pieces: Buffer[] = [];
+    const pieces: Piece[] = [];
     for (const record of records) for (const field of fields) pieces.push(field(record));
-    return Buffer.concat(pieces);
+    return joined(pieces);
   };
 }
 
-function escaped(bytes: Buffer): Buffer {
-  if (isUtf8(bytes)) return text(printable(bytes.toString()));
-  return text(
-    bytes.toString('latin1').replace(/[^ -~]/g, (each) => `\\x${each.charCodeAt(0).toString(16).padStart(2, '0')}`),
-  );
+function escaped(piece: Piece): string {
+  if (typeof piece === 'string' || isUtf8(piece)) return printable(piece.toString());
+  return piece
+    .toString('latin1')
+    .replace(/[^ -~]/g, (each) => `\\x${each.charCodeAt(0).toString(16).padStart(2, '0')}`);
 }
 
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', 0: '\0', '\\': '\\' };

@@ -7,6 +7,7 @@ import {
   schemaChoice,
   Schemas,
   type Encoding,
+  type JsonRecord,
   type PartSchema,
 } from '../../readable-records/index.ts';
 import { compactJson, type Encoder, type Part } from '../../../services/serde/index.ts';
@@ -79,15 +80,10 @@ export async function recordParser(session: Session, topic: string, options: Par
     headers: options.header?.map(([key, value]) => ({ key, value: Buffer.from(value) })),
   };
   if (options.json !== true) return valueParser(common, parts, options);
-  return async (item, partitions) => {
-    const {
-      key,
-      value,
-      headers = [],
-      timestampMs,
-      partition: own,
-      isCopy,
-    } = await readJsonRecord(item, schemas, parts);
+  const complete = (
+    { key, value, headers = [], timestampMs, partition: own, isCopy }: JsonRecord,
+    partitions: number,
+  ): ProducerRecord => {
     const partition =
       common.partition ?? (options.repartition === true || (isCopy && partitions === 1) ? undefined : own);
     if (partition !== undefined && partition >= partitions)
@@ -103,6 +99,10 @@ export async function recordParser(session: Session, topic: string, options: Par
       timestampMs,
     };
   };
+  return (item, partitions) => {
+    const record = readJsonRecord(item, schemas, parts);
+    return 'then' in record ? record.then((read) => complete(read, partitions)) : complete(record, partitions);
+  };
 }
 
 function valueParser(
@@ -114,6 +114,8 @@ function valueParser(
     text === undefined ? text : Buffer.from(text),
   );
   const isText = options.whole !== true && options.encoding !== 'binary';
+  // The JSON of an encoded value is checked when it is parsed.
+  const isChecked = isText && (separator !== undefined || parts.value.encode === undefined);
   const isPlainJson = options.jsonValues === true && parts.value.encode === undefined;
   const content = (bytes: Buffer, { encode }: PartSchema): Buffer | null =>
     marker?.equals(bytes) === true ? null : encoded(bytes, encode);
@@ -122,7 +124,7 @@ function valueParser(
       jsonIn(item);
       return { topic, partition, key, value: compactJson(item), headers };
     }
-    if (isText) checkText(item);
+    if (isChecked) checkText(item);
     if (separator === undefined) return { topic, partition, key, value: content(item, parts.value), headers };
     const at = item.indexOf(separator);
     if (at === -1) throw new Error(`the key separator ${JSON.stringify(options.keySeparator)} is missing`);
