@@ -1,3 +1,4 @@
+import type { Agent } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import { nodeHttp, nodeHttps } from '../../base/index.ts';
 
@@ -20,6 +21,11 @@ interface ReceivedResponse {
   readonly body: Buffer<ArrayBuffer>;
 }
 
+type SendPlainRequest = (url: string, request: HttpRequest) => Promise<ReceivedResponse>;
+
+/** A firewall can drop an idle connection without a reset. */
+const IDLE_MS = 2_000;
+
 /** @param tls returns the options for a request to an `https:` URL */
 export const httpSender =
   (tls: () => RequestOptions): SendHttpRequest =>
@@ -29,19 +35,25 @@ export const httpSender =
     return new Response([204, 205, 304].includes(status) ? null : body, { status, headers });
   };
 
-/** Like `httpSender`, for callers that need no `Response`. */
-export const plainHttpSender =
-  (tls: () => RequestOptions): ((url: string, request: HttpRequest) => Promise<ReceivedResponse>) =>
-  async (url, { method, headers, body, timeoutMs, maxResponseBytes = Infinity }) => {
+/**
+ * Like `httpSender`, for callers that need no `Response`.
+ * @param keepsConnections whether GET requests reuse their connections. Others do not, because they could not be sent again
+ */
+export function plainHttpSender(tls: () => RequestOptions, { keepsConnections = false } = {}): SendPlainRequest {
+  const agents = new Map<boolean, Agent>();
+  const send: SendPlainRequest = async (url, given) => {
+    const { method, headers, body, timeoutMs, maxResponseBytes = Infinity } = given;
     const isSecure = url.startsWith('https:');
-    const { request } = isSecure ? nodeHttps() : nodeHttp();
+    const { request, Agent } = isSecure ? nodeHttps() : nodeHttp();
+    const isKept = keepsConnections && method === 'GET';
+    if (isKept && !agents.has(isSecure)) agents.set(isSecure, new Agent({ keepAlive: true, timeout: IDLE_MS }));
     const secure = isSecure ? tls() : {};
     const options: RequestOptions = {
       ...secure,
       method,
       headers: { ...headers, 'content-length': String(body.byteLength) },
       // An agent would open the connection itself.
-      ...(secure.createConnection === undefined && { agent: false }),
+      ...(secure.createConnection === undefined && { agent: isKept && agents.get(isSecure) }),
       signal: AbortSignal.timeout(timeoutMs),
     };
     return new Promise((done, failed) => {
@@ -65,7 +77,14 @@ export const plainHttpSender =
           });
         });
       });
-      sent.on('error', failed);
+      // The server can close an idle connection at any time.
+      sent.on('error', (error: NodeJS.ErrnoException) =>
+        sent.reusedSocket && (error.code === 'ECONNRESET' || error.code === 'EPIPE')
+          ? done(send(url, given))
+          : failed(error),
+      );
       sent.end(body);
     });
   };
+  return send;
+}

@@ -48,6 +48,8 @@ export interface RegistryAddress {
   readonly tls?: RequestOptions | undefined;
   /** Limit of a request to one URL, ms. */
   readonly timeoutMs?: number | undefined;
+  /** For a transport that sends many requests. */
+  readonly keepsConnections?: boolean;
 }
 
 function parseUrl(text: string): URL {
@@ -62,9 +64,10 @@ export function httpTransport({
   credentials,
   tls = {},
   timeoutMs = TIMEOUT_MS,
+  keepsConnections = false,
 }: RegistryAddress): RegistryTransport {
   const urls = url.split(',').map((each) => parseUrl(each.trim()));
-  const send = plainHttpSender(() => tls);
+  const send = plainHttpSender(() => tls, { keepsConnections });
   return async (path, { method, headers, body }) => {
     const failures: string[] = [];
     for (const { origin, pathname, username, password } of urls) {

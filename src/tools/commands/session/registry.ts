@@ -29,7 +29,7 @@ export async function registryOf(
 ): Promise<RegistryClient> {
   const credentials = properties.get('basic.auth.user.info') ?? properties.get(`${PREFIX}basic.auth.user.info`);
   const tls = await registryTls(url, properties, environment.fs);
-  return new RegistryClient(checked(httpTransport({ url, credentials, tls, timeoutMs })));
+  return new RegistryClient(checked(httpTransport({ url, credentials, tls, timeoutMs, keepsConnections: true })));
 }
 
 /** Without a configured address, the registry on the default port is used only if it belongs to the cluster. */
