@@ -108,7 +108,7 @@ async function serveProxy(
 type Sources = InitialContents['sources'];
 
 async function loadContents(
-  { container }: StartPlan,
+  { container, isInMemory, folders }: StartPlan,
   sources: Sources,
   running: RunningBrokers,
   { testKit, stopping, logger }: Host,
@@ -121,7 +121,8 @@ async function loadContents(
       await untilKnown(systemClock, hasEnded, CRASHED_LEADER_WAIT_MS);
       if (stopping.isRequested) return;
     }
-    await testKit.loadContents(target, { sources, topics, users, isOfCluster }, logger);
+    const folder = isInMemory ? undefined : folders[0];
+    await testKit.loadContents(target, { sources, folder, topics, users, isOfCluster }, logger);
   });
   // The next start would take half of a file's contents for complete.
   if (sources.length > 0) stopping.waitFor(loading);

@@ -1,4 +1,4 @@
-import { systemRandom, type Logger } from '../../../base/index.ts';
+import { diskFileSystem, systemRandom, type Logger } from '../../../base/index.ts';
 import {
   allSucceeded,
   commitOffsets,
@@ -12,7 +12,7 @@ import {
   type NewTopic,
   type PartitionOffset,
 } from '../../../client/index.ts';
-import type { ContentsTarget } from '../../../launch/index.ts';
+import type { ContentsTarget, InitialContents } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import type { Part } from '../../../services/serde/index.ts';
 import { expiryCheckOf } from '../../readable-records/index.ts';
@@ -33,19 +33,21 @@ import { addSchemas, type Undo } from '../files/schemas.ts';
 import { wantedBy } from '../files/wanted.ts';
 import { CheckedRecords } from './checked-records.ts';
 import { withTargetOf } from './running-target.ts';
+import { UnfinishedTopics } from './unfinished-topics.ts';
 
 /**
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
  * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
  */
-export async function fill(target: Target, all: readonly Contents[]): Promise<string[]> {
+export async function fill(target: Target, all: readonly Contents[], unfinished?: UnfinishedTopics): Promise<string[]> {
   const undo: Undo = [];
   try {
     const wanted = wantedBy(all);
     const warnings = [...wanted.warnings];
     const onWarning = (text: string): void => void warnings.push(text);
+    unfinished?.check((name) => target.image().topics.byName(name) !== undefined);
     await addSchemas(target, wanted.subjects, undo);
-    await addTopics(target, wanted.topics, all, undo, onWarning);
+    await addTopics(target, wanted.topics, all, undo, onWarning, unfinished);
     for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
     await addAcls(target, wanted.acls ?? [], undo);
     // Last, because a replaced password cannot be restored.
@@ -63,9 +65,14 @@ export async function fill(target: Target, all: readonly Contents[]): Promise<st
 
 export { readAllContents };
 
-export const fillRunning = (running: ContentsTarget, all: readonly Contents[], logger: Logger): Promise<void> =>
+export const fillRunning = (
+  running: ContentsTarget,
+  { sources, folder }: InitialContents,
+  logger: Logger,
+): Promise<void> =>
   withTargetOf(running, async (target) => {
-    for (const warning of await fill(target, all)) logger.warn(warning);
+    const unfinished = folder === undefined ? undefined : new UnfinishedTopics(diskFileSystem, folder);
+    for (const warning of await fill(target, sources, unfinished)) logger.warn(warning);
   });
 
 async function addTopics(
@@ -74,6 +81,7 @@ async function addTopics(
   all: readonly Contents[],
   undo: Undo,
   onWarning: (text: string) => void,
+  unfinished: UnfinishedTopics | undefined,
 ): Promise<void> {
   const exists = (name: string): boolean => target.image().topics.byName(name) !== undefined;
   // Not one replica on each broker, because the other brokers of a new cluster may be about to join.
@@ -89,9 +97,11 @@ async function addTopics(
     const parts = isRecordFile(given) ? [...records.partsWithoutSchemaId].sort() : unencodedParts(given);
     encoded.push({ topic, records, parts });
   }
+  if (encoded.length > 0) unfinished?.begin(encoded.map(({ topic }) => topic));
   undo.push(async () => {
     const created = missing.map(({ name }) => name).filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
+    unfinished?.end();
   });
   const problems: string[] = [];
   await createMissingTopics(target, missing, ({ message }) => problems.push(message));
@@ -101,6 +111,7 @@ async function addTopics(
     await refuseExpired(target, topic, records.oldestMs);
   }
   for (const { topic, records } of encoded) for (const some of records.take()) await appendRecords(target, topic, some);
+  unfinished?.end();
 }
 
 async function refuseExpired({ client, clock }: Target, topic: string, oldestMs: number): Promise<void> {

@@ -14,7 +14,7 @@ export async function loadContents(running: ContentsTarget, contents: InitialCon
   const { sources, topics, users, compatibility } = contents;
   if (compatibility !== undefined) await setCompatibility(running, compatibility);
   // A further bundle, because the code for records and schemas would slow the start of a container.
-  if (sources.length > 0) await (await import('./fill.ts')).fillRunning(running, sources, logger);
+  if (sources.length > 0) await (await import('./fill.ts')).fillRunning(running, contents, logger);
   if (topics.length + users.length > 0)
     await withTargetOf(running, (target) => addFromVariables(target, contents, logger), CLUSTER_TIMEOUT_MS);
 }
