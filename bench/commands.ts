@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
 import { Broker, reference, repository } from '../compat-tests/brokers.ts';
+import { hideExtraCertificates } from '../compat-tests/extra-certificates.ts';
 import { confluentRegistryPython, kcat } from '../compat-tests/toolchain.ts';
 import { startBroker } from '../src/testing/index.ts';
 import { systemClock } from '../src/base/index.ts';
@@ -26,6 +27,7 @@ const { values } = parseArgs({
     smoke: { type: 'boolean', default: false },
   },
 });
+hideExtraCertificates();
 const numbers = (text: string): number[] => text.split(',').map(Number);
 const [recordCounts, topicCounts, rounds] = values.smoke
   ? [[1_000], [20], 1]

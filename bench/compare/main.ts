@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { format } from 'prettier';
 import { Broker, FOLDER } from '../../compat-tests/brokers.ts';
+import { hideExtraCertificates } from '../../compat-tests/extra-certificates.ts';
 import { compiledGo, nodeBinary, releasedOttla } from '../../compat-tests/toolchain.ts';
 import { MeasuredBroker } from '../measured-broker.ts';
 import { worse, type Table } from './noise.ts';
@@ -18,6 +19,7 @@ const REFERENCE = 'apache-kafka';
 /** Measuring the delay of the event loop uses about 1 % of a core, so that broker gives no other results. */
 const WATCHED = 'ottla-watched';
 
+hideExtraCertificates();
 const { values: options } = parseArgs({
   options: {
     system: { type: 'string', multiple: true, default: [] },
