@@ -61,10 +61,11 @@ const reading = (n: number): string =>
 
 /** Node cannot read the resource usage of a child process. */
 const MEASURE = `
-import resource, subprocess, sys, time
+import os, subprocess, sys, time
 start = time.monotonic()
-subprocess.run(sys.argv[3:], stdin=open(sys.argv[1]), stdout=open(sys.argv[2], 'w'), check=True)
-used = resource.getrusage(resource.RUSAGE_CHILDREN)
+child = subprocess.Popen(sys.argv[3:], stdin=open(sys.argv[1]), stdout=open(sys.argv[2], 'w'))
+_, status, used = os.wait4(child.pid, 0)
+assert status == 0, sys.argv[3:]
 print(time.monotonic() - start, used.ru_utime + used.ru_stime, used.ru_maxrss / (2**20 if sys.platform == 'darwin' else 2**10))`;
 
 interface Figures {
