@@ -71,7 +71,8 @@ export const fillRunning = (
   logger: Logger,
 ): Promise<void> =>
   withTargetOf(running, async (target) => {
-    const unfinished = folder === undefined ? undefined : new UnfinishedTopics(diskFileSystem, folder);
+    const hasRecords = sources.some(({ records }) => records !== undefined);
+    const unfinished = hasRecords && folder !== undefined ? new UnfinishedTopics(diskFileSystem, folder) : undefined;
     for (const warning of await fill(target, sources, unfinished)) logger.warn(warning);
   });
 
