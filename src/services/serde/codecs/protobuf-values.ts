@@ -94,7 +94,7 @@ const readerOf = cached((type: Type): ((message: Fields) => unknown) => {
   if (wrapped !== undefined) return (message) => singleValue(wrapped, message['value']);
   if (type.fullName === DECIMAL)
     return (message) => decimalText(message['value'] as Uint8Array, message['scale'] as number);
-  if (SPECIAL.test(type.fullName)) return (message) => protojson.toJson(type, message);
+  if (SPECIAL.test(type.fullName)) return (message): unknown => protojson.toJson(type, message);
   const convert = fieldConverter(
     type.fieldsArray.map((field) => ({ from: field.name, to: field.name, convert: fieldReader(field) })),
   );
