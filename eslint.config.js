@@ -51,9 +51,6 @@ export default tseslint.config(
     },
   },
   { files: ['test/kit/fast-check.ts'], rules: { 'no-restricted-imports': 'off' } },
-  // The places that make code: a function per message and version, and one per record type of a schema.
-  {
-    files: ['src/wire/codec.ts', 'src/services/serde/codecs/objects.ts'],
-    rules: { '@typescript-eslint/no-implied-eval': 'off' },
-  },
+  // The one place that makes code: a function per message and version.
+  { files: ['src/wire/codec.ts'], rules: { '@typescript-eslint/no-implied-eval': 'off' } },
 );

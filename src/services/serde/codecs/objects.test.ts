@@ -9,7 +9,7 @@ const names = fc.oneof(
   fc.constantFrom('__proto__', 'constructor', 'toString', 'source', 'option'),
 );
 
-test('any name of a field stays a name in the generated code', () => {
+test('a field of any name is converted', () => {
   fc.assert(
     fc.property(fc.uniqueArray(names), (all) => {
       const convert = fieldConverter<number>(

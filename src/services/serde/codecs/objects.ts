@@ -20,21 +20,15 @@ export interface FieldConversion<Option> {
   readonly convert: (value: unknown, option: Option) => unknown;
 }
 
-/**
- * Makes a function that converts the fields of an object. It is generated, as in avsc and protobufjs, because a loop over names takes
- * several times as long. Only quoted names get into the code.
- */
+/** Makes a function that converts the fields of an object. */
 export function fieldConverter<Option>(
   fields: readonly FieldConversion<Option>[],
 ): (source: Fields, option: Option) => Fields {
-  const properties = fields.map(({ from, to }, at) => {
-    // In a literal, only a computed `__proto__` is a property.
-    const name = to === '__proto__' ? '["__proto__"]' : JSON.stringify(to);
-    return `${name}: convert${at}(source[${JSON.stringify(from)}], option)`;
-  });
-  const constants = fields.map((_, at) => `const convert${at} = fields[${at}].convert;`);
-  const code = `${constants.join('')} return (source, option) => ({ ${properties.join()} });`;
-  return (new Function('fields', code) as (given: typeof fields) => ReturnType<typeof fieldConverter<Option>>)(fields);
+  return (source, option) => {
+    const result = {};
+    for (const { from, to, convert } of fields) setField(result, to, convert(source[from], option));
+    return result;
+  };
 }
 
 /** Remembers the result for each object. */
