@@ -1,11 +1,10 @@
 /** A start that is killed while it loads records. */
-import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { commandsFor } from '../kit/client-command.ts';
 import { endAll, ottla, ready, type Run } from '../kit/command.ts';
-import { until } from '../kit/until.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-killed-contents-'));
 afterAll(async () => {
@@ -13,23 +12,23 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-const RECORDS = 300_000;
-const [data, contents] = [join(folder, 'data'), join(folder, 'kafka.json')];
-const start = (...flags: string[]): Run =>
-  ottla([
-    'start',
-    '--data-dir',
-    data,
-    ...'--port 0 --no-metrics --no-schema-registry --no-console'.split(' '),
-    ...flags,
-  ]);
+const RECORDS = 100_000;
+const [data, contents, killer] = [join(folder, 'data'), join(folder, 'kafka.json'), join(folder, 'killer.cjs')];
+const START = ['start', '--data-dir', data, ...'--port 0 --no-metrics --no-schema-registry --no-console'.split(' ')];
+const start = (...flags: string[]): Run => ottla([...START, ...flags]);
+
+/** Runs in the broker's process, so that the load cannot end between two checks, however busy the machine is. */
+const KILLER = `setInterval(() => {
+  if (require('node:fs').existsSync(${JSON.stringify(join(data, 'orders-0'))})) process.kill(process.pid, 'SIGKILL');
+}, 1).unref();`;
 
 test('the next start names the topic, and loads all of its records once it is deleted', async () => {
   writeFileSync(join(folder, 'orders.txt'), `${'coffee'.padEnd(50, '.')}\n`.repeat(RECORDS));
   writeFileSync(contents, JSON.stringify({ records: { orders: { file: 'orders.txt' } } }));
-  const killed = start('--contents', contents);
-  await until(() => existsSync(join(data, 'orders-0')));
-  killed.process.kill('SIGKILL');
+  writeFileSync(killer, KILLER);
+  const killed = ottla([...START, '--contents', contents], {
+    env: { NODE_OPTIONS: `--require ${JSON.stringify(killer)}` },
+  });
   await killed.ended;
 
   const refused = start('--contents', contents);

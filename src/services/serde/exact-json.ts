@@ -20,6 +20,22 @@ export function parseExactJson(text: string): unknown {
   return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
 }
 
+/** The lookahead excludes a line of CSV with quoted fields. */
+const ENDS_OF_JSON = /^\s*(?:\{[^]*\}|\[[^]*\]|"(?![^"\\]*",)[^]*"|-?\d[\d.eE+-]*|true|false|null)\s*$/;
+
+/** Checks only the ends of a text, without parsing it. */
+export const mayBeJson = (text: string): boolean =>
+  (text.startsWith('{') && text.endsWith('}')) || ENDS_OF_JSON.test(text);
+
+/** Undefined if the text is not JSON. Most text is recognised without an exception, which takes microseconds. */
+export function tryExactJson(text: string): unknown {
+  try {
+    return mayBeJson(text) ? parseExactJson(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 /** Each number becomes its text. Unlike those of `JSON.parse`, errors have a position and quote at most a few characters. */
 export const parseJsonWithNumbersAsText = (
   text: string,

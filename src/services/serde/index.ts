@@ -6,9 +6,11 @@ export {
   exactJson,
   isPlainObject,
   isSameNumber,
+  mayBeJson,
   numberText,
   parseExactJson,
   parseJsonWithNumbersAsText,
+  tryExactJson,
 } from './exact-json.ts';
 export { compactJson, JsonScanner, membersOf } from './json-text.ts';
 export {

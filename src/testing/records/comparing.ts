@@ -1,13 +1,13 @@
 /** Compares keys, values and headers with what a test expects. */
 import { types } from 'node:util';
-import { withoutByteOrderMark } from '../../base/index.ts';
-import { parseTime } from '../../base/index.ts';
+import { parseTime, withoutByteOrderMark } from '../../base/index.ts';
 import {
   exactJson,
   isPlainObject,
   isSameNumber,
   numberText,
   parseExactJson,
+  tryExactJson,
   type Decoded,
 } from '../../services/serde/index.ts';
 import type { AsymmetricMatcher } from '../api/index.ts';
@@ -107,17 +107,9 @@ function partsComparison(path: string, wanted: object, absent: null | undefined)
   };
 }
 
-/** An exception for each record that is not JSON would take microseconds. */
-const LIKE_JSON = /^\s*(?:[[{"]|(?:-?\d[\d.eE+-]*|true|false|null)\s*$)/;
-
 /** Undefined if the bytes are not JSON. */
 function jsonOf(bytes: Buffer | null): unknown {
-  const text = bytes === null ? '' : withoutByteOrderMark(bytes).toString();
-  try {
-    return LIKE_JSON.test(text) ? parseExactJson(text) : undefined;
-  } catch {
-    return undefined;
-  }
+  return bytes === null ? undefined : tryExactJson(withoutByteOrderMark(bytes).toString());
 }
 
 /** Compares bytes that have no schema. */

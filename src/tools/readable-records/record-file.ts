@@ -1,7 +1,7 @@
 /** Judges whether JSON is a record of `produce --json` or a value, and what a whole file has. */
 import { isUtf8 } from 'node:buffer';
 import { NOT_TEXT, similarNames } from '../../base/index.ts';
-import { isPlainObject } from '../../services/serde/index.ts';
+import { isPlainObject, tryExactJson } from '../../services/serde/index.ts';
 import { jsonIn, RECORD_FIELDS } from './json-record.ts';
 import { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 import { chunksOf, cleanText, readLines } from './lines.ts';
@@ -14,13 +14,9 @@ type Form = 'record' | 'either' | 'object' | 'other JSON' | 'text';
 
 export const formOf = (bytes: Buffer): Form => judged(bytes).form;
 
-function judged(bytes: Buffer): { readonly form: Form; readonly json?: unknown; readonly error?: Error } {
-  let json: unknown;
-  try {
-    json = jsonIn(bytes);
-  } catch (error) {
-    return { form: 'text', error: error as Error };
-  }
+function judged(bytes: Buffer): { readonly form: Form; readonly json: unknown } {
+  const json = isUtf8(bytes) ? tryExactJson(bytes.toString()) : undefined;
+  if (json === undefined) return { form: 'text', json };
   if (!isPlainObject(json)) return { form: 'other JSON', json };
   const names = Object.keys(json).map((name) => name.toLowerCase());
   if (!names.every((name) => FIELDS.has(name)) || !names.some((name) => name.startsWith('value')))
@@ -30,8 +26,8 @@ function judged(bytes: Buffer): { readonly form: Form; readonly json?: unknown; 
 
 /** The fields that make a value of what is probably meant as a record: one with a typing error, or from the export of another tool. */
 export function strayFieldsOf(bytes: Buffer): string[] {
-  const json = formOf(bytes) === 'object' ? jsonIn(bytes) : undefined;
-  if (!isPlainObject(json) || !('key' in json && 'value' in json)) return [];
+  const { form, json } = judged(bytes);
+  if (form !== 'object' || !isPlainObject(json) || !('key' in json && 'value' in json)) return [];
   const stray = Object.keys(json).filter((name) => !FIELDS.has(name.toLowerCase()));
   const isMisspelt = stray.some(
     (name) => similarNames(name, ['headers', 'partition', 'timestamp'], () => 2).length > 0,
@@ -63,9 +59,10 @@ export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<F
   let [count, texts] = [0, 0];
   for await (const some of items())
     yield some.map(({ bytes, line }) => {
-      const { form, json, error } = judged(bytes);
-      if (!isUtf8(bytes) || bytes.includes(0)) throw new Error(`line ${line}: ${NOT_TEXT}`);
-      if (isSplit && error !== undefined) throw new Error(`line ${line}: ${error.message}`);
+      const { form, json } = judged(bytes);
+      // Valid JSON has no zero byte.
+      if (form === 'text' && (!isUtf8(bytes) || bytes.includes(0))) throw new Error(`line ${line}: ${NOT_TEXT}`);
+      if (isSplit && form === 'text') refuseInvalid(bytes, line);
       if (first !== undefined && (hasRecords ? form === 'object' || form === 'other JSON' : form === 'record')) {
         const [record, value] = hasRecords ? [first.line, line] : [line, first.line];
         throw new Error(
@@ -79,6 +76,15 @@ export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<F
       return { bytes, line, json, kind: isJson || isJsonLines || hasRecords ? 'malformed' : 'line' };
     });
   if (isJsonLines && count > 1 && texts === count) throw new Error(`no line is JSON; ${AS_TEXT}`);
+}
+
+/** Throws the message of the parser. */
+function refuseInvalid(bytes: Buffer, line: number): void {
+  try {
+    jsonIn(bytes);
+  } catch (cause) {
+    throw new Error(`line ${line}: ${(cause as Error).message}`, { cause });
+  }
 }
 
 /** Whether a file is read as a list or as indented JSON, and not line by line. */

@@ -1,5 +1,5 @@
 /** Paths of fields in a value or key, such as `$.items[0].sku` and `$key.id`. */
-import { isPlainObject, parseExactJson } from '../../../services/serde/index.ts';
+import { isPlainObject, mayBeJson, tryExactJson } from '../../../services/serde/index.ts';
 import type { ShownRecord } from '../shown-record.ts';
 
 /** A search, or a list of columns, is malformed. */
@@ -54,23 +54,16 @@ const OPENING_BRACE = 0x7b;
 const CLOSING_BRACE = 0x7d;
 const BRACKETS = [OPENING_BRACE, 0x5b];
 
+/** Only objects and lists have fields. */
 function parsed(bytes: Buffer): unknown {
-  // An exception for each record of a topic with plain text would take most of the time.
-  if (!BRACKETS.includes(bytes.find((byte) => byte > SPACE) ?? 0)) return undefined;
-  try {
-    return parseExactJson(bytes.toString());
-  } catch {
-    return undefined;
-  }
+  return BRACKETS.includes(bytes.find((byte) => byte > SPACE) ?? 0) ? tryExactJson(bytes.toString()) : undefined;
 }
 
-/** Null and single values of JSON have no fields. Of an object or a list, only the ends are checked, because parsing takes too long. */
-const READABLE = /^\s*(?:\{[^]*\}|\[[^]*\]|"[^]*"|-?\d[\d.eE+-]*|true|false|null|)\s*$/;
-
-/** @param content with one character for each byte */
-function mayHaveUnreadFields(content: string): boolean {
-  return !(content.startsWith('{') && content.endsWith('}')) && !READABLE.test(content);
-}
+/**
+ * Empty content and single values of JSON have no fields.
+ * @param content with one character for each byte
+ */
+const mayHaveUnreadFields = (content: string): boolean => !mayBeJson(content) && content.trim() !== '';
 
 /** Whether this part of a record has neither a known schema nor JSON, so that its fields are unknown. */
 export function hasUnreadFields(record: ShownRecord, part: FieldPath['part']): boolean {

@@ -1,0 +1,36 @@
+import { expect, jest, test } from '@jest/globals';
+import { fc } from '../../../test/kit/fast-check.ts';
+import { parseExactJson, tryExactJson } from './exact-json.ts';
+
+function parsedOrUndefined(text: string): unknown {
+  try {
+    return parseExactJson(text);
+  } catch {
+    return undefined;
+  }
+}
+
+test('tryExactJson agrees with the parser on JSON and on other text', () => {
+  const space = fc.constantFrom('', ' ', '\t\r\n');
+  const pieces = fc.array(fc.constantFrom(...'{ } [ ] " \\ , : - 1 . e E + a null true'.split(' '), ' '));
+  const content = fc.oneof(
+    fc.json(),
+    pieces.map((all) => all.join('')),
+    pieces.map((all) => JSON.stringify(all.join(''))),
+  );
+  fc.assert(
+    fc.property(fc.tuple(space, content, space), (parts) => {
+      expect(tryExactJson(parts.join(''))).toEqual(parsedOrUndefined(parts.join('')));
+    }),
+  );
+});
+
+test.each(['coffee', '[INFO] served in 7 ms', '2026-01-01 12:00:00 started', '7,tea', '"7","tea"', ''])(
+  'the line %j does not reach the parser, whose exception is slow',
+  (line) => {
+    const parse = jest.spyOn(JSON, 'parse');
+    const [result, calls] = [tryExactJson(line), parse.mock.calls.length];
+    parse.mockRestore();
+    expect([result, calls]).toEqual([undefined, 0]);
+  },
+);
