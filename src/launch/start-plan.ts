@@ -48,9 +48,7 @@ export interface StartPlan extends Plan {
   readonly contents?: Contents[] | undefined;
   readonly secure: SecureFolder | undefined;
   readonly fs: FileSystem;
-  /** The absolute paths of the data. */
-  readonly folders: readonly string[];
-  /** Those that did not exist before this start. */
+  /** The folders that did not exist before this start. */
   readonly newFolders: readonly string[];
 }
 

@@ -2,15 +2,13 @@
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, test } from '@jest/globals';
+import { afterAll, afterEach, expect, test } from '@jest/globals';
 import { commandsFor } from '../kit/client-command.ts';
 import { endAll, ottla, ready, type Run } from '../kit/command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-killed-contents-'));
-afterAll(async () => {
-  await endAll();
-  rmSync(folder, { recursive: true });
-});
+afterEach(endAll);
+afterAll(() => rmSync(folder, { recursive: true }));
 
 const RECORDS = 100_000;
 const [data, contents, killer] = [join(folder, 'data'), join(folder, 'kafka.json'), join(folder, 'killer.cjs')];
@@ -22,27 +20,33 @@ const KILLER = `setInterval(() => {
   if (require('node:fs').existsSync(${JSON.stringify(join(data, 'orders-0'))})) process.kill(process.pid, 'SIGKILL');
 }, 1).unref();`;
 
-test('the next start names the topic, and loads all of its records once it is deleted', async () => {
-  writeFileSync(join(folder, 'orders.txt'), `${'coffee'.padEnd(50, '.')}\n`.repeat(RECORDS));
-  writeFileSync(contents, JSON.stringify({ records: { orders: { file: 'orders.txt' } } }));
-  writeFileSync(killer, KILLER);
-  const killed = ottla([...START, '--contents', contents], {
-    env: { NODE_OPTIONS: `--require ${JSON.stringify(killer)}` },
-  });
-  await killed.ended;
+test.each([[''], ['--control 127.0.0.1:0']])(
+  'the next start with %j names the topic, and loads all of its records once it is deleted',
+  async (mode) => {
+    rmSync(data, { recursive: true, force: true });
+    const flags = ['--contents', contents, ...mode.split(' ').filter(Boolean)];
+    writeFileSync(join(folder, 'orders.txt'), `${'coffee'.padEnd(50, '.')}\n`.repeat(RECORDS));
+    writeFileSync(contents, JSON.stringify({ records: { orders: { file: 'orders.txt' } } }));
+    writeFileSync(killer, KILLER);
+    const killed = ottla([...START, ...flags], {
+      env: { NODE_OPTIONS: `--require ${JSON.stringify(killer)}` },
+    });
+    await killed.ended;
 
-  const refused = start('--contents', contents);
-  expect([await refused.ended, refused.output()]).toEqual([
-    1,
-    expect.stringContaining('records may be missing in orders'),
-  ]);
+    const refused = start(...flags);
+    expect([await refused.ended, refused.output()]).toEqual([
+      1,
+      expect.stringContaining('records may be missing in orders'),
+    ]);
 
-  const bare = start();
-  await commandsFor(`localhost:${await ready(bare)}`).json('topics delete orders --execute');
-  bare.process.kill();
-  await bare.ended;
+    const bare = start();
+    await commandsFor(`localhost:${await ready(bare)}`).json('topics delete orders --execute');
+    bare.process.kill();
+    await bare.ended;
 
-  const { json } = commandsFor(`localhost:${await ready(start('--contents', contents))}`);
-  expect(await json('consume orders --last 1')).toMatchObject({ offset: RECORDS - 1 });
-  expect(readdirSync(data).join()).not.toContain('unfinished');
-}, 120_000);
+    const { json } = commandsFor(`localhost:${await ready(start(...flags))}`);
+    expect(await json('consume orders --last 1')).toMatchObject({ offset: RECORDS - 1 });
+    expect(readdirSync(data).join()).not.toContain('unfinished');
+  },
+  120_000,
+);

@@ -11,6 +11,7 @@ import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, InitialContents, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
+import { firstFolderOnDisk } from '../plan/plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import { protectOwnFolders } from './private-data.ts';
 import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
@@ -108,12 +109,12 @@ async function serveProxy(
 type Sources = InitialContents['sources'];
 
 async function loadContents(
-  { container, isInMemory, folders }: StartPlan,
+  plan: StartPlan,
   sources: Sources,
   running: RunningBrokers,
   { testKit, stopping, logger }: Host,
 ): Promise<void> {
-  const { topics = [], users = [], isOfCluster = false } = container?.contents ?? {};
+  const { topics = [], users = [], isOfCluster = false } = plan.container?.contents ?? {};
   if (sources.length + topics.length + users.length === 0) return;
   const loading = Promise.resolve(running.contentsTarget()).then(async (target) => {
     if (sources.length > 0 && comparesInternalLogs(target.image())) {
@@ -121,7 +122,7 @@ async function loadContents(
       await untilKnown(systemClock, hasEnded, CRASHED_LEADER_WAIT_MS);
       if (stopping.isRequested) return;
     }
-    const folder = isInMemory ? undefined : folders[0];
+    const folder = firstFolderOnDisk(plan);
     await testKit.loadContents(target, { sources, folder, topics, users, isOfCluster }, logger);
   });
   // The next start would take half of a file's contents for complete.

@@ -21,11 +21,16 @@ export interface PlannedNodes {
 
 export interface Plan extends PlannedNodes {
   readonly isInMemory: boolean;
+  /** The absolute paths of the data. */
+  readonly folders: readonly string[];
   /** Whether the memory begins with a copy of the folders that have the same paths on the disk. */
   readonly isPreloaded?: boolean;
   /** The cluster id of new data folders; random if undefined. */
   readonly newClusterId?: string | undefined;
 }
+
+export const firstFolderOnDisk = ({ isInMemory, folders }: Plan): string | undefined =>
+  isInMemory ? undefined : folders[0];
 
 /** The listener of a cluster's controller. Without a port, it takes a free one, which the runner gives to the brokers. */
 export interface ControllerAddress {

@@ -38,8 +38,11 @@ import { UnfinishedTopics } from './unfinished-topics.ts';
 /**
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
  * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
+ * @param folder a data folder on the disk, in which a load that is killed leaves a mark
  */
-export async function fill(target: Target, all: readonly Contents[], unfinished?: UnfinishedTopics): Promise<string[]> {
+export async function fill(target: Target, all: readonly Contents[], folder?: string): Promise<string[]> {
+  const hasRecords = all.some(({ records }) => records !== undefined);
+  const unfinished = hasRecords && folder !== undefined ? new UnfinishedTopics(diskFileSystem, folder) : undefined;
   const undo: Undo = [];
   try {
     const wanted = wantedBy(all);
@@ -71,9 +74,7 @@ export const fillRunning = (
   logger: Logger,
 ): Promise<void> =>
   withTargetOf(running, async (target) => {
-    const hasRecords = sources.some(({ records }) => records !== undefined);
-    const unfinished = hasRecords && folder !== undefined ? new UnfinishedTopics(diskFileSystem, folder) : undefined;
-    for (const warning of await fill(target, sources, unfinished)) logger.warn(warning);
+    for (const warning of await fill(target, sources, folder)) logger.warn(warning);
   });
 
 async function addTopics(
