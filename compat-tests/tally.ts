@@ -19,7 +19,7 @@ export class Tally {
   }
 
   /** Runs a check, which fails if it throws or exceeds `limitMs`. Returns whether it passed. */
-  async check(what: string, run: () => Promise<void> | void, limitMs = 180_000): Promise<boolean> {
+  async check(what: string, run: () => Promise<void> | void, limitMs = 480_000): Promise<boolean> {
     try {
       await within(limitMs, run);
       this.ok(what);

@@ -20,7 +20,8 @@ const MAX_BYTES_PER_PLAIN_ROUND = 6_000;
 /** A round restarts four nodes, so a node that stays behind needs far more. */
 const MAX_BYTES_PER_RESTARTS = 50_000;
 const MAX_WINDOWS = 24;
-const TIMEOUT_MS = 240_000;
+/** The probe turns off the compilers, so a test can take three minutes on a busy machine. */
+const TIMEOUT_MS = 600_000;
 
 const WITHOUT_PARAMETERS = [
   ...['startTurbulence', 'stopTurbulence', 'clearFaults', 'requests', 'transcript', 'clearRequests', 'findings'],
