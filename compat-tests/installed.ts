@@ -20,7 +20,7 @@ import { repository } from './brokers.ts';
 import { killAtExit } from './children.ts';
 import { cache } from './toolchain.ts';
 
-/** For what hangs. Beside other suites on two cores, a step takes four times as long as alone. */
+/** Ends a step that hangs. Beside other suites on two cores, a step takes four times as long as alone. */
 export const LIMIT_MS = 900_000;
 const PYTHON_TOOLS = join(repository, 'packages/python/requirements-dev.txt');
 const INPUTS = ['dist', 'packages', 'scripts/artifacts', 'package.json', 'package-lock.json'];

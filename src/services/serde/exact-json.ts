@@ -27,7 +27,7 @@ const ENDS_OF_JSON = /^\s*(?:\{[^]*\}|\[[^]*\]|"(?![^"\\]*",)[^]*"|-?\d[\d.eE+-]
 export const mayBeJson = (text: string): boolean =>
   (text.startsWith('{') && text.endsWith('}')) || ENDS_OF_JSON.test(text);
 
-/** Undefined if the text is not JSON. Most text is recognised without an exception, which takes microseconds. */
+/** Undefined if the text is not JSON. An exception of the parser is slow, so the ends of the text are checked first. */
 export function tryExactJson(text: string): unknown {
   try {
     return mayBeJson(text) ? parseExactJson(text) : undefined;
