@@ -41,7 +41,7 @@ export default tseslint.config(
       'no-constant-condition': ['error', { checkLoops: false }],
       'no-constant-binary-expression': 'error',
       eqeqeq: 'error',
-      'no-restricted-imports': ['error', { name: 'fast-check', message: 'test/kit/fast-check.ts fixes the seed.' }],
+      'no-restricted-imports': ['error', { name: 'fast-check', message: 'test/support/fast-check.ts fixes the seed.' }],
     },
   },
   {
@@ -50,7 +50,7 @@ export default tseslint.config(
       'no-restricted-syntax': ['error', { selector: TEST_WITHOUT_ASSERTION, message: 'This test has no assertion.' }],
     },
   },
-  { files: ['test/kit/fast-check.ts'], rules: { 'no-restricted-imports': 'off' } },
+  { files: ['test/support/fast-check.ts'], rules: { 'no-restricted-imports': 'off' } },
   // The one place that makes code: a function per message and version.
   { files: ['src/wire/codec.ts'], rules: { '@typescript-eslint/no-implied-eval': 'off' } },
 );

@@ -6,7 +6,7 @@ const ES_MODULES = ['unbash', 'hysnappy', 'jose', 'string-width', 'strip-ansi', 
 
 /** All tests. The configs in test/ select the quick or the slow ones. */
 export default {
-  testEnvironment: '<rootDir>/test/kit/jest-environment.cjs',
+  testEnvironment: '<rootDir>/test/support/jest-environment.cjs',
   roots: ['<rootDir>/src', '<rootDir>/test'],
   testMatch: ['**/*.test.ts'],
   // One more than the cores of CI, because many tests wait for timeouts.

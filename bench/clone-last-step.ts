@@ -9,8 +9,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { repository } from '../compat-tests/brokers.ts';
-import { startBroker } from '../src/testing/index.ts';
+import { repository } from '../compat-tests/support/brokers.ts';
+import { startBroker } from '../src/test-kit/index.ts';
 
 const { values } = parseArgs({
   options: {

@@ -11,9 +11,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs, promisify } from 'node:util';
-import { Broker, reference, repository } from '../compat-tests/brokers.ts';
-import { Program } from '../compat-tests/program.ts';
-import { olderKafkaClassPath } from '../compat-tests/toolchain.ts';
+import { Broker, reference, repository } from '../compat-tests/support/brokers.ts';
+import { Program } from '../compat-tests/support/program.ts';
+import { olderKafkaClassPath } from '../compat-tests/support/toolchain.ts';
 import { systemClock } from '../src/base/index.ts';
 import {
   allSucceeded,

@@ -7,7 +7,7 @@
  * Runs all parts by default. Needs Java 17 and Maven, and `npm run build` before.
  */
 import { parseArgs } from 'node:util';
-import type { BrokerKind } from '../compat-tests/brokers.ts';
+import type { BrokerKind } from '../compat-tests/support/brokers.ts';
 import { MeasuredCluster } from './cluster/measured-cluster.ts';
 import { catchUp, failOver, latency, manyPartitions, produce } from './cluster/workloads.ts';
 import { median } from './slope.ts';

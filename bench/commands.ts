@@ -10,10 +10,10 @@ import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
-import { Broker, reference, repository } from '../compat-tests/brokers.ts';
-import { hideExtraCertificates } from '../compat-tests/extra-certificates.ts';
-import { confluentRegistryPython, kcat } from '../compat-tests/toolchain.ts';
-import { startBroker } from '../src/testing/index.ts';
+import { Broker, reference, repository } from '../compat-tests/support/brokers.ts';
+import { hideExtraCertificates } from '../compat-tests/support/extra-certificates.ts';
+import { confluentRegistryPython, kcat } from '../compat-tests/support/toolchain.ts';
+import { startBroker } from '../src/test-kit/index.ts';
 import { systemClock } from '../src/base/index.ts';
 import { allSucceeded, Client, createTopics, networkTransport, parseBootstrapServers } from '../src/client/index.ts';
 import { connectTcp } from '../src/adapters/network/index.ts';

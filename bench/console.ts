@@ -7,8 +7,8 @@ import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { BROKERS, clientAt, startOttla, type Served } from '../compat-tests/console/served.ts';
-import { launchBrowser, Visitor } from '../compat-tests/console/visitor.ts';
+import { BROKERS, clientAt, startOttla, type Served } from '../compat-tests/tools/console/served.ts';
+import { launchBrowser, Visitor } from '../compat-tests/tools/console/visitor.ts';
 import { allSucceeded, createTopics, Producer, type Client } from '../src/client/index.ts';
 import { residentMiB } from './load/measure.ts';
 

@@ -9,8 +9,8 @@
 import { dirname, delimiter } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { BrokerKind } from '../compat-tests/brokers.ts';
-import { etcdOfImage } from '../compat-tests/toolchain.ts';
+import type { BrokerKind } from '../compat-tests/support/brokers.ts';
+import { etcdOfImage } from '../compat-tests/support/toolchain.ts';
 import { CombinedNodes } from './cluster/combined-nodes.ts';
 import { median } from './slope.ts';
 

@@ -7,8 +7,8 @@
 import { createHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
-import { WireClient } from '../test/kit/wire-client.ts';
+import { Broker, type BrokerKind } from '../compat-tests/support/brokers.ts';
+import { WireClient } from '../test/support/wire-client.ts';
 import type { Infer, Input } from '../src/wire/index.ts';
 import {
   ConsumerGroupHeartbeat,

@@ -1,4 +1,4 @@
-import { figure, type PageFamily } from '../test/kit/metrics-page.ts';
+import { figure, type PageFamily } from '../test/support/metrics-page.ts';
 
 type Page = ReadonlyMap<string, PageFamily>;
 

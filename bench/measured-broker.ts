@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
-import { Broker, freePort } from '../compat-tests/brokers.ts';
-import { getPage, figure, parsePage, type PageFamily } from '../test/kit/metrics-page.ts';
+import { Broker, freePort } from '../compat-tests/support/brokers.ts';
+import { getPage, figure, parsePage, type PageFamily } from '../test/support/metrics-page.ts';
 import { cpuSeconds, residentMiB } from './load/measure.ts';
 import { loopDelay, type LoopDelay } from './loop-delay.ts';
 import type { Target } from './load/connection.ts';

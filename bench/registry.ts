@@ -5,7 +5,7 @@
  */
 import { Agent, request } from 'node:http';
 import { parseArgs } from 'node:util';
-import { Broker, freePort } from '../compat-tests/brokers.ts';
+import { Broker, freePort } from '../compat-tests/support/brokers.ts';
 import { Meter, type Figures } from './load/measure.ts';
 
 const { values } = parseArgs({

@@ -8,8 +8,8 @@ import assert from 'node:assert/strict';
 import { loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
-import { until } from '../compat-tests/topics.ts';
+import { Broker, type BrokerKind } from '../compat-tests/support/brokers.ts';
+import { until } from '../compat-tests/support/topics.ts';
 import { ErrorCode } from '../src/wire/index.ts';
 import {
   AlterShareGroupOffsets,
@@ -17,9 +17,9 @@ import {
   ShareFetch,
   ShareGroupHeartbeat,
 } from '../src/wire/messages/index.ts';
-import { batchOf, createTopic, produceTo } from '../test/kit/requests.ts';
-import { ACCEPT } from '../test/kit/share-member.ts';
-import { WireClient } from '../test/kit/wire-client.ts';
+import { batchOf, createTopic, produceTo } from '../test/support/requests.ts';
+import { ACCEPT } from '../test/support/share-member.ts';
+import { WireClient } from '../test/support/wire-client.ts';
 import { cpuSeconds, residentMiB } from './load/measure.ts';
 
 const { values } = parseArgs({

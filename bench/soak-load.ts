@@ -13,8 +13,8 @@ import {
   type ConsumerGroupHeartbeatResponse,
 } from '../src/wire/messages/index.ts';
 import { buildBatch, COMPRESSION_TYPES, prepareCompression, type CompressionType } from '../src/wire/records/index.ts';
-import { findCoordinator } from '../test/kit/requests.ts';
-import { WireClient } from '../test/kit/wire-client.ts';
+import { findCoordinator } from '../test/support/requests.ts';
+import { WireClient } from '../test/support/wire-client.ts';
 
 const PARTITIONS = 4;
 const PLAIN_TOPIC = 'soak-none';

@@ -2,7 +2,7 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { compiledJava, kafkaClassPath } from '../compat-tests/toolchain.ts';
+import { compiledJava, kafkaClassPath } from '../compat-tests/support/toolchain.ts';
 
 /** Values by the name of their metric. */
 export type Results = Readonly<Record<string, number>>;

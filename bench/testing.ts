@@ -8,8 +8,8 @@
  */
 import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';
-import { Broker } from '../compat-tests/brokers.ts';
-import type * as testing from '../src/testing/index.ts';
+import { Broker } from '../compat-tests/support/brokers.ts';
+import type * as testing from '../src/test-kit/index.ts';
 import { median } from './slope.ts';
 
 const { values: options } = parseArgs({

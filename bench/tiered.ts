@@ -12,12 +12,12 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { parseArgs } from 'node:util';
-import { Broker, type BrokerKind } from '../compat-tests/brokers.ts';
-import { Program } from '../compat-tests/program.ts';
-import { pluginOnFolder, prepareFolder } from '../compat-tests/tiered/aiven-plugin.ts';
-import { BUCKET, Minio } from '../compat-tests/tiered/minio.ts';
-import { QUICK, TieredTopic, TOPIC } from '../test/kit/tiered-topic.ts';
-import { createTopic } from '../test/kit/requests.ts';
+import { Broker, type BrokerKind } from '../compat-tests/support/brokers.ts';
+import { Program } from '../compat-tests/support/program.ts';
+import { pluginOnFolder, prepareFolder } from '../compat-tests/durability/tiered/aiven-plugin.ts';
+import { BUCKET, Minio } from '../compat-tests/durability/tiered/minio.ts';
+import { QUICK, TieredTopic, TOPIC } from '../test/support/tiered-topic.ts';
+import { createTopic } from '../test/support/requests.ts';
 import { residentMiB, type Figures } from './load/measure.ts';
 import { fill, produceSteadily, replay, untilCopied } from './tiered/workloads.ts';
 

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { Broker, freePort, type BrokerKind } from '../compat-tests/brokers.ts';
+import { Broker, freePort, type BrokerKind } from '../compat-tests/support/brokers.ts';
 import type { Figures } from './load/measure.ts';
 import { runLoad } from './load/run.ts';
 import { createTopic } from './load/topic.ts';

@@ -5,7 +5,7 @@
  *   node --import tsx bench/validation.ts [--rounds 5] [--seconds 2]
  */
 import { parseArgs } from 'node:util';
-import { Broker, freePort } from '../compat-tests/brokers.ts';
+import { Broker, freePort } from '../compat-tests/support/brokers.ts';
 import { httpTransport, RegistryClient, Serde } from '../src/services/serde/index.ts';
 import { produce } from './load/produce.ts';
 import { createTopics } from './load/topic.ts';

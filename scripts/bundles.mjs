@@ -114,7 +114,7 @@ const loadedApart = {
 const testingApart = {
   name: 'testing-apart',
   setup: ({ onResolve }) =>
-    onResolve({ filter: /\/testing\/index\.ts$/ }, () => ({ path: '../testing/broker.cjs', external: true })),
+    onResolve({ filter: /\/test-kit\/index\.ts$/ }, () => ({ path: '../testing/broker.cjs', external: true })),
 };
 
 /** Bundles each module into its own file. Returns the texts by path in `folder`, and the metafiles. */
@@ -156,7 +156,7 @@ async function bundles() {
   };
   const testing = await build({
     ...forTesting,
-    entryPoints: ['src/testing/index.ts'],
+    entryPoints: ['src/test-kit/index.ts'],
     plugins: [loadedApart],
   });
   const broker = testing.outputFiles[0].text;
@@ -165,7 +165,7 @@ async function bundles() {
     // A plain `require`, which the bundlers of users can follow.
     banner: { js: `${TESTING_PROLOGUE}\nconst requireBroker = () => require("./broker.cjs");` },
     define: { ...shared.define, BROKER_BYTES: String(Buffer.byteLength(broker)) },
-    entryPoints: ['src/testing/entry.ts'],
+    entryPoints: ['src/test-kit/entry.ts'],
   });
   const besideTesting = await buildApart(apart, 'testing', forTesting);
   const entry = await build({ ...shared, entryPoints: ['src/cli/entry.ts'] });

@@ -17,11 +17,12 @@ function declarationsOf(fileName) {
 }
 
 /** The place of a source below the package's folder `testing`. Of other modules, only the folder `api` is published. */
-const publishedName = (name) => /^testing\/(.*)/.exec(name)?.[1] ?? /([\w-]+)\/api(\/.*)/.exec(name)?.slice(1).join('');
+const publishedName = (name) =>
+  /^test-kit\/(.*)/.exec(name)?.[1] ?? /([\w-]+)\/api(\/.*)/.exec(name)?.slice(1).join('');
 
 /** Declares the kit's `index.ts` and what its declarations import, for both kinds of modules. */
 export function writeDeclarations(source, target) {
-  const names = new Set(['testing/index']);
+  const names = new Set(['test-kit/index']);
   for (const name of names) {
     const folder = posix.dirname(publishedName(name));
     const declarations = declarationsOf(`${source}/${name}.ts`);

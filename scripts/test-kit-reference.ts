@@ -6,7 +6,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import ts from 'typescript';
 
-const kit = fileURLToPath(new URL('../src/testing/', import.meta.url));
+const kit = fileURLToPath(new URL('../src/test-kit/', import.meta.url));
 
 /** The interfaces with the methods that a test calls, under their headings. All other types follow by name. */
 const SECTIONS: Readonly<Record<string, readonly string[]>> = {

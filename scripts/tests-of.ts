@@ -3,9 +3,8 @@ import { posix } from 'node:path';
 import { moduleOf } from './modules.ts';
 
 /** These read all sources: the house rules, and the pages that are generated from the code or list its names. */
-const OF_ALL_SOURCES = /^test\/project\/(house-rules|page-lists|.*-page)\.test\.ts$/;
-const OF_PAGES = /^test\/project\/(links|page-lists|.*-page)\.test\.ts$/;
-const SLOW_TESTS = JSON.parse(readFileSync(new URL('../test/slow-tests.json', import.meta.url), 'utf8')) as string[];
+const OF_ALL_SOURCES = /^test\/project\/(house-rules|page-lists|.*-page)(\.slow)?\.test\.ts$/;
+const OF_PAGES = /^test\/project\/(links|page-lists|.*-page)(\.slow)?\.test\.ts$/;
 
 /** The folders of test/ for the modules that have none with their name. */
 const TEST_FOLDERS: Readonly<Record<string, string>> = {
@@ -18,7 +17,6 @@ const TEST_FOLDERS: Readonly<Record<string, string>> = {
   replication: 'cluster',
   server: 'broker',
   share: 'coordinators',
-  testing: 'test-broker',
   transactions: 'coordinators',
 };
 
@@ -33,7 +31,7 @@ export function testsOf(
   files: readonly string[],
   read = (path: string): string => readFileSync(path, 'utf8'),
 ): string[] {
-  const nameOf = (path: string): string => posix.basename(path).replace(/(\.test)?\.tsx?$/, '');
+  const nameOf = (path: string): string => posix.basename(path).replace(/(\.slow)?(\.test)?\.tsx?$/, '');
   const sources = changed.filter((path) => path.startsWith('src/'));
   const moduleAt = (path: string): string => moduleOf(posix.relative('src', path));
   const modules = [...new Set(sources.filter((path) => !path.endsWith('.test.ts')).map(moduleAt))];
@@ -50,7 +48,7 @@ export function testsOf(
         changed.includes(test) ||
         (OF_ALL_SOURCES.test(test) && sources.length > 0) ||
         (OF_PAGES.test(test) && changed.some((path) => path.endsWith('.md'))) ||
-        (isOfChangedModule(test) && !SLOW_TESTS.some((pattern) => new RegExp(pattern).test(test))) ||
+        (isOfChangedModule(test) && !test.endsWith('.slow.test.ts')) ||
         sources.some((path) => nameOf(path) === nameOf(test)) ||
         importsOf(test).some((path) => imported.has(path)),
     );

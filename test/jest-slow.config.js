@@ -1,3 +1,3 @@
-import quick, { SLOW_TESTS } from './jest-quick.config.js';
+import all from '../jest.config.js';
 
-export default { ...quick, testPathIgnorePatterns: [`<rootDir>/(?!${SLOW_TESTS.join('|')})`] };
+export default { ...all, rootDir: '..', testMatch: ['**/*.slow.test.ts'] };

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrokerKind } from '../../compat-tests/brokers.ts';
-import { Cluster, type ClusterNode } from '../../compat-tests/cluster/cluster.ts';
+import type { BrokerKind } from '../../compat-tests/support/brokers.ts';
+import { Cluster, type ClusterNode } from '../../compat-tests/durability/cluster/cluster.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { cpuSeconds } from '../load/measure.ts';
 import type { Target } from '../load/connection.ts';

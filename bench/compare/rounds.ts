@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Broker } from '../../compat-tests/brokers.ts';
+import type { Broker } from '../../compat-tests/support/brokers.ts';
 import { residentMiB } from '../load/measure.ts';
 import type { MeasuredBroker } from '../measured-broker.ts';
 import type { Results } from '../stock-clients.ts';

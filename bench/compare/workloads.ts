@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Broker } from '../../compat-tests/brokers.ts';
+import type { Broker } from '../../compat-tests/support/brokers.ts';
 import { cpuSeconds, type Figures } from '../load/measure.ts';
 import { runLoad } from '../load/run.ts';
 import { createTopic } from '../load/topic.ts';

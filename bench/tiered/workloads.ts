@@ -1,13 +1,13 @@
 /** Clients without a Kafka library, which leave the processors to the broker and the store. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Broker } from '../../compat-tests/brokers.ts';
-import { TOPIC, type TieredTopic } from '../../test/kit/tiered-topic.ts';
-import { until } from '../../compat-tests/topics.ts';
+import type { Broker } from '../../compat-tests/support/brokers.ts';
+import { TOPIC, type TieredTopic } from '../../test/support/tiered-topic.ts';
+import { until } from '../../compat-tests/support/topics.ts';
 import { ErrorCode, errorName } from '../../src/wire/index.ts';
 import { FetchRequest, FetchResponse, ProduceRequest, ProduceResponse } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { MIB, noise } from '../../test/kit/store-checks.ts';
+import { MIB, noise } from '../../test/support/store-checks.ts';
 import { Connection, prepare } from '../load/connection.ts';
 import { endOf } from '../load/consume.ts';
 import { Meter, type Figures } from '../load/measure.ts';

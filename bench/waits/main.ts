@@ -2,8 +2,8 @@
 import { loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { repository } from '../../compat-tests/brokers.ts';
-import { releasedOttla } from '../../compat-tests/toolchain.ts';
+import { repository } from '../../compat-tests/support/brokers.ts';
+import { releasedOttla } from '../../compat-tests/support/toolchain.ts';
 import { median } from '../slope.ts';
 import { largeRecords, stalls, steady } from './stalls.ts';
 import { commandStart, crashRecovery, firstBrokerInJest, firstBrokerInNode, manyPartitions } from './starts.ts';

@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { repository, type Broker } from '../../compat-tests/brokers.ts';
-import { batchOf, createTopic, produceTo } from '../../test/kit/requests.ts';
-import { WireClient } from '../../test/kit/wire-client.ts';
+import { repository, type Broker } from '../../compat-tests/support/brokers.ts';
+import { batchOf, createTopic, produceTo } from '../../test/support/requests.ts';
+import { WireClient } from '../../test/support/wire-client.ts';
 import { createAll, PARTITIONS_PER_TOPIC, writeToAll } from '../scale/partitions.ts';
 import { cpuMs, startCommand, type Figures, type Workload } from './workload.ts';
 

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { killAtExit } from '../../compat-tests/children.ts';
-import { until } from '../../test/kit/until.ts';
+import { killAtExit } from '../../compat-tests/support/children.ts';
+import { until } from '../../test/support/until.ts';
 
 const WATCHER = fileURLToPath(new URL('watch-turns.cjs', import.meta.url));
 

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Broker, FOLDER, PORT } from '../../compat-tests/brokers.ts';
+import { Broker, FOLDER, PORT } from '../../compat-tests/support/brokers.ts';
 
 /** By the name of the metric, with its unit. */
 export type Figures = Readonly<Record<string, number>>;

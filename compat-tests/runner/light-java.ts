@@ -7,8 +7,8 @@ import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { delimiter, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { Broker } from '../brokers.ts';
-import { cache, kafkaClassPath, moveInPlace } from '../toolchain.ts';
+import { Broker } from '../support/brokers.ts';
+import { cache, kafkaClassPath, moveInPlace } from '../support/toolchain.ts';
 
 const run = promisify(execFile);
 

@@ -1,14 +1,14 @@
 /** Downloads and compiles what the suites need. Everything is cached, so a second run takes seconds. */
 import { join } from 'node:path';
-import { repository } from '../brokers.ts';
-import { APPLICATIONS } from '../first-test/applications.ts';
-import { install } from '../installed.ts';
-import * as toolchain from '../toolchain.ts';
+import { repository } from '../support/brokers.ts';
+import { APPLICATIONS } from '../test-kit/first-test/applications.ts';
+import { install } from '../support/installed.ts';
+import * as toolchain from '../support/toolchain.ts';
 import { lightJava } from './light-java.ts';
 
 type Steps = Readonly<Record<string, () => Promise<unknown>>>;
 
-const clients = join(repository, 'compat-tests/behaviours/clients');
+const clients = join(repository, 'compat-tests/clients/behaviours/clients');
 
 /** The lanes run at the same time, the steps of each in order. */
 const LANES: readonly Steps[] = [

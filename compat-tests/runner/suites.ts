@@ -1,7 +1,9 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
-import { repository } from '../brokers.ts';
+import { basename, join } from 'node:path';
+import { repository } from '../support/brokers.ts';
 import type { Suite } from './run-suites.ts';
+
+const GROUPS = ['protocol', 'clients', 'durability', 'tools', 'test-kit', 'platforms', 'manual'];
 
 /** These start first, so that no long suite runs alone at the end. Suites that mostly wait alternate with those that compute. */
 const LONGEST = [
@@ -83,13 +85,14 @@ export function allSuites(isLong: boolean): Suite[] {
     command: ['bash', join(home, folder, 'run'), ...args],
   });
   const rank = ({ name }: Suite): number => (LONGEST.includes(name) ? LONGEST.indexOf(name) : LONGEST.length);
-  return readdirSync(home)
+  return GROUPS.flatMap((group) => readdirSync(join(home, group)).map((name) => join(group, name)))
     .filter((folder) => existsSync(join(home, folder, 'run')))
     .flatMap((folder) => {
-      const args = (isLong ? LONG[folder] : undefined) ?? [];
-      return folder === 'behaviours'
-        ? ['ottla', 'apache'].map((broker) => suite(`${folder}-${broker}`, folder, ['--broker', broker, ...args]))
-        : [suite(folder, folder, args)];
+      const name = basename(folder);
+      const args = (isLong ? LONG[name] : undefined) ?? [];
+      return name === 'behaviours'
+        ? ['ottla', 'apache'].map((broker) => suite(`${name}-${broker}`, folder, ['--broker', broker, ...args]))
+        : [suite(name, folder, args)];
     })
     .sort((one, other) => rank(one) - rank(other));
 }

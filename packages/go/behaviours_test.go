@@ -20,7 +20,7 @@ import (
 	"ottla"
 )
 
-// row is one of packages/behaviours.json, which test/test-broker/behaviours.test.ts describes.
+// row is one of packages/behaviours.json, which test/test-kit/behaviours.slow.test.ts describes.
 type row struct {
 	Name  string
 	Start *struct {

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from '
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { until } from '../../test/kit/until.ts';
+import { until } from '../../test/support/until.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { nativeFileLocks, sqliteFileLocks, type FileLocks } from './file-locks.ts';
 import { FileError } from './index.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../test/kit/fast-check.ts';
+import { fc } from '../../test/support/fast-check.ts';
 import { Queue } from './queue.ts';
 
 describe('a queue', () => {

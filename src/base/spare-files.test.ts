@@ -1,7 +1,7 @@
 import { execSync } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { until } from '../../test/kit/until.ts';
+import { until } from '../../test/support/until.ts';
 import { SimulatedClock } from './simulated-clock.ts';
 import { SpareFiles } from './spare-files.ts';
 

@@ -77,7 +77,7 @@ export function huntCommand(): Command {
       if (flags[name] !== undefined && process.platform === 'win32')
         command.error(`error: --${name} needs the shell and the process groups of Linux or macOS; on Windows, use WSL`);
     }
-    const { startHunted } = await import('../testing/index.ts');
+    const { startHunted } = await import('../test-kit/index.ts');
     const { dependencyOf, hunt, idsNamed } = await import('../hunt/index.ts');
     const parsed = <T>(name: 'dependency' | 'only', parse: (text: string) => T): T[] => {
       try {

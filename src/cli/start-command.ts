@@ -25,13 +25,13 @@ import { unknownVariables } from './unknown-variables.ts';
 
 /** Imported on first use, because most starts need none of them. */
 export const testKit: TestKit = {
-  startControlled: async (...args) => (await import('../testing/index.ts')).startControlled(...args),
+  startControlled: async (...args) => (await import('../test-kit/index.ts')).startControlled(...args),
   async readContents(options) {
     const sources = contentsSources(options);
     if (sources.length === 0) return [];
     // A start of the test kit needs no second bundle with this code.
     if ((options.control ?? options.compose) === undefined) return readContents(sources);
-    return (await import('../testing/index.ts')).readAllContents(sources);
+    return (await import('../test-kit/index.ts')).readAllContents(sources);
   },
   loadContents,
   runScript: async ({ access }, name, args) =>

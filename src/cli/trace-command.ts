@@ -25,7 +25,7 @@ function address(text: string): string {
 
 async function trace(file: string, { replay: to }: { readonly replay?: string }): Promise<void> {
   try {
-    const { readRecording, replay, transcript } = await import('../testing/index.ts');
+    const { readRecording, replay, transcript } = await import('../test-kit/index.ts');
     if (to === undefined) {
       process.stdout.write(`${transcript(readRecording(file))}\n`);
       return;

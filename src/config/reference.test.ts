@@ -16,7 +16,7 @@ import {
   type Properties,
 } from './index.ts';
 
-/** Requests to Apache Kafka 4.4.0 and its responses, recorded by compat-tests/config/run --write. */
+/** Requests to Apache Kafka 4.4.0 and its responses, recorded by compat-tests/protocol/config/run --write. */
 interface Scenario {
   readonly properties: Readonly<Record<string, string>>;
   readonly steps: readonly Step[];
@@ -34,7 +34,7 @@ interface Step {
 }
 
 const reference = JSON.parse(
-  readFileSync(new URL('../../test/kit/config-reference-4.4.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../test/support/config-reference-4.4.json', import.meta.url), 'utf8'),
 ) as Record<string, Scenario>;
 
 /** Configs that the start script of the reference broker adds to server.properties. */

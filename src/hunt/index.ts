@@ -1,6 +1,6 @@
 /** `ottla hunt`: learns what a service writes, searches for faults under which it loses a record, reports that, and shrinks the faults. */
 import { counted, messageOf, printable, systemClock } from '../base/index.ts';
-import { readFaults } from '../testing/index.ts';
+import { readFaults } from '../test-kit/index.ts';
 import { faultOf, type Fault } from './faults/kinds.ts';
 import { describeProblem } from './report/finding.ts';
 import { EXIT_CODES, found, inconclusive, junitOf, textOf, writeFile, type Result } from './report/result.ts';

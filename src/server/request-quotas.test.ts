@@ -2,9 +2,9 @@ import { describe, expect, test } from '@jest/globals';
 import { ZERO_UUID } from '../base/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { AlterClientQuotas, CreateTopics, DeleteTopics, Fetch, Heartbeat, Metadata } from '../wire/messages/index.ts';
-import { batchOf, broker, client, createTopic, fetchFrom, produceTo } from '../../test/kit/broker.ts';
-import { fetchResponse } from '../../test/kit/requests.ts';
-import type { WireClient } from '../../test/kit/wire-client.ts';
+import { batchOf, broker, client, createTopic, fetchFrom, produceTo } from '../../test/support/broker.ts';
+import { fetchResponse } from '../../test/support/requests.ts';
+import type { WireClient } from '../../test/support/wire-client.ts';
 
 const RECORD = 'x'.repeat(20_000);
 

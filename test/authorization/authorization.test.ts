@@ -22,9 +22,9 @@ import {
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
-import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { batchOf, createTopic, findCoordinator } from '../kit/requests.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn, type RunningBroker } from '../support/broker-in.ts';
+import { batchOf, createTopic, findCoordinator } from '../support/requests.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { errorsOf, recordedCases, requestOf, type Errors, type RecordedCase } from './recorded-case.ts';
 
 const OPERATIONS: Partial<Record<AclResource, readonly AclOperation[]>> = {

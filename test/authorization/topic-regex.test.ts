@@ -8,9 +8,9 @@ import {
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { findCoordinator } from '../kit/requests.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { findCoordinator } from '../support/requests.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 test('a consumer that subscribes by regular expression gets only topics that it may describe', async () => {
   const { broker, port } = await startBrokerIn(

@@ -5,11 +5,11 @@ import { issueCertificate } from '../../src/security/authentication/index.ts';
 import { SimulatedClock, systemClock, systemRandom } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { AlterClientQuotas, ApiVersions, IncrementalAlterConfigs } from '../../src/wire/messages/index.ts';
-import { client } from '../kit/broker.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { controller } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { client } from '../support/broker.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { controller } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 type Configs = Readonly<Record<string, string>>;
 

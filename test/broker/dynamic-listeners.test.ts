@@ -3,9 +3,9 @@ import { afterEach, expect, test } from '@jest/globals';
 import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { IncrementalAlterConfigs, Metadata, SaslAuthenticate, SaslHandshake } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { controller, member } from '../support/quorum.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const FIRST = 'PLAINTEXT://127.0.0.1:0';
 const BOTH = `${FIRST},SECOND://127.0.0.1:0`;

@@ -16,9 +16,9 @@ import {
   UpdateFeatures,
   type CreateTopicsRequest,
 } from '../../src/wire/messages/index.ts';
-import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn, type RunningBroker } from '../support/broker-in.ts';
+import { batchOf, createTopic, produceTo } from '../support/requests.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const [TOPIC, BROKER, LOGGER, GROUP] = [2, 4, 8, 32];
 const [SET, APPEND] = [0, 2];

@@ -2,9 +2,9 @@ import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { IncrementalAlterConfigs } from '../../src/wire/messages/index.ts';
-import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { createTopic } from '../kit/requests.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn, type RunningBroker } from '../support/broker-in.ts';
+import { createTopic } from '../support/requests.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 let running: RunningBroker;
 let wire: WireClient;

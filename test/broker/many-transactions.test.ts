@@ -2,10 +2,10 @@
 import { expect, test } from '@jest/globals';
 import { nextTurn, systemClock } from '../../src/base/index.ts';
 import { AddPartitionsToTxn, InitProducerId, ListOffsets, ListTransactions } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { client, createTopic } from '../kit/broker.ts';
-import { findCoordinator } from '../kit/requests.ts';
-import { until } from '../kit/until.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { client, createTopic } from '../support/broker.ts';
+import { findCoordinator } from '../support/requests.ts';
+import { until } from '../support/until.ts';
 
 const IDS = 600;
 const TIMEOUT_MS = 600_000;

@@ -7,9 +7,9 @@ import { connect as connectTls } from 'node:tls';
 import { afterEach, expect, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { newFolder } from '../clone/stage.ts';
-import { batchOf, broker, client, createTopic, produceTo } from '../kit/broker.ts';
-import { endAll, ottla, printed, ready, SHELL } from '../kit/command.ts';
-import { eventually } from '../kit/until.ts';
+import { batchOf, broker, client, createTopic, produceTo } from '../support/broker.ts';
+import { endAll, ottla, printed, ready, SHELL } from '../support/command.ts';
+import { eventually } from '../support/until.ts';
 
 const sockets: Socket[] = [];
 afterEach(() => sockets.splice(0).forEach((socket) => socket.destroy()));

@@ -8,8 +8,8 @@ import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals
 import { readNodeSettings, UnusableConfigError } from '../../src/broker/index.ts';
 import { encodeMetadataRecord, FeatureLevelRecord } from '../../src/wire/messages/index.ts';
 import { buildBatch, scanBatches } from '../../src/wire/records/index.ts';
-import { endAll, ottla, ready, type Run } from '../kit/command.ts';
-import { until } from '../kit/until.ts';
+import { endAll, ottla, ready, type Run } from '../support/command.ts';
+import { until } from '../support/until.ts';
 
 jest.setTimeout(120_000);
 

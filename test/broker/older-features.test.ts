@@ -10,8 +10,8 @@ import {
   DescribeLogDirs,
   UpdateFeatures,
 } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { until } from '../kit/until.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { until } from '../support/until.ts';
 
 let broker: Broker;
 afterEach(() => broker.close());

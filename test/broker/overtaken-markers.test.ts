@@ -2,11 +2,11 @@ import { expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { WriteTxnMarkers } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { client, createTopic, fetchFrom } from '../kit/broker.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import { until } from '../kit/until.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { client, createTopic, fetchFrom } from '../support/broker.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import { until } from '../support/until.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 test('a marker that its repetition overtakes between two slices does not commit the next transaction', async () => {
   const pauses: Promise<void>[] = [];

@@ -12,9 +12,9 @@ import {
   type Logger,
 } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { batchOf, client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { batchOf, client, createTopic, fetchFrom, produceTo } from '../support/broker.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 async function start(fs: FileSystem, logger: Logger): Promise<{ broker: Broker; wire: WireClient }> {
   const { broker, port } = await startBrokerIn({ fs, clock: systemClock, logger });
@@ -60,7 +60,7 @@ test('records, topics and leadership are restored, and the partitions are report
 
 test('a stopped broker releases its data directory for immediate reuse', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-restart-'));
-  const { startBroker: startTestBroker } = await import('../../src/testing/index.ts');
+  const { startBroker: startTestBroker } = await import('../../src/test-kit/index.ts');
   for (let round = 0; round < 3; round++) {
     const broker = await startTestBroker({ dataDir: folder });
     const wire = await WireClient.connect(broker.port);

@@ -1,7 +1,7 @@
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { connectTcp } from '../../src/adapters/network/index.ts';
-import { controller, member } from '../kit/quorum.ts';
+import { controller, member } from '../support/quorum.ts';
 
 /** A port that was free a moment ago. */
 async function freePort(): Promise<number> {

@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { endAll, ottla, ready, SHELL } from '../kit/command.ts';
+import { endAll, ottla, ready, SHELL } from '../support/command.ts';
 
 let folder: string;
 let args: string[];

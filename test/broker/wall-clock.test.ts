@@ -2,9 +2,9 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { SimulatedClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 import { Heartbeat, JoinGroup, SyncGroup } from '../../src/wire/messages/index.ts';
-import { until } from '../kit/until.ts';
+import { until } from '../support/until.ts';
 import { Stage } from '../pitfalls/stage.ts';
 
 const SESSION_MS = 10_000;

@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.ts';
 import { createClient, Producer, type Client, type ProducerRecord } from '../../src/client/index.ts';
-import { broker } from '../kit/broker.ts';
+import { broker } from '../support/broker.ts';
 
 let client: Client | undefined;
 afterEach(() => client?.close());

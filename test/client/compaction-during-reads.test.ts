@@ -3,8 +3,8 @@ import { expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers, readAllKeys } from '../../src/client/index.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 /** Runs `consume`. Before each of its first fetches, `tea` gets a higher price, and the topic is compacted. */
 async function consume(flags: string, { changes = 1, policy = 'compact' } = {}) {

@@ -6,8 +6,8 @@ import { diskFileSystem, SimulatedClock, systemRandom } from '../../src/base/ind
 import { connectOf, createClient } from '../../src/client/properties/create-client.ts';
 import { connectTcp, NodeClient } from '../../src/adapters/network/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
-import { broker } from '../kit/broker.ts';
-import { until } from '../kit/until.ts';
+import { broker } from '../support/broker.ts';
+import { until } from '../support/until.ts';
 
 const propertiesOf = (protocol: string): Map<string, string> =>
   new Map([

@@ -15,7 +15,7 @@ import {
 } from '../../src/client/index.ts';
 import type { Properties } from '../../src/config/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { broker } from '../kit/broker.ts';
+import { broker } from '../support/broker.ts';
 
 const environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, environment: {} };
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 const MIB = 1 << 20;
 

@@ -101,4 +101,4 @@ export async function take(consumer: Consumer, count: number): Promise<ConsumedR
   return taken;
 }
 
-export { eventually } from '../kit/until.ts';
+export { eventually } from '../support/until.ts';

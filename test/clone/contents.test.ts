@@ -1,12 +1,12 @@
-/** What a clone has. compat-tests/clone does the same with Apache Kafka as the source. */
+/** What a clone has. compat-tests/tools/clone does the same with Apache Kafka as the source. */
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { startCluster } from '../../src/testing/index.ts';
-import { broker, client } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import { until } from '../kit/until.ts';
+import { startCluster } from '../../src/test-kit/index.ts';
+import { broker, client } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import { until } from '../support/until.ts';
 import { cloneOf, contentOf, difference, EQUAL, failure, filesIn, numbered } from './stage.ts';
 
 const AUTHORIZER = {

@@ -6,8 +6,8 @@ import { afterEach, expect } from '@jest/globals';
 import { CommanderError } from 'commander';
 import { cloneCommand } from '../../src/cli/clone/clone-command.ts';
 import * as commands from '../../src/tools/commands/index.ts';
-import type { TestBroker } from '../../src/testing/index.ts';
-import { onTerminal, type Ran, type Surroundings } from '../kit/client-command.ts';
+import type { TestBroker } from '../../src/test-kit/index.ts';
+import { onTerminal, type Ran, type Surroundings } from '../support/client-command.ts';
 
 const folders: string[] = [];
 afterEach(() => folders.splice(0).forEach((folder) => rmSync(folder, { recursive: true, force: true })));

@@ -7,10 +7,10 @@ import { connectTcp, type Connect } from '../../src/adapters/network/index.ts';
 import { ConnectionContext } from '../../src/server/index.ts';
 import { encodeRequestFrame, ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, DescribeCluster, FindCoordinator, InitProducerId } from '../../src/wire/messages/index.ts';
-import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { batchOf, client, produceTo } from '../kit/broker.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { startBrokerIn, type RunningBroker } from '../support/broker-in.ts';
+import { batchOf, client, produceTo } from '../support/broker.ts';
+import { controller, member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 const NEW_PRODUCER = { transactionalId: null, transactionTimeoutMs: 1 };
 const partitionOf = ({ broker }: RunningBroker, topic: string) => broker.image().topics.byName(topic)?.partitions[0];

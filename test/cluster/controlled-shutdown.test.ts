@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { startCluster, type TestCluster } from '../../src/testing/index.ts';
+import { startCluster, type TestCluster } from '../../src/test-kit/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
-import { client } from '../kit/broker.ts';
+import { client } from '../support/broker.ts';
 
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.stop());

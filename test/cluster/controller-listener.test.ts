@@ -28,11 +28,11 @@ import {
   Metadata,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf } from '../../src/wire/records/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { createTopic } from '../kit/requests.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { controller, member } from '../support/quorum.ts';
+import { createTopic } from '../support/requests.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const BROKER = 4;
 

@@ -6,8 +6,8 @@ import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
 import type { ControllerRequests, MetadataImage } from '../../src/metadata/index.ts';
 import { connectTcp, type Connect } from '../../src/adapters/network/index.ts';
 import { ConnectionContext } from '../../src/server/connections/connection-context.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { controller, member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 test('a broker that ends without a word is fenced, and its next process registers', async () => {
   let isProbed = false;

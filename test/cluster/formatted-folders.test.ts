@@ -3,8 +3,8 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem } from '../../src/base/index.ts';
 import { ConfigResourceType, type MetadataImage, type MetadataRecord } from '../../src/metadata/index.ts';
 import { encodeSnapshot, snapshotFileName } from '../../src/metadata/snapshot.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { controller, member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 jest.setTimeout(60_000);
 

@@ -4,11 +4,11 @@ import type { Broker } from '../../src/broker/index.ts';
 import { clusterProperties, REMOTE_STORAGE } from '../../src/config/index.ts';
 import { ConfigResourceType, type MetadataImage } from '../../src/metadata/index.ts';
 import { AlterPartitionReassignments, FindCoordinator } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { createTopic } from '../kit/requests.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { controller, member } from '../support/quorum.ts';
+import { createTopic } from '../support/requests.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const COORDINATORS = ['__consumer_offsets', '__transaction_state', '__share_group_state'];
 const INTERNAL = [...COORDINATORS, '__remote_log_metadata', '_schemas'];

@@ -3,9 +3,9 @@ import { AdvancingClock } from '../../src/base/index.ts';
 import { connectTcp, type Connect, type Link } from '../../src/adapters/network/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, Metadata, WriteTxnMarkers } from '../../src/wire/messages/index.ts';
-import { client } from '../kit/broker.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { client } from '../support/broker.ts';
+import { controller, member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 /** Connects to other nodes. `cut` closes all connections, and later ones at once, except those to the controller. */
 function cuttableNetwork(controllerPort: number) {

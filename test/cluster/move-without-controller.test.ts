@@ -3,9 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { AdvancingClock } from '../../src/base/index.ts';
 import { connectTcp, type Connect, type Link } from '../../src/adapters/network/index.ts';
 import { AlterReplicaLogDirs, DescribeLogDirs } from '../../src/wire/messages/index.ts';
-import { client, createTopic } from '../kit/broker.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { client, createTopic } from '../support/broker.ts';
+import { controller, member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 test('AlterReplicaLogDirs: a move continues when a controller is available again, even after minutes', async () => {
   const quorum = await controller();

@@ -2,9 +2,9 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { AlterPartitionReassignments, CreateTopics, ElectLeaders, Fetch } from '../../src/wire/messages/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { startCluster, type TestCluster } from '../../src/testing/index.ts';
-import { client } from '../kit/broker.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { startCluster, type TestCluster } from '../../src/test-kit/index.ts';
+import { client } from '../support/broker.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 let cluster: TestCluster | undefined;
 afterEach(() => cluster?.stop());

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { startCluster } from '../../src/testing/index.ts';
+import { startCluster } from '../../src/test-kit/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
-import { batchOf, client, produceTo } from '../kit/broker.ts';
+import { batchOf, client, produceTo } from '../support/broker.ts';
 
 test('Produce requests that wait for followers leave queued.max.request.bytes to the followers', async () => {
   const limit = String(200_000);

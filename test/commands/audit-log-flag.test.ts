@@ -1,7 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { endAll, ottla, printed } from '../kit/command.ts';
-import { createTopic } from '../kit/requests.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { endAll, ottla, printed } from '../support/command.ts';
+import { createTopic } from '../support/requests.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 jest.setTimeout(60_000);
 afterEach(endAll);

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
 
-import { endAll, ottla, printed, ready, type Run } from '../kit/command.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { endAll, ottla, printed, ready, type Run } from '../support/command.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
 
 jest.setTimeout(60_000);

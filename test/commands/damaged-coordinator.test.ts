@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { FIELD } from '../../src/wire/records/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { broker as testBroker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { broker as testBroker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 const CONFIGS = { 'offsets.topic.num.partitions': '2' };
 /** Has the group `b`, but not `a`. */

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateAcls, UnregisterController } from '../../src/wire/messages/index.ts';
-import { broker, client } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { broker, client } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 const dataDir = mkdtempSync(join(tmpdir(), 'ottla-features-'));
 afterAll(() => rmSync(dataDir, { recursive: true }));

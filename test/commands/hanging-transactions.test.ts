@@ -1,10 +1,10 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import { CreateAcls } from '../../src/wire/messages/index.ts';
-import { broker, client, createTopic } from '../kit/broker.ts';
-import { commandsFor, type Ran } from '../kit/client-command.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { broker, client, createTopic } from '../support/broker.ts';
+import { commandsFor, type Ran } from '../support/client-command.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 let started: Awaited<ReturnType<typeof broker>>;
 let wire: WireClient;

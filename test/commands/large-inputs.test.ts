@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
 import avsc from 'avsc';
-import { apply } from '../kit/apply.ts';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { apply } from '../support/apply.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-large-'));
 afterAll(() => rmSync(folder, { recursive: true }));

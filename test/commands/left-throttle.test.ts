@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { startCluster, type TestCluster } from '../../src/testing/index.ts';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
-import { callsTo } from '../kit/console.ts';
+import { startCluster, type TestCluster } from '../../src/test-kit/index.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
+import { callsTo } from '../support/console.ts';
 
 const LIST = 'follower.replication.throttled.replicas';
 const RATE = 'follower.replication.throttled.rate';

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { broker } from '../kit/broker.ts';
-import { runCommand } from '../kit/client-command.ts';
+import { broker } from '../support/broker.ts';
+import { runCommand } from '../support/client-command.ts';
 
 let home: string;
 beforeEach(() => void (home = mkdtempSync(join(tmpdir(), 'ottla-profiles-'))));

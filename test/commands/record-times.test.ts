@@ -1,8 +1,8 @@
 /** The timestamps of records in `produce` and `consume`. */
 import { describe, expect, test } from '@jest/globals';
-import { broker, client } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
+import { broker, client } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 
 describe('behind an open transaction', () => {
   async function start() {

@@ -3,8 +3,8 @@ import { describe, expect, test } from '@jest/globals';
 import { httpTransport, RegistryClient } from '../../src/services/serde/index.ts';
 import { registryPlace } from '../../src/tools/commands/session/registry.ts';
 import type { Client } from '../../src/client/index.ts';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 const schema = { type: 'record', name: 'Payment', fields: [{ name: 'cents', type: 'int' }] };
 const withSchema = { topics: ['payments'], schemas: { 'payments-value': { schema } } };

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { startCluster } from '../../src/testing/index.ts';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
+import { startCluster } from '../../src/test-kit/index.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
 
 interface Described {
   readonly partitions: readonly { readonly leader: number; readonly replicas: number[]; readonly isr: number[] }[];

@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { unknownVariables } from '../../src/cli/unknown-variables.ts';
-import { endAll, ottla, printed } from '../kit/command.ts';
+import { endAll, ottla, printed } from '../support/command.ts';
 
 afterEach(endAll);
 

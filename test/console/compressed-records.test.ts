@@ -2,8 +2,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, test } from '@jest/globals';
 import { batchesOf, prepareCompression, recordsOf } from '../../src/wire/records/index.ts';
-import { batchOf, client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
-import { endAll, ottla, printed, ready } from '../kit/command.ts';
+import { batchOf, client, createTopic, fetchFrom, produceTo } from '../support/broker.ts';
+import { endAll, ottla, printed, ready } from '../support/command.ts';
 
 afterEach(endAll);
 

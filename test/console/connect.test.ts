@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
-import { broker } from '../kit/broker.ts';
-import { consoleFor } from '../kit/console.ts';
+import { broker } from '../support/broker.ts';
+import { consoleFor } from '../support/console.ts';
 
 const VALIDATION = { configs: [{ definition: { name: 'transforms.hide.salt', type: 'PASSWORD' }, value: null }] };
 

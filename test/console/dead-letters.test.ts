@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import type { TestBrokerOptions } from '../../src/testing/index.ts';
-import { broker } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
-import { callsTo, consoleFor, signedIn } from '../kit/console.ts';
+import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
+import { broker } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
+import { callsTo, consoleFor, signedIn } from '../support/console.ts';
 
 async function started(options: TestBrokerOptions) {
   const own = await broker(options);

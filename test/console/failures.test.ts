@@ -2,11 +2,11 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
 import { SENT_BACK_TOPIC } from '../../src/tools/readable-records/index.ts';
-import { startCluster, type ClusterBroker, type TestCluster } from '../../src/testing/index.ts';
+import { startCluster, type ClusterBroker, type TestCluster } from '../../src/test-kit/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { CreateTopics, ElectLeaders } from '../../src/wire/messages/index.ts';
-import { broker, client } from '../kit/broker.ts';
-import { consoleFor } from '../kit/console.ts';
+import { broker, client } from '../support/broker.ts';
+import { consoleFor } from '../support/console.ts';
 
 jest.setTimeout(120_000);
 

@@ -1,11 +1,11 @@
-/** What the dialogs of the console show before a change. compat-tests/console/change-tasks.ts confirms them in a browser. */
+/** What the dialogs of the console show before a change. compat-tests/tools/console/change-tasks.ts confirms them in a browser. */
 import { expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
-import type { TestBrokerOptions } from '../../src/testing/index.ts';
+import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { placeOfReason, placesOfLines, textOf } from '../../src/tools/console/page/views/field-places.ts';
 import { withLineEnds } from '../../src/tools/console/page/views/sent-again.ts';
-import { broker } from '../kit/broker.ts';
-import { callsTo } from '../kit/console.ts';
+import { broker } from '../support/broker.ts';
+import { callsTo } from '../support/console.ts';
 
 const DAY_MS = 86_400_000;
 

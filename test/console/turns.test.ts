@@ -2,7 +2,7 @@
 import { expect, test } from '@jest/globals';
 import { systemClock } from '../../src/base/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 
 const RESPONSES = 200;
 

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { DeleteGroups, OffsetCommit } from '../../src/wire/messages/index.ts';
 import { scanBatches } from '../../src/wire/records/index.ts';
-import { broker, client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
+import { broker, client, createTopic, fetchFrom, findCoordinator } from '../support/broker.ts';
 
 async function coordinator(config: Readonly<Record<string, string>> = {}) {
   const limits = { 'message.max.bytes': '2000', 'offsets.topic.num.partitions': '1' };

@@ -16,9 +16,9 @@ import {
   OffsetCommit,
   OffsetFetch,
 } from '../../src/wire/messages/index.ts';
-import { broker, client, createTopic, findCoordinator } from '../kit/broker.ts';
+import { broker, client, createTopic, findCoordinator } from '../support/broker.ts';
 
-import type { WireClient } from '../kit/wire-client.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 const TOPIC = 2;
 const DYNAMIC_TOPIC_CONFIG = 1;

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { broker } from '../kit/broker.ts';
+import { broker } from '../support/broker.ts';
 
 test('the log contains the reason of each rebalance', async () => {
   const logger = new RecordingLogger();

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ACCEPT, configureGroup, ShareSession } from '../kit/share-member.ts';
+import { ACCEPT, configureGroup, ShareSession } from '../support/share-member.ts';
 import { TieredStage, TOPIC } from '../tiered/stage.ts';
 
 test('log.retention.bytes does not delete the progress of a share group', async () => {

@@ -1,16 +1,16 @@
 /** A share group with the default `share.auto.offset.reset` skips no record that was written after its first fetch. */
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { startCluster } from '../../src/testing/index.ts';
+import { startCluster } from '../../src/test-kit/index.ts';
 import {
   CreatePartitions,
   DeleteRecords,
   FindCoordinator,
   ShareGroupHeartbeat,
 } from '../../src/wire/messages/index.ts';
-import { batchOf, broker, client, createTopic, produceTo } from '../kit/broker.ts';
-import { joinShareGroup, shareOffsets, ShareSession } from '../kit/share-member.ts';
-import { until } from '../kit/until.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { batchOf, broker, client, createTopic, produceTo } from '../support/broker.ts';
+import { joinShareGroup, shareOffsets, ShareSession } from '../support/share-member.ts';
+import { until } from '../support/until.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 jest.setTimeout(120_000);
 

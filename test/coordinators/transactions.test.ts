@@ -3,9 +3,9 @@ import { describe, expect, test } from '@jest/globals';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { batchesOf, recordsOf } from '../../src/wire/records/index.ts';
 import { AddPartitionsToTxn, EndTxn, IncrementalAlterConfigs, OffsetFetch } from '../../src/wire/messages/index.ts';
-import { broker, client, createTopic, fetchFrom, findCoordinator } from '../kit/broker.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { broker, client, createTopic, fetchFrom, findCoordinator } from '../support/broker.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 const READ_COMMITTED = 1;
 

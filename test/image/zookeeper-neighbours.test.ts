@@ -5,9 +5,9 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { SimulatedClock } from '../../src/base/index.ts';
 import { findNeighbours, type Neighbour } from '../../src/launch/container/zookeeper-neighbours.ts';
 import type { Connect } from '../../src/adapters/network/index.ts';
-import { endAll, ottla } from '../kit/command.ts';
-import { fc } from '../kit/fast-check.ts';
-import { session, sized, zooKeeper } from '../kit/zookeeper.ts';
+import { endAll, ottla } from '../support/command.ts';
+import { fc } from '../support/fast-check.ts';
+import { session, sized, zooKeeper } from '../support/zookeeper.ts';
 
 jest.setTimeout(120_000);
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { broker } from '../kit/broker.ts';
-import { endAll, ottla, printed } from '../kit/command.ts';
-import { SAVED_FORMS, script, scriptsFor } from '../kit/kafka-script.ts';
+import { broker } from '../support/broker.ts';
+import { endAll, ottla, printed } from '../support/command.ts';
+import { SAVED_FORMS, script, scriptsFor } from '../support/kafka-script.ts';
 
 afterEach(endAll);
 

@@ -1,11 +1,11 @@
-/** The scripts that read JSON files and segments. compat-tests/kafka-scripts compares their output with the originals. */
+/** The scripts that read JSON files and segments. compat-tests/tools/kafka-scripts compares their output with the originals. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { broker } from '../kit/broker.ts';
-import { fc } from '../kit/fast-check.ts';
-import { fileWith, newFolder, SAVED_FORMS, script, scriptsFor } from '../kit/kafka-script.ts';
+import { broker } from '../support/broker.ts';
+import { fc } from '../support/fast-check.ts';
+import { fileWith, newFolder, SAVED_FORMS, script, scriptsFor } from '../support/kafka-script.ts';
 
 test.each(SAVED_FORMS)('kafka-delete-records reads a file in %s', async (_, saved) => {
   const run = scriptsFor(await broker({ records: { orders: ['a', 'b'] } }));

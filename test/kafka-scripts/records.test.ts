@@ -1,8 +1,8 @@
-/** compat-tests/kafka-scripts/record-cases.ts compares these scripts with the originals. */
+/** compat-tests/tools/kafka-scripts/record-cases.ts compares these scripts with the originals. */
 import { expect, test } from '@jest/globals';
-import { startCluster } from '../../src/testing/index.ts';
-import { broker } from '../kit/broker.ts';
-import { fileWith, SAVED_FORMS, scriptsFor } from '../kit/kafka-script.ts';
+import { startCluster } from '../../src/test-kit/index.ts';
+import { broker } from '../support/broker.ts';
+import { fileWith, SAVED_FORMS, scriptsFor } from '../support/kafka-script.ts';
 
 const PERF = 'producer-perf-test --topic a --throughput -1 --num-records';
 const SHARE = 'console-share-consumer --topic a --group g --formatter-property print.delivery=true';

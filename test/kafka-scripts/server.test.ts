@@ -13,10 +13,10 @@ import {
 } from '../../src/base/index.ts';
 import { kafkaServerStop } from '../../src/tools/kafka-scripts/server/stop.ts';
 import { Session } from '../../src/tools/kafka-scripts/session.ts';
-import { onTerminal } from '../kit/client-command.ts';
-import { COMMAND } from '../kit/command.ts';
-import { fileWith, newFolder, scriptsFor } from '../kit/kafka-script.ts';
-import { until } from '../kit/until.ts';
+import { onTerminal } from '../support/client-command.ts';
+import { COMMAND } from '../support/command.ts';
+import { fileWith, newFolder, scriptsFor } from '../support/kafka-script.ts';
+import { until } from '../support/until.ts';
 
 /** Returns the output, and the signals that the script would send. */
 async function stop(running: readonly RunningProcess[], args: readonly string[], env = {}) {

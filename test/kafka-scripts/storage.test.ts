@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
 import { afterEach, expect, test } from '@jest/globals';
-import { endAll, ottla, ready } from '../kit/command.ts';
-import { fileWith, newFolder, SAVED_FORMS, script, scriptsFor } from '../kit/kafka-script.ts';
+import { endAll, ottla, ready } from '../support/command.ts';
+import { fileWith, newFolder, SAVED_FORMS, script, scriptsFor } from '../support/kafka-script.ts';
 
 afterEach(endAll);
 

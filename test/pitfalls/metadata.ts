@@ -14,7 +14,7 @@ import {
   Metadata,
   type MetadataResponse,
 } from '../../src/wire/messages/index.ts';
-import { until } from '../kit/until.ts';
+import { until } from '../support/until.ts';
 import { batch } from './batches.ts';
 import { row, type Row } from './row.ts';
 import { like, type Stage } from './stage.ts';

@@ -2,12 +2,12 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { SimulatedClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 import { OffsetCommit, OffsetFetch } from '../../src/wire/messages/index.ts';
-import { until } from '../kit/until.ts';
+import { until } from '../support/until.ts';
 import { idempotent } from './batches.ts';
 import { Stage } from './index.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -1,7 +1,7 @@
 /** Quotas and SASL on a listener without security. */
 import assert from 'node:assert/strict';
 import { AlterClientQuotas, ApiVersions, Produce, SaslHandshake } from '../../src/wire/messages/index.ts';
-import { until } from '../kit/until.ts';
+import { until } from '../support/until.ts';
 import { batch } from './batches.ts';
 import { row, type Row } from './row.ts';
 import { timed } from './stage.ts';

@@ -20,9 +20,9 @@ import {
   type ProducedPartition,
   type ProduceOptions,
   produceTo,
-} from '../kit/requests.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+} from '../support/requests.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 export interface Topic {
   readonly name: string;

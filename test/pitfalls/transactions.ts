@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import { until } from '../kit/until.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import { until } from '../support/until.ts';
 import { row, type Row } from './row.ts';
 import { like, type Stage } from './stage.ts';
 import { InitProducerId, OffsetFetch } from '../../src/wire/messages/index.ts';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { raceBehind } from '../../compat-tests/races.ts';
+import { raceBehind } from '../../compat-tests/support/races.ts';
 import { runSuites } from '../../compat-tests/runner/run-suites.ts';
 import { moduleOf } from '../../scripts/modules.ts';
 import { testsOf } from '../../scripts/tests-of.ts';
@@ -74,22 +74,22 @@ describe('npm run check selects', () => {
     'src/tools/b/other.test.ts': "import { a } from '../a/index.ts';",
     'test/a/whole.test.ts': '',
     'test/b/log.test.ts': '',
-    'test/test-broker/clock.test.ts': '',
-    'test/test-broker/controllers.test.ts': '',
+    'test/test-kit/clock.test.ts': '',
+    'test/test-kit/controllers.slow.test.ts': '',
     'test/project/configs-page.test.ts': '',
-    'test/project/house-rules.test.ts': '',
+    'test/project/house-rules.slow.test.ts': '',
     'test/project/links.test.ts': '',
   };
 
   test.each([
     ['the tests of a module', 'src/tools/a/index.ts', 'beside whole configs-page house-rules'],
     ['tests by import and by name', 'src/tools/a/log.ts', 'beside importing whole log configs-page house-rules'],
-    ['no slow test of a module', 'src/testing/kit/kit.ts', 'clock configs-page house-rules'],
-    ['a changed test, also a slow one', 'test/test-broker/controllers.test.ts', 'controllers'],
+    ['no slow test of a module', 'src/test-kit/assembly/kit.ts', 'clock configs-page house-rules'],
+    ['a changed test, also a slow one', 'test/test-kit/controllers.slow.test.ts', 'controllers'],
     ['the checks of a changed page', 'README.md', 'configs-page links'],
   ])('%s', (_, changed, names) => {
     const selected = testsOf([changed], Object.keys(texts), (path) => texts[path] ?? '');
-    expect(selected.map((path) => basename(path, '.test.ts'))).toEqual(names.split(' '));
+    expect(selected.map((path) => basename(path).split('.')[0])).toEqual(names.split(' '));
   });
 });
 
@@ -112,7 +112,7 @@ describe('the test files', () => {
     const modulesOf = (paths: readonly string[]): Set<string> =>
       new Set(paths.filter((path) => path.startsWith('src/')).map((path) => moduleOf(path.slice('src/'.length))));
     expect([...quick, ...slow].sort()).toEqual(all);
-    expect(slow).toContain('test/simulations/cluster/chaos.test.ts');
+    expect(slow).toContain('test/simulations/cluster/chaos.slow.test.ts');
     // The quick tests of `cli` are in test/commands.
     expect(modulesOf(quick).add('cli')).toEqual(modulesOf(all));
   });

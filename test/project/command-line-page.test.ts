@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { commandLinePage } from '../../scripts/command-reference.ts';
-import { COMMAND } from '../kit/command.ts';
+import { COMMAND } from '../support/command.ts';
 
 const page = readFileSync(new URL('../../docs/reference/command-line.md', import.meta.url), 'utf8');
 

@@ -1,10 +1,10 @@
-/** The packages for other languages cover the control API. Their own tests run in compat-tests/artifacts. */
+/** The packages for other languages cover the control API. Their own tests run in compat-tests/platforms/artifacts. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from '@jest/globals';
-import { operations, overview } from '../../src/testing/control/control-operations.ts';
-import { operation, type Operations } from '../../src/testing/control/operation.ts';
+import { operations, overview } from '../../src/test-kit/control/control-operations.ts';
+import { operation, type Operations } from '../../src/test-kit/control/operation.ts';
 import { formsOf, object, text, type Schema } from '../../src/services/input/index.ts';
 
 function sourcesIn(path: string): string {

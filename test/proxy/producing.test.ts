@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { startBroker, type TestBroker } from '../../src/testing/index.ts';
-import { fc } from '../kit/fast-check.ts';
-import { mediaType, proxyAt, refusal } from '../kit/proxy.ts';
+import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
+import { fc } from '../support/fast-check.ts';
+import { mediaType, proxyAt, refusal } from '../support/proxy.ts';
 
 let broker: TestBroker;
 let http: ReturnType<typeof proxyAt>;

@@ -1,10 +1,10 @@
 /** The schema registry while the partition of `_schemas` gets a new leader. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { startCluster, type ClusterBroker } from '../../src/testing/index.ts';
+import { startCluster, type ClusterBroker } from '../../src/test-kit/index.ts';
 import { CreateTopics, ListOffsets } from '../../src/wire/messages/index.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 /** With this replica id, a follower answers ListOffsets too. */
 const DEBUGGING_CONSUMER = -2;

@@ -1,6 +1,6 @@
 /** Associations of topics with subjects. */
 import { describe, expect, test } from '@jest/globals';
-import { refusal, registryOfFile } from '../kit/registry-client.ts';
+import { refusal, registryOfFile } from '../support/registry-client.ts';
 
 const send = registryOfFile();
 

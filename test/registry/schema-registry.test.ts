@@ -1,7 +1,7 @@
 /** The REST API of the schema registry, over HTTP. */
 import { describe, expect, test } from '@jest/globals';
-import { startBroker } from '../../src/testing/index.ts';
-import { REGISTRY_TYPE, registryOfFile, type Answer } from '../kit/registry-client.ts';
+import { startBroker } from '../../src/test-kit/index.ts';
+import { REGISTRY_TYPE, registryOfFile, type Answer } from '../support/registry-client.ts';
 
 const send = registryOfFile();
 

@@ -1,6 +1,6 @@
 /** Tags of records and fields, and reserved fields of a schema. */
 import { expect, test } from '@jest/globals';
-import { refusal, registryOfFile } from '../kit/registry-client.ts';
+import { refusal, registryOfFile } from '../support/registry-client.ts';
 
 const send = registryOfFile();
 

@@ -10,10 +10,10 @@ import {
   OffsetFetch,
 } from '../../src/wire/messages/index.ts';
 import { batchesOf, COMPRESSION_TYPES, prepareCompression, recordsOf } from '../../src/wire/records/index.ts';
-import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/requests.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import { until } from '../kit/until.ts';
-import type { WireClient } from '../kit/wire-client.ts';
+import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../support/requests.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import { until } from '../support/until.ts';
+import type { WireClient } from '../support/wire-client.ts';
 
 const TOPIC_CONFIG = 2;
 const BROKER_CONFIG = 4;

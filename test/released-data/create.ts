@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { WireClient } from '../kit/wire-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { read, write } from './contents.ts';
 import { filesIn, OF_NODES, store } from './stored-files.ts';
 

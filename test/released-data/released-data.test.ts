@@ -2,11 +2,11 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 import { OPEN_TRANSACTION, read } from './contents.ts';
-import { batchOf, fetchFrom, produceTo } from '../kit/requests.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { batchOf, fetchFrom, produceTo } from '../support/requests.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 import { load, OF_NODES, releasesIn } from './stored-files.ts';
 
 describe.each(releasesIn(OF_NODES))('the data of %s', (release) => {

@@ -3,9 +3,9 @@ import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, truncateSync, write
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
-import type { TestBroker } from '../../src/testing/index.ts';
-import { figure, getPage, parsePage } from '../kit/metrics-page.ts';
-import { until } from '../kit/until.ts';
+import type { TestBroker } from '../../src/test-kit/index.ts';
+import { figure, getPage, parsePage } from '../support/metrics-page.ts';
+import { until } from '../support/until.ts';
 import {
   append,
   filesIn,

@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect } from '@jest/globals';
 import type { RecordingLogger } from '../../src/base/index.ts';
-import { startBroker, type TestBroker, type TestBrokerOptions } from '../../src/testing/index.ts';
-import { endAll, ottla } from '../kit/command.ts';
-import { disconnectAll } from '../kit/kafkajs-clients.ts';
+import { startBroker, type TestBroker, type TestBrokerOptions } from '../../src/test-kit/index.ts';
+import { endAll, ottla } from '../support/command.ts';
+import { disconnectAll } from '../support/kafkajs-clients.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ottla-restore-'));
 let folders = 0;

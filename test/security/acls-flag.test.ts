@@ -3,8 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { runCommand } from '../kit/client-command.ts';
-import { endAll, ottla, printed } from '../kit/command.ts';
+import { runCommand } from '../support/client-command.ts';
+import { endAll, ottla, printed } from '../support/command.ts';
 
 let folder: string;
 beforeEach(() => {

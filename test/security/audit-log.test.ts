@@ -2,7 +2,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { STANDARD_AUTHORIZER } from '../../src/security/authorization/index.ts';
 import { RecordingLogger } from '../../src/base/index.ts';
-import { startCluster, type TestBrokerOptions } from '../../src/testing/index.ts';
+import { startCluster, type TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { encodeRequestFrame } from '../../src/wire/index.ts';
 import {
   CreateTopics,
@@ -13,9 +13,9 @@ import {
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
-import { batchOf, broker, client, createTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
-import { commandsFor } from '../kit/client-command.ts';
-import { until } from '../kit/until.ts';
+import { batchOf, broker, client, createTopic, fetchFrom, findCoordinator, produceTo } from '../support/broker.ts';
+import { commandsFor } from '../support/client-command.ts';
+import { until } from '../support/until.ts';
 
 const auditOf = ({ lines }: RecordingLogger) =>
   lines.filter(({ message }) => message === 'audit').map(({ fields }) => fields);

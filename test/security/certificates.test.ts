@@ -21,10 +21,10 @@ import { openSecurity } from '../../src/broker/security.ts';
 import { NodeClient } from '../../src/adapters/network/index.ts';
 import { emptyImage } from '../../src/metadata/index.ts';
 import { Metadata } from '../../src/wire/messages/index.ts';
-import { broker } from '../kit/broker.ts';
-import { fc } from '../kit/fast-check.ts';
-import { controller } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { broker } from '../support/broker.ts';
+import { fc } from '../support/fast-check.ts';
+import { controller } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

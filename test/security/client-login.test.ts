@@ -9,10 +9,10 @@ import {
   readPropertiesLayer,
   type Client,
 } from '../../src/client/index.ts';
-import type { TestBroker } from '../../src/testing/index.ts';
+import type { TestBroker } from '../../src/test-kit/index.ts';
 import { CreateDelegationToken } from '../../src/wire/messages/index.ts';
-import { broker } from '../kit/broker.ts';
-import { IdentityProvider, OAUTH } from '../kit/identity-provider.ts';
+import { broker } from '../support/broker.ts';
+import { IdentityProvider, OAUTH } from '../support/identity-provider.ts';
 
 const PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 const SCRAM = 'org.apache.kafka.common.security.scram.ScramLoginModule required';

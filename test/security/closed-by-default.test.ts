@@ -4,9 +4,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { readStartSettings } from '../../src/launch/plan/start-settings.ts';
-import { broker } from '../kit/broker.ts';
-import { runCommand } from '../kit/client-command.ts';
-import { endAll, ottla, printed, ready } from '../kit/command.ts';
+import { broker } from '../support/broker.ts';
+import { runCommand } from '../support/client-command.ts';
+import { endAll, ottla, printed, ready } from '../support/command.ts';
 
 let folder: string;
 beforeEach(() => {

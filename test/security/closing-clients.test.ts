@@ -5,7 +5,7 @@ import { issueCertificate } from '../../src/security/authentication/index.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { encodeRequestFrame } from '../../src/wire/index.ts';
 import { Fetch, Produce } from '../../src/wire/messages/index.ts';
-import { batchOf, broker } from '../kit/broker.ts';
+import { batchOf, broker } from '../support/broker.ts';
 
 const name = { commonName: 'broker', hosts: ['127.0.0.1'], days: 1 };
 const environment = { clock: systemClock, random: systemRandom };

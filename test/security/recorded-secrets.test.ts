@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { readRecording, replay } from '../../src/testing/index.ts';
+import { readRecording, replay } from '../../src/test-kit/index.ts';
 import {
   AlterConfigs,
   AlterUserScramCredentials,
@@ -11,7 +11,7 @@ import {
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
-import { broker, client } from '../kit/broker.ts';
+import { broker, client } from '../support/broker.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-secrets-'));
 const file = join(folder, 'requests.jsonl');

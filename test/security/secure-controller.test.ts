@@ -6,7 +6,7 @@ import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../..
 import { readNodeSettings, startController } from '../../src/broker/index.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';
 import { ApiVersions, IncrementalAlterConfigs } from '../../src/wire/messages/index.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const environment = { fs: new MemoryFileSystem(), clock: systemClock, random: systemRandom, logger: silentLogger };
 const authority = issueCertificate({ commonName: 'Test CA', days: 1 }, undefined, environment);

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { openSecureFolder } from '../../src/launch/plan/secure-folder.ts';
-import { broker } from '../kit/broker.ts';
+import { broker } from '../support/broker.ts';
 
 let folder: string;
 beforeEach(() => {

@@ -9,11 +9,11 @@ import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
 import { NodeClient } from '../../src/adapters/network/index.ts';
 import { CreateTopics, IncrementalAlterConfigs, ListGroups } from '../../src/wire/messages/index.ts';
-import type { TestBroker } from '../../src/testing/index.ts';
-import { batchOf, broker, client, produceTo } from '../kit/broker.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import type { TestBroker } from '../../src/test-kit/index.ts';
+import { batchOf, broker, client, produceTo } from '../support/broker.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 /** A client that connects to `other` as another node of the cluster does. */
 function clientOf(other: TestBroker, mechanism: string, password: string): NodeClient {

@@ -6,7 +6,7 @@ import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../..
 import { readNodeSettings, startBroker, startController, type Broker } from '../../src/broker/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';
 import { CreateAcls } from '../../src/wire/messages/index.ts';
-import { until } from '../kit/until.ts';
+import { until } from '../support/until.ts';
 
 const STRING = { schema: '"string"' };
 /** Other systems have only one loopback address. */

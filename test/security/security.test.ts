@@ -14,9 +14,9 @@ import {
   SaslAuthenticate,
   SaslHandshake,
 } from '../../src/wire/messages/index.ts';
-import { broker } from '../kit/broker.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { broker } from '../support/broker.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const environment = { clock: systemClock, random: systemRandom };
 const authority = issueCertificate({ commonName: 'Test CA', days: 1 }, undefined, environment);

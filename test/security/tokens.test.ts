@@ -1,12 +1,12 @@
 /** OAUTHBEARER with the keys of an identity provider. */
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import { RecordingLogger } from '../../src/base/index.ts';
-import type { TestBroker } from '../../src/testing/index.ts';
+import type { TestBroker } from '../../src/test-kit/index.ts';
 import { CreateTopics, SaslAuthenticate, SaslHandshake } from '../../src/wire/messages/index.ts';
-import { batchOf, broker, client, produceTo } from '../kit/broker.ts';
-import { IdentityProvider, OAUTH } from '../kit/identity-provider.ts';
-import { controller, member } from '../kit/quorum.ts';
-import { until } from '../kit/until.ts';
+import { batchOf, broker, client, produceTo } from '../support/broker.ts';
+import { IdentityProvider, OAUTH } from '../support/identity-provider.ts';
+import { controller, member } from '../support/quorum.ts';
+import { until } from '../support/until.ts';
 
 let provider: IdentityProvider;
 let logger: RecordingLogger;

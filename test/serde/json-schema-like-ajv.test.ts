@@ -4,7 +4,7 @@ import { Ajv } from 'ajv';
 import { Ajv2019 } from 'ajv/dist/2019.js';
 import { Ajv2020 } from 'ajv/dist/2020.js';
 import { checkerOf } from '../../src/services/serde/index.ts';
-import { fc } from '../kit/fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const name = fc.constantFrom('a', 'b', 'ab', '1');
 const names = fc.uniqueArray(name, { maxLength: 2 });

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import protobuf from 'protobufjs';
 import { plainMessage } from '../../src/services/serde/codecs/protobuf-plain.ts';
 import { viaProtoJson } from '../../src/services/serde/codecs/protobuf-values.ts';
-import { fc } from '../kit/fast-check.ts';
+import { fc } from '../support/fast-check.ts';
 
 const SCALARS =
   'double float int32 int64 uint32 uint64 sint32 sint64 fixed32 fixed64 sfixed32 sfixed64 bool string Kind Inner'.split(

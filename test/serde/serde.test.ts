@@ -8,8 +8,8 @@ import {
   RegistryClient,
   Serde,
 } from '../../src/services/serde/index.ts';
-import { startBroker, type TestBroker } from '../../src/testing/index.ts';
-import { fc } from '../kit/fast-check.ts';
+import { startBroker, type TestBroker } from '../../src/test-kit/index.ts';
+import { fc } from '../support/fast-check.ts';
 
 let broker: TestBroker;
 let registry: RegistryClient;

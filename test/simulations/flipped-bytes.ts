@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { basename, dirname, join } from 'node:path';
 import { MemoryFileSystem, RecordingLogger, silentLogger, SimulatedClock } from '../../src/base/index.ts';
 import { recordsOf, scanBatches } from '../../src/wire/records/index.ts';
-import { createTopic, fetchFrom } from '../kit/broker.ts';
+import { createTopic, fetchFrom } from '../support/broker.ts';
 import { Life, type Knowledge } from './power-loss.ts';
-import { TransactionalClient } from '../kit/transactional-client.ts';
+import { TransactionalClient } from '../support/transactional-client.ts';
 
 const CORRUPT_MESSAGE = 2;
 const KAFKA_STORAGE_ERROR = 56;

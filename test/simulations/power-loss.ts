@@ -9,7 +9,7 @@ import {
   type Logger,
 } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 import {
   DeleteRecords,
   IncrementalAlterConfigs,
@@ -18,8 +18,8 @@ import {
   OffsetFetch,
 } from '../../src/wire/messages/index.ts';
 import { buildBatch, recordsOf, scanBatches } from '../../src/wire/records/index.ts';
-import { createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../support/broker.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const CONFIG = {
   'log.dirs': '/disk/data',

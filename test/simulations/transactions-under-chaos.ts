@@ -8,7 +8,7 @@ import { MemoryFileSystem, SeededRandom, SimulatedClock, ZERO_UUID } from '../..
 import { SimulatedGroups } from '../../src/groups/simulated-groups-fixture.ts';
 import { MINUTE, SimulatedTransactions } from '../../src/transactions/simulated-transactions-fixture.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { type Marker, SimulatedPartition } from '../kit/transactions-partition.ts';
+import { type Marker, SimulatedPartition } from '../support/transactions-partition.ts';
 
 const GROUPS_TOPIC = '__consumer_offsets';
 const TOPIC = 'orders';

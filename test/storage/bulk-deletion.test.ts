@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { CreateTopics, DeleteTopics } from '../../src/wire/messages/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { client } from '../kit/broker.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { client } from '../support/broker.ts';
 
 test('one request that deletes many topics writes the recovery points once', async () => {
   const fs = new MemoryFileSystem();

@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { MemoryFileSystem, SimulatedClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 import { IncrementalAlterConfigs, OffsetCommit, OffsetFetch } from '../../src/wire/messages/index.ts';
 import { recordsOf, scanBatches } from '../../src/wire/records/index.ts';
-import { batchOf, createTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { batchOf, createTopic, fetchFrom, findCoordinator, produceTo } from '../support/broker.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const MINUTE_MS = 60_000;
 

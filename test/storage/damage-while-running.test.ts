@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
-import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { batchOf, client, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
+import { startBrokerIn, type RunningBroker } from '../support/broker-in.ts';
+import { batchOf, client, createTopic, fetchFrom, produceTo } from '../support/broker.ts';
 
 let running: RunningBroker;
 afterEach(() => running.broker.close());

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { AS_PROCESS_1, endAll, ottla, ready } from '../kit/command.ts';
+import { AS_PROCESS_1, endAll, ottla, ready } from '../support/command.ts';
 
 let folder: string;
 let args: string[];

@@ -3,11 +3,11 @@ import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import { MemoryFileSystem, RecordingLogger, SeededRandom, silentLogger, systemClock } from '../../src/base/index.ts';
 import { LogDirectory } from '../../src/storage/index.ts';
 import { repair, verifyDirectory, type Finding } from '../../src/storage/inspection/index.ts';
-import { startBrokerIn, type RunningBroker } from '../kit/broker-in.ts';
-import { getPage } from '../kit/metrics-page.ts';
-import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/requests.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn, type RunningBroker } from '../support/broker-in.ts';
+import { getPage } from '../support/metrics-page.ts';
+import { batchOf, createTopic, fetchFrom, produceTo } from '../support/requests.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const SEGMENT = `/data/orders-0/${'0'.repeat(20)}.log`;
 const stopped = new MemoryFileSystem();

@@ -3,9 +3,9 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { batchOf, createTopic, fetchFrom, produceTo } from '../kit/broker.ts';
-import { endAll, ottla, ready, SHELL } from '../kit/command.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { batchOf, createTopic, fetchFrom, produceTo } from '../support/broker.ts';
+import { endAll, ottla, ready, SHELL } from '../support/command.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const LIMIT = 128;
 const PARTITIONS = 128;

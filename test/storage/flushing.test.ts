@@ -2,9 +2,9 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { MemoryFileSystem, SimulatedClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { batchOf, createTopic, produceTo } from '../kit/broker.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { batchOf, createTopic, produceTo } from '../support/broker.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const machines: Machine[] = [];
 afterEach(async () => {

@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { DeleteRecords, Produce, WriteTxnMarkers } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { configureGroup, ShareSession } from '../kit/share-member.ts';
+import { configureGroup, ShareSession } from '../support/share-member.ts';
 import { TieredStage, TOPIC, valuesOf } from '../tiered/stage.ts';
 
 const BROKER = { 'group.share.assignment.interval.ms': '0', 'transaction.partition.verification.enable': 'false' };

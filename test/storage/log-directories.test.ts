@@ -2,7 +2,7 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { FileError, MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
 import type { Broker } from '../../src/broker/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
 import {
   AlterReplicaLogDirs,
   DeleteRecords,
@@ -13,10 +13,10 @@ import {
   ListOffsets,
   Metadata,
 } from '../../src/wire/messages/index.ts';
-import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../kit/broker.ts';
-import { configureGroup, REJECT, ShareSession } from '../kit/share-member.ts';
-import { until } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { batchOf, createTopic, deleteTopic, fetchFrom, findCoordinator, produceTo } from '../support/broker.ts';
+import { configureGroup, REJECT, ShareSession } from '../support/share-member.ts';
+import { until } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 const NONE = 0;
 const UNKNOWN_TOPIC_OR_PARTITION = 3;

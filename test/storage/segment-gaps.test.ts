@@ -1,9 +1,9 @@
 /** A segment of an only replica is deleted. */
 import { expect, test } from '@jest/globals';
 import { MemoryFileSystem, RecordingLogger, systemClock } from '../../src/base/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { commandsFor } from '../kit/client-command.ts';
-import { until } from '../kit/until.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { commandsFor } from '../support/client-command.ts';
+import { until } from '../support/until.ts';
 
 const VALUES = ['a', 'b', 'c', 'd'].map((letter) => letter.repeat(100));
 const SECOND = `/data/orders-0/${'1'.padStart(20, '0')}`;

@@ -5,10 +5,10 @@ import { MemoryStore } from '../../src/adapters/object-store/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { IncrementalAlterConfigs, ListOffsets } from '../../src/wire/messages/index.ts';
 import { batchesOf, buildBatch, recordsOf, type BatchInput } from '../../src/wire/records/index.ts';
-import { startBrokerIn } from '../kit/broker-in.ts';
-import { createTopic, fetchFrom, produceTo, type FetchedPartition, type FetchOptions } from '../kit/requests.ts';
-import { eventually } from '../kit/until.ts';
-import { WireClient } from '../kit/wire-client.ts';
+import { startBrokerIn } from '../support/broker-in.ts';
+import { createTopic, fetchFrom, produceTo, type FetchedPartition, type FetchOptions } from '../support/requests.ts';
+import { eventually } from '../support/until.ts';
+import { WireClient } from '../support/wire-client.ts';
 
 export const TOPIC = 'events';
 type Configs = Readonly<Record<string, string>>;

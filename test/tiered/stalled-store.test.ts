@@ -4,8 +4,8 @@ import type { StoreFault } from '../../src/adapters/object-store/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { Fetch, ListOffsets, type FetchResponse } from '../../src/wire/messages/index.ts';
 import { buildBatch } from '../../src/wire/records/index.ts';
-import { createTopic, produceTo } from '../kit/requests.ts';
-import { until } from '../kit/until.ts';
+import { createTopic, produceTo } from '../support/requests.ts';
+import { until } from '../support/until.ts';
 import { TIERED, TieredStage, TOPIC, valuesOf } from './stage.ts';
 
 async function tiered(configs: Record<string, string>): Promise<TieredStage> {

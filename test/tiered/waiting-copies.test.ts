@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { DeleteRecords } from '../../src/wire/messages/index.ts';
-import { batchOf, createTopic, produceTo } from '../kit/requests.ts';
+import { batchOf, createTopic, produceTo } from '../support/requests.ts';
 import { TIERED, TieredStage, TOPIC } from './stage.ts';
 
 test('a segment is not copied if its records are deleted while it waits for another copy', async () => {

@@ -1,4 +1,4 @@
-"""Runs packages/behaviours.json, which test/test-broker/behaviours.test.ts describes."""
+"""Runs packages/behaviours.json, which test/test-kit/behaviours.slow.test.ts describes."""
 
 import json
 import os

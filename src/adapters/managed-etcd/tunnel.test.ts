@@ -4,7 +4,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test } from '@jest/globals';
-import { noise } from '../../../test/kit/store-checks.ts';
+import { noise } from '../../../test/support/store-checks.ts';
 import { systemClock } from '../../base/index.ts';
 import type { NodeClient } from '../network/index.ts';
 import { TunnelEntrance, TunnelExit, type TunnelRequest } from './tunnel.ts';

@@ -1,9 +1,9 @@
-/** Servers that differ from S3. `compat-tests/tiered` runs the store against a real one. */
+/** Servers that differ from S3. `compat-tests/durability/tiered` runs the store against a real one. */
 import { once } from 'node:events';
 import { createServer, type IncomingMessage, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
-import { kindOf, valueOf } from '../../../test/kit/store-checks.ts';
+import { kindOf, valueOf } from '../../../test/support/store-checks.ts';
 import { systemClock } from '../../base/index.ts';
 import { listAll, withRetries, type ObjectStore } from './index.ts';
 import { openS3Store } from './s3-store.ts';

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
-import { headWrite, LIMIT_MS } from '../../../test/kit/quorum-store-checks.ts';
+import { fc } from '../../../test/support/fast-check.ts';
+import { headWrite, LIMIT_MS } from '../../../test/support/quorum-store-checks.ts';
 import { silentLogger, systemClock } from '../../base/index.ts';
 import { openEtcd, type QuorumStore } from './index.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { entryOf, headWrite, quorumStoreChecks, written } from '../../../test/kit/quorum-store-checks.ts';
+import { entryOf, headWrite, quorumStoreChecks, written } from '../../../test/support/quorum-store-checks.ts';
 import { SimulatedClock, systemClock } from '../../base/index.ts';
 import { MemoryQuorum, type QuorumFault } from './index.ts';
 

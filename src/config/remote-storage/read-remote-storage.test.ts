@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { readEnvironment, readRemoteStorage, REMOTE_STORAGE } from '../index.ts';
 
 type Configs = Readonly<Record<string, string>>;

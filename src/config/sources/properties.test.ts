@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { parseProperties } from './properties.ts';
 
 const parsed = (text: string): Record<string, string> => Object.fromEntries(parseProperties(text));

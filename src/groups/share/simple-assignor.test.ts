@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { atOnce } from '../../base/index.ts';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { NOTHING, type Assignment } from './share-group.ts';
 import { assignShared } from './simple-assignor.ts';
 

@@ -1,6 +1,6 @@
 /** The faults of one run, and what they have done so far. */
 import { systemClock } from '../../base/index.ts';
-import type { FaultDecision, FaultRequest, FaultRule } from '../../testing/index.ts';
+import type { FaultDecision, FaultRequest, FaultRule } from '../../test-kit/index.ts';
 import type { Event, OpenHistory } from '../history/history.ts';
 import type { Feed, Outgoing } from '../service/input.ts';
 import type { Effect, Stage } from './fault.ts';

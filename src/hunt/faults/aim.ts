@@ -1,6 +1,6 @@
 /** Chooses the request for a fault among those that the calm runs have shown. */
 import type { SeededRandom } from '../../base/index.ts';
-import { stableName } from '../../testing/index.ts';
+import { stableName } from '../../test-kit/index.ts';
 import type { Application, Caller, History } from '../history/history.ts';
 import type { Input } from '../service/input.ts';
 import type { Relayed } from '../service/relay.ts';

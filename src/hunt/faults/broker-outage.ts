@@ -1,6 +1,6 @@
 /** A partition has no leader, or no broker can be reached. */
 import { milliseconds, systemClock } from '../../base/index.ts';
-import { withErrors, type FaultRequest } from '../../testing/index.ts';
+import { withErrors, type FaultRequest } from '../../test-kit/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { earlyRequests, NEEDS, ofAnyone, producerOf, type Aim, type Target } from './aim.ts';
 import {

@@ -1,6 +1,6 @@
 /** What each kind of fault in `kinds/` provides. */
 import { checkProperties, checkWholeNumber, type PropertyTypes } from '../../services/input/index.ts';
-import { apiCalled, fitsName, type FaultDecision, type FaultRequest, type Kit } from '../../testing/index.ts';
+import { apiCalled, fitsName, type FaultDecision, type FaultRequest, type Kit } from '../../test-kit/index.ts';
 import type { Input as Message } from '../../wire/index.ts';
 import type { Fetch } from '../../wire/messages/index.ts';
 import type { OpenHistory } from '../history/history.ts';

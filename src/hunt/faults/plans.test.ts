@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, runOf } from '../../../test/kit/hunted-runs.ts';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { historyOf, runOf } from '../../../test/support/hunted-runs.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import type { Relayed } from '../service/relay.ts';
 import { unusedKey } from './bad-record.ts';
 import { faultOf, idsNamed } from './kinds.ts';

@@ -1,5 +1,5 @@
 /** A fault rule of the test kit. The brokers apply it themselves. */
-import { checkRule, type FaultRequest, type FaultRule } from '../../testing/index.ts';
+import { checkRule, type FaultRequest, type FaultRule } from '../../test-kit/index.ts';
 import { at, early, earlyRequests, NEEDS, ofAnyone, ofApp, producerOf, type Aim } from './aim.ts';
 import { requestName, type FaultKind, type FaultOf } from './fault.ts';
 import { kill, type Kill } from './kill.ts';

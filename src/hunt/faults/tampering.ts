@@ -2,7 +2,7 @@
 import type { Input } from '../../wire/index.ts';
 import type { Fetch } from '../../wire/messages/index.ts';
 import { buildBatch, MAX_DECOMPRESSED_BYTES, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
-import { stableName } from '../../testing/index.ts';
+import { stableName } from '../../test-kit/index.ts';
 import {
   contentOf,
   isAborted,

@@ -1,5 +1,5 @@
 import { systemClock } from '../../base/index.ts';
-import { fitsName } from '../../testing/index.ts';
+import { fitsName } from '../../test-kit/index.ts';
 import { atRecords, type AtRequest, type Effect, type Stage } from './fault.ts';
 
 /** An application that sends no request for new records has read them after this time. */

@@ -20,7 +20,7 @@ import {
   type StartAtEnd,
   type StoredRecords,
 } from '../../observing/index.ts';
-import { stableName } from '../../testing/index.ts';
+import { stableName } from '../../test-kit/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import {
   ConsumerGroupHeartbeat,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, baselineWith, faultsOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, baselineWith, faultsOf } from '../../../test/support/hunted-runs.ts';
 import { fitsInto } from './coverage.ts';
 
 const FLAGS = { time: 300_000, wait: 20_000, seed: 1, save: '' };

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { baselineWith, faultsOf, historyOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { baselineWith, faultsOf, historyOf, recordsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import type { Commit } from '../../observing/index.ts';
 import type { History, Move } from '../history/history.ts';
 import type { Run } from '../results/run.ts';

@@ -1,7 +1,7 @@
 /** Follows the input of a result through a run: its deliveries, and the commit that has passed it. */
 import { groupBy } from '../../base/index.ts';
 import { placeKey, type Commit, type SeenRequest } from '../../observing/index.ts';
-import { stableName } from '../../testing/index.ts';
+import { stableName } from '../../test-kit/index.ts';
 import { isBad, readRecords, type History, type Move, type StoredRecord, type Written } from '../history/history.ts';
 import { Sources } from '../history/sources.ts';
 import type { Baseline, Run } from '../results/run.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { baselineWith, historyOf, recordsOf } from '../../../test/kit/hunted-runs.ts';
+import { baselineWith, historyOf, recordsOf } from '../../../test/support/hunted-runs.ts';
 import type { History } from '../history/history.ts';
 import { changesOf } from './changes.ts';
 import { differences } from './comparing.ts';

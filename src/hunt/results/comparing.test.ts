@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, recordsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import { differences, expectedOf } from './comparing.ts';
 import { RESULTS } from '../history/history.ts';
 

@@ -1,7 +1,7 @@
 /** What the calm runs have written, and how another run differs from that. */
 import { groupBy, occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
-import { resembles } from '../../testing/index.ts';
+import { resembles } from '../../test-kit/index.ts';
 import { columnsOf, haveSameItems, incidentalColumns, stableColumns } from '../history/columns.ts';
 import { idOf, RESULTS, type Application, type History, type StoredRecord } from '../history/history.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import { endingOf, type Moment, type Standing } from './ending.ts';
 import type { History, Move } from '../history/history.ts';
 

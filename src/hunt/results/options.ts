@@ -1,4 +1,4 @@
-import type { startHunted } from '../../testing/index.ts';
+import type { startHunted } from '../../test-kit/index.ts';
 import type { Dependency } from '../service/dependencies.ts';
 
 /** The flags of `ottla hunt`. */

@@ -1,5 +1,5 @@
 /** The plan of a run, and its result. */
-import type { Finding } from '../../testing/index.ts';
+import type { Finding } from '../../test-kit/index.ts';
 import type { FaultEvent } from '../faults/active-faults.ts';
 import type { Observed } from '../faults/aim.ts';
 import type { Fault } from '../faults/kinds.ts';

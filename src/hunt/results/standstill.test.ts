@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, runOf } from '../../../test/support/hunted-runs.ts';
 import type { Move } from '../history/history.ts';
 import { standstillIn } from './standstill.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, recordsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import { mayVary, showsLastInput, standsForAllInput } from './totals.ts';
 
 const stored = recordsOf('orders', ['o-1 tea 10', 'o-2 cake 20', 'o-3 tea 31', 'o-4 cake 45']);

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { historyOf, baselineWith, faultsOf, recordsOf, runOf } from '../../../test/kit/hunted-runs.ts';
+import { historyOf, baselineWith, faultsOf, recordsOf, runOf } from '../../../test/support/hunted-runs.ts';
 import type { HuntFlags } from './options.ts';
 import type { Run } from './run.ts';
 import { judge } from './verdict.ts';

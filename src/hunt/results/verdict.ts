@@ -1,6 +1,6 @@
 /** Decides what a run has shown. */
 import { counted } from '../../base/index.ts';
-import type { Finding } from '../../testing/index.ts';
+import type { Finding } from '../../test-kit/index.ts';
 import { amountOf, comparesResults } from './baseline.ts';
 import { changesOf, type Change } from './changes.ts';
 import { differences, isRight, OF_STREAMS, reorderings, type Difference, type Reordering } from './comparing.ts';

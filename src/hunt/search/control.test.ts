@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { recordsOf } from '../../../test/kit/hunted-runs.ts';
+import { recordsOf } from '../../../test/support/hunted-runs.ts';
 import type { StoredRecord } from '../history/history.ts';
 import { changedValues } from './control.ts';
 

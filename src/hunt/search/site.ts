@@ -2,7 +2,7 @@
 import { messageOf, silentLogger, systemClock } from '../../base/index.ts';
 import { clientVariables } from '../../launch/index.ts';
 import { Report, type Archive, type StoredRecords } from '../../observing/index.ts';
-import type { Kit } from '../../testing/index.ts';
+import type { Kit } from '../../test-kit/index.ts';
 import { registryOf } from '../../tools/target/index.ts';
 import type { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';

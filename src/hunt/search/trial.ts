@@ -1,6 +1,6 @@
 /** One run of the programs, on a new cluster. */
 import { sleep, systemClock } from '../../base/index.ts';
-import { stableName, untilMarkersAreWritten } from '../../testing/index.ts';
+import { stableName, untilMarkersAreWritten } from '../../test-kit/index.ts';
 import { ActiveFaults } from '../faults/active-faults.ts';
 import { REGISTRY } from '../faults/registry-outage.ts';
 import { OpenHistory, RESULTS, type Application, type Caller } from '../history/history.ts';

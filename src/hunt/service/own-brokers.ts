@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { diskFileSystem, randomUuid, sleep, systemClock, systemRandom } from '../../base/index.ts';
-import { OWN_BROKERS_VARIABLE } from '../../testing/index.ts';
+import { OWN_BROKERS_VARIABLE } from '../../test-kit/index.ts';
 
 const POLL_MS = 100;
 

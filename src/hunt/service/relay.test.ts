@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
-import { until } from '../../../test/kit/until.ts';
+import { until } from '../../../test/support/until.ts';
 import { SimulatedClock } from '../../base/index.ts';
 import { Relay, type Treatment } from './relay.ts';
 

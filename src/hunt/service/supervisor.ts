@@ -1,7 +1,7 @@
 /** Kills, replaces and freezes `--app`, and does for its group what the passing of time would do. */
 import { sleep, systemClock } from '../../base/index.ts';
 import type { Link, Member } from '../../observing/index.ts';
-import type { Kit } from '../../testing/index.ts';
+import type { Kit } from '../../test-kit/index.ts';
 import { LeaveGroup } from '../../wire/messages/index.ts';
 import { QUIET, TICK_MS } from './pauses.ts';
 import type { OpenHistory } from '../history/history.ts';

@@ -1,4 +1,4 @@
-/** Reads compose files with their variables, `include` and `extends` (Compose Specification). compat-tests/compose compares it with Compose. */
+/** Reads compose files with their variables, `include` and `extends` (Compose Specification). compat-tests/tools/compose compares it with Compose. */
 import { basename, dirname, join, resolve } from 'node:path';
 import type * as v from 'valibot';
 import { decodeTextFile, diskFileSystem, groupBy, isFileError, messageOf } from '../../base/index.ts';

@@ -9,7 +9,7 @@ import type { Service } from './service.ts';
 const folder = mkdtempSync(join(tmpdir(), 'ottla-override-'));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-/** The services as Compose would run them with the printed file. compat-tests/docker runs such files. */
+/** The services as Compose would run them with the printed file. compat-tests/platforms/docker runs such files. */
 function overridden(services: object): Record<string, Service | undefined> {
   const [file, override] = [join(folder, 'compose.yaml'), join(folder, 'ottla.yaml')];
   writeFileSync(file, JSON.stringify({ services }));

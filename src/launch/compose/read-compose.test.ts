@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { isError } from '../../base/index.ts';
 import type { Variables } from '../container/variables.ts';
 import type { StartOptions } from '../plan/start-options.ts';

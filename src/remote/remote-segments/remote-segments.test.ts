@@ -1,7 +1,7 @@
 import { setImmediate as turn } from 'node:timers/promises';
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
-import { kindOf, MIB, noise, valueOf } from '../../../test/kit/store-checks.ts';
+import { fc } from '../../../test/support/fast-check.ts';
+import { kindOf, MIB, noise, valueOf } from '../../../test/support/store-checks.ts';
 import { randomUuid, SeededRandom, SimulatedClock } from '../../base/index.ts';
 import type { SegmentOptions } from '../../config/index.ts';
 import { MemoryStore, sourceOf, type ByteSource, type Outcome } from '../../adapters/object-store/index.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { valueOf } from '../../../test/kit/store-checks.ts';
+import { valueOf } from '../../../test/support/store-checks.ts';
 import { systemClock } from '../../base/index.ts';
 import { MemoryStore } from '../../adapters/object-store/index.ts';
 import { earlierSnapshots, keepEarlier } from './stored-snapshots.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { Coverage } from './coverage.ts';
 import { ReadableSegments } from './metadata/readable-segments.ts';

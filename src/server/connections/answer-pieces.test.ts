@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { SimulatedClock } from '../../base/index.ts';
 import type { Chunk } from '../../wire/index.ts';
 import { ResponseDataDeletedError, AnswerPieces } from './answer-pieces.ts';

@@ -1,7 +1,7 @@
 import { connect, type Socket } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
-import { startBrokerIn } from '../../../test/kit/broker-in.ts';
-import { batchOf, broker, client, createTopic, fetchFrom, produceTo } from '../../../test/kit/broker.ts';
+import { startBrokerIn } from '../../../test/support/broker-in.ts';
+import { batchOf, broker, client, createTopic, fetchFrom, produceTo } from '../../../test/support/broker.ts';
 import { AdvancingClock, RecordingLogger } from '../../base/index.ts';
 import { encodeRequestFrame } from '../../wire/index.ts';
 import { Fetch, FetchRequest, Metadata, MetadataRequest, ProduceRequest } from '../../wire/messages/index.ts';

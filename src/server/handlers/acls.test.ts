@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { broker, client } from '../../../test/kit/broker.ts';
+import { broker, client } from '../../../test/support/broker.ts';
 import { RecordingLogger } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { CreateAcls, DeleteAcls, DescribeAcls } from '../../wire/messages/index.ts';

@@ -1,6 +1,6 @@
 import { connect } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
-import { broker, client } from '../../../test/kit/broker.ts';
+import { broker, client } from '../../../test/support/broker.ts';
 import { decodeMessage, ErrorCode } from '../../wire/index.ts';
 import { ApiVersions, ApiVersionsResponse, Metadata } from '../../wire/messages/index.ts';
 

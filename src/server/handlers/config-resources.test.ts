@@ -2,8 +2,8 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { broker, client, createTopic, produceTo, batchOf } from '../../../test/kit/broker.ts';
-import type { WireClient } from '../../../test/kit/wire-client.ts';
+import { broker, client, createTopic, produceTo, batchOf } from '../../../test/support/broker.ts';
+import type { WireClient } from '../../../test/support/wire-client.ts';
 import { RecordingLogger } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { broker, client, createTopic } from '../../../test/kit/broker.ts';
+import { broker, client, createTopic } from '../../../test/support/broker.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { DescribeConfigs, IncrementalAlterConfigs } from '../../wire/messages/index.ts';
 

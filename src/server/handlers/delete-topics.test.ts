@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { broker, client, createTopic } from '../../../test/kit/broker.ts';
-import type { WireClient } from '../../../test/kit/wire-client.ts';
+import { broker, client, createTopic } from '../../../test/support/broker.ts';
+import type { WireClient } from '../../../test/support/wire-client.ts';
 import { ZERO_UUID } from '../../base/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../metadata/index.ts';
 import { ErrorCode } from '../../wire/index.ts';

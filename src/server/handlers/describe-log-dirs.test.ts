@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { systemClock } from '../../base/index.ts';
 import { assigned } from '../../metadata/controller/controller-fixture.ts';
-import { ReplicatedBrokers } from '../../../test/kit/replicated-brokers.ts';
+import { ReplicatedBrokers } from '../../../test/support/replicated-brokers.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
 import { describeLogDirs } from './describe-log-dirs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { broker, client, createTopic } from '../../../test/kit/broker.ts';
+import { broker, client, createTopic } from '../../../test/support/broker.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { DescribeQuorum } from '../../wire/messages/index.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { broker, client, createTopic, findCoordinator } from '../../../test/kit/broker.ts';
-import type { WireClient } from '../../../test/kit/wire-client.ts';
+import { broker, client, createTopic, findCoordinator } from '../../../test/support/broker.ts';
+import type { WireClient } from '../../../test/support/wire-client.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
   DescribeTopicPartitions,

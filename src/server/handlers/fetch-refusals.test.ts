@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
 import { FileError, MemoryFileSystem, systemClock } from '../../base/index.ts';
-import { startBrokerIn, type RunningBroker } from '../../../test/kit/broker-in.ts';
-import { batchOf, createTopic, fetchFrom, produceTo } from '../../../test/kit/requests.ts';
-import { WireClient } from '../../../test/kit/wire-client.ts';
+import { startBrokerIn, type RunningBroker } from '../../../test/support/broker-in.ts';
+import { batchOf, createTopic, fetchFrom, produceTo } from '../../../test/support/requests.ts';
+import { WireClient } from '../../../test/support/wire-client.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { CreateAcls, Fetch } from '../../wire/messages/index.ts';
 

@@ -2,7 +2,15 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { batchOf, broker, client, createTopic, deleteTopic, fetchFrom, produceTo } from '../../../test/kit/broker.ts';
+import {
+  batchOf,
+  broker,
+  client,
+  createTopic,
+  deleteTopic,
+  fetchFrom,
+  produceTo,
+} from '../../../test/support/broker.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { DeleteRecords, Fetch } from '../../wire/messages/index.ts';
 import { recordsOf, scanBatches } from '../../wire/records/index.ts';

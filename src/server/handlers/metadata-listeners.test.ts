@@ -2,9 +2,9 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { expect, test } from '@jest/globals';
 import { systemClock } from '../../base/index.ts';
-import { startBrokerIn } from '../../../test/kit/broker-in.ts';
-import { createTopic } from '../../../test/kit/requests.ts';
-import { WireClient } from '../../../test/kit/wire-client.ts';
+import { startBrokerIn } from '../../../test/support/broker-in.ts';
+import { createTopic } from '../../../test/support/requests.ts';
+import { WireClient } from '../../../test/support/wire-client.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Metadata } from '../../wire/messages/index.ts';
 

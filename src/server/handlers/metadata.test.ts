@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { ZERO_UUID } from '../../base/index.ts';
-import { broker, client, createTopic, deleteTopic, findCoordinator } from '../../../test/kit/broker.ts';
+import { broker, client, createTopic, deleteTopic, findCoordinator } from '../../../test/support/broker.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Metadata } from '../../wire/messages/index.ts';
 

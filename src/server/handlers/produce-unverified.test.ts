@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { batchOf } from '../../../test/kit/broker.ts';
+import { batchOf } from '../../../test/support/broker.ts';
 import { LogLevels, silentLogger } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { LeaderFixture } from '../../replication/leader-fixture.ts';

@@ -7,8 +7,8 @@ import {
   fetchFrom,
   findCoordinator,
   produceTo,
-} from '../../../test/kit/broker.ts';
-import type { TestBrokerOptions } from '../../testing/index.ts';
+} from '../../../test/support/broker.ts';
+import type { TestBrokerOptions } from '../../test-kit/index.ts';
 import { encodeRequestFrame, ErrorCode } from '../../wire/index.ts';
 import { Produce, ProduceRequest } from '../../wire/messages/index.ts';
 import { crc32c, RecordBatch } from '../../wire/records/index.ts';

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { Readable } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { until } from '../../../test/kit/until.ts';
+import { until } from '../../../test/support/until.ts';
 import { RecordingLogger, SimulatedClock } from '../../base/index.ts';
 import { health } from './health.ts';
 import { MetricsListener, type MetricsListenerOptions } from './metrics-listener.ts';

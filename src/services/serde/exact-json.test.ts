@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { parseExactJson, tryExactJson } from './exact-json.ts';
 
 function parsedOrUndefined(text: string): unknown {

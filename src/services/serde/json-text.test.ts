@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { membersOf } from './json-text.ts';
 
 test('the members of any object or list are those that JSON.parse finds', () => {

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { fc } from '../../../test/kit/fast-check.ts';
+import { fc } from '../../../test/support/fast-check.ts';
 import { compactJson } from '../../services/serde/index.ts';
 import { JsonSplitter, type Item } from './json-splitter.ts';
 import { readLines } from './lines.ts';

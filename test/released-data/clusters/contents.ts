@@ -1,6 +1,6 @@
 /** Writes data to a released cluster of `--brokers 3`, and reads it again from the current one. */
 import assert from 'node:assert/strict';
-import { until } from '../../kit/until.ts';
+import { until } from '../../support/until.ts';
 import kafkajs, { type Admin, type Kafka } from 'kafkajs';
 
 const { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;

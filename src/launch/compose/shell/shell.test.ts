@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../../../test/kit/fast-check.ts';
+import { fc } from '../../../../test/support/fast-check.ts';
 import { Shell } from './shell.ts';
 import { UNKNOWN } from './state.ts';
 

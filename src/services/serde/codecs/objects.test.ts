@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { fc } from '../../../../test/kit/fast-check.ts';
+import { fc } from '../../../../test/support/fast-check.ts';
 import { avroCodec } from './avro.ts';
 import { fieldConverter } from './objects.ts';
 

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from '@jest/globals';
-import { fc } from '../../../../test/kit/fast-check.ts';
+import { fc } from '../../../../test/support/fast-check.ts';
 import { blockDecoderModuleSource } from '../../../../scripts/block-decoder-module.ts';
 import { SimulatedClock } from '../../../base/index.ts';
 import { RecordsTooLargeError } from '../errors.ts';

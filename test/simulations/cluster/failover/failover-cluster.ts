@@ -9,7 +9,7 @@ import {
 } from '../../../../src/broker/index.ts';
 import type { MetadataImage } from '../../../../src/metadata/index.ts';
 import { MemoryQuorum, type QuorumStore } from '../../../../src/adapters/quorum-store/index.ts';
-import { storeOfProcess } from '../../../../src/testing/nodes/node-store.ts';
+import { storeOfProcess } from '../../../../src/test-kit/nodes/node-store.ts';
 import { CONFIGS, DISKS, SimulatedCluster, type ClusterOptions, type Machine } from '../cluster.ts';
 import { Process } from '../process.ts';
 import { serve } from '../serve.ts';

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs packages/behaviours.json, which test/test-broker/behaviours.test.ts describes. */
+/** Runs packages/behaviours.json, which test/test-kit/behaviours.slow.test.ts describes. */
 @ExtendWith(OttlaExtension.class)
 class BehavioursTest {
     @TestFactory

@@ -1,0 +1,227 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { apis } from '../../../src/wire/messages/index.ts';
+import { answersApiVersions, Broker, FOLDER, repository } from '../../support/brokers.ts';
+import { Tally } from '../../support/tally.ts';
+import { mismatches } from './compare.ts';
+import type { Conversation } from './conversation.ts';
+import { differences, differencesPage, type Difference } from './differences.ts';
+import { pick } from './fit.ts';
+import { conversations } from './lists/index.ts';
+import { untilShareCoordinators } from './share-member.ts';
+import { compareRandomRequests } from './random/index.ts';
+import { Report, describeMismatch } from './report.ts';
+import { fromSchema } from './schema/conversations.ts';
+import { Talk, type Address } from './talk.ts';
+
+/** Configs for both brokers. The reference also gets those that a single node needs. */
+const settings = {
+  'log.dirs': ['data', 'data-2', 'data-3'].map((name) => `${FOLDER}/${name}`).join(','),
+  // The records of these conversations have timestamps from 1970.
+  'log.retention.ms': '-1',
+  'group.initial.rebalance.delay.ms': '0',
+  'group.consumer.assignment.interval.ms': '0',
+  // Group members of finished conversations must not expire before the end of the run.
+  'group.consumer.max.session.timeout.ms': '900000',
+  'group.consumer.session.timeout.ms': '900000',
+  'group.share.assignment.interval.ms': '0',
+  'group.share.max.session.timeout.ms': '900000',
+  'group.share.session.timeout.ms': '900000',
+  'group.share.min.record.lock.duration.ms': '1000',
+  'group.streams.max.session.timeout.ms': '900000',
+  'group.streams.session.timeout.ms': '900000',
+  'group.streams.initial.rebalance.delay.ms': '0',
+  'group.streams.assignment.interval.ms': '0',
+  'offsets.topic.replication.factor': '1',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  'share.coordinator.state.topic.replication.factor': '1',
+  'share.coordinator.state.topic.min.isr': '1',
+};
+/** Number of conversations that run at the same time. */
+const atOnce = 8;
+/** After this time, the members and open transactions that conversations have left behind are expired. */
+const expirationMs = 75_000;
+const UNKNOWN_TRANSACTIONAL_ID = 105;
+const ABORTED = 'the conversation was aborted';
+const docsPage = join(repository, 'docs/reference/differences.md');
+
+const { values: options } = parseArgs({
+  options: {
+    self: { type: 'boolean', default: false },
+    against: { type: 'string' },
+    reference: { type: 'string' },
+    report: { type: 'string', default: join(repository, 'compat-tests/.cache/answers.md') },
+    settings: { type: 'boolean', default: false },
+    only: { type: 'string', default: '' },
+    random: { type: 'string' },
+    write: { type: 'boolean', default: false },
+  },
+});
+if (options.settings) {
+  for (const [name, value] of Object.entries(settings)) console.log(`${name}=${value}`);
+  process.exit();
+}
+if (options.write) {
+  writeFileSync(docsPage, differencesPage());
+  process.exit();
+}
+/** Whether this is a complete run with Ottla, for which docs/reference/differences.md is valid. */
+const isCompleteRun =
+  !options.self && options.against === undefined && options.only === '' && options.random === undefined;
+const testedBroker = options.against ?? (options.self ? 'Apache Kafka' : 'Ottla');
+
+const tally = new Tally('answers');
+const report = new Report();
+const seen = new Set<Difference>();
+
+const nameOf = ({ api, title }: Conversation, version: number): string => `${api} v${version} ${title}`;
+
+async function run(address: Address, conversation: Conversation, version: number): Promise<Talk> {
+  const name = nameOf(conversation, version).replace(/[^a-zA-Z0-9]+/g, '-');
+  const talk = new Talk(address, conversation.api, version, name);
+  try {
+    await conversation.run(talk);
+  } catch (error) {
+    talk.note(ABORTED, String(error));
+  } finally {
+    talk.close();
+  }
+  return talk;
+}
+
+async function compare(one: Address, other: Address, conversation: Conversation, version: number): Promise<void> {
+  const { api, title } = conversation;
+  const name = nameOf(conversation, version);
+  const [referenceTalk, testedTalk] = await Promise.all([
+    run(one, conversation, version),
+    run(other, conversation, version),
+  ]);
+  const found: string[] = [];
+  const addDifference = (what: string): void => {
+    found.push(what);
+    report.addDifference(api, version, title, what);
+  };
+  const steps = Math.min(referenceTalk.steps.length, testedTalk.steps.length);
+  if (steps === 0) addDifference('no responses were compared');
+  if (referenceTalk.steps.length !== testedTalk.steps.length)
+    addDifference('the conversation was aborted with one broker');
+  for (let i = 0; i < steps; i++) {
+    const [reference, tested] = [referenceTalk.steps[i], testedTalk.steps[i]];
+    const label = reference?.label ?? '';
+    const listedHere = new Set<Difference>();
+    const unexpected = mismatches(reference?.outcome, tested?.outcome).filter((each) => {
+      const listed = differences.find(({ where, path }) => where.test(`${name}: ${label}`) && path.test(each.path));
+      if (listed === undefined || options.self) return true;
+      listedHere.add(listed);
+      seen.add(listed);
+      return false;
+    });
+    report.count(api, version, listedHere, unexpected.length === 0);
+    if (unexpected.length > 0) addDifference(`${label}: ${unexpected.map(describeMismatch).join('; ')}`);
+    if (label === ABORTED) addDifference(`${label}: ${String(reference?.outcome)}`);
+  }
+  if (found.length === 0) tally.ok(`${name} (${steps})`);
+  else tally.fail(name, `${found.length} differences: ${found.join('; ')}`);
+}
+
+async function compareAll(one: Address, other: Address): Promise<void> {
+  const generated = (await advertised(other)).flatMap(fromSchema);
+  const chosen = [...generated, ...conversations]
+    .flatMap((conversation) => conversation.versions.map((version) => ({ conversation, version })))
+    .filter(({ conversation, version }) => new RegExp(options.only).test(nameOf(conversation, version)));
+  const together = chosen.filter(({ conversation }) => !conversation.alone);
+  const worker = async (): Promise<void> => {
+    for (let next = together.shift(); next !== undefined; next = together.shift())
+      await compare(one, other, next.conversation, next.version);
+  };
+  await Promise.all(Array.from({ length: atOnce }, worker));
+  // Members and transactions of finished conversations must not expire while the other conversations list them.
+  if (options.only === '') await sleep(expirationMs);
+  for (const { conversation, version } of chosen)
+    if (conversation.alone) await compare(one, other, conversation, version);
+}
+
+/** Returns the APIs that a broker lists in ApiVersions. */
+async function advertised(address: Address): Promise<string[]> {
+  const talk = new Talk(address, 'ApiVersions', 4, 'advertised');
+  const request = { clientSoftwareName: 'answers', clientSoftwareVersion: '1' };
+  const answer = await talk.askUnrecorded('ApiVersions', request);
+  talk.close();
+  const apiKeys = (pick(answer, 'apiKeys') ?? []) as readonly { readonly apiKey: number }[];
+  return apiKeys.flatMap(({ apiKey }) => apis.get(apiKey)?.name ?? []);
+}
+
+/**
+ * Makes Apache Kafka create its internal topics and first producer ids, which it does on first use. Also creates the group with
+ * the empty id, which all conversations share.
+ */
+async function createInternalTopics(address: Address): Promise<void> {
+  const talk = new Talk(address, 'FindCoordinator', 6, 'createInternalTopics');
+  const groups = Array.from({ length: 500 }, (_, i) => ({ groupId: `createInternalTopics-${i}` }));
+  await talk.until('all group coordinators', async () => {
+    await talk.askUnrecorded('FindCoordinator', { coordinatorKeys: ['createInternalTopics'] });
+    const producer = await talk.askUnrecorded('InitProducerId', { transactionalId: null, transactionTimeoutMs: 1 });
+    if (pick(producer, 'errorCode') !== 0) return false;
+    const answer = await talk.askUnrecorded('OffsetFetch', { groups }, { version: 8 });
+    return groups.every((_, i) => pick(answer, 'groups', i, 'errorCode') === 0);
+  });
+  const transactionalIds = groups.map(({ groupId }) => groupId);
+  await talk.until('all transaction coordinators', async () => {
+    await talk.askUnrecorded('FindCoordinator', { keyType: 1, coordinatorKeys: ['createInternalTopics'] });
+    const answer = await talk.askUnrecorded('DescribeTransactions', { transactionalIds });
+    return groups.every((_, i) => pick(answer, 'transactionStates', i, 'errorCode') === UNKNOWN_TRANSACTIONAL_ID);
+  });
+  const topic = await talk.topic('topic');
+  await untilShareCoordinators(talk, topic);
+  const topics = [{ ...topic, partitions: [{ committedMetadata: '' }] }];
+  await talk.askUnrecorded('OffsetCommit', { groupId: '', topics }, { version: 9 });
+  talk.close();
+}
+
+const started: Broker[] = [];
+
+/** Returns the address of a running broker (HOST:PORT), or starts a broker. */
+async function addressOf(running: string | undefined, kind: 'apache' | 'ottla'): Promise<Address> {
+  if (running === undefined) {
+    const broker = await Broker.start(kind, settings);
+    started.push(broker);
+    return { host: '127.0.0.1', port: broker.port };
+  }
+  const [, host, port] = /^(.+):(\d+)$/.exec(running) ?? [];
+  if (host === undefined) throw new Error(`'${running}' is not HOST:PORT`);
+  const address = { host, port: Number(port) };
+  if (!(await answersApiVersions(address.port, host))) throw new Error(`no broker responds at ${running}`);
+  return address;
+}
+
+try {
+  const [one, other] = await Promise.all([
+    addressOf(options.reference, 'apache'),
+    addressOf(options.against, options.self ? 'apache' : 'ottla'),
+  ]);
+  await Promise.all([one, other].map(createInternalTopics));
+  await sleep(200);
+  if (options.random === undefined) {
+    await compareAll(one, other);
+    for (const difference of report.unexpectedDifferences()) console.log(`   ${difference}`);
+    console.log(`   ${report.responses} responses compared; the report is in ${options.report}`);
+    mkdirSync(dirname(options.report), { recursive: true });
+    writeFileSync(options.report, report.page(testedBroker));
+  } else await compareRandomRequests([one, other], options.random, tally);
+  if (isCompleteRun) {
+    for (const difference of differences)
+      if (!seen.has(difference)) tally.fail(difference.what, 'this difference is listed but did not appear');
+    await tally.check('docs/reference/differences.md is up to date (--write updates it)', () => {
+      if (readFileSync(docsPage, 'utf8') !== differencesPage()) throw new Error('the page is out of date');
+    });
+  }
+} catch (error) {
+  tally.fail('both brokers can be compared', error);
+} finally {
+  await Promise.all(started.map((broker) => broker.dispose()));
+}
+tally.close();
+process.exit();

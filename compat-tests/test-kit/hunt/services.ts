@@ -1,0 +1,146 @@
+/** Services that get their records from `--input`. Each has a bug of a kind that was reported in public, and a correct twin. */
+import { execFileSync } from 'node:child_process';
+import { join } from 'node:path';
+import { shellWord } from '../../../src/base/index.ts';
+import { Postgres } from '../../clients/debezium/postgres.ts';
+import { confluentRegistryPython, postgresPrograms, pythonWith } from '../../support/toolchain.ts';
+import { FORMATS, inputIn, type Format } from './orders.ts';
+import { file, pythonOf, type Subject } from './subjects.ts';
+
+/** The file, the service in it, the report on GitHub that it follows, and what the hunt must say. */
+type Bug = readonly [program: string, service: string, report: string, explanation: RegExp, format?: Format];
+
+const BUGS: readonly Bug[] = [
+  ['accounts.py', 'logging', 'getlago/lago/pull/499', /lost[^]*A failed write is logged/],
+  ['accounts.py', 'retrying', 'JasperFx/wolverine/issues/1708', /lost[^]*given up after some retries/],
+  ['accounts.py', 'queueing', 'open-telemetry/opentelemetry-collector-contrib/issues/37136', /lost[^]*only in memory/],
+  ['accounts.py', 'summing', 'JiRaska/open-bank-oss/issues/5716', /wrong[^]*higher[^]*is applied again/],
+  ['accounts.py', 'buffering', 'ClickHouse/clickhouse-kafka-connect/issues/801', /wrong[^]*applies a record again/],
+  ['accounts.py', 'replacing', 'apache/kafka/pull/13667', /wrong[^]*still writes what it holds/],
+  [
+    'accounts.py',
+    'looping',
+    'odpi/egeria-connector-ibm-information-server/issues/324',
+    /lost[^]*other records of its batch/,
+  ],
+  ['accounts.py', 'dying', 'confluentinc/kafka-connect-jdbc/issues/515', /did not finish[^]*ends the consumer/],
+  [
+    'bills.py',
+    'skipping',
+    'platformatic/kafka/issues/344',
+    /lost[^]*request to the registry is handled like/,
+    'JSON_SCHEMA',
+  ],
+  [
+    'bills.py',
+    'batching',
+    'spring-cloud/spring-cloud-stream/issues/2355',
+    /lost[^]*a tombstone[^]*other records of its batch/,
+    'PROTOBUF',
+  ],
+  ['bills.py', 'lingering', 'faust-streaming/faust/pull/273', /lost[^]*committed before its result was stored/, 'AVRO'],
+  ['invoices.cjs', 'caching', 'heetch/avro/pull/143', /did not finish[^]*a cached error/, 'AVRO'],
+  ['invoices.cjs', 'remembering', 'cerner/common-kafka/pull/45', /wrong[^]*loads its state at its start/],
+  [
+    'invoices.cjs',
+    'closing',
+    'smallrye/smallrye-reactive-messaging/pull/1054',
+    /lost[^]*SIGTERM[^]*committed before its result was stored/,
+  ],
+  ['rows.py', 'marking', 'fyndiq/confluent_kafka_helpers/pull/94', /lost[^]*marked as seen/],
+  ['rows.py', 'clearing', 'mre/kafka-influxdb/issues/57', /lost[^]*A failed write is logged/],
+];
+
+/** These run in each format, with the kinds of fault that show their bugs, and must get the same verdicts. */
+const IN_EACH_FORMAT: readonly (readonly [program: string, service: string, kind: string, explanation: RegExp])[] = [
+  ['accounts.py', 'summing', 'kill-before-commit', /wrong[^]*"amount":\d+[^]*higher[^]*is applied again/],
+  ['accounts.py', 'looping', 'bad-record', /lost[^]*"id":"order-\d+"[^]*other records of its batch/],
+  ['bills.py', 'adding', 'kill-before-commit', /Actual: .*"amount": ?\d+[^]*is applied again/],
+];
+
+const TABLES = `create table results (name text primary key, amount int, position int);
+  create table seen (position int primary key)`;
+
+let database: Promise<Postgres> | undefined;
+
+export async function stopDatabase(): Promise<void> {
+  await (await database?.catch(() => undefined))?.dispose();
+}
+
+/** Each package is in an environment of its own. */
+const packagesOf = (python: string): string =>
+  execFileSync(python, ['-c', 'import site; print(site.getsitepackages()[0])']).toString().trim();
+
+let psycopg: Promise<string> | undefined;
+
+function interpreterOf(program: string): Promise<string> {
+  if (program.endsWith('.cjs')) return Promise.resolve(process.execPath);
+  return program === 'rows.py' ? pythonOf('kafka-python', '2.2.10') : confluentRegistryPython();
+}
+
+function subjectOf(
+  program: string,
+  service: string,
+  variant: 'bug' | 'twin',
+  format: Format,
+  flags: readonly string[],
+): Omit<Subject, 'name'> {
+  const id = `${service}_${variant}_${format}_${flags.length}`.toLowerCase();
+  const hasDatabase = program === 'accounts.py' || program === 'rows.py';
+  const state = `${id}.state`;
+  const resultFlags = async (): Promise<string[]> => {
+    if (service === 'adding') return ['--reset', `: > ${state}`];
+    if (service === 'remembering') return ['--reset', `: > ${state}`, '--results', `cut -d ' ' -f 1,2 ${state}`];
+    if (!hasDatabase) return [];
+    const postgres = await (database ??= Postgres.start());
+    await postgres.sql('postgres', `create database ${id}`);
+    await postgres.sql(id, TABLES);
+    const psql = shellWord(join(await postgresPrograms(), 'psql'));
+    const sql = (text: string): string => `${psql} "$DATABASE_URL" -XAtc ${shellWord(text)}`;
+    return [
+      '--dependency',
+      'DATABASE_URL',
+      '--results',
+      sql('select name, amount from results'),
+      '--reset',
+      sql('truncate results, seen'),
+    ];
+  };
+  return {
+    async words() {
+      const app = [await interpreterOf(program), file(program), service, variant].map(shellWord).join(' ');
+      return ['--app', app, ...inputIn(format, id), ...(await resultFlags()), '--save', `${id}.json`, ...flags];
+    },
+    async variables() {
+      const variables = { FORMAT: format, STATE: state, PYTHONDONTWRITEBYTECODE: '1' };
+      if (!hasDatabase) return variables;
+      const { port } = await (database ??= Postgres.start());
+      const PYTHONPATH = await (psycopg ??= pythonWith('psycopg2', 'psycopg2-binary', '2.9.11').then(packagesOf));
+      return { ...variables, DATABASE_URL: `postgres://ottla@127.0.0.1:${port}/${id}`, PYTHONPATH };
+    },
+  };
+}
+
+export const SERVICE_SUBJECTS: readonly Subject[] = [
+  ...BUGS.flatMap(([program, service, report, explanation, format = 'JSON']) => [
+    {
+      name: `${program}, ${service}, as in github.com/${report}`,
+      explanation,
+      ...subjectOf(program, service, 'bug', format, []),
+    },
+    { name: `${program}, ${service}, the correct twin`, ...subjectOf(program, service, 'twin', format, []) },
+  ]),
+  ...IN_EACH_FORMAT.flatMap(([program, service, kind, explanation]) =>
+    FORMATS.flatMap((format) => [
+      {
+        name: `format ${format}, ${service}, the bug`,
+        explanation,
+        ...subjectOf(program, service, 'bug', format, ['--only', kind]),
+      },
+      {
+        name: `format ${format}, ${service}, the twin`,
+        ...subjectOf(program, service, 'twin', format, ['--only', kind]),
+      },
+    ]),
+  ),
+];

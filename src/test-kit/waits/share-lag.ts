@@ -1,0 +1,35 @@
+import { byPartition, partitionName, shareOffsets, type GroupDescription } from '../../client/index.ts';
+import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
+import type { Kit } from '../assembly/kit.ts';
+
+/** Describes what a share group has not yet accepted or given up; undefined if there is nothing. */
+export async function shareLag(
+  { nodes, traffic }: Kit,
+  { groupId, members }: GroupDescription,
+  given: readonly string[] | undefined,
+): Promise<string | undefined> {
+  const missing = given?.find((topic) => nodes.image().topics.byName(topic) === undefined);
+  if (missing !== undefined) return `topic ${missing} does not exist`;
+  const stored = await shareOffsets(nodes.client, groupId);
+  const subscribed = [...members.flatMap(({ topics }) => topics), ...traffic.account.members.topicsOf(groupId)];
+  const topics = new Set(given ?? [...stored.map(({ topic }) => topic), ...subscribed]);
+  const partitions = [...topics].flatMap((topic) => partitionsOfTopic(nodes, topic));
+  if (partitions.length === 0) return `group ${groupId} subscribes to no existing topic`;
+  const storedOf = byPartition(stored);
+  const positions = partitions
+    .filter((each) => storedOf(each)?.lag !== 0)
+    .map((each) => ({ ...each, offset: storedOf(each)?.offset ?? -1 }));
+  // The lag also counts records that were cleared, until a member fetches again.
+  const counts = new Map<string, number>();
+  for await (const unread of unreadRecords(nodes, positions)) {
+    const count = (counts.get(partitionName(unread)) ?? 0) + unread.count;
+    counts.set(partitionName(unread), Math.min(count, storedOf(unread)?.lag ?? count));
+  }
+  if (counts.size === 0) return undefined;
+  const open = [...counts].map(([where, count]) => `${count} in ${where}`).join(', ');
+  const hint =
+    members.length === 0
+      ? 'It has no members'
+      : 'A new member gets its partitions with its second heartbeat, and by default starts at the end (share.auto.offset.reset)';
+  return `share group ${groupId} has records that are not acknowledged: ${open}. ${hint}`;
+}

@@ -1,0 +1,113 @@
+import { isError, systemClock } from '../../base/index.ts';
+import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
+import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
+import { warn } from '../../services/input/index.ts';
+import type { Kit } from '../assembly/kit.ts';
+import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedPartitions } from './obstacles.ts';
+
+/** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
+const IDLE_MS = 2_000;
+/** With the consumer protocol, a long poll of the Java client 3.9 sleeps up to 5 s before each of its two requests for the offsets of its assignment. */
+const ASLEEP_MS = 5_000 + IDLE_MS;
+const MAX_WAIT_MS = 15_000;
+
+interface StartingMember {
+  readonly memberId: string;
+  /** The partitions that it has not fetched, and that have no committed offset to begin at. */
+  readonly unknown: readonly TopicPartition[];
+  /** Whether it has a partition without a committed offset for which it has not shown where it begins. */
+  readonly needsLookup: boolean;
+}
+
+/** A leader can assign nothing before it has the metadata of its topics, and a cooperative rebalance takes two rounds. */
+export const ownsAllPartitions = (kit: Kit, group: GroupDescription): boolean =>
+  !consumes(group) ||
+  (group.members.some(({ assignment }) => assignment.length > 0) && unownedPartitions(kit, group).length === 0);
+
+/**
+ * Resolves when no member is still looking for its first offsets. With `auto.offset.reset=latest`, such a member would miss a record that
+ * is produced now. It only warns of a member that takes no step, because a paused one looks the same.
+ */
+export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promise<void> {
+  let unknown: readonly TopicPartition[] = [];
+  let missing: readonly string[] = [];
+  const check = async (): Promise<true | undefined> => {
+    const group = await describeGroup(kit.nodes, groupId);
+    unknown = [];
+    if (group === undefined || group.members.length === 0) return true;
+    if (group.state !== 'Stable' || !ownsAllPartitions(kit, group)) return undefined;
+    if (!consumes(group)) return true;
+    const starting = await startingMembers(kit, group);
+    unknown = starting.flatMap((member) => member.unknown);
+    missing = missingSubscriptions(kit, group);
+    return starting.every((member) => isIdle(kit, groupId, member)) || undefined;
+  };
+  const { logger } = kit.nodes.settings;
+  const mayMiss = (what: string): void =>
+    warn(logger, `the group ${groupId} may miss the next records, because ${what}`);
+  const problem = (): string =>
+    unknown.length === 0 ? 'it is rebalancing again' : `no member has fetched ${listedPartitions(unknown)}`;
+  try {
+    await kit.activity.until(check, {
+      timeout: MAX_WAIT_MS,
+      missing: () => `group ${groupId} is not ready: ${problem()}`,
+    });
+  } catch (error) {
+    if (!isError(error, 'WaitTimeoutError')) throw error;
+    return mayMiss(problem());
+  }
+  if (unknown.length > 0) mayMiss(problem());
+  if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
+}
+
+function isIdle({ traffic }: Kit, groupId: string, { memberId, needsLookup }: StartingMember): boolean {
+  const { members } = traffic.account;
+  const member = members.get(groupId, memberId);
+  const assignedMs = members.assignedMs(groupId);
+  const { lookedUpMs = 0, listedMs = 0 } = member?.last.client ?? {};
+  const mayBeAsleep = needsLookup && member?.last.api === 'ConsumerGroupHeartbeat' && listedMs < assignedMs;
+  return systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= (mayBeAsleep ? ASLEEP_MS : IDLE_MS);
+}
+
+/** The members that have not shown where they begin. A committed offset does not show it: by default, Platformatic's client ignores it. */
+async function startingMembers(
+  { nodes, traffic }: Kit,
+  { groupId, type, members }: GroupDescription,
+): Promise<StartingMember[]> {
+  const { account } = traffic;
+  const assignedMs = account.members.assignedMs(groupId);
+  const isShare = type === 'share';
+  const stored = isShare ? await shareOffsets(nodes.client, groupId) : await offsetsOfGroup(nodes, groupId);
+  const storedOf = byPartition(stored.filter(({ offset }) => offset >= 0));
+  const connected = account.members.connected();
+  return members.flatMap(({ memberId, clientId, assignment }) => {
+    // Many clients have one default id, so the fetches of another group can look like those of this member.
+    const own = connected.filter(({ last }) => last.client.id === clientId);
+    const others = [...new Set(own.map((each) => each.groupId))].filter((each) => each !== groupId);
+    const { firstAssignedMs = 0, last } = account.members.get(groupId, memberId) ?? {};
+    const positionsOf = ({ topic: name, partition }: TopicPartition) => {
+      const topic = nodes.image().topics.byName(name);
+      const positions = topic === undefined ? [] : account.fetches.positions({ topic, partition });
+      return positions.filter(({ link, isCurrent }) => isCurrent && link.client.id === clientId);
+    };
+    const isFetched = (each: TopicPartition): boolean => {
+      const found = positionsOf(each);
+      const readers = 1 + others.filter((other) => account.members.topicsOf(other).has(each.topic)).length;
+      return (
+        found.length >= readers &&
+        found.some(({ link }) => (account.fetches.lastOf(link)?.arrivedMs ?? 0) >= assignedMs)
+      );
+    };
+    const hasNoOffset = (each: TopicPartition): boolean => storedOf(each) === undefined;
+    // A reader without a group can have the same id too. The member fetches only after it has the partition, and has asked where it begins.
+    const isNewFetch = (each: TopicPartition): boolean =>
+      positionsOf(each).some(({ sinceMs }) => sinceMs >= firstAssignedMs);
+    const isOwnFetch = (each: TopicPartition): boolean =>
+      isNewFetch(each) && (!hasNoOffset(each) || (last?.client.listedMs ?? 0) >= firstAssignedMs);
+    const waiting = assignment.filter((each) => (isShare ? hasNoOffset(each) : !(isFetched(each) && isOwnFetch(each))));
+    const unknown = waiting.filter((each) => hasNoOffset(each) && (isShare || !isFetched(each)));
+    return waiting.length === 0
+      ? []
+      : { memberId, unknown, needsLookup: waiting.some((each) => hasNoOffset(each) && !isNewFetch(each)) };
+  });
+}

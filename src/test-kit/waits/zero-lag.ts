@@ -1,0 +1,118 @@
+import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
+import { checkType, checkValues } from '../../services/input/index.ts';
+import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
+import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
+import type { WaitOptions } from '../api/index.ts';
+import type { Kit } from '../assembly/kit.ts';
+import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
+import { withCheckedNames } from './misspelt-names.ts';
+import { obstacles } from './obstacles.ts';
+import { shareLag } from './share-lag.ts';
+import { subscribedBy } from './subscriptions.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
+
+/** The default of `auto.commit.interval.ms` in the Java client and in librdkafka. */
+const AUTO_COMMIT_MS = 5_000;
+
+interface Progress {
+  readonly group: GroupDescription | undefined;
+  /** The committed offset of each partition that the group must read; -1 without a commit. */
+  readonly positions: readonly PartitionOffset[];
+  /** The reason why there is no lag to measure. */
+  readonly problem: string | undefined;
+}
+
+export async function waitForZeroLag(
+  kit: Kit,
+  groupId: string,
+  options: WaitOptions & { readonly topics?: readonly string[] },
+): Promise<void> {
+  checkType('group', groupId, ['string']);
+  checkWaitOptions('waitForZeroLag', options, { topics: ['array'] });
+  const { topics, timeout } = options;
+  checkValues('topics', topics ?? [], ['string']);
+  if (topics?.length === 0) throw new Error('topics is an empty list');
+  let progress: Progress;
+  let markers: Promise<void> | undefined;
+  const wait = kit.activity.until(
+    async () => {
+      await (markers ??= untilMarkersAreWritten(kit.nodes, kit.activity));
+      progress = await progressOf(kit, groupId, topics);
+      if (progress.problem !== undefined) return undefined;
+      if (progress.positions.length === 0) return true;
+      const unread = unreadRecords(kit.nodes, progress.positions);
+      const { done = false } = await unread.next();
+      await unread.return();
+      return done ? true : undefined;
+    },
+    {
+      timeout,
+      subject: `zero lag of group ${groupId}`,
+      missing: async (timeoutMs) =>
+        [
+          progress.problem ?? (await describeLag(kit, groupId, progress, timeoutMs)),
+          ...obstacles(kit, progress.group),
+        ].join('\n'),
+    },
+  );
+  await withCheckedNames(kit, { group: groupId, topics }, wait);
+}
+
+async function progressOf(kit: Kit, groupId: string, given: readonly string[] | undefined): Promise<Progress> {
+  const { nodes } = kit;
+  const group = await describeGroup(nodes, groupId);
+  if (group?.type === 'share') return { group, positions: [], problem: await shareLag(kit, group, given) };
+  const committed = await offsetsOfGroup(nodes, groupId);
+  const topics = new Set(given ?? [...committed.map(({ topic }) => topic), ...subscriptionOf(kit, group)]);
+  const committedOf = byPartition(committed);
+  const positions = [...topics]
+    .flatMap((topic) => partitionsOfTopic(nodes, topic))
+    .map((each) => ({ ...each, offset: committedOf(each)?.offset ?? -1 }));
+  const missing = given?.find((topic) => nodes.image().topics.byName(topic) === undefined);
+  if (missing !== undefined) return { group, positions, problem: `topic ${missing} does not exist` };
+  const why = group === undefined ? 'it does not exist' : 'it subscribes to no existing topic';
+  return {
+    group,
+    positions,
+    problem: positions.length > 0 ? undefined : `group ${groupId} has committed nothing: ${why}`,
+  };
+}
+
+/** The coordinator names no topics during a rebalance, after a consumer has crashed and left, or if consumers use `assign()`. */
+function subscriptionOf(kit: Kit, group: GroupDescription | undefined): readonly string[] {
+  if (group === undefined) return [];
+  const { members, offsets } = kit.traffic.account;
+  const targets = group.members.flatMap(({ targetAssignment = [] }) => targetAssignment.map(({ topic }) => topic));
+  const current = [...subscribedBy(kit, group), ...targets];
+  if (group.state === 'Stable') return current;
+  const earlier = members.topicsOf(group.groupId);
+  return [...current, ...(earlier.size > 0 ? earlier : offsets.askedTopicsOf(group.groupId))];
+}
+
+async function describeLag(
+  { nodes, traffic }: Kit,
+  groupId: string,
+  { group, positions }: Progress,
+  timeoutMs: number,
+): Promise<string> {
+  const members = group?.members ?? [];
+  const counts = new Map<string, number>();
+  let isFetched = true;
+  for await (const unread of unreadRecords(nodes, positions)) {
+    const where = partitionName(unread) + (unread.isUnstable ? ' behind an open transaction' : '');
+    counts.set(where, (counts.get(where) ?? 0) + unread.count);
+    const topic = nodes.image().topics.byName(unread.topic);
+    const offsetOf = (clientId: string): number =>
+      topic === undefined ? -1 : traffic.account.fetches.offsetOf(clientId, { ...unread, topic });
+    isFetched &&= members.some(({ clientId }) => offsetOf(clientId) > unread.lastOffset);
+  }
+  const lag = `group ${groupId} has unread records: ${[...counts].map(([where, count]) => `${count} in ${where}`).join(', ')}`;
+  if (members.length === 0) return `${lag}. It has no members`;
+  if (!isFetched) return lag;
+  const later = timeoutMs <= AUTO_COMMIT_MS ? ', which is later than this timeout' : '';
+  return (
+    `${lag}. Its consumers have fetched past these records, but have not committed them. An automatic commit comes after ` +
+    `auto.commit.interval.ms (by default ${AUTO_COMMIT_MS} ms${later}). ` +
+    'Records that a consumer skips with auto.offset.reset=latest may never be committed'
+  );
+}

@@ -1,0 +1,254 @@
+/** `ottla hunt` with services that keep state. They are programs of kafkajs, and their database is an HTTP server in this process. */
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { endAll, ottla } from '../support/command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-state-'));
+const servers: Server[] = [];
+afterAll(async () => {
+  await endAll();
+  for (const server of servers) server.close().closeAllConnections();
+  rmSync(folder, { recursive: true });
+});
+
+let files = 0;
+function saved(name: string, text: string): string {
+  const path = join(folder, `${++files}-${name}`);
+  writeFileSync(path, text);
+  return path;
+}
+
+const program = saved(
+  'stock.cjs',
+  `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+  const { setTimeout: sleep } = require('node:timers/promises');
+  const mode = process.argv[2];
+  const kafka = new Kafka({ clientId: 'stock', brokers: [process.env.KAFKA_BROKERS], logLevel: 0, connectionTimeout: 30000, retry: { retries: 20 } });
+  const consumer = kafka.consumer({ groupId: 'stock', maxWaitTimeInMs: 100, heartbeatInterval: 200 });
+  const call = (path) => fetch(process.env.STOCK_URL + path).then((response) => response.text());
+  const insist = (path) => call(path).catch(() => sleep(200).then(() => insist(path)));
+  const pending = [];
+  let next;
+  const work = {
+    careless: ({ id }) => call('/set/' + id + '/1').catch(() => {}),
+    adding: ({ item }) => insist('/add/' + item + '/1'),
+    repeating: ({ item, price }) => insist('/add/' + item + '/' + price),
+    replacing: ({ item, price }) => insist('/set/' + item + '/' + price),
+    batching: ({ id }) => pending.push(id),
+  }[mode] ?? (({ id }) => insist('/set/' + id + '/1'));
+  if (mode === 'batching')
+    consumer.on(consumer.events.GROUP_JOIN, () => {
+      setInterval(() => pending.splice(0).forEach((id) => insist('/set/' + id + '/1')), 2100);
+      setInterval(() => consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: String(next) }]), 8000);
+    });
+  consumer.subscribe({ topic: 'orders', fromBeginning: true }).then(() => consumer.run({
+    autoCommit: mode !== 'batching',
+    eachBatch: async ({ batch, resolveOffset }) => {
+      try {
+        for (const { value, offset } of batch.messages) {
+          // As an error handler does that repeats the batch before it skips the bad record.
+          if (mode === 'repeating' && value.includes('unparsable')) await work(JSON.parse(batch.messages[0].value));
+          else await work(JSON.parse(value));
+          resolveOffset(offset);
+          next = +offset + 1;
+        }
+      } catch (error) {
+        if (mode !== 'dropping') throw error;
+      }
+    },
+  }));`,
+);
+
+const ORDERS = Array.from({ length: 8 }, (_, at) => JSON.stringify({ id: `order-${at}`, item: 'tea', price: 30 + at }));
+
+/** Resolves to the address of a new database, and to the flags that print and empty it. */
+async function database(): Promise<{ url: string; flags: string[] }> {
+  const table = saved('table', '');
+  const server = createServer((request, response) => {
+    const [, action, name = '', value] = String(request.url).split('/');
+    const lines = readFileSync(table, 'utf8').split('\n').filter(Boolean);
+    const rows = new Map(lines.map((line) => line.split(' ') as [string, string]));
+    rows.set(name, String(Number(value) + Number(action === 'add' ? (rows.get(name) ?? 0) : 0)));
+    writeFileSync(table, [...rows].map((row) => `${row.join(' ')}\n`).join(''));
+    response.end('done');
+  }).listen(0, '127.0.0.1');
+  servers.push(server);
+  await once(server, 'listening');
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return { url, flags: ['--results', `cat ${table}`, '--reset', `: > ${table}`] };
+}
+
+async function hunt(app: string, flags: readonly string[], orders = ORDERS): Promise<[number | null, string]> {
+  const { url, flags: ofResults } = await database();
+  const input = `orders=${saved('orders.txt', orders.join('\n'))}`;
+  const words = ['hunt', '--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...ofResults, ...flags];
+  const run = ottla([...words, '--save', saved('found.json', '')], { env: { STOCK_URL: url } });
+  return [await run.ended, run.output()];
+}
+
+const stock = (mode: string): string => `${process.execPath} ${program} ${mode}`;
+const faults = (rule: object): string[] => ['--faults', saved('faults.json', JSON.stringify([rule]))];
+const failing = (rule: object): string[] => [
+  ...['--dependency', 'STOCK_URL'],
+  ...faults({ dependency: 'STOCK_URL', call: 3, ...rule }),
+];
+const OUTAGE = { fail: 'refuse', for: '1 s' };
+const BAD_RECORD = { topic: 'orders', badRecord: 4 };
+const KILL = { api: 'OffsetCommit', call: 2, kill: 'before' };
+const LIMIT_MS = 300_000;
+
+(process.platform === 'linux' ? describe : describe.skip)('ottla hunt with a service that keeps state', () => {
+  test.concurrent.each([
+    [
+      'shows a count that has a record twice',
+      'adding',
+      faults(KILL),
+      3,
+      /Expected: the text "tea 8"\nActual: +the text "tea \d+"\n[^]*was delivered twice[^]*their number is 8[^]*is applied again/,
+    ],
+    [
+      'finds the records that are dropped in an outage of a dependency',
+      'careless',
+      failing(OUTAGE),
+      3,
+      /lost[^]*STOCK_URL closes its connections[^]*works again[^]*A failed write is logged/,
+    ],
+    [
+      'finds a write that is repeated after a lost response',
+      'adding',
+      failing({ fail: 'cut' }),
+      3,
+      /"tea 9"[^]*its response is lost[^]*repeats a write that has taken effect/,
+    ],
+    ['passes a service that repeats its writes', 'careful', failing({ ...OUTAGE, restart: 'SIGKILL' }), 0, /No record/],
+    [
+      'finds the old value that a frozen instance writes',
+      'replacing',
+      failing({ freeze: true }),
+      3,
+      /"tea 37"[^]*in place of the frozen one[^]*expected line before the frozen instance woke up[^]*still writes what it holds/,
+    ],
+    [
+      'finds a good record that is dropped with a bad one',
+      'dropping',
+      faults(BAD_RECORD),
+      3,
+      /"order-3 1"[^]*Batch: .*unparsable[^]*other records of its batch/,
+    ],
+    [
+      'finds a good record that is repeated with a bad one',
+      'repeating',
+      faults(BAD_RECORD),
+      3,
+      /"tea 268"\nActual: +the text "tea \d+"\n[^]*their sum is 268[^]*repeat records that it has applied/,
+    ],
+    [
+      'finds a good record that is dropped with a tombstone',
+      'dropping',
+      ['--only', 'tombstone'],
+      3,
+      /Batch: .*no value[^]*other records of its batch/,
+    ],
+    ['only states a stop at a bad record', 'careful', faults(BAD_RECORD), 0, /stops at the bad record.*--fail-on-stop/],
+    [
+      'holds its input back for a late commit',
+      'batching',
+      faults({ api: 'OffsetCommit', call: 1, kill: 'after' }),
+      3,
+      /committed before its result was stored/,
+    ],
+  ])(
+    '%s',
+    async (_, mode, flags, code, text) => {
+      expect(await hunt(stock(mode), flags)).toEqual([code, expect.stringMatching(text)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'raises no alarm for a value that only the first two calm runs share',
+    async () => {
+      const runs = saved('runs', '');
+      const { url, flags } = await database();
+      const [, results, , reset] = flags;
+      const stamped = `${results} | sed "s/$/ hour$(($(wc -l < ${runs}) > 2))/"`;
+      const ofResults = ['--results', stamped, '--reset', `${reset}; echo >> ${runs}`];
+      expect(await hunt(`STOCK_URL=${url} ${stock('careful')}`, [...ofResults, ...faults(KILL)])).toEqual([
+        0,
+        expect.stringMatching(/are wrong[^]*now comparing 8 lines of the results, without the words that vary/),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'does not take amounts from 1 on at the start of a line for serial numbers',
+    async () => {
+      const orders = ORDERS.map((_, at) => JSON.stringify({ item: `item-${at}`, price: at + 1 }));
+      const { url, flags } = await database();
+      const swapped = flags.with(1, `${flags[1]} | awk '{ print $2, $1 }'`);
+      expect(await hunt(`STOCK_URL=${url} ${stock('repeating')}`, [...swapped, ...faults(KILL)], orders)).toEqual([
+        3,
+        expect.stringMatching(/follow the input[^]*Expected: the text "\d item/),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'names the record at which a service stands still without a fault',
+    async () => {
+      expect(await hunt(stock('careful'), [], ORDERS.with(5, 'tea'))).toEqual([
+        1,
+        expect.stringContaining('It stands still at offset 5 of orders-0, which has value "tea".'),
+      ]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each([
+    [false, 1, /has outlived the end of --app[^]*--kill 'docker kill/],
+    [true, 0, /No record was lost in 1 run/],
+  ])(
+    'with a service behind a launcher and --kill %s, exits with %i',
+    async (hasKill, code, text) => {
+      const pid = join(folder, `pid-${code}`);
+      const app = `setsid ${stock('careful')} >/dev/null 2>&1 & echo $! > ${pid}; trap "kill $!" TERM; wait`;
+      const kill = hasKill ? ['--kill', `kill -9 $(cat ${pid})`] : [];
+      const result = await hunt(app, [...faults({ ...KILL, kill: 'after' }), ...kill]);
+      if (!hasKill && existsSync(pid)) process.kill(Number(readFileSync(pid, 'utf8')), 'SIGKILL');
+      expect(result).toEqual([code, expect.stringMatching(text)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent.each([
+    [['--dependency', 'MISSING_URL'], 2, 'the variable MISSING_URL is not set'],
+    [faults({ dependency: 'STOCK_URL', call: 1, ...OUTAGE }), 1, 'which no --dependency names'],
+    [failing({ fail: 'stall' }), 1, 'stall needs a time in for'],
+    [faults({ badRecord: 1 }), 1, 'badRecord needs a number from 1, and topic'],
+  ])(
+    'refuses the command line number %#',
+    async (flags, code, text) => {
+      expect(await hunt('true', flags)).toEqual([code, expect.stringContaining(text)]);
+    },
+    LIMIT_MS,
+  );
+
+  test.concurrent(
+    'does not pass a service that goes around the relay',
+    async () => {
+      const app = `STOCK_URL=$REAL_URL ${stock('careful')}`;
+      const { url, flags } = await database();
+      const input = ['--input', `orders=${saved('orders.txt', ORDERS.join('\n'))}`, '--dependency', 'STOCK_URL'];
+      const run = ottla(['hunt', '--app', app, ...flags, ...input], { env: { STOCK_URL: url, REAL_URL: url } });
+      expect([await run.ended, run.output()]).toEqual([1, expect.stringContaining('no request has passed the relay')]);
+    },
+    LIMIT_MS,
+  );
+});

@@ -1,0 +1,281 @@
+/** Structure rules (docs/design/architecture.md). Each rule is checked on src, and on violations that it must find. */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { describe, expect, test } from '@jest/globals';
+import ts from 'typescript';
+import { moduleOf } from '../../scripts/modules.ts';
+import { BASICS_RULES, ownWaitsIn } from './basics-rules.ts';
+import { noFile, noNode, type Check, type Rule } from './rules.ts';
+import { at, isGlobal, isProperty, parse, type Import, type Source } from './sources.ts';
+
+const root = fileURLToPath(new URL('../../src', import.meta.url));
+
+/** Modules by layer. A module imports only from layers with a lower number. */
+const LAYERS: Readonly<Record<string, number>> = {
+  base: 0,
+  wire: 1,
+  http: 1,
+  regex: 1,
+  yaml: 1,
+  'schema-json': 1,
+  'object-store': 1,
+  'quorum-store': 1,
+  'remote-segments': 3,
+  config: 2,
+  storage: 2,
+  network: 2,
+  coordinator: 2,
+  metadata: 3,
+  'managed-etcd': 3,
+  authentication: 4,
+  authorization: 4,
+  replication: 4,
+  groups: 5,
+  transactions: 5,
+  client: 5,
+  registry: 6,
+  share: 6,
+  tiered: 6,
+  'new-cluster': 6,
+  restore: 7,
+  serde: 6,
+  input: 7,
+  validation: 7,
+  server: 7,
+  metrics: 7,
+  broker: 8,
+  clone: 8,
+  'readable-records': 8,
+  caller: 8,
+  target: 9,
+  console: 9,
+  proxy: 9,
+  launch: 10,
+  contents: 11,
+  observing: 12,
+  'test-kit': 13,
+  hunt: 14,
+  commands: 9,
+  'kafka-scripts': 10,
+  cli: 15,
+};
+
+/** Globals that only these modules may use. */
+const GLOBALS: Readonly<Record<string, readonly string[]>> = {
+  Date: ['base'],
+  performance: ['base'],
+  setTimeout: ['base'],
+  setInterval: ['base'],
+  setImmediate: ['base'],
+};
+const BUILTINS: Readonly<Record<string, readonly string[]>> = {
+  'node:fs': ['base'],
+  'node:fs/promises': ['base'],
+  'node:timers': ['base'],
+  'node:timers/promises': ['base'],
+  'node:net': ['authentication', 'base', 'http', 'hunt', 'managed-etcd', 'network', 'server'],
+  'node:tls': ['authentication'],
+  'node:http': ['base', 'http', 'quorum-store'],
+};
+
+/** Functions of node:crypto, Web Crypto and node:process. They are found by name, however they are imported. */
+const FUNCTIONS_OF_BASE = /^(random(Bytes|Int|UUID|Fill|FillSync)|getRandomValues|hrtime)$/;
+
+const noImport =
+  (isWrong: (each: Import, module: string) => boolean): Check =>
+  (sources) =>
+    sources.flatMap((source) =>
+      source.imports
+        .filter((each) => isWrong(each, source.module))
+        .map(({ node, target }) => `${at(source, node)} imports ${target}`),
+    );
+
+const noImportOfOtherModule = (isWrong: (target: string, module: string) => boolean): Check =>
+  noImport(({ isOwn, target }, module) => isOwn && moduleOf(target) !== module && isWrong(target, module));
+
+interface Edge {
+  readonly from: string;
+  readonly to: string;
+}
+
+const importsOf = (sources: readonly Source[]): Edge[] =>
+  sources.flatMap(({ path, imports }) => imports.map(({ target }) => ({ from: path, to: target })));
+
+function circlesIn(all: readonly Edge[]): string[] {
+  let edges = all;
+  for (let before = Infinity; edges.length < before;) {
+    before = edges.length;
+    const [importers, imported] = [new Set(edges.map(({ from }) => from)), new Set(edges.map(({ to }) => to))];
+    edges = edges.filter(({ from, to }) => imported.has(from) && importers.has(to));
+  }
+  return edges.map(({ from, to }) => `${from} imports ${to}`);
+}
+
+/** The modules whose folders must not import each other. */
+const LAYERED_INSIDE = ['contents', 'observing', 'test-kit', 'hunt'];
+
+/** The files beside a module's entry file count as one folder. */
+const folderCircles = (sources: readonly Source[]): string[] =>
+  circlesIn(
+    importsOf(sources.filter(({ module }) => LAYERED_INSIDE.includes(module)))
+      .map(({ from, to }) => ({ from: posix.dirname(from), to: posix.dirname(to) }))
+      .filter(({ from, to }) => from !== to),
+  );
+
+function handlersWithoutRoute(sources: readonly Source[]): string[] {
+  const routed = sources
+    .filter(({ path }) => /^server\/(controller-)?routes\.ts$/.test(path))
+    .flatMap(({ imports }) => imports.map(({ target }) => target));
+  return noFile(({ path }) => path.startsWith('server/handlers/') && !routed.includes(path))(sources);
+}
+
+const RULES: readonly Rule[] = [
+  ...BASICS_RULES,
+  {
+    name: 'every folder is a module with a layer',
+    check: noFile(({ module }) => LAYERS[module] === undefined),
+    violations: [{ 'other/a.ts': '' }, { 'a.ts': '' }, { 'tools/index.ts': '' }],
+  },
+  {
+    name: 'a module imports only from lower layers',
+    check: noImportOfOtherModule((target, module) => (LAYERS[moduleOf(target)] ?? Infinity) >= (LAYERS[module] ?? -1)),
+    violations: ["import '../cli/index.ts'", "export * from '../transactions/index.ts'", "import('../cli/index.ts')"],
+  },
+  {
+    name: 'no file imports itself through others',
+    check: (sources) => circlesIn(importsOf(sources)),
+    violations: [{ 'groups/a.ts': "import './b.ts'", 'groups/b.ts': "import './a.ts'" }],
+  },
+  {
+    name: `no two folders import each other in ${LAYERED_INSIDE.join(', ')}`,
+    check: folderCircles,
+    violations: [
+      { 'test-kit/a/one.ts': "import '../b/one.ts'", 'test-kit/b/two.ts': "import '../a/two.ts'" },
+      { 'hunt/one.ts': "import './a/one.ts'", 'hunt/a/two.ts': "import '../two.ts'" },
+    ],
+  },
+  {
+    name: 'another module is imported only through its index.ts',
+    check: noImportOfOtherModule((target) => !target.endsWith('/index.ts')),
+    violations: ["import '../base/clock.ts'"],
+  },
+  ...Object.entries(GLOBALS).map(([name, modules]) => ({
+    name: `${name} is used in ${modules.join(', ')} only`,
+    check: noNode((node, { module }) => isGlobal(node, name) && !modules.includes(module)),
+    violations: [`${name}()`, `globalThis.${name}()`, `use({ value: ${name} })`],
+  })),
+  ...Object.entries(BUILTINS).map(([name, modules]) => ({
+    name: `${name} is imported in ${modules.join(', ')} only`,
+    check: noImport(({ target }, module) => [target, `node:${target}`].includes(name) && !modules.includes(module)),
+    violations: [`import { a } from '${name}'`, `import('${name}')`, `import a from '${name.replace('node:', '')}'`],
+  })),
+  {
+    name: 'random numbers and hrtime are read in base only',
+    check: noNode(
+      (node, { module }) =>
+        module !== 'base' &&
+        (isProperty(node, 'Math', 'random') || (ts.isIdentifier(node) && FUNCTIONS_OF_BASE.test(node.text))),
+    ),
+    violations: [
+      'Math.random()',
+      'const { random } = Math',
+      "import { randomBytes as bytes } from 'node:crypto'",
+      "import * as all from 'node:crypto'; all.randomInt(2)",
+      'crypto.randomUUID()',
+      'process.hrtime.bigint()',
+    ],
+  },
+  {
+    name: 'code is generated in wire/codec.ts only',
+    check: noNode(
+      (node, { path }) => path !== 'wire/codec.ts' && (isGlobal(node, 'Function') || isGlobal(node, 'eval')),
+    ),
+    violations: ["new Function('')", "Function('')", "eval('')"],
+  },
+  {
+    name: 'every handler has a route',
+    check: handlersWithoutRoute,
+    violations: [{ 'server/handlers/a.ts': '' }],
+  },
+  {
+    name: 'no file has a vague name',
+    check: noFile(({ path }) => /\/(utils?|helpers?|common|types|misc|shared)\.ts$|[^a-z0-9./-]/.test(path)),
+    violations: [{ 'groups/utils.ts': '' }, { 'groups/JoinGroup.ts': '' }],
+  },
+  {
+    name: 'no file has more than 600 lines',
+    check: noFile(({ tree }) => tree.getLineStarts().length > 600),
+    violations: ['\n'.repeat(601)],
+  },
+  {
+    name: 'no source contains TODO, FIXME or a disabled check',
+    check: noFile(({ tree }) =>
+      /\b(TODO|FIXME|XXX)\b|@ts-(ignore|nocheck|expect-error)|eslint-disable/.test(tree.text),
+    ),
+    violations: ['// TODO', '// @ts-expect-error', '/* eslint-disable */'],
+  },
+];
+
+const paths = readdirSync(root, { recursive: true, encoding: 'utf8' });
+const sources = paths
+  .filter((path) => path.endsWith('.ts') && !path.endsWith('.test.ts') && !path.endsWith('-fixture.ts'))
+  // The console's page runs in a browser.
+  .filter((path) => !path.startsWith('tools/console/page/'))
+  .map((path) => parse(path, readFileSync(join(root, path), 'utf8')));
+
+test('the sources are found', () => {
+  expect(sources.length).toBeGreaterThan(100);
+});
+
+describe.each(RULES)('$name', ({ check, violations }) => {
+  test('holds in src', () => {
+    expect(check(sources)).toEqual([]);
+  });
+
+  test('finds each violation', () => {
+    const missed = violations.filter((violation) => {
+      const files = typeof violation === 'string' ? { 'groups/a.ts': violation } : violation;
+      return check(Object.entries(files).map(([path, text]) => parse(path, text))).length === 0;
+    });
+    expect(missed).toEqual([]);
+  });
+});
+
+describe('tests wait with test/support/until.ts', () => {
+  test('holds in src and test', () => {
+    const inTest = readdirSync(join(root, '../test'), { recursive: true, encoding: 'utf8' }).map(
+      (path) => `../test/${path}`,
+    );
+    const tests = [
+      ...paths.filter((path) => path.endsWith('.test.ts')),
+      ...inTest.filter((path) => path.endsWith('.ts')),
+    ];
+    const copies = tests
+      .filter((path) => !/test.(support.until\.ts|project.)/.test(path))
+      .flatMap((path) => ownWaitsIn(readFileSync(join(root, path), 'utf8')).map((line) => `${path}: ${line}`));
+    expect(copies).toEqual([]);
+  });
+
+  test.each([
+    'async function until(holds) {',
+    'while (!isDone()) await sleep(5);',
+    'while (a)\n  await new Promise(b);',
+  ])('finds %j', (text) => expect(ownWaitsIn(text)).toHaveLength(1));
+});
+
+describe('the files and folders that a page names exist', () => {
+  const missingIn = (text: string): string[] =>
+    [...text.matchAll(/`([a-z0-9./-]+(?:\.ts|\/))`/g)]
+      .map(([, name = '']) => name)
+      .filter((name) => !existsSync(join(root, '..', name)))
+      .filter((name) => !paths.some((path) => `/${path}`.endsWith(`/${name.replace(/\/$/, '')}`)));
+
+  test.each(['CONTRIBUTING.md', 'docs/design/architecture.md', 'docs/design/kafka-classes.md'])('in %s', (page) => {
+    expect(missingIn(readFileSync(join(root, '..', page), 'utf8'))).toEqual([]);
+  });
+
+  test('finds each violation', () => {
+    expect(missingIn('`groups/`, `gone/` and `groups/gone.ts`')).toEqual(['gone/', 'groups/gone.ts']);
+  });
+});
