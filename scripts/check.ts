@@ -21,9 +21,9 @@ const code = changed.filter((path) => /\.tsx?$/.test(path));
 const tests = testsOf(changed, git('ls-files', '-z', '--cached', '--others', '--exclude-standard').filter(existsSync));
 console.log(`${changed.length} files differ from ${base}; ${tests.length} test files belong to them`);
 
-/** The lanes run at the same time. ESLint has its own, because it needs the longest. */
+/** The lanes run at the same time. */
 const lanes: readonly (readonly Step[])[] = [
-  [['lint', 'eslint/bin/eslint.js --max-warnings 0 --no-warn-ignored', code]],
+  [['lint', 'oxlint/bin/oxlint --no-error-on-unmatched-pattern', code]],
   [
     ['format', 'prettier/bin/prettier.cjs --check --ignore-unknown', changed],
     ['types', 'typescript-native/bin/tsc -p tsconfig.json'],

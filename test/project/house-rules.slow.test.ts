@@ -211,9 +211,9 @@ const RULES: readonly Rule[] = [
   {
     name: 'no source contains TODO, FIXME or a disabled check',
     check: noFile(({ tree }) =>
-      /\b(TODO|FIXME|XXX)\b|@ts-(ignore|nocheck|expect-error)|eslint-disable/.test(tree.text),
+      /\b(TODO|FIXME|XXX)\b|@ts-(ignore|nocheck|expect-error)|(es|ox)lint-disable/.test(tree.text),
     ),
-    violations: ['// TODO', '// @ts-expect-error', '/* eslint-disable */'],
+    violations: ['// TODO', '// @ts-expect-error', '/* oxlint-disable */'],
   },
 ];
 
