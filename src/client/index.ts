@@ -31,6 +31,29 @@ export {
   type ResourceConfigs,
 } from './admin/configs.ts';
 export { missingCoordinators } from './admin/coordinators.ts';
+export { originOf, reasonOf } from './admin/dead-letters/headers.ts';
+export { SAME_ORIGINAL, sendBack } from './admin/dead-letters/send-back.ts';
+export { SENT_BACK_TOPIC } from './admin/dead-letters/sent-back.ts';
+export type { Change, Preview } from './admin/plans/change.ts';
+export { canDeleteRecords, configLosses, planConfigChange, type ConfigPreview } from './admin/plans/config-change.ts';
+export {
+  isOnlyCompacted,
+  planEmptying,
+  planGroupDeletion,
+  planTopicDeletion,
+  type DeletionPreview,
+} from './admin/plans/deletions.ts';
+export { planReset, type ResetPreview } from './admin/plans/reset.ts';
+export { planSkip, type SkipPreview } from './admin/plans/skip.ts';
+export {
+  QUICK_COUNT,
+  RecordCounter,
+  recordsText,
+  sumOfCounts,
+  type RangeCount,
+  type RecordCount,
+} from './admin/record-counter.ts';
+export { storedRecords, storedText, storedTotal } from './admin/stored-records.ts';
 export { emptyTopic } from './admin/emptying.ts';
 export { describeFeatures, updateFeatures, type FeatureUpdate } from './admin/features.ts';
 export { abortInPartition, hangingTransactions, type ProducerInPartition } from './admin/hanging-transactions.ts';
@@ -69,10 +92,13 @@ export {
 export {
   allGroupLags,
   groupLags,
+  isInDoubt,
+  isNotBegun,
   measureLag,
   totalLag,
   type AllGroupLags,
   type GroupLag,
+  type LagOptions,
   type PartitionLag,
   type TotalLag,
 } from './admin/lag.ts';

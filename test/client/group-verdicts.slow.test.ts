@@ -13,6 +13,7 @@ import {
   networkTransport,
   parseBootstrapServers,
   Producer,
+  RecordCounter,
   Transactions,
 } from '../../src/client/index.ts';
 import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
@@ -31,7 +32,8 @@ async function started(options: TestBrokerOptions) {
   const client = new Client({ transport, clock: systemClock });
   endings.push(() => client.close());
   const kafka = new kafkajs.Kafka({ brokers: [own.bootstrapServers], logLevel: kafkajs.logLevel.NOTHING });
-  const read = async () => (await groupLags(client, ['billing']))[0] as GroupLag;
+  const read = async () =>
+    (await groupLags(client, ['billing'], { counter: new RecordCounter(client) }))[0] as GroupLag;
   const watch = new LagWatch();
   let nowMs = 0;
   /** Checks that a list of groups has the same verdict. */
@@ -118,7 +120,7 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
   });
   expect(await after(290)).toMatchObject({
     verdict: 'no commit',
-    summary: expect.stringContaining('5,000 records are in orders-0, and none is committed'),
+    summary: expect.stringContaining('Nothing is committed in orders-0, with 5000 records'),
   });
   const { call } = callsTo(await own.openConsole());
   expect(await call('overview', {})).toMatchObject({
@@ -130,7 +132,7 @@ test('a member that has committed none of 5,000 records has no lag of zero, in a
   });
   expect((await call('group', { group: 'billing' })).history.values).not.toContain(0);
   expect(await call('topicFigures', {})).toContainEqual(
-    expect.objectContaining({ name: 'orders', lag: null, isLagUnknown: true }),
+    expect.objectContaining({ name: 'orders', lag: null, atMost: 5_000 }),
   );
   expect((await commandsFor(own.bootstrapServers).run('groups')).out).toMatch(
     /audit .*no members\nbilling .*up to 5000 +behind\narchive .*caught up/,
@@ -167,7 +169,7 @@ test('a member that waits at a transaction is blocked, and neither its end nor i
   await after(0);
   expect(await after(60)).toMatchObject({ verdict: 'blocked' });
   await transactions.end(true);
-  await until(async () => (await read()).total.lag === 2);
+  await until(async () => (await read()).partitions[0]?.lag === 2);
   expect(await after(2)).toMatchObject({ verdict: 'behind' });
   await commit(1);
   await after(2);

@@ -60,7 +60,7 @@ async function started(...counts: number[]) {
         lag: end - offset,
         member: hasMember ? MEMBER : undefined,
       };
-      const total = { lag: end - offset, atLeast: end - offset, atMost: end - offset, error: undefined };
+      const total = { lag: end - offset, atLeast: end - offset, atMost: end - offset, isExact: true, error: undefined };
       group = { ...real, state, members: hasMember ? [MEMBER] : [], partitions: [changed, ...others], total };
       watch.add(group, second * 1000);
     }
@@ -119,6 +119,20 @@ test('a member that commits nothing is stuck on its next record, and a group tha
     kinds(await after(6, (second) => ({ offset: second, state: second > 2 ? 'PreparingRebalance' : 'Stable' }))),
   ).toEqual([]);
   client.close();
+});
+
+test.each([
+  ['a start and two restarts', ['', 'a', '', 'b', '', 'c'], 2],
+  ['two rolling restarts', ['abc', 'bc', 'bcd', 'cd', 'cde', 'def', 'efg', 'fgh', 'ghi'], 2],
+  ['more members', ['a', 'ab', 'abc', 'abcd'], 0],
+  ['a member that keeps crashing', ['ab', 'a', 'ac', 'a', 'ad', 'ae'], 3],
+])('rebalances count by the member that restarts most: %s', (_, states, count) => {
+  const watch = new LagWatch();
+  for (const [epoch, ids] of states.entries()) {
+    const members = ids.split('').map((memberId) => ({ ...MEMBER, memberId }));
+    watch.add({ state: 'Stable', epoch, members, partitions: [] } as unknown as GroupLag, 2_000 * epoch);
+  }
+  expect(watch.rebalances).toBe(count);
 });
 
 test('groups describe gives the lag as time, and names a missing member and a hot partition', async () => {

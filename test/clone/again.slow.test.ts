@@ -228,7 +228,7 @@ describe('compaction', () => {
   test('a partition is copied again if the marker of an aborted record is gone', async () => {
     const { source, clone, commitAndCompact } = await beforeMarker();
     const keepMarkers = (ms: number) =>
-      commandsFor(source.bootstrapServers).json(`configs set -t orders delete.retention.ms=${ms}`);
+      commandsFor(source.bootstrapServers).json(`configs set -t orders delete.retention.ms=${ms} --execute`);
     await keepMarkers(1);
     await commitAndCompact();
     await keepMarkers(10 ** 12);

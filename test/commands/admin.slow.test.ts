@@ -29,7 +29,7 @@ describe('ottla topics', () => {
       partitions: [{ start: 1, end: 3 }, { end: 0 }, { end: 0 }],
     });
     expect(await json('topics empty orders')).toMatchObject([{ offset: 3 }, { offset: 0 }, { offset: 0 }]);
-    expect(await json('topics delete orders missing --if-exists')).toEqual([{ name: 'orders' }]);
+    expect(await json('topics delete orders missing --if-exists')).toMatchObject([{ name: 'orders' }]);
     expect(await json('topics')).toEqual([]);
   });
 
@@ -55,13 +55,24 @@ describe('ottla groups', () => {
       offsets: [{ old: 0, new: 3 }, { new: 0 }],
     });
     expect(await json('groups')).toEqual([
-      { group: 'g', type: 'classic', state: 'Empty', members: 0, lag: 3, lagAtMost: 3, verdict: 'no members' },
+      {
+        group: 'g',
+        type: 'classic',
+        state: 'Empty',
+        members: 0,
+        lag: 3,
+        lagAtMost: 3,
+        isExact: true,
+        verdict: 'no members',
+      },
     ]);
     await json('groups reset g --to-time 2020-01-02T12:00:00Z --execute');
     expect(await json('groups describe g')).toMatchObject({ lag: 1 });
     await json('groups reset g -t orders:0 --shift-by -1 --execute');
     await json('groups delete-offsets g -t orders:1');
-    expect(await json('groups describe g')).toMatchObject({ partitions: [{ committed: 1, end: 3, lag: 2 }] });
+    expect(await json('groups describe g')).toMatchObject({
+      partitions: [{ committed: 1, end: 3, lag: 2 }, { committed: null }],
+    });
     await json('groups delete g');
     expect(await json('groups')).toEqual([]);
   });
@@ -73,7 +84,7 @@ describe('ottla groups', () => {
     await consumer.run({ eachMessage: async () => {} });
     const refused = await run('groups reset g -t orders --to 0 --execute');
     await consumer.disconnect();
-    expect(refused).toMatchObject(failure(1, /has 1 member; stop its consumers/));
+    expect(refused).toMatchObject(failure(1, /has 1 member. Stop its consumers/));
     expect(await run('groups reset g --to-time 2020-01-02T12:00')).toMatchObject(failure(2, /time zone/));
   });
 
@@ -88,9 +99,9 @@ describe('ottla groups', () => {
 
 test('ottla configs changes the configs of topics and of the cluster', async () => {
   const { run, json } = await started();
-  await json('configs set -t orders cleanup.policy=compact,delete');
-  await json('configs set --cluster log.retention.ms=5000');
-  await json('configs unset -t orders retention.ms');
+  await json('configs set -t orders cleanup.policy=compact,delete --execute');
+  await json('configs set --cluster log.retention.ms=5000 --execute');
+  await json('configs unset -t orders retention.ms --execute');
   expect(await json('configs get -t orders cleanup.policy retention.ms')).toMatchObject([
     { value: 'compact,delete', source: 'topic' },
     { value: '5000', source: 'cluster' },

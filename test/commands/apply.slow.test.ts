@@ -135,6 +135,12 @@ describe('ottla apply', () => {
     });
   });
 
+  test('says what a shorter retention deletes', async () => {
+    const broker = await started({ records: { orders: [{ value: 'old', timestamp: Date.now() - 7_200_000 }] } });
+    const file = saved('kafka.json', { topics: [{ name: 'orders', config: { 'retention.ms': 3_600_000 } }] });
+    expect((await apply(broker, file)).out).toContain('within 5 min, deletes 1 record of orders for good.');
+  });
+
   test('changes what it can, names what it cannot, and deletes nothing', async () => {
     const broker = await started({
       topics: [{ name: 'orders', config: { 'segment.ms': 60_000 } }, { name: 'wide', partitions: 3 }, 'other'],
@@ -167,7 +173,7 @@ describe('ottla apply', () => {
     expect([code, out.match(/^! .*/gm)]).toEqual([1, impossible]);
     expect(out.match(/^[+ ] .*/gm)).toEqual([
       '+ topic orders: grow from 1 to 2 partitions, which moves keys to other partitions',
-      '+ topic orders: set retention.ms=1000000 (now the default 604800000; the brokers may then delete records)',
+      '+ topic orders: set retention.ms=1000000 (now the default 604800000)',
       '  topic orders: keeps segment.ms=60000, which the file does not have',
       '+ subject a-value: register a new version',
     ]);

@@ -95,7 +95,7 @@ test.each(['2.8', '4.0'] as const)(
     const { json } = commandsFor(kafka.bootstrapServers);
     await json('groups reset billing -t orders --to latest --execute');
     expect(await offsetsOf(kafka, 'billing')).toMatchObject([{ committed: 1 }]);
-    expect(await json('topics delete orders')).toEqual([{ name: 'orders' }]);
+    expect(await json('topics delete orders')).toMatchObject([{ name: 'orders' }]);
   },
 );
 
@@ -180,7 +180,7 @@ test('a reset reports its commit although the broker is gone afterwards', async 
 const CHANGES = [
   ['topics grow orders -p 2', 'CreatePartitions'],
   ['kafka-topics --alter --topic orders --partitions 2', 'CreatePartitions'],
-  ['configs set -t orders retention.ms=1', 'IncrementalAlterConfigs'],
+  ['configs set -t orders segment.ms=1', 'IncrementalAlterConfigs'],
   ['kafka-configs --alter --topic orders --add-config retention.ms=1', 'IncrementalAlterConfigs'],
 ] as const;
 
@@ -203,7 +203,7 @@ test.each(CHANGES)('a retry of `%s` does not change a new topic of that name', a
 });
 
 test('`configs set` fails if its request may have reached a new topic', async () => {
-  const line = 'configs set -t orders cleanup.policy=delete';
+  const line = 'configs set -t orders segment.ms=1';
   const ran = await recreatedAfter(await withOrders(), 'IncrementalAlterConfigs', line);
   expect(ran).toEqual({ code: 1, out: '', err: expect.stringContaining('check the configs of the new topic') });
 });
@@ -212,7 +212,7 @@ test('`configs set` asks only once for the id of a topic that the user may not d
   const acls = [{ principal: '*', operations: ['AlterConfigs'], topic: 'orders' }] as const;
   const kafka = await broker({ topics: ['orders'], acls });
   const looks = kafka.addFault({ api: 'Metadata', topic: 'orders', delay: 0 });
-  const { code } = await run(kafka, 'configs set -t orders retention.ms=1');
+  const { code } = await run(kafka, 'configs set -t orders segment.ms=1');
   expect([code, looks.count]).toEqual([0, 1]);
 });
 
@@ -314,7 +314,7 @@ test('a change keeps its check if the confirmation of the topic id fails', async
   let looks = 0;
   // The bootstrap server and the advertised address each get one attempt.
   const lost = kafka.addFault({ api: 'Metadata', topic: 'orders', when: () => ++looks > 1, times: 2, close: 'before' });
-  const ran = await recreatedBetweenAttempts(kafka, 'IncrementalAlterConfigs', 'configs set -t orders retention.ms=1');
+  const ran = await recreatedBetweenAttempts(kafka, 'IncrementalAlterConfigs', 'configs set -t orders segment.ms=1');
   expect([lost.count, ran.code, ran.err]).toEqual([2, 1, expect.stringContaining('created again')]);
   expect(await ordersIn(kafka)).toEqual(UNCHANGED);
 });

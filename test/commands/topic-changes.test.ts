@@ -59,7 +59,7 @@ test('topics delete --match deletes whole names only with --execute, and no inte
   expect(await names()).toHaveLength(4);
   expect(await run('topics delete --match test-.* --execute')).toEqual({
     code: 0,
-    out: 'Deleted test-a.\nDeleted test-b.\n',
+    out: 'Deleted test-a with 0 records.\nDeleted test-b with 0 records.\n',
     err: '',
   });
   expect((await run('topics delete --match test-* --execute')).err).toContain('No topic matches');

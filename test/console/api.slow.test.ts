@@ -160,7 +160,7 @@ test('a search names where a key can be that was compacted between two of its st
 test('a compacted topic that cannot be emptied names the config', async () => {
   await start({});
   await call('createTopic', { topic: 'prices', configs: { 'cleanup.policy': 'compact' } });
-  await expect(change('planEmptyTopic', { topic: 'prices' })).rejects.toThrow(/^invalid: .*cleanup\.policy/);
+  await expect(change('planEmptyTopic', { topic: 'prices' })).rejects.toThrow(/^obstacle: .*cleanup\.policy/);
 });
 
 test('a live tail can tell that its topic was created again or reset', async () => {
@@ -224,7 +224,7 @@ test('a user has the rights of the ACLs, also for what no API of Kafka tells', a
   await expect(call('topics', {})).rejects.toThrow(/^signIn/);
   await expect(call('signIn', { user: 'reader', password: 'wrong' })).rejects.toThrow(/^signIn/);
   session = (await call('signIn', { user: 'reader', password: 'word' })).token;
-  expect(await call('topicFigures', {})).toMatchObject([{ name: 'orders', records: 1, bytes: null }]);
+  expect(await call('topicFigures', {})).toMatchObject([{ name: 'orders', offsets: 1, bytes: null }]);
   expect(await call('groups', {})).toEqual([]);
   await expect(found('', 'salaries')).rejects.toThrow(/^denied/);
   await expect(call('rebalances', { group: 'payroll' })).rejects.toThrow(/^denied/);

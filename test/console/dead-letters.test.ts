@@ -72,9 +72,12 @@ test('no console sends a dead letter back twice unless it is asked to, also at t
 });
 
 test('after a failure, the preview tells the delivered dead letters from the doubtful ones', async () => {
-  const { own, call } = await started({ topics: ['dead'] });
-  await call('createTopic', { topic: 'orders', configs: { 'max.message.bytes': '1000' } });
-  await own.produce('dead', ['a', 'b'.repeat(2_000)].map(letter));
+  const own = await broker({ topics: ['dead', 'orders'] });
+  const { call } = await consoleFor(own.bootstrapServers);
+  await own.produce('dead', letter('a'));
+  await call('resend', { topic: 'dead' });
+  await own.produce('dead', letter('b'));
+  own.addFault({ api: 'Produce', topic: 'orders', error: 'TOPIC_AUTHORIZATION_FAILED' });
   expect((await call('resend', { topic: 'dead' })).failure).toContain('1 more record got no confirmation');
   expect(await call('planResend', { topic: 'dead' })).toMatchObject({
     sent: [],

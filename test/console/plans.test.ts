@@ -47,7 +47,7 @@ test('Skip offers the first record that is not aborted, and waits for a transact
     topics: [{ topic: 'orders', partitions: [{ partition: 0, offset: '1' }] }],
   });
   await own.produce('orders', 'poison');
-  const obstacle = expect.stringContaining('An open transaction holds an offset');
+  const obstacle = expect.stringContaining('The open transaction pay holds an offset');
   expect(await call('planSkip', { group: 'billing' })).toMatchObject({ offset: 2, obstacle });
   expect(await call('planReset', { group: 'billing', to: 'latest' })).toMatchObject({ obstacle });
   await producer.disconnect();
@@ -81,7 +81,7 @@ test('the default retention names the records that it deletes', async () => {
   const topics = [{ name: 'orders', config: { 'retention.ms': -1 } }];
   const { call } = await started({ topics, records: { orders: [old, old, { value: 'new' }] } });
   const { effects } = await call('planConfig', { type: 'topic', name: 'orders', config: 'retention.ms', value: null });
-  expect(effects).toEqual([expect.stringContaining('up to 2 records of orders')]);
+  expect(effects).toEqual([expect.stringContaining('at most 2 records of orders')]);
 });
 
 test.each(['ann lee', ' ann', 'zoë', 'a:b'])('the new user "%s" is refused', async (name) => {

@@ -468,7 +468,16 @@ test('ottla groups lists, describes, resets and deletes a share group', async ()
   const { json, run } = commandsFor(broker.bootstrapServers);
   await first.acknowledge(ACCEPT, 1, 2);
   expect(await json('groups list')).toEqual([
-    { group: 'workers', type: 'share', state: 'Stable', members: 1, lag: 1, lagAtMost: 1, verdict: 'behind' },
+    {
+      group: 'workers',
+      type: 'share',
+      state: 'Stable',
+      members: 1,
+      lag: 1,
+      lagAtMost: 1,
+      isExact: true,
+      verdict: 'behind',
+    },
   ]);
   expect(await json('groups describe workers')).toMatchObject({
     partitions: [{ topic: 'jobs', partition: 0, committed: 0, end: 3, lag: 1, member: 'first' }],

@@ -78,7 +78,16 @@ describe('a streams group', () => {
       });
     await commit(1);
     expect(await json('groups')).toEqual([
-      { group: 'shop', type: 'streams', state: 'Stable', members: 1, lag: 1, lagAtMost: 1, verdict: 'behind' },
+      {
+        group: 'shop',
+        type: 'streams',
+        state: 'Stable',
+        members: 1,
+        lag: 1,
+        lagAtMost: 1,
+        isExact: true,
+        verdict: 'behind',
+      },
     ]);
     expect(await json('groups describe shop')).toMatchObject({
       assignor: 'sticky',

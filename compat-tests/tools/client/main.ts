@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import { systemClock } from '../../../src/base/index.ts';
 import { Client, networkTransport } from '../../../src/client/index.ts';
 import { connectTcp } from '../../../src/adapters/network/index.ts';
+import { accountChecks, accountConfig } from '../../../test/client/account-checks.ts';
 import { adminChecks } from '../../../test/client/admin-checks.ts';
 import { recordChecks } from '../../../test/client/record-checks.ts';
 import { brokerConfig, Stage } from '../../../test/client/stage.ts';
@@ -13,10 +14,10 @@ import { commandChecks } from './commands.ts';
 const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
 const tally = new Tally('client');
 
-const broker = await Broker.start('apache', brokerConfig);
+const broker = await Broker.start('apache', { ...brokerConfig, ...accountConfig });
 try {
   const transport = networkTransport([{ host: '127.0.0.1', port: broker.port }], connectTcp);
-  for (const [what, run] of [...adminChecks, ...recordChecks, ...commandChecks(broker.address)]) {
+  for (const [what, run] of [...adminChecks, ...recordChecks, ...accountChecks, ...commandChecks(broker.address)]) {
     if (!what.includes(options.only)) continue;
     const stage = new Stage(new Client({ transport, clock: systemClock }));
     await tally.check(what, () => run(stage), 90_000);

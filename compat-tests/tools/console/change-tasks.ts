@@ -141,10 +141,10 @@ export const CHANGE_TASKS: readonly Task[] = [
       await visitor.open('topics/aging/configs');
       await visitor.click('Edit retention.ms');
       await visitor.fill({ Value: String(DAY_MS) });
-      await visitor.sees('will delete up to 2 records of aging');
+      await visitor.sees('deletes 2 records of aging');
       await send(client, 'aging', ['c'], old);
       await visitor.submit(CHANGED);
-      await visitor.sees('will delete up to 3 records of aging');
+      await visitor.sees('deletes 3 records of aging');
       await visitor.shoot('retention');
       await visitor.submit('Changed retention.ms.');
     },

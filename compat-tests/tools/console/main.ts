@@ -14,6 +14,7 @@ import { groupKindsTask } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
 import { accessibilityTask, accidentsTask, compactionTask, OTTLA_TASKS } from './ottla-tasks.ts';
 import { asFlags, BROKERS, clientAt, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
+import { statementTasks } from './statement-tasks.ts';
 import { MARKUP, TASKS, type Task } from './tasks.ts';
 import { launchBrowser, Visitor } from './visitor.ts';
 
@@ -170,7 +171,10 @@ async function onCall(setup: string): Promise<void> {
 
 async function changes(setup: string): Promise<void> {
   const ottla = await startOttla(...CONTROLLED);
-  await perform(setup, ottla.url, ottla.printed(BROKERS), CHANGE_TASKS);
+  await perform(setup, ottla.url, ottla.printed(BROKERS), [
+    ...CHANGE_TASKS,
+    ...statementTasks({ console: ottla.url, registry: ottla.printed(REGISTRY) }),
+  ]);
   await ottla.stop();
 }
 
@@ -240,7 +244,7 @@ async function fewRights(setup: string): Promise<void> {
   const contents = {
     records: { jobs: ['for everybody'], salaries: ['secret'] },
     groups: { workers: { jobs: 0 }, payroll: { salaries: 0 } },
-    users: { reader: ' pass"word ' },
+    users: { reader: ' pass"word ', successor: 'secret' },
     acls: [
       { principal: 'reader', operations: ['Read'], topic: 'jobs' },
       { principal: 'reader', operations: ['Describe'], group: 'workers' },
@@ -257,7 +261,7 @@ async function fewRights(setup: string): Promise<void> {
   );
   const served = await serve('console', '--port', '0', '--sign-in', '-F', join(folder, 'client.properties'));
   const task: Task = [
-    'signs in, sees and does only what the ACLs allow, and signs out',
+    'signs in, sees and does only what the ACLs allow, and signs out in all tabs',
     async ({ visitor }) => {
       const main = visitor.page.locator('main');
       await visitor.open('topics');
@@ -287,8 +291,14 @@ async function fewRights(setup: string): Promise<void> {
         await visitor.page.reload();
         await visitor.sees('Access denied');
       }
+      const secondTab = await visitor.page.context().newPage();
+      await secondTab.goto(visitor.page.url());
+      await visitor.sees('reader', secondTab.locator('.account'));
       await visitor.click('Sign out');
       await visitor.sees('Use your Kafka account');
+      await visitor.fill({ User: 'successor', Password: contents.users.successor }, main);
+      await visitor.click('Sign in');
+      await visitor.sees('successor', secondTab.locator('.account'));
     },
   ];
   await perform(`${setup}, ottla start`, ottla.url, ottla.printed(BROKERS), [task]);

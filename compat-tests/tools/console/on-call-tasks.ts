@@ -172,7 +172,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
         await visitor.shoot(`verdicts-${path.slice(0, 5)}`);
       }
       await visitor.open('groups/newcomers');
-      await visitor.sees('3 records are in jobs-0, and none is committed');
+      await visitor.sees('Nothing is committed in jobs-0, with 3 records');
       await visitor.shoot('no-commit');
       await newcomer.disconnect();
       await visitor.sees('The group has no members');
@@ -198,7 +198,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.sees('Stop its consumers');
       await visitor.sees('poison', visitor.dialog.getByLabel('Record to skip'));
       await visitor.fill({ 'Offset of the record that fails': '2' });
-      await visitor.sees('This also skips 1 offset before it');
+      await visitor.sees('This also skips 1 record before it');
       await visitor.shoot('skip');
       await visitor.fill({ 'Offset of the record that fails': '1' });
       await visitor.seesRow('Uncommitted records', 'poison', 'Skipped');
@@ -206,7 +206,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.click('Cancel');
       await visitor.sees('The group has no members');
       await visitor.click('Skip a record');
-      await visitor.sees('Records wait in jobs-0 (2), jobs-1 (1)');
+      await visitor.sees('Records wait in jobs-0 (2 records), jobs-1 (at most 1 record)');
       await visitor.fill({ Topic: 'jobs', Partition: '0' });
       await visitor.seesRow('Uncommitted records', 'poison', 'Skipped');
       await visitor.shoot('skip-stopped');
@@ -220,7 +220,7 @@ export const ON_CALL_TASKS: readonly Task[] = [
       await visitor.submit('Reset 1 offset.');
       await visitor.open('transactions');
       await visitor.click('Abort');
-      await visitor.sees('read by workers', visitor.dialog);
+      await visitor.sees('read by newcomers, workers', visitor.dialog);
       await visitor.submit('No open transactions');
     },
   ],

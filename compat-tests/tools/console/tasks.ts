@@ -263,11 +263,11 @@ export const TASKS: readonly Task[] = [
       await visitor.click('Reset offsets');
       await visitor.fill({ 'Reset to': { choose: 'An offset' }, Offset: '5' });
       await visitor.seesRow('Preview', 'orders-2', 'reads 15 again');
-      await visitor.submit('Reset 1 offset.');
+      await visitor.submit('Reset 3 offsets.');
       await visitor.open('groups');
-      await visitor.seesRow('Groups', MARKUP, 'No members', 'classic', 'Empty', '26');
+      await visitor.seesRow('Groups', MARKUP, 'No members', 'classic', 'Empty', '79');
       await visitor.open('');
-      await visitor.sees('26', visitor.page.locator('.legend'));
+      await visitor.sees('79', visitor.page.locator('.legend'));
     },
   ],
   [

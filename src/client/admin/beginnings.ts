@@ -7,6 +7,8 @@ import { listOffsetsFrom } from './log-offsets.ts';
 
 /** Where a member without a committed offset has begun to read. */
 export interface Beginning extends Outcome {
+  /** The log start offset. */
+  readonly start: number;
   /** The lowest offset that is possible. That is the log start offset if the leader does not know, as Apache Kafka does not. */
   readonly offset: number;
   /** The highest one, which differs if consumers share a client id and a host; undefined if the leader does not know. */
@@ -35,7 +37,8 @@ export async function beginnings(
   );
   return (partition, member) => {
     const result = resultOf(partition)?.result;
-    if (result === undefined || isKafkaError(result)) return { offset: -1, highest: undefined, error: result };
+    if (result === undefined || isKafkaError(result))
+      return { start: -1, offset: -1, highest: undefined, error: result };
     const reader = member && readerHash(member.clientId, member.clientHost);
     const offsets = result.firstFetches
       .filter((each) => each.reader === reader)
@@ -47,6 +50,12 @@ export async function beginnings(
       .map(({ fetchOffset }) => fetchOffset);
     // Consumers that share a client id and a host cannot be told apart, so all must repeat the same offset.
     const repeated = repeats.length === offsets.length && new Set(repeats).size === 1 ? repeats[0] : undefined;
-    return { offset: offsets[0] ?? result.offset, highest: offsets.at(-1), repeated, error: undefined };
+    return {
+      start: result.offset,
+      offset: offsets[0] ?? result.offset,
+      highest: offsets.at(-1),
+      repeated,
+      error: undefined,
+    };
   };
 }

@@ -100,7 +100,7 @@ export async function planOffsetReset(
 }
 
 /** For a share group, `shared` has the same offsets with their lag. */
-async function currentOffsets(
+export async function currentOffsets(
   client: Client,
   { groupId, type, error }: GroupDescription,
 ): Promise<{ readonly committed: readonly PartitionOffset[]; readonly shared?: readonly ShareOffset[] }> {

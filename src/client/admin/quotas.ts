@@ -19,6 +19,7 @@ export const quotaWarnings = (entity: QuotaEntity): string[] =>
       return `The name ${name} is taken literally: \`ottla quotas set --default ${type}\` sets the default.`;
     if (type === 'user' && /^user:/i.test(name ?? ''))
       return `The name ${name} is taken literally: a quota names its user without "User:".`;
+    if (name !== null && name !== name.trim()) return `The name "${name}" is taken literally, with its spaces.`;
     return [];
   });
 

@@ -55,6 +55,9 @@ const TOO_LARGE: readonly number[] = [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.REC
 /** After these errors a batch is split, until only the records fail that cause them. */
 const CAUSED_BY_RECORDS: readonly number[] = [...TOO_LARGE, ErrorCode.INVALID_RECORD, ErrorCode.INVALID_TIMESTAMP];
 
+export const isCausedByRecord = (error: Error): error is KafkaError =>
+  isKafkaError(error) && CAUSED_BY_RECORDS.includes(error.code);
+
 /** Ottla's schema validation names at most this many bad records of a batch. */
 const MAX_NAMED = 100;
 
@@ -294,7 +297,7 @@ export class Producer {
       for (const [at, each] of receipts.entries()) if (each === undecided) each.failed(result, tags[at] ?? 0);
       const others = queue.first.split(1, (at) => (receipts[at] === undecided ? undefined : 0));
       this.#replace(queue, 1, others);
-    } else if (isKafkaError(result) && CAUSED_BY_RECORDS.includes(result.code) && tags.length > 1) {
+    } else if (isCausedByRecord(result) && tags.length > 1) {
       if (TOO_LARGE.includes(result.code))
         queue.maxBatchBytes = Math.min(queue.maxBatchBytes, queue.first.builder.bytes / 2);
       this.#replace(queue, 1, this.#partsToRetry(queue, result));

@@ -10,6 +10,7 @@ const DELETES = new Map<string, (from: string, to: string) => boolean>([
   ['retention.ms', isLower],
   ['retention.bytes', isLower],
   ['delete.retention.ms', isLower],
+  ['min.compaction.lag.ms', isLower],
   ['remote.storage.enable', (from, to) => isTrue(from) && !isTrue(to)],
   ['remote.log.delete.on.disable', (from, to) => !isTrue(from) && isTrue(to)],
 ]);

@@ -23,6 +23,8 @@ const RETRY_MS = 300_000;
 /** If another record within this many offsets has the same content, the application repeats itself, and a copy proves nothing. */
 const NEIGHBOURS = 100;
 
+const TOO_LARGE = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'];
+
 /** The key of the doubts of all idempotent producers. The other keys are client ids. */
 const IDEMPOTENT = Symbol('idempotent');
 type Owner = string | typeof IDEMPOTENT;
@@ -97,7 +99,7 @@ export class Retries implements Check {
         send.result = result;
         send.response = response;
       },
-      ended: (isDelivered) => this.#ended(send, isDelivered),
+      ended: (isDelivered, ofFault) => this.#ended(send, isDelivered, ofFault),
     };
   }
 
@@ -127,9 +129,9 @@ export class Retries implements Check {
     this.#suspects.clear();
   }
 
-  #ended(send: Send, isDelivered: boolean): void {
+  #ended(send: Send, isDelivered: boolean, ofFault: unknown): void {
     this.#unanswered.delete(send);
-    const failure = isDelivered ? errorIn(send, this.#context.stored) : 'the response was lost';
+    const failure = isDelivered ? errorIn(send, ofFault, this.#context.stored) : 'the response was lost';
     if (failure === undefined && !this.#open.has(send.owner)) return;
     const batches = this.#batchesOf(send);
     // kafkajs repeats the whole request after an error of one partition.
@@ -261,6 +263,8 @@ export class Retries implements Check {
     const { topic, partition, request, reason, first } = doubt;
     const isSameRecord = retry.timestampMs === first.timestampMs;
     if (retry.partition !== partition || retry.offset <= overtaker.offset) return;
+    // No client repeats a batch that is too large. It can only split it, and the parts keep their timestamps.
+    if (TOO_LARGE.some((name) => reason.endsWith(name)) && !(isSameRecord && doubt.recordCount > 1)) return;
     // The parts of a retry without keys can be spread over the partitions, and then look like later batches.
     if (!isSameRecord && first.key === undefined && this.#context.stored.topicOf(topic)?.partitions.length !== 1)
       return;
@@ -304,12 +308,12 @@ function copyOf(
 }
 
 /** Undefined if the client has got a success for every partition. */
-function errorIn({ body, response }: Send, stored: StoredRecords): string | undefined {
+function errorIn({ body, response }: Send, ofFault: unknown, stored: StoredRecords): string | undefined {
   for (const { entryIn } of partitionsProduced(body, stored)) {
     const answer = entryIn(response);
-    if (answer === undefined) return 'a fault made the request fail';
-    const { errorCode = ErrorCode.NONE } = answer;
+    const { errorCode = ErrorCode.NONE } = answer ?? entryIn(ofFault) ?? {};
     if (errorCode !== ErrorCode.NONE) return `the request got ${errorName(errorCode)}`;
+    if (answer === undefined) return 'a fault made the request fail';
   }
   return undefined;
 }

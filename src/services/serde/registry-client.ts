@@ -152,11 +152,18 @@ export interface RegisteredVersion {
 /** The latest version of each subject. */
 export async function latestVersions(registry: RegistryClient): Promise<Map<string, RegisteredVersion>> {
   const versions = new Map<string, RegisteredVersion>();
-  // A registry limits the length of its responses, and one that ignores `offset` repeats them.
-  for (let before = -1; versions.size > before;) {
-    before = versions.size;
-    for (const each of await registry.request<RegisteredVersion[]>('GET', `/schemas?latestOnly=true&offset=${before}`))
-      if (each.version > (versions.get(each.subject)?.version ?? 0)) versions.set(each.subject, each);
+  // Only the first list has the subjects of all contexts, and it is empty in a registry without contexts.
+  for (const prefix of ['&subjectPrefix=:*:', '']) {
+    // A registry limits the length of its responses, and one that ignores `offset` repeats them.
+    for (let before = -1; versions.size > before;) {
+      before = versions.size;
+      for (const each of await registry.request<RegisteredVersion[]>(
+        'GET',
+        `/schemas?latestOnly=true&offset=${before}${prefix}`,
+      ))
+        if (each.version > (versions.get(each.subject)?.version ?? 0)) versions.set(each.subject, each);
+    }
+    if (versions.size > 0) break;
   }
   return versions;
 }

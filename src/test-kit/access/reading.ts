@@ -3,10 +3,11 @@ import {
   byPartition,
   listOffsets,
   readAllKeys,
-  readRanges,
+  RecordCounter,
   type ConsumedRecord,
   type OffsetRange,
   type PartitionOffset,
+  type RangeCount,
   type TopicPartition,
 } from '../../client/index.ts';
 import { checkType } from '../../services/input/index.ts';
@@ -63,29 +64,28 @@ export class TopicReader {
   }
 }
 
-export interface Unread extends TopicPartition {
-  readonly count: number;
-  readonly lastOffset: number;
-  /** Whether they lie behind the start of an open transaction. `count` then includes markers. */
-  readonly isUnstable: boolean;
-}
-
-/** Yields the records from these offsets on in runs, without markers and aborted records. Reads only as far as the caller asks. */
-export async function* unreadRecords(
+/** The records from these offsets on. @param isAnyEnough ends at the first records, so that the counts are only upper limits */
+export async function unreadRecords(
   target: Target,
   positions: readonly PartitionOffset[],
-): AsyncGenerator<Unread, void> {
-  const ranges = await stableRanges(target, positions);
-  for await (const records of readRanges(target.client, ranges, COMMITTED)) {
-    const { topic, partition, offset } = records.at(-1) as ConsumedRecord;
-    yield { topic, partition, count: records.length, lastOffset: offset, isUnstable: false };
-  }
-  const highWatermarks = allSucceeded(await listOffsets(target.client, positions, 'latest'));
-  for (const [at, { topic, partition, offset, end }] of ranges.entries()) {
-    const highWatermark = highWatermarks[at]?.offset ?? 0;
-    const count = highWatermark - Math.max(offset, end);
-    if (count > 0) yield { topic, partition, count, lastOffset: highWatermark - 1, isUnstable: true };
-  }
+  isAnyEnough = false,
+): Promise<(TopicPartition & RangeCount)[]> {
+  await spreadMetadata(target);
+  const starts = allSucceeded(await listOffsets(target.client, positions, 'earliest'));
+  const ends = allSucceeded(await listOffsets(target.client, positions, 'latest'));
+  const ranges = positions.map((each, at) => ({
+    ...each,
+    offset: Math.max(each.offset, starts[at]?.offset ?? 0),
+    end: ends[at]?.offset ?? 0,
+  }));
+  const limits = {
+    partitions: Infinity,
+    offsets: Infinity,
+    bytes: isAnyEnough ? 0 : Infinity,
+    ms: target.client.timeoutMs,
+  };
+  const counts = allSucceeded(await new RecordCounter(target.client, limits).count(ranges));
+  return ranges.map((range, at) => ({ ...range, ...(counts[at] as RangeCount) })).filter(({ records }) => records > 0);
 }
 
 /** From each position, or the log start offset if that is higher, to the last stable offset. */

@@ -12,6 +12,8 @@ import { letReplicasCatchUp } from '../nodes/replication.ts';
 
 /** The system closes the sockets of a killed process only after it has freed its memory. Real time, ms. */
 const DYING_MS = 500;
+/** The start of the year 10000, ms. Later times have no usual ISO form, and much later ones none at all. */
+const END_OF_TIME_MS = 253_402_300_800_000;
 
 /** The clock of all brokers of a test: real time plus all advances. */
 export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity): BrokerClock {
@@ -25,6 +27,8 @@ export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity):
       const { expire = [] } = options;
       if (expire !== true && !Array.isArray(expire)) throw new Error('expire must be true or a list of groups');
       const ms = milliseconds(duration);
+      if (nodes.clock.now() + ms >= END_OF_TIME_MS)
+        throw new Error(`${duration} would move the clock beyond the year 9999`);
       await nodes.exclusively(async () => {
         await traffic.findings.observation.inspect();
         // A write of a coordinator that waits for followers would time out.

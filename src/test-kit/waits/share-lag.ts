@@ -21,10 +21,8 @@ export async function shareLag(
     .map((each) => ({ ...each, offset: storedOf(each)?.offset ?? -1 }));
   // The lag also counts records that were cleared, until a member fetches again.
   const counts = new Map<string, number>();
-  for await (const unread of unreadRecords(nodes, positions)) {
-    const count = (counts.get(partitionName(unread)) ?? 0) + unread.count;
-    counts.set(partitionName(unread), Math.min(count, storedOf(unread)?.lag ?? count));
-  }
+  for (const unread of await unreadRecords(nodes, positions))
+    counts.set(partitionName(unread), Math.min(unread.records, storedOf(unread)?.lag ?? Infinity));
   if (counts.size === 0) return undefined;
   const open = [...counts].map(([where, count]) => `${count} in ${where}`).join(', ');
   const hint =

@@ -40,10 +40,7 @@ export async function waitForZeroLag(
       progress = await progressOf(kit, groupId, topics);
       if (progress.problem !== undefined) return undefined;
       if (progress.positions.length === 0) return true;
-      const unread = unreadRecords(kit.nodes, progress.positions);
-      const { done = false } = await unread.next();
-      await unread.return();
-      return done ? true : undefined;
+      return (await unreadRecords(kit.nodes, progress.positions, true)).length === 0 ? true : undefined;
     },
     {
       timeout,
@@ -98,13 +95,14 @@ async function describeLag(
   const members = group?.members ?? [];
   const counts = new Map<string, number>();
   let isFetched = true;
-  for await (const unread of unreadRecords(nodes, positions)) {
-    const where = partitionName(unread) + (unread.isUnstable ? ' behind an open transaction' : '');
-    counts.set(where, (counts.get(where) ?? 0) + unread.count);
+  for (const unread of await unreadRecords(nodes, positions)) {
+    const { records, pending } = unread;
+    if (records > pending) counts.set(partitionName(unread), records - pending);
+    if (pending > 0) counts.set(`${partitionName(unread)} behind an open transaction`, pending);
     const topic = nodes.image().topics.byName(unread.topic);
     const offsetOf = (clientId: string): number =>
       topic === undefined ? -1 : traffic.account.fetches.offsetOf(clientId, { ...unread, topic });
-    isFetched &&= members.some(({ clientId }) => offsetOf(clientId) > unread.lastOffset);
+    isFetched &&= pending === 0 && members.some(({ clientId }) => offsetOf(clientId) > unread.lastOffset);
   }
   const lag = `group ${groupId} has unread records: ${[...counts].map(([where, count]) => `${count} in ${where}`).join(', ')}`;
   if (members.length === 0) return `${lag}. It has no members`;

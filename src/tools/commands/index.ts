@@ -20,7 +20,7 @@ export type { Terminal } from './output/terminal.ts';
 export { bytesText, printableLines } from './output/text.ts';
 export { readLines } from '../readable-records/index.ts';
 export { defineOn } from './session/action.ts';
-export { topicPattern } from './admin/matching-topics.ts';
+export { topicPattern } from './admin/topic-deletion.ts';
 export { pointInTime, repeated, UsageError, wholeNumber } from './session/arguments.ts';
 export type { Session } from './session/session.ts';
 

@@ -25,7 +25,7 @@ import type {
   Transaction,
 } from './api-types/groups.ts';
 import type { MoveGoal, MoveProgress, PlannedMoves, ReassignmentRow } from './api-types/moves.ts';
-import type { ConfigPlan, Confirmation, DeletionPlan, Plan } from './api-types/plans.ts';
+import type { Confirmation, Plan } from './api-types/plans.ts';
 import type {
   ImportStep,
   NewRecord,
@@ -65,11 +65,11 @@ export interface PlanCalls {
   planReset: Call<Reset, ResetPlan>;
   planSkip: Call<Skip, SkipPlan>;
   planEmptyTopic: Call<OfTopic & SameTopic, Plan>;
-  planDeleteTopic: Call<OfTopic & SameTopic, DeletionPlan>;
+  planDeleteTopic: Call<OfTopic & SameTopic, Plan>;
   planDeleteGroup: Call<OfGroup, Plan>;
   planDeleteSubject: Call<OfSubject, Plan>;
   /** The value null removes the config. */
-  planConfig: Call<ConfigOwner & SameTopic & { readonly config: string; readonly value: string | null }, ConfigPlan>;
+  planConfig: Call<ConfigOwner & SameTopic & { readonly config: string; readonly value: string | null }, Plan>;
 }
 
 /** The calls that need a session if the cluster has users. */
@@ -176,7 +176,8 @@ export interface Calls extends PlanCalls {
   request: Call<{ readonly id: number }, { readonly request: string; readonly answer: string }>;
   addFault: Call<{ readonly rule: Readonly<Record<string, string | number>> }>;
   removeFault: Call<{ readonly id: number }>;
-  advanceClock: Call<{ readonly duration: string }>;
+  /** A second call with the same `changeId` and duration changes nothing. */
+  advanceClock: Call<{ readonly duration: string; readonly changeId?: string }, string>;
 }
 
 export interface AllCalls extends Calls {

@@ -1,6 +1,5 @@
 /** Records for people: files of them, their JSON form, filters, and the search for the newest. */
 export { csvOf, parseColumns, type Column } from './columns.ts';
-export { deadLetterOf, originOf, reasonOf, revived } from './dead-letters.ts';
 export { expiryCheck, expiryCheckOf, type ExpiryCheck } from './expiry.ts';
 export { parseFilter } from './filter/filter.ts';
 export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
@@ -15,5 +14,5 @@ export { formOf, itemsOfFile, strayFieldsOf, type FileItem } from './record-file
 export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
 export { selection, UNREAD_FIELDS, type FileDecoders, type Filters, type Select } from './selection.ts';
-export { knownStateOf, SENT_BACK_TOPIC, statesOf, type TopicState } from './state-topics.ts';
+export { knownStateOf, statesOf, type TopicState } from './state-topics.ts';
 export { contentOf, type ShownRecord } from './shown-record.ts';

@@ -9,14 +9,12 @@ import {
   KafkaError,
   offsetsAt,
   readRanges,
+  SENT_BACK_TOPIC,
   type Client,
   type ConsumedRecord,
 } from '../../client/index.ts';
 import { DEFAULT_SCHEMAS_TOPIC } from '../../services/serde/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
-
-/** The console notes in it which dead letters it has sent back. */
-export const SENT_BACK_TOPIC = '_ottla_sent_back';
 
 const SCHEMAS = 'all schemas';
 const CONNECT = 'the state of Kafka Connect';

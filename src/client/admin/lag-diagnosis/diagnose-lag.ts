@@ -1,22 +1,13 @@
 import { counted, mapInSlices } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
-import { byPartition, partitionName, type PartitionOffset, type TopicPartition } from '../../partitions.ts';
-import { beginnings } from '../beginnings.ts';
+import { byPartition, partitionName, type TopicPartition } from '../../partitions.ts';
 import { offsetsInTransactions } from '../group-offsets.ts';
-import type { GroupLag, PartitionLag } from '../lag.ts';
-import { listOffsets, type Isolation } from '../log-offsets.ts';
-import { describeProducers, listTransactions } from '../transactions.ts';
-import {
-  causesOf,
-  durationText,
-  isBehind,
-  isPastUncommitted,
-  positionOf,
-  stuckMsOf,
-  type ExaminedPartition,
-  type LagCause,
-} from './lag-causes.ts';
+import { firstUnreadOffset, isInDoubt, isNotBegun, type GroupLag, type PartitionLag } from '../lag.ts';
+import { listOffsets } from '../log-offsets.ts';
+import { recordsText, sumOfCounts } from '../record-counter.ts';
+import { offsetHolder, transactionsAt } from '../transaction-names.ts';
+import { causesOf, durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
 import type { LagWatch } from './lag-watch.ts';
 import { nextRecords } from './next-records.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
@@ -46,32 +37,39 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
   const errors = new Set([group.partitions.find(({ error }) => error)?.error?.message ?? [], bounds.errors].flat());
   const unchecked = [...errors].map((message) => `Some partitions were not examined: ${message}.`);
   const lagging = measured
-    .filter((each) => (each.lag ?? each.uncommitted) > 0 && bounds.startOf(each) !== undefined)
+    .filter((each) => (each.lag ?? each.uncommitted) > 0)
     .sort((one, other) => (other.lag ?? other.uncommitted) - (one.lag ?? one.uncommitted));
   if (lagging.length > MAX_READ)
     unchecked.push(`Only the ${MAX_READ} partitions with the most lag have a lag as time.`);
-  const problems = await readNext(client, lagging.slice(0, MAX_READ), bounds, watch, READ_MS);
+  const problems = await readNext(client, lagging.slice(0, MAX_READ), watch, READ_MS);
   for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
-  const unnamed = examine(group, bounds, watch, await heldOffsets(client, group, watch));
+  const held = await heldOffsets(client, group, watch);
+  const unnamed = examine(group, bounds, watch, held);
   const firsts = unnamed.flatMap(({ topic, partition, transaction }) =>
     transaction === undefined ? [] : [{ topic, partition, offset: transaction.offset }],
   );
-  const transactionOf = byPartition(await named(client, firsts));
-  const examined = unnamed.map((each) => ({ ...each, transaction: transactionOf(each) }));
+  const transactionOf = byPartition(await transactionsAt(client, firsts));
+  const holder = held.length === 0 ? undefined : await offsetHolder(client, group.groupId);
+  const examined = unnamed.map((each) => ({
+    ...each,
+    transaction: transactionOf(each),
+    holder: each.holder && holder,
+  }));
   const nowMs = client.clock.now();
-  const partitions = examined.map(({ topic, partition, lag, next }) => {
+  const partitions = examined.map((each) => {
+    const { topic, partition, lag, next } = each;
     if (lag === 0 || next === null) return { topic, partition, behindMs: 0 };
-    const isKnown = lag !== undefined && next !== undefined && next.timestampMs >= 0;
+    const isKnown = !isInDoubt(each) && next !== undefined && next.timestampMs >= 0;
     return { topic, partition, behindMs: isKnown ? Math.max(0, nowMs - next.timestampMs) : null };
   });
-  const times = partitions.filter((_, at) => examined[at]?.committed !== undefined).map(({ behindMs }) => behindMs);
+  const times = partitions.filter((_, at) => !isInDoubt(examined[at] as PartitionLag)).map(({ behindMs }) => behindMs);
   const isKnown = group.total.atLeast !== undefined && !times.includes(null);
   const behindMs = isKnown ? times.reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0) : null;
   const causes = causesOf(group, examined, watch);
   const verdict = verdictOf(group, examined, causes, watch);
   const hasAge = behindMs !== null && group.total.lag !== undefined && examined.some(isBehind);
   const age = hasAge ? [`The oldest unread record is ${durationText(behindMs)} old.`] : [];
-  const summary = [...age, ...uncommittedText(examined), verdict.summary].join(' ');
+  const summary = [...age, ...unreadTexts(examined), verdict.summary].join(' ');
   return { ...verdict, behindMs, summary, causes, unchecked, partitions };
 }
 
@@ -84,8 +82,7 @@ export async function judgeGroups(
   const distinct = new Map<string, TopicPartition>();
   const waiting = await mapInSlices(client.clock, groups, (group) => {
     const lagging = group.partitions.filter((each) => (each.lag ?? each.uncommitted) > 0);
-    for (const each of [...lagging, ...group.partitions.filter(isPastUncommitted)])
-      distinct.set(partitionName(each), each);
+    for (const each of lagging) distinct.set(partitionName(each), each);
     return { group, lagging, watch: watchOf(group) };
   });
   const bounds = await boundsOf(client, [...distinct.values()], LIST_MS);
@@ -95,10 +92,10 @@ export async function judgeGroups(
     const doubtful = lagging.filter(
       (each) =>
         (watch.standsForMs(each) > 0 || watch.paceOf(each) === undefined) &&
-        (bounds.stableEndOf(each) ?? Infinity) - firstOffset(each, bounds) <= MAX_MARKERS &&
+        (bounds.stableEndOf(each) ?? Infinity) - firstUnreadOffset(each) <= MAX_MARKERS &&
         watch.readingOf(each) === undefined,
     );
-    if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
+    if (doubtful.length > 0) await readNext(client, doubtful, watch, deadline.leftMs);
   }
   const held = await Promise.all(waiting.map(({ group, watch }) => heldOffsets(client, group, watch)));
   return new Map(
@@ -109,52 +106,45 @@ export async function judgeGroups(
   );
 }
 
-function uncommittedText(partitions: readonly ExaminedPartition[]): string[] {
-  const unread = partitions.filter((each) => each.uncommitted > 0 && isBehind(each));
-  if (unread[0] === undefined) return [];
-  const records = unread.reduce((sum, { uncommitted }) => sum + uncommitted, 0);
-  const place = unread.length === 1 ? partitionName(unread[0]) : counted(unread.length, 'partition');
-  const amount = records === 1 ? '1 record is' : `${records.toLocaleString('en')} records are`;
-  return [`${amount} in ${place}, and none is committed.`];
+/** Sentences about the records that a lag of committed partitions does not show. */
+function unreadTexts(partitions: readonly ExaminedPartition[]): string[] {
+  const about = (some: readonly ExaminedPartition[], text: (place: string, records: string) => string): string[] => {
+    if (some[0] === undefined) return [];
+    const place = some.length === 1 ? partitionName(some[0]) : counted(some.length, 'partition');
+    return [text(place, recordsText({ ...sumOfCounts(some.map(({ unread }) => unread)), aborted: 0 }))];
+  };
+  const uncommitted = partitions.filter((each) => isInDoubt(each) && isBehind(each));
+  const { aborted } = sumOfCounts(partitions.map(({ unread }) => unread));
+  return [
+    ...about(partitions.filter(isNotBegun), (place, records) => `The group has not begun ${place}, with ${records}.`),
+    ...about(uncommitted, (place, records) => `Nothing is committed in ${place}, with ${records}.`),
+    ...(aborted > 0 ? [`A consumer with read_uncommitted also gets ${counted(aborted, 'aborted record')}.`] : []),
+  ];
 }
 
 interface Bounds {
-  readonly startOf: (partition: TopicPartition) => number | undefined;
   readonly stableEndOf: (partition: TopicPartition) => number | undefined;
-  readonly repeatedBy: (partition: PartitionLag) => number | undefined;
   readonly errors: readonly string[];
 }
 
 async function boundsOf(client: Client, partitions: readonly TopicPartition[], timeoutMs: number): Promise<Bounds> {
-  const errors: string[] = [];
-  const list = async (at: 'earliest' | 'latest', isolation?: Isolation) => {
-    const listed = await listOffsets(client, partitions, at, { isolation, timeoutMs });
-    errors.push(...listed.flatMap(({ error }) => error?.message ?? []).slice(0, 1));
-    const listedOf = byPartition(listed.filter(({ error }) => error === undefined));
-    return (partition: TopicPartition) => listedOf(partition)?.offset;
-  };
-  const [startOf, stableEndOf, beginningOf] = await Promise.all([
-    list('earliest'),
-    list('latest', 'read_committed'),
-    beginnings(client, partitions, { timeoutMs }),
-  ]);
-  return { startOf, stableEndOf, repeatedBy: (each) => beginningOf(each, each.member).repeated, errors };
+  const listed = await listOffsets(client, partitions, 'latest', { isolation: 'read_committed', timeoutMs });
+  const listedOf = byPartition(listed.filter(({ error }) => error === undefined));
+  const errors = listed.flatMap(({ error }) => error?.message ?? []).slice(0, 1);
+  return { stableEndOf: (partition) => listedOf(partition)?.offset, errors };
 }
-
-const firstOffset = (each: PartitionLag, { startOf }: Bounds): number => Math.max(positionOf(each), startOf(each) ?? 0);
 
 /** Notes the next record of each partition in the watch. Resolves to the reasons why some are missing. */
 async function readNext(
   client: Client,
   partitions: readonly PartitionLag[],
-  bounds: Bounds,
   watch: LagWatch,
   timeoutMs: number,
 ): Promise<string[]> {
   const deadline = client.deadline(timeoutMs);
   const ranges = partitions.map((each) => {
     const { topic, partition, end = 0 } = each;
-    return { topic, partition, offset: firstOffset(each, bounds), end };
+    return { topic, partition, offset: firstUnreadOffset(each), end };
   });
   const { found, problems } = await nextRecords(client, ranges, timeoutMs);
   // A list repeats a read that was late, but none that was refused: brokers log each denial.
@@ -181,41 +171,15 @@ function examine(
 ): ExaminedPartition[] {
   const heldOf = byPartition(held);
   return partitions.map((each) => {
-    const [offset, stableEnd = Infinity, end] = [firstOffset(each, bounds), bounds.stableEndOf(each), each.end];
-    const next = end !== undefined && offset >= end ? null : watch.readingOf(each)?.next;
+    const [offset, stableEnd = Infinity, end] = [firstUnreadOffset(each), bounds.stableEndOf(each), each.end];
+    const next = end !== undefined && (offset >= end || hasNoRecords(each)) ? null : watch.readingOf(each)?.next;
     // A group with an offset after the last stable one reads uncommitted records.
     const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);
     if (waits) watch.noteBlocked(each);
     const transaction = waits ? { offset: stableEnd, name: 'A transaction' } : undefined;
-    return {
-      ...each,
-      start: bounds.startOf(each),
-      next,
-      transaction,
-      hasHeldOffset: heldOf(each) !== undefined,
-      repeated: bounds.repeatedBy(each),
-    };
+    return { ...each, next, transaction, holder: heldOf(each) && 'An open transaction' };
   });
 }
 
-/** Names the transactions that begin at these offsets. */
-async function named(
-  client: Client,
-  firsts: readonly PartitionOffset[],
-): Promise<(PartitionOffset & { readonly name: string })[]> {
-  if (firsts.length === 0) return [];
-  const producerIds = (await describeProducers(client, firsts)).map(
-    ({ producers }, at) => producers.find((each) => each.currentTxnStartOffset === firsts[at]?.offset)?.producerId,
-  );
-  const producerIdFilters = [...new Set(producerIds.flatMap((id) => id ?? []))];
-  const listed =
-    producerIdFilters.length === 0 ? [] : await listTransactions(client, { producerIdFilters }).catch(asValue);
-  return firsts.map((each, at) => {
-    const producerId = producerIds[at];
-    const id = isKafkaError(listed)
-      ? undefined
-      : listed.find((known) => known.producerId === producerId)?.transactionalId;
-    const unnamed = producerId === undefined ? 'A transaction' : `A transaction of the producer ${producerId}`;
-    return { ...each, name: id === undefined ? unnamed : `The transaction ${id}` };
-  });
-}
+const hasNoRecords = ({ unread, error }: PartitionLag): boolean =>
+  error === undefined && unread.records + unread.aborted === 0;

@@ -1,9 +1,10 @@
 /** The rules that name the cause of a lag. */
 import { counted, groupBy } from '../../../base/index.ts';
 import { partitionName, type PartitionOffset } from '../../partitions.ts';
-import type { GroupLag, PartitionLag } from '../lag.ts';
-import { isRebalancing, MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
+import { firstUnreadOffset, type GroupLag, type PartitionLag } from '../lag.ts';
+import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
 import type { NextRecord } from './next-records.ts';
+import { isRebalancing } from './rebalance-history.ts';
 
 export interface LagCause {
   readonly kind:
@@ -23,13 +24,10 @@ export interface LagCause {
 }
 
 export interface ExaminedPartition extends PartitionLag {
-  readonly start: number | undefined;
   /** The first record that the group has not committed; undefined if that is unknown. */
   readonly next: NextRecord | undefined;
-  /** The offset that its member fetches again and again, if its leader knows one. */
-  readonly repeated: number | undefined;
-  /** Whether an open transaction holds an offset of the group for this partition. */
-  readonly hasHeldOffset: boolean;
+  /** Names the open transaction that holds an offset of the group for this partition. */
+  readonly holder: string | undefined;
   /** Set if the group waits at the first record of an open transaction. */
   readonly transaction: { readonly offset: number; readonly name: string } | undefined;
 }
@@ -61,10 +59,6 @@ export const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
 const patienceMsOf = (group: GroupLag, partition: PartitionLag, watch: LagWatch): number =>
   Math.max(stuckMsOf(group), watch.rhythm.patienceMs(watch.workOf(partition)));
 
-/** The first offset that the group has not committed. It can be below the log start offset. */
-export const positionOf = ({ committed, end = 0, uncommitted }: PartitionLag): number =>
-  committed?.offset ?? end - uncommitted;
-
 /** A lag of only transaction markers or deleted records does not count. */
 export const isBehind = ({ lag, uncommitted, next }: ExaminedPartition): boolean =>
   (lag ?? uncommitted) > 0 && next !== null;
@@ -76,7 +70,7 @@ export const isPastUncommitted = ({ committed, uncommitted, end = 0 }: Partition
 const nextPlace = (each: ExaminedPartition): PartitionOffset => ({
   topic: each.topic,
   partition: each.partition,
-  offset: each.next?.offset ?? Math.max(each.start ?? 0, positionOf(each)),
+  offset: each.next?.offset ?? firstUnreadOffset(each),
 });
 
 export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition[], watch: LagWatch): LagCause[] {
@@ -122,15 +116,15 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
   }
   const standsMs = Math.min(watch.standsForMs(each), watch.freeForMs(each));
   if (standsMs < stuckMsOf(group)) return undefined;
-  if (each.hasHeldOffset) {
-    const text = `An open transaction holds an offset of the group for ${partitionName(each)}. It counts only when that transaction commits, and new members wait until it ends.`;
+  if (each.holder !== undefined) {
+    const text = `${each.holder} holds an offset of the group for ${partitionName(each)}. It counts only when that transaction commits, and new members wait until it ends.`;
     return { kind: 'open transaction', text };
   }
   if (member === undefined) {
     const text = `No member is assigned to ${partitionName(each)}. If the group no longer reads ${topic}, delete its offsets there.`;
     return isRebalancing(group.state) ? undefined : { kind: 'unassigned', text };
   }
-  const repeats = each.repeated !== undefined && each.repeated >= positionOf(each);
+  const repeats = each.repeated !== undefined && each.repeated >= firstUnreadOffset(each);
   const isOverdue =
     !each.mayBeIdle && Math.min(standsMs, watch.unoccupiedForMs(each)) >= patienceMsOf(group, each, watch);
   if (!repeats && !isOverdue) return undefined;

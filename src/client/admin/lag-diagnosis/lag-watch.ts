@@ -2,6 +2,7 @@ import { partitionName, type TopicPartition } from '../../partitions.ts';
 import type { GroupLag, PartitionLag } from '../lag.ts';
 import { CommitRhythm } from './commit-rhythm.ts';
 import type { NextRecord } from './next-records.ts';
+import { isRebalancing, RebalanceHistory } from './rebalance-history.ts';
 
 /** Two intervals of `auto.commit.interval.ms`. An offset that stands for a shorter time means nothing. */
 export const MIN_WATCH_MS = 10_000;
@@ -49,8 +50,6 @@ export interface Pace {
   readonly consumed: number;
 }
 
-export const isRebalancing = (state: string): boolean => /Rebalance|Assigning|Reconciling/.test(state);
-
 /** Remembers how a group has changed. Kafka's APIs tell only its present state. */
 export class LagWatch {
   readonly rhythm = new CommitRhythm();
@@ -58,10 +57,10 @@ export class LagWatch {
   #busyAt = new Map<string, number>();
   #firstMs: number | undefined;
   #nowMs = -Infinity;
-  #rebalanceTimes: number[] = [];
+  readonly #rebalances = new RebalanceHistory();
   #outsideCommitMs = -Infinity;
   #partitions = new Map<string, PartitionState>();
-  #last: { readonly state: string; readonly members: string; readonly epoch: number | undefined } | undefined;
+  #hadMembers = false;
   #rebalancesSinceMs: number | undefined;
 
   /** @param atMs `Clock.elapsed` before the group was read */
@@ -74,7 +73,8 @@ export class LagWatch {
     this.#nowMs = atMs;
     this.#firstMs ??= atMs;
     const hasMembers = group.members.length > 0;
-    const hadMembers = (this.#last?.members ?? '') !== '';
+    const hadMembers = this.#hadMembers;
+    this.#hadMembers = hasMembers;
     if (hasMembers) this.#outsideCommitMs = -Infinity;
     const states = new Map<string, PartitionState>();
     const backlogs = backlogsOf(group);
@@ -120,17 +120,17 @@ export class LagWatch {
       });
     }
     this.#partitions = states;
-    this.#rebalanceTimes = this.#rebalanceTimes.filter((ms) => ms >= atMs - WINDOW_MS);
-    if (this.#beginsRebalance(group, atMs)) this.#rebalanceTimes.push(atMs);
+    this.#rebalances.add(group, atMs);
+    this.#rebalancesSinceMs = isRebalancing(group.state) ? (this.#rebalancesSinceMs ?? atMs) : undefined;
   }
 
   get watchedMs(): number {
     return Math.min(WINDOW_MS, this.#nowMs - (this.#firstMs ?? 0));
   }
 
-  /** The number of rebalances that were seen to begin in `watchedMs`. */
+  /** The number of rebalances in `watchedMs` that have repeated themselves. */
   get rebalances(): number {
-    return this.#rebalanceTimes.length;
+    return this.#rebalances.repeatsSince(this.#nowMs - WINDOW_MS);
   }
 
   /** Whether consumers commit that assign partitions themselves, and so are no members. */
@@ -200,18 +200,6 @@ export class LagWatch {
   #stateAt(partition: PartitionLag): PartitionState | undefined {
     const state = this.#partitions.get(partitionName(partition));
     return state?.offset === partition.committed?.offset ? state : undefined;
-  }
-
-  #beginsRebalance({ state, epoch, ...group }: GroupLag, atMs: number): boolean {
-    const members = group.members
-      .map(({ memberId }) => memberId)
-      .sort()
-      .join();
-    const last = this.#last;
-    this.#last = { state, members, epoch };
-    this.#rebalancesSinceMs = isRebalancing(state) ? (this.#rebalancesSinceMs ?? atMs) : undefined;
-    if (last === undefined || isRebalancing(last.state)) return false;
-    return isRebalancing(state) || members !== last.members || epoch !== last.epoch;
   }
 }
 

@@ -68,9 +68,9 @@ export function verdictOf(
   if (has('no members')) return judged('no members', 'Nothing reads for the group.');
   if (has('stuck')) return judged('stuck', 'The group is stuck, so no end is in sight.');
   if (has('no commit')) return judged('no commit', 'The group may be stuck before its first commit.');
-  if (standing.some(({ transaction, hasHeldOffset }) => transaction !== undefined || hasHeldOffset))
+  if (standing.some(({ transaction, holder }) => (transaction ?? holder) !== undefined))
     return judged('blocked', 'The group waits for an open transaction.');
-  const course = behind.length === 0 ? stateAtEnd(partitions) : courseOf(group, behind, watch);
+  const course = behind.length === 0 ? stateAtEnd(partitions, has('deleted records')) : courseOf(group, behind, watch);
   // The rebalances of a restart stay in the watch after the group has recovered.
   if (has('rebalance loop') && (course.verdict === 'behind' || course.verdict === 'no partitions'))
     return judged('rebalancing', 'Rebalances keep the group from reading.');
@@ -81,8 +81,8 @@ export function verdictOf(
 
 /** What was seen of a partition that has no estimate. From outside, a slow consumer and a hung one look the same. */
 function doubtOf(each: ExaminedPartition, watch: LagWatch): string {
-  const [name, standsMs, waiting] = [partitionName(each), watch.standsForMs(each), each.lag ?? each.uncommitted];
-  const records = `${waiting.toLocaleString('en')} ${waiting === 1 ? 'record waits' : 'records wait'}`;
+  const [name, standsMs, { records: waiting, isExact }] = [partitionName(each), watch.standsForMs(each), each.unread];
+  const records = `${isExact ? '' : 'at most '}${waiting.toLocaleString('en')} ${waiting === 1 ? 'record waits' : 'records wait'}`;
   const text =
     standsMs < 1_000
       ? `No steady commits have been seen in ${name} yet, so there is no estimate.`
@@ -92,10 +92,11 @@ function doubtOf(each: ExaminedPartition, watch: LagWatch): string {
 }
 
 /** A member that fetches at the end may have begun there, or may have read all records without a commit and then reconnected. */
-function stateAtEnd(partitions: readonly ExaminedPartition[]): Verdict {
+function stateAtEnd(partitions: readonly ExaminedPartition[], hasMissedRecords: boolean): Verdict {
   if (partitions.length === 0) return judged('no partitions', 'The group has no offsets and no assignment.');
   const unproven = partitions.find((each) => isPastUncommitted(each) && (each.start ?? 0) < (each.end ?? 0));
-  if (unproven === undefined) return judged('caught up', 'The group has read all records.');
+  if (unproven === undefined)
+    return judged('caught up', hasMissedRecords ? 'No records wait for the group.' : 'The group has read all records.');
   return judged(
     'uncommitted',
     `The group has no commit in ${partitionName(unproven)}, and fetches at its end. It is unknown whether it has processed the earlier records.`,

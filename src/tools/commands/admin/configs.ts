@@ -1,14 +1,14 @@
 import { Command } from 'commander';
 import {
   allSucceeded,
-  alterConfigs,
   describeConfigs,
+  planConfigChange,
   withTopicId,
   type ConfigChange,
   type ConfigResource,
 } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
-import { defaultCommand, type Define } from '../session/action.ts';
+import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { assignment, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 
@@ -21,6 +21,17 @@ interface ResourceOptions {
   readonly clientMetrics?: string;
 }
 
+interface ChangeOptions extends ResourceOptions {
+  readonly execute?: boolean;
+}
+
+/** As for `ottla apply`. It is not 0, because a script would take the change for made. */
+const EXIT_PREVIEWED = 3;
+const EXECUTE = [
+  '--execute',
+  'needed if the change deletes records; otherwise it is only shown, with the exit code 3',
+] as const;
+
 export function configsCommand(define: Define): Command {
   const configs = new Command('configs').description('show and change the configs of topics, brokers and groups');
   define(defaultCommand(configs, 'list'), list)
@@ -29,8 +40,11 @@ export function configsCommand(define: Define): Command {
   define(configs.command('get <name...>'), get).description('show some configs');
   define(configs.command('set'), set)
     .description('change configs, and keep the others')
-    .argument('<name=value...>', 'the new values', repeated(assignment));
-  define(configs.command('unset <name...>'), unset).description('return configs to their defaults');
+    .argument('<name=value...>', 'the new values', repeated(assignment))
+    .option(...EXECUTE);
+  define(configs.command('unset <name...>'), unset)
+    .description('return configs to their defaults')
+    .option(...EXECUTE);
   for (const command of configs.commands)
     command
       .option('-t, --topic <topic>', 'of a topic')
@@ -107,25 +121,34 @@ async function get(session: Session, names: readonly string[], options: Resource
   await show(session, configs);
 }
 
-const set = (session: Session, values: readonly Assignment[], options: ResourceOptions): Promise<void> =>
+const set = (session: Session, values: readonly Assignment[], options: ChangeOptions): Promise<void> =>
   change(
     session,
-    resourceOf(options),
+    options,
     values.map(([name, value]) => ({ operation: 'set', name, value })),
   );
 
-const unset = (session: Session, names: readonly string[], options: ResourceOptions): Promise<void> =>
+const unset = (session: Session, names: readonly string[], options: ChangeOptions): Promise<void> =>
   change(
     session,
-    resourceOf(options),
+    options,
     names.map((name) => ({ operation: 'delete', name })),
   );
 
 /** Prints no values, because they can be secrets. */
-async function change(session: Session, resource: ConfigResource, changes: readonly ConfigChange[]): Promise<void> {
+async function change(session: Session, options: ChangeOptions, changes: readonly ConfigChange[]): Promise<void> {
+  const resource = resourceOf(options);
   const client = await session.client();
-  allSucceeded(await alterConfigs(client, [{ ...(await withTopicId(client, resource)), changes }]));
-  const changed = changes.map(({ name }) => name);
+  const { shown, run } = await planConfigChange(client, { ...(await withTopicId(client, resource)), changes });
+  const { effects, losesRecords } = shown;
+  const executed = options.execute === true || !losesRecords;
+  if (executed) await run();
+  else session.terminal.exitCode = EXIT_PREVIEWED;
+  const changed = executed ? changes.map(({ name }) => name) : [];
   const owner = resource.name === '' ? 'the cluster' : `${resource.type} ${resource.name}`;
-  await session.output.result({ ...resource, changed }, `Changed ${changed.join(', ')} of ${owner}.`);
+  await session.output.result(
+    { ...resource, changed, executed, effects },
+    effects.join('\n'),
+    executed ? `Changed ${changed.join(', ')} of ${owner}.` : `Nothing was changed. ${PREVIEW}`,
+  );
 }

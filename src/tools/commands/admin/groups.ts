@@ -5,13 +5,12 @@ import {
   deleteShareOffsets,
   describeGroups,
   durationText,
-  groupToReset,
   hiddenOffsetsWarning,
+  isNotBegun,
   partitionName,
   partitionsOf,
-  planOffsetReset,
-  resetObstacle,
-  resetOffsets,
+  planReset,
+  totalLag,
   type Client,
   type GroupLag,
   type TotalLag,
@@ -23,6 +22,7 @@ import { defaultCommand, PREVIEW, type Define } from '../session/action.ts';
 import { duration, listOf, pointInTime, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { emptyListNote } from './empty-list.ts';
+import { addSkip } from './skip.ts';
 import { watchGroup, watchGroups } from './lag-watching.ts';
 
 const TOPIC_FLAG = '-t, --topic <topic>';
@@ -53,8 +53,13 @@ export function groupsCommand(define: Define): Command {
       'negative to read records again',
       wholeNumber(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
     )
-    .option(TOPIC_FLAG, `${TOPIC_HELP} (default: all with a committed offset)`, repeated(selection))
+    .option(
+      TOPIC_FLAG,
+      `${TOPIC_HELP} (default: all partitions of the topics with a committed offset)`,
+      repeated(selection),
+    )
     .option('--execute', 'commit the offsets');
+  addSkip(groups, define);
   define(groups.command('delete <group...>'), remove).description('delete groups without members');
   define(groups.command('delete-offsets <group>'), removeOffsets)
     .description('delete the offsets of topics that the group no longer reads')
@@ -68,10 +73,21 @@ function reportUnknown({ output }: Session, { groupId, error, partitions }: Grou
     if (each.error !== undefined) output.fail(`the lag of group ${groupId} is unknown: ${each.error.message}`);
 }
 
-/** In JSON, `lag` is the sum over the partitions with a committed offset, and `lagAtMost` adds the records of the others. */
-const lagFields = ({ atLeast, atMost }: TotalLag) => ({ lag: atLeast ?? null, lagAtMost: atMost ?? null });
-const lagText = ({ lag, lagAtMost }: ReturnType<typeof lagFields>): string | number | null =>
-  lagAtMost !== null && lagAtMost > (lag ?? 0) ? `up to ${lagAtMost}` : lag;
+interface LagFields {
+  /** Without the partitions that a member reads without a commit. */
+  readonly lag: number | null;
+  readonly lagAtMost: number | null;
+  /** False if the two count offsets whose records were not read. */
+  readonly isExact: boolean;
+}
+
+const lagFields = ({ atLeast, atMost, isExact }: TotalLag): LagFields => ({
+  lag: atLeast ?? null,
+  lagAtMost: atMost ?? null,
+  isExact,
+});
+const lagText = ({ lag, lagAtMost, isExact }: LagFields): string | number | null =>
+  lagAtMost !== null && (lagAtMost > (lag ?? 0) || !isExact) ? `up to ${lagAtMost}` : lag;
 
 async function list(session: Session, { watch = 0 }: { readonly watch?: number }): Promise<void> {
   const { groups, error, verdicts } = await watchGroups(session, watch);
@@ -91,7 +107,7 @@ async function list(session: Session, { watch = 0 }: { readonly watch?: number }
     session.output.note('With --watch 10s, the list tells whether a group that is behind is stuck.');
   await session.output.list(
     rows,
-    ({ lagAtMost, ...row }) => ({ ...row, lag: lagText({ lag: row.lag, lagAtMost }) }),
+    ({ lagAtMost, isExact, ...row }) => ({ ...row, lag: lagText({ lag: row.lag, lagAtMost, isExact }) }),
     error === undefined ? await emptyListNote(session, rows, 'Group', 'There are no groups.') : 'No group was found.',
   );
 }
@@ -102,13 +118,14 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
   const coordinator = group.coordinator?.nodeId;
   const lags = lagFields(group.total);
   reportUnknown(session, group);
-  const partitions = group.partitions.map(({ topic, partition, committed, end = null, lag = null, member }) => ({
-    topic,
-    partition,
-    committed: committed?.offset ?? null,
-    end,
-    lag,
-    member: member?.memberId ?? null,
+  const partitions = group.partitions.map((each) => ({
+    topic: each.topic,
+    partition: each.partition,
+    committed: each.committed?.offset ?? null,
+    end: each.end ?? null,
+    ...lagFields(totalLag([each])),
+    isNotBegun: isNotBegun(each),
+    member: each.member?.memberId ?? null,
   }));
   await session.output.result(
     { group: groupId, type, state, assignor, coordinator, ...lags, members, partitions, diagnosis },
@@ -133,9 +150,14 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
         standby: each.standbyTasks?.join(' '),
       }),
     })),
-    partitions.map((each, at) => {
+    partitions.map(({ lagAtMost, isExact, isNotBegun, ...each }, at) => {
       const behindMs = diagnosis.partitions[at]?.behindMs ?? null;
-      return { ...each, behind: behindMs === null ? null : durationText(behindMs) };
+      return {
+        ...each,
+        committed: isNotBegun ? 'not begun' : each.committed,
+        lag: lagText({ lag: each.lag, lagAtMost, isExact }),
+        behind: behindMs === null ? null : durationText(behindMs),
+      };
     }),
     [diagnosis.summary, ...diagnosis.causes.map(({ text }) => `- ${text}`), ...diagnosis.unchecked].join('\n'),
   );
@@ -185,26 +207,29 @@ async function reset(session: Session, groupId: string, options: ResetOptions): 
   const { topic, execute: executed = false } = options;
   const strategy = strategyOf(options, session.environment.clock.now());
   const client = await session.client();
-  const group = await groupToReset(client, groupId);
-  const plan = await planOffsetReset(client, group, strategy, topic && (await selected(client, topic)));
+  const partitions = topic && (await selected(client, topic));
+  const { shown, commit } = await planReset(client, { group: groupId, strategy, partitions });
   const warning = topic === undefined ? await hiddenOffsetsWarning(client) : undefined;
   if (warning !== undefined) session.output.note(warning);
-  if (plan.length === 0) throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
-  const results = executed ? await resetOffsets(client, group, plan) : [];
-  const obstacle = resetObstacle(group);
-  if (obstacle !== undefined) session.output.note(obstacle.message);
+  if (shown.offsets.length === 0)
+    throw new Error(`group ${groupId} has no committed offsets; name a topic with --topic`);
+  if (executed && shown.obstacle !== undefined) throw new Error(shown.obstacle);
+  const results = executed ? await commit() : [];
+  if (shown.obstacle !== undefined) session.output.note(shown.obstacle);
   const offsets = session.output
-    .succeeded(plan.map((each, index) => ({ ...each, error: results[index]?.error })))
-    .map(({ topic, partition, current = null, offset, end }) => ({
+    .succeeded(shown.offsets.map((each, index) => ({ ...each, error: results[index]?.error })))
+    .map(({ topic, partition, current, offset, unread: { records, isExact } }) => ({
       topic,
       partition,
       old: current,
       new: offset,
-      lag: end - offset,
+      lag: records,
+      isExact,
     }));
   await session.output.result(
-    { group: groupId, executed, offsets },
-    offsets,
+    { group: groupId, executed, offsets, effects: shown.effects },
+    offsets.map(({ isExact, ...row }) => ({ ...row, lag: isExact ? row.lag : `up to ${row.lag}` })),
+    shown.effects.join('\n'),
     executed ? `Committed ${counted(offsets.length, 'offset')}.` : PREVIEW,
   );
 }

@@ -9,6 +9,8 @@ import {
   type Verdict,
   LagWatch,
   MIN_WATCH_MS,
+  QUICK_COUNT,
+  RecordCounter,
   type GroupLag,
   type LagDiagnosis,
 } from '../../../client/index.ts';
@@ -28,18 +30,19 @@ export async function watchGroup(
   const client = await session.client();
   const watch = new LagWatch();
   const firstMs = client.clock.elapsed();
-  const read = async (atMs: number): Promise<GroupLag> => {
-    const [group] = allSucceeded(await groupLags(client, [groupId])) as [GroupLag];
+  const read = async (atMs: number, counter?: RecordCounter): Promise<GroupLag> => {
+    const [group] = allSucceeded(await groupLags(client, [groupId], { counter })) as [GroupLag];
     watch.add(group, atMs);
     return group;
   };
-  let group = await read(firstMs);
+  let group = await read(firstMs, new RecordCounter(client));
   const diagnosis = await diagnoseLag(client, group, watch);
   const behindMs = group.total.lag === undefined ? Infinity : (diagnosis.behindMs ?? Infinity);
   const isBehind = group.members.length > 0 && (group.total.atMost ?? 0) > 0 && behindMs >= MIN_WATCH_MS;
   const forMs = watchMs ?? (isBehind && !session.output.isJson ? MIN_WATCH_MS : 0);
   if (forMs === 0) return { group, diagnosis };
-  await repeat(session, firstMs, forMs, async (atMs) => void (group = await read(atMs)));
+  await repeat(session, firstMs, forMs, read);
+  group = await read(client.clock.elapsed(), new RecordCounter(client));
   return { group, diagnosis: await diagnoseLag(client, group, watch) };
 }
 
@@ -55,13 +58,14 @@ export async function watchGroups(
     watches.set(groupId, watch);
     return watch;
   };
-  const read = async (atMs: number): Promise<AllGroupLags> => {
-    const all = await allGroupLags(client);
+  const read = async (atMs: number, counter?: RecordCounter): Promise<AllGroupLags> => {
+    const all = await allGroupLags(client, { counter });
     for (const group of all.groups) watchOf(group).add(group, atMs);
     return all;
   };
-  let all = await read(client.clock.elapsed());
-  await repeat(session, client.clock.elapsed(), forMs, async (atMs) => void (all = await read(atMs)));
+  if (forMs > 0) await read(client.clock.elapsed());
+  await repeat(session, client.clock.elapsed(), forMs, read);
+  const all = await read(client.clock.elapsed(), new RecordCounter(client, QUICK_COUNT));
   return { ...all, verdicts: await judgeGroups(client, all.groups, watchOf) };
 }
 
@@ -69,7 +73,7 @@ async function repeat(
   session: Session,
   firstMs: number,
   forMs: number,
-  read: (atMs: number) => Promise<void>,
+  read: (atMs: number) => Promise<unknown>,
 ): Promise<void> {
   if (forMs === 0) return;
   const { clock } = await session.client();

@@ -4,18 +4,21 @@ import {
   createPartitions,
   createTopics,
   currentTopicId,
-  deleteTopics,
   describeConfigs,
   describeTiers,
   describeTopics,
   emptyTopic,
-  isMissingTopic,
+  byPartition,
+  describeNewestTopics,
   hasTiers,
   isRemoteUnknown,
   type KafkaError,
   listOffsets,
   partitionName,
   spareReplicaWarning,
+  storedRecords,
+  storedText,
+  storedTotal,
   type TopicDescription,
 } from '../../../client/index.ts';
 import { configSource } from '../../../config/index.ts';
@@ -27,7 +30,8 @@ import { defaultCommand, type Define } from '../session/action.ts';
 import { assignment, listOf, repeated, UsageError, wholeNumber, type Assignment } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
 import { emptyListNote } from './empty-list.ts';
-import { deleteMatching, topicPattern } from './matching-topics.ts';
+import { deleteCounted, deleteMatching, topicPattern } from './topic-deletion.ts';
+import { addSendBack } from './send-back.ts';
 
 export function topicsCommand(define: Define): Command {
   const topics = new Command('topics').description('list, describe, create, empty, move and delete topics');
@@ -57,6 +61,7 @@ export function topicsCommand(define: Define): Command {
     .option('--if-exists', 'skip missing topics')
     .option('--match <regex>', 'instead of names: preview all topics whose whole name matches', topicPattern)
     .option('--execute', 'with --match: delete them');
+  addSendBack(topics, define);
   addReplicaCommands(topics, define);
   return topics;
 }
@@ -189,8 +194,28 @@ async function empty(
   options: { readonly partition?: readonly number[]; readonly before?: number },
 ): Promise<void> {
   const { partition: partitions, before } = options;
-  const results = await emptyTopic(await session.client(), topic, { partitions, before });
-  await session.output.changes(results, (each) => `${partitionName(each)} starts at offset ${each.offset}.`);
+  const client = await session.client();
+  const [seen] = allSucceeded(await describeTopics(client, [topic])) as [TopicDescription];
+  const chosen = seen.partitions.filter(({ partition }) => partitions?.includes(partition) !== false);
+  const storedOf = byPartition(await storedRecords(client, chosen, before));
+  const results = await emptyTopic(client, topic, {
+    partitions: partitions ?? chosen.map(({ partition }) => partition),
+    before,
+    topicId: seen.id,
+  });
+  await session.output.changes(
+    results.map((each) => {
+      const stored = storedOf(each);
+      const total = stored && storedTotal([stored]);
+      // Records can have arrived since the count.
+      const later = before === undefined ? each.offset - (stored?.end ?? 0) : 0;
+      return {
+        ...each,
+        deleted: total && later > 0 ? { ...total, records: total.records + later, isExact: false } : total,
+      };
+    }),
+    (each) => `Deleted ${storedText(each.deleted)}. ${partitionName(each)} starts at offset ${each.offset}.`,
+  );
 }
 
 interface DeleteOptions {
@@ -206,9 +231,8 @@ async function remove(
 ): Promise<void> {
   if ((match === undefined) === (names.length === 0)) throw new UsageError('name the topics, or give --match');
   if (match !== undefined) return deleteMatching(session, match, execute);
-  const results = await deleteTopics(await session.client(), names);
-  await session.output.changes(
-    results.filter(({ error }) => !ifExists || !isMissingTopic(error?.code)),
-    ({ name }) => `Deleted ${name}.`,
-  );
+  const client = await session.client();
+  // Controllers do not answer Metadata.
+  const seen = client.reachesControllers ? [] : await describeNewestTopics(client, names);
+  await deleteCounted(session, names, seen, ifExists);
 }

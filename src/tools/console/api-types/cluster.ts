@@ -37,19 +37,29 @@ export interface TopicRow {
   readonly offline: number;
 }
 
-/** Null where the user has no right to the figure, or no broker tells it. */
-export interface TopicFigures {
+/** Unless `isExact`, `records` is an upper limit. */
+export interface RecordCount {
+  readonly records: number;
+  readonly isExact: boolean;
+}
+
+/** The records that a group has not read. */
+export interface ShownLag {
+  /** Null unless it is known exactly. */
+  readonly lag: number | null;
+  /** Null if no limit is known. */
+  readonly atMost: number | null;
+}
+
+/** Null where the user has no right to the figure, or no broker tells it. The lag is that of the group that is furthest behind. */
+export interface TopicFigures extends ShownLag {
   readonly name: string;
   /** The distance between the first and the last offsets. */
-  readonly records: number | null;
+  readonly offsets: number | null;
   /** Of the leaders. */
   readonly bytes: number | null;
   /** Records per second. */
   readonly rate: number | null;
-  /** Of the group that is furthest behind. */
-  readonly lag: number | null;
-  /** Tells an unknown lag from that of a topic which no group reads. */
-  readonly isLagUnknown: boolean;
 }
 
 export interface Judged {
@@ -59,15 +69,12 @@ export interface Judged {
   readonly rank: number;
 }
 
-export interface GroupRow extends Judged {
+export interface GroupRow extends Judged, ShownLag {
   readonly id: string;
   readonly kind: string;
   readonly state: string;
   readonly members: number | null;
   readonly topics: readonly string[];
-  readonly lag: number | null;
-  /** With the records of partitions that have no committed offset; null if an offset is unknown. */
-  readonly atMost: number | null;
 }
 
 export interface Overview {
@@ -98,6 +105,8 @@ export interface Overview {
   readonly produced: History;
   readonly consumed: History;
   readonly lag: History;
+  /** False if the last lag has offsets whose records were not counted. */
+  readonly isLagExact: boolean;
   /** Only where partitions without a committed offset leave the lag unknown. */
   readonly lagAtMost: History;
 }
@@ -115,6 +124,8 @@ export interface TieredPartitionRow extends PartitionRow {
 
 export interface Topic {
   readonly id: string;
+  /** Null if a partition does not answer. */
+  readonly count: RecordCount | null;
   readonly isInternal: boolean;
   /** The reason why it is unknown whether a schema registry or Kafka Connect keeps its state in the topic. */
   readonly doubt: string | null;

@@ -1,5 +1,5 @@
 /** Groups and transactions. */
-import type { Judged } from './cluster.ts';
+import type { Judged, RecordCount, ShownLag } from './cluster.ts';
 import type { Plan } from './plans.ts';
 import type { RecordPlace, RecordRow } from './records.ts';
 
@@ -12,15 +12,14 @@ export interface Member {
   readonly assignment: readonly { readonly name: string; readonly partitions: readonly number[] }[];
 }
 
-export interface Progress {
+export interface Progress extends ShownLag {
   readonly topic: string;
   readonly partition: number;
   /** The committed offset; in a share group, the start offset. */
   readonly offset: number | null;
   readonly end: number | null;
-  readonly lag: number | null;
-  /** The records of a partition without a committed offset. */
-  readonly uncommitted: number;
+  /** Whether it has records, and neither a commit nor a member. */
+  readonly isNotBegun: boolean;
   readonly clientIds: readonly string[];
 }
 
@@ -56,14 +55,18 @@ export interface Reset {
   readonly to: 'earliest' | 'latest' | 'offset' | 'time' | 'shift';
   /** The offset, the time in ms, or the distance. */
   readonly value?: number | undefined;
-  /** By default all partitions with an offset. */
+  /** By default all topics in which the group has offsets. */
   readonly topic?: string | undefined;
   /** Of `topic`; by default all. */
   readonly partitions?: readonly number[] | undefined;
 }
 
 export interface ResetPlan extends Plan {
-  readonly offsets: readonly (RecordPlace & { readonly current: number | null; readonly end: number })[];
+  readonly offsets: readonly (RecordPlace & {
+    readonly current: number | null;
+    readonly passed: RecordCount;
+    readonly unread: RecordCount;
+  })[];
 }
 
 /** Moves a group past the record at `offset`. The plan fills in what is missing, as far as that is certain. */
@@ -80,7 +83,7 @@ export interface Skip {
 
 export interface SkipPlan extends Plan {
   /** The partitions with uncommitted records. */
-  readonly waiting: readonly (Omit<RecordPlace, 'offset'> & { readonly records: number })[];
+  readonly waiting: readonly (Omit<RecordPlace, 'offset'> & { readonly records: string })[];
   readonly place?: Omit<RecordPlace, 'offset'> | undefined;
   /** Whether the group has no commit in that partition. */
   readonly needsFirst: boolean;

@@ -1,7 +1,7 @@
 /** What a change will do. The server computes a plan, a dialog shows it, and `confirm` runs exactly that plan. */
 
 export interface Plan {
-  /** Names the plan in `confirm`, once. */
+  /** Names the plan in `confirm`. It runs once, however often it is confirmed. */
   readonly planId: string;
   /** Whole sentences. */
   readonly effects: readonly string[];
@@ -12,15 +12,3 @@ export interface Plan {
 
 /** The sentence about the result; or, if the plan no longer holds and nothing was changed, the plan that holds now. */
 export type Confirmation = { readonly done: string } | { readonly plan: Plan };
-
-export interface DeletionPlan extends Plan {
-  /** The sum of the end offsets. */
-  readonly written: number;
-  /** Whether the plan includes the records that arrive until the deletion. */
-  readonly isWritten: boolean;
-}
-
-export interface ConfigPlan extends Plan {
-  /** The time for which the ages of records are computed. */
-  readonly atMs: number;
-}

@@ -1,3 +1,5 @@
+import type { RecordCount } from '../api.ts';
+
 export const NONE = '–';
 
 type Figure = number | null | undefined;
@@ -17,6 +19,9 @@ export function short(value: Figure): string {
 }
 
 export const rate = (value: Figure): string => (typeof value === 'number' ? `${short(value)}/s` : NONE);
+/** Such as `1,200` or `up to 1,200`. */
+export const bounded = ({ records, isExact }: RecordCount): string => `${isExact ? '' : 'up to '}${count(records)}`;
+
 export const counted = (value: number, noun: string): string => `${count(value)} ${noun}${value === 1 ? '' : 's'}`;
 
 /** Null if one of the values is unknown. */

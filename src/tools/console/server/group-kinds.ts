@@ -5,15 +5,19 @@ import {
   allSucceeded,
   byTopic,
   groupLags,
+  isNotBegun,
   partitionName,
   totalLag,
   type AllGroupLags,
   type Client,
   type GroupLag,
+  type LagOptions,
   type MemberDescription,
+  type RecordCounter,
+  type TotalLag,
   type Verdict,
 } from '../../../client/index.ts';
-import type { Group, GroupRow, Member } from '../api.ts';
+import type { Group, GroupRow, Member, ShownLag } from '../api.ts';
 import { failureOf } from './refusal.ts';
 
 /** Tasks have names such as `0_1`: the subtopology and the partition. */
@@ -32,6 +36,11 @@ function memberOf(member: MemberDescription): Member {
   return { id, instanceId, clientId, host, assignment };
 }
 
+export const shownLag = ({ lag, atMost, isExact }: TotalLag): ShownLag => ({
+  lag: isExact ? (lag ?? null) : null,
+  atMost: atMost ?? null,
+});
+
 export function groupOf({ groupId: id, type: kind, state, assignor, members, partitions }: GroupLag): Group {
   // In a share group, several members read one partition.
   const readers = groupBy(
@@ -41,16 +50,24 @@ export function groupOf({ groupId: id, type: kind, state, assignor, members, par
   return {
     ...{ id, kind, state, assignor },
     members: members.map(memberOf),
-    partitions: partitions.map(({ topic, partition, committed, end = null, lag = null, uncommitted }) => ({
-      ...{ topic, partition, offset: committed?.offset ?? null, end, lag, uncommitted },
-      clientIds: readers.get(partitionName({ topic, partition }))?.map(({ clientId }) => clientId) ?? [],
-    })),
+    partitions: partitions.map((each) => {
+      const { topic, partition, committed, end = null } = each;
+      return {
+        topic,
+        partition,
+        offset: committed?.offset ?? null,
+        end,
+        ...shownLag(totalLag([each])),
+        isNotBegun: isNotBegun(each),
+        clientIds: readers.get(partitionName(each))?.map(({ clientId }) => clientId) ?? [],
+      };
+    }),
   };
 }
 
 /** Leaves out the groups that the user may not describe. */
-export async function readAllGroups(client: Client, endOffsetsMs?: number): Promise<AllGroupLags> {
-  const { groups, error } = await allGroupLags(client, endOffsetsMs);
+export async function readAllGroups(client: Client, options: LagOptions): Promise<AllGroupLags> {
+  const { groups, error } = await allGroupLags(client, options);
   return {
     groups: groups.filter((group) => group.error === undefined || failureOf(group.error).kind !== 'denied'),
     error,
@@ -58,8 +75,8 @@ export async function readAllGroups(client: Client, endOffsetsMs?: number): Prom
 }
 
 /** Rejects if the group is missing, the user may not describe it, or its coordinator does not answer. */
-export async function readGroup(client: Client, groupId: string): Promise<GroupLag> {
-  const [group] = allSucceeded(await groupLags(client, [groupId]));
+export async function readGroup(client: Client, groupId: string, counter?: RecordCounter): Promise<GroupLag> {
+  const [group] = allSucceeded(await groupLags(client, [groupId], { counter }));
   return group as GroupLag;
 }
 
@@ -83,7 +100,7 @@ function groupRow(
   topic: string | undefined,
 ): GroupRow {
   const partitions = group.partitions.filter((each) => each.topic === (topic ?? each.topic));
-  const { lag = null, atMost = null } = topic === undefined ? group.total : totalLag(partitions, error);
+  const { lag, atMost } = shownLag(topic === undefined ? group.total : totalLag(partitions, error));
   return {
     id: groupId,
     kind: type,

@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
-import { originOf, reasonOf, type Column } from '../../readable-records/index.ts';
+import { originOf, reasonOf } from '../../../client/index.ts';
+import type { Column } from '../../readable-records/index.ts';
 import { decodedJson, type Decoded } from '../../../services/serde/index.ts';
 import type { Content, Format, Preview, RecordDetail, RecordRow } from '../api.ts';
 import type { ViewedRecord } from './internal-records.ts';

@@ -10,6 +10,7 @@ import {
   type Client,
   type GroupLag,
   type LogDirDescription,
+  type RecordCounter,
   type TopicDescription,
   type TopicPartition,
 } from '../../../client/index.ts';
@@ -35,13 +36,15 @@ export interface Sample {
   readonly groups: AllGroupLags | Error;
 }
 
-export async function takeSample(client: Client): Promise<Sample> {
+export async function takeSample(client: Client, counter: RecordCounter): Promise<Sample> {
   const beganMs = client.clock.elapsed();
   const described = await describeTopics(client);
   const isAnyOffline = described.some(({ partitions }) => partitions.some(({ leader }) => leader < 0));
   const [directories, groups] = await Promise.all([
     describeLogDirs(client).catch(leftOut),
-    readAllGroups(client, isAnyOffline ? FIGURE_MS : undefined).catch((error: Error) => leftOut(error) ?? error),
+    readAllGroups(client, { counter, topics: described, endOffsetsMs: isAnyOffline ? FIGURE_MS : undefined }).catch(
+      (error: Error) => leftOut(error) ?? error,
+    ),
   ]);
   const topics = await measureTopics(client, described, directories);
   return { atMs: client.clock.now(), beganMs, topics, directories, groups };

@@ -5,6 +5,8 @@ import {
   isReset,
   judgeGroups,
   LagWatch,
+  QUICK_COUNT,
+  RecordCounter,
   type Client,
   type GroupLag,
   type Health,
@@ -46,6 +48,8 @@ interface Point {
 
 /** Takes samples of a cluster while a user looks at it, and keeps their history. */
 export class Sampler {
+  /** For the views of the session too. */
+  readonly counter: RecordCounter;
   readonly #client: Client;
   readonly #controllerLane: Lane;
   readonly #resets: () => number;
@@ -68,6 +72,7 @@ export class Sampler {
   constructor(client: Client, resets: () => number) {
     this.#resets = resets;
     this.#client = client;
+    this.counter = new RecordCounter(client, QUICK_COUNT);
     this.#controllerLane = client.lane();
   }
 
@@ -98,6 +103,7 @@ export class Sampler {
   /** The user has changed the cluster, and expects to see it. */
   outdate(): void {
     this.#changes++;
+    this.counter.outdate();
     this.#freshUntilMs = 0;
     this.#taking = undefined;
   }
@@ -150,7 +156,7 @@ export class Sampler {
   #take(): Promise<Sample> {
     const { clock } = this.#client;
     const [beganMs, changes] = [clock.elapsed(), this.#changes];
-    return (this.#taking ??= takeSample(this.#client)
+    return (this.#taking ??= takeSample(this.#client, this.counter)
       .then(async (sample) => {
         if (changes !== this.#changes) return sample;
         await this.#additions.run(() => this.#add(sample));

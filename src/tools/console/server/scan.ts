@@ -73,6 +73,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
   // A regular expression can take long for a small record.
   const paceBytes = searchIn(input).includes('~') ? 0 : PACE_BYTES;
   const looksInside = searchIn(input) !== '' || input.has('columns');
+  const unread = new Set<string>();
   const replacements = new Replacements();
   const reading = {
     onGap: replacements.onGap,
@@ -94,7 +95,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
       let bytes = 0;
       for (const record of shown) {
         if (filter.passes(record)) selected.push(record);
-        if (filter.isUndecided(record)) gaps.add(`The fields of some records are unknown: ${UNREAD_FIELDS}.`);
+        if (filter.isUndecided(record)) unread.add(`The search leaves out records without fields: ${UNREAD_FIELDS}.`);
         if ((bytes += sizeOf(record)) < paceBytes) continue;
         bytes = 0;
         await pace();
@@ -106,7 +107,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
       ranges: forPage(ranges),
       rest: forPage(left),
       later: forPage(replacements.takeAfter(ranges)),
-      notes: [...new Set([...gaps, ...undecoded, ...hints])],
+      notes: [...new Set([...gaps, ...undecoded, ...unread, ...hints])],
       gaps: [...gaps],
     }),
   };

@@ -1,4 +1,4 @@
-import { isLoopback, systemClock, type Slots } from '../../../base/index.ts';
+import { isLoopback, systemClock, type Clock, type Slots } from '../../../base/index.ts';
 import { Client, type Transport } from '../../../client/index.ts';
 import { checkCredentials, registryOf, transportOf, type Identity } from '../../caller/index.ts';
 import { Schemas } from '../../readable-records/index.ts';
@@ -8,7 +8,7 @@ import type { ConsoleTarget } from '../target.ts';
 import type { DeclaredSecrets } from './connect/declared-secrets.ts';
 import { KeptValues } from './kept-values.ts';
 import type { MoveRun } from './move-run.ts';
-import { PlanStore } from './plans/plan-store.ts';
+import { PlanStore } from './plan-store.ts';
 import { Sampler } from './sampler.ts';
 import { Sight } from './sight.ts';
 
@@ -24,6 +24,8 @@ export interface SharedState {
   /** One step of dead letters is sent at a time, so that each sees the notes of the one before. */
   readonly resending: Slots;
   readonly declaredSecrets: DeclaredSecrets;
+  /** Of the changes that have run, by their random ids. */
+  readonly results: Map<string, Promise<string>>;
 }
 
 /** The connections of one user to the cluster and the schema registry. All of them have that user's rights. */
@@ -40,7 +42,7 @@ export class Session {
   readonly moveRun: MoveRun;
   readonly resending: Slots;
   readonly declaredSecrets: DeclaredSecrets;
-  readonly plans = new PlanStore();
+  readonly plans: PlanStore;
   /** The next step of each import. */
   readonly imports = new KeptValues<() => Promise<ImportStep>>();
   /** For each preview or sending of dead letters, the original records that it has met. */
@@ -50,9 +52,14 @@ export class Session {
   readonly #transport: Transport;
   #registry: Promise<RegistryClient> | undefined;
 
-  constructor(target: ConsoleTarget, { moveRun, resending, declaredSecrets }: SharedState, identity: Identity) {
+  constructor(
+    target: ConsoleTarget,
+    { moveRun, resending, declaredSecrets, results }: SharedState,
+    identity: Identity,
+  ) {
     this.target = target;
     this.identity = identity;
+    this.plans = new PlanStore(results);
     this.moveRun = moveRun;
     this.resending = resending;
     this.declaredSecrets = declaredSecrets;
@@ -68,7 +75,9 @@ export class Session {
     const { address } = this.identity;
     // Brokers see the address of the console, so the client id carries that of the browser into their audit logs.
     const clientId = isLoopback(address) ? CLIENT.clientId : `${CLIENT.clientId}@${address}`;
-    return new Client({ ...CLIENT, clientId, transport: this.#transport, timeoutMs: ACTION_MS });
+    // Records get the time of a test broker, whose retention would otherwise delete them as too old.
+    const clock: Clock = { ...systemClock, now: () => (this.target.control ?? systemClock).now() };
+    return new Client({ ...CLIENT, clock, clientId, transport: this.#transport, timeoutMs: ACTION_MS });
   }
 
   registry(): Promise<RegistryClient> {

@@ -27,6 +27,7 @@ export class Sessions {
     moveRun: new MoveRun(),
     resending: new Slots(1),
     declaredSecrets: new DeclaredSecrets(),
+    results: new Map(),
   };
   /** In the order of their last use. */
   readonly #entries = new Map<string, Entry>();

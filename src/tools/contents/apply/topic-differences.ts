@@ -2,6 +2,7 @@ import { counted } from '../../../base/index.ts';
 import {
   allSucceeded,
   alterConfigs,
+  configLosses,
   createPartitions,
   createTopics,
   describeConfigs,
@@ -16,7 +17,7 @@ import {
   type Outcome,
   type TopicDescription,
 } from '../../../client/index.ts';
-import { configSource, deletesRecords, topicConfigs } from '../../../config/index.ts';
+import { configSource, topicConfigs } from '../../../config/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import type { Cluster, Difference } from './difference.ts';
 
@@ -39,7 +40,7 @@ class Changes<T> {
   }
 
   /** Call the result after all changes are added. It asks the brokers whether they would accept the change. */
-  add(resource: string, text: string, change: T): Unchecked {
+  add(resource: string, text: string, change: T): () => Promise<Difference> {
     const at = this.#all.push(change) - 1;
     return async () => {
       const error = (await (this.#checking ??= this.#send(this.#all, { validateOnly: true })))[at]?.error;
@@ -100,7 +101,7 @@ export async function topicDifferences(cluster: Cluster, topics: readonly NewTop
       unchecked.push(
         creations.add(`topic ${topic.name}`, creationText(topic) + (isLowered ? ` (${lowered})` : ''), topic),
       );
-    else unchecked.push(...ofPartitions(growths, topic, actual), ...ofConfigs(alterations, topic, entries));
+    else unchecked.push(...ofPartitions(growths, topic, actual), ...ofConfigs(client, alterations, topic, entries));
   }
   const differences: Difference[] = [];
   for (const each of unchecked) differences.push(typeof each === 'function' ? await each() : each);
@@ -164,6 +165,7 @@ function canonical(name: string, value: string): string {
 }
 
 function ofConfigs(
+  client: Client,
   alterations: Alterations,
   { name: topic, configs }: NewTopic,
   entries: readonly ConfigEntry[],
@@ -193,9 +195,15 @@ function ofConfigs(
     .filter(({ name, value, from }) => !isSet(name) || canonical(name, value) !== canonical(name, from));
   if (changes.length === 0) return kept;
   const texts = changes.map(
-    ({ name, value, from }) =>
-      `${name}=${value} (now ${from && !isSet(name) ? 'the default ' : ''}${from || 'unset'}${deletesRecords(name, from, value) ? '; the brokers may then delete records' : ''})`,
+    ({ name, value, from }) => `${name}=${value} (now ${from && !isSet(name) ? 'the default ' : ''}${from || 'unset'})`,
   );
   // One change, because a config can be valid only together with another.
-  return [alterations.add(resource, `set ${texts.join(', ')}`, { type: 'topic', name: topic, changes }), ...kept];
+  const request = { type: 'topic', name: topic, changes } as const;
+  const check = alterations.add(resource, `set ${texts.join(', ')}`, request);
+  const withLosses = async (): Promise<Difference> => {
+    const difference = await check();
+    const { sentences } = difference.kind === 'change' ? await configLosses(client, request) : { sentences: [] };
+    return { ...difference, text: [difference.text, sentences.join(' ')].filter(Boolean).join('. ') };
+  };
+  return [withLosses, ...kept];
 }

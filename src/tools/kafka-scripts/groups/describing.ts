@@ -40,7 +40,9 @@ export async function describe(client: Client, options: GroupOptions, session: S
 }
 
 /** The members with the most partitions come first, unassigned partitions last. */
-function offsetLines({ groupId, members, partitions }: GroupLag, isVerbose: boolean): string[] {
+function offsetLines({ groupId, members, ...group }: GroupLag, isVerbose: boolean): string[] {
+  // Kafka leaves out the partitions that have neither a commit nor a member.
+  const partitions = group.partitions.filter(({ committed, member }) => (committed ?? member) !== undefined);
   if (partitions.length === 0) return [];
   const byMember = groupBy(partitions, ({ member }) => member?.memberId);
   const ordered = members.toSorted((one, other) => other.assignment.length - one.assignment.length);

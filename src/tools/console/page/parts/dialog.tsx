@@ -113,6 +113,8 @@ export function Form({
           class={isDangerous === true ? 'is-dangerous' : 'is-primary'}
           disabled={isBlocked}
           aria-busy={state.isBusy}
+          // The action of the first click of a double click can have ended before the second.
+          onClick={(event) => event.detail > 1 && event.preventDefault()}
         >
           {action}
         </button>

@@ -1,8 +1,8 @@
 /** A form whose fields ask the server for a plan, and whose button confirms the plan that it shows. */
 import type { ComponentChildren, JSX } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { Plan, PlanCalls } from '../../api.ts';
-import { call, LIVE_MS, useCall, type Output } from '../calls.ts';
+import { call, failureOf, LIVE_MS, useCall, type Output } from '../calls.ts';
 import { Form, openDialog, type Values } from './dialog.tsx';
 import { Notice, sentence, Skeleton } from './states.tsx';
 
@@ -24,6 +24,7 @@ export function PlanForm<Name extends keyof PlanCalls>(props: PlanFormProps<Name
   const [version, setVersion] = useState(0);
   const { data, failure } = useCall(name, input, undefined, version);
   const [replaced, setReplaced] = useState<{ readonly of: Plan | undefined; readonly by: Plan }>();
+  const unanswered = useRef<Plan>(undefined);
   const isReplaced = data !== undefined && replaced?.of === data;
   const plan = (isReplaced ? replaced.by : data) as (Output<Name> & Plan) | undefined;
   // Only a plan that cannot be confirmed is renewed, so that none changes while the user reads it.
@@ -33,8 +34,13 @@ export function PlanForm<Name extends keyof PlanCalls>(props: PlanFormProps<Name
   }, [plan]);
   const confirm = async (): Promise<string | undefined> => {
     const result = await call('confirm', { planId: plan?.planId ?? '' }).catch((error: Error) => {
-      setVersion(version + 1);
-      throw error;
+      // The change may have been made. A new preview would offer it again, such as a second shift.
+      if (failureOf(error).kind === 'gone') unanswered.current = plan;
+      if (unanswered.current !== plan) {
+        setVersion(version + 1);
+        throw error;
+      }
+      throw new Error(`${sentence(error.message)} The change may have been made. This button does not make it twice.`);
     });
     if ('plan' in result) return void setReplaced({ of: data, by: result.plan });
     onDone?.();

@@ -6,10 +6,11 @@ import { confirm, Field, Form, openDialog, type Values } from '../parts/dialog.t
 import { Badge, Button, Card, Filter, Page, Tabs, useFilter } from '../parts/layout.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
-import { link } from '../route.ts';
+import { link, replaceQuery, useRoute } from '../route.ts';
 import { aclText, openAcl } from './new-acl.tsx';
 
 const TABS = { users: 'Users', acls: 'ACLs', quotas: 'Quotas' };
+const ALL_USERS = 'User:*';
 
 export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
   const [label, open, List] =
@@ -18,6 +19,7 @@ export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
       : tab === 'quotas'
         ? (['New quota', openQuota, Quotas] as const)
         : (['New user', openUser, Users] as const);
+  const { principal } = useRoute().query;
   const mayChange = useAllowed('cluster')(tab === 'acls' ? 'createAcls' : tab === 'quotas' ? 'setQuota' : 'setUser');
   return (
     <Page
@@ -28,6 +30,13 @@ export function AccessPage({ tab }: { readonly tab: string }): JSX.Element {
       <Tabs base={['access']} tabs={TABS} current={tab} />
       <div class="toolbar">
         <Filter label="Filter" />
+        {principal !== undefined && (
+          <Button
+            icon="close"
+            label={`Only ${principal} and ${ALL_USERS}`}
+            onClick={() => replaceQuery({ principal: undefined })}
+          />
+        )}
       </div>
       <Card>
         <List mayChange={mayChange} />
@@ -104,7 +113,7 @@ function Users({ mayChange }: ListProps): JSX.Element {
           label="Users"
           rows={users.filter(({ name }) => matches(name))}
           keyOf={({ name }) => name}
-          href={({ name }) => link(['access', 'acls'], { q: `User:${name}` })}
+          href={({ name }) => link(['access', 'acls'], { principal: `User:${name}` })}
           columns={[
             { title: 'User', cell: ({ name }) => name, sort: ({ name }) => name },
             {
@@ -148,6 +157,7 @@ function Users({ mayChange }: ListProps): JSX.Element {
 
 function Acls({ mayChange }: ListProps): JSX.Element {
   const matches = useFilter();
+  const { principal: wanted } = useRoute().query;
   const remove = (acl: AclRow): void =>
     confirm('Delete ACL', <code>{aclText(acl)}</code>, () => call('deleteAcl', acl).then(() => 'Deleted the ACL.'));
   return (
@@ -156,7 +166,7 @@ function Acls({ mayChange }: ListProps): JSX.Element {
         <Table
           label="ACLs"
           rows={acls
-            .filter((each) => matches(aclText(each)))
+            .filter((each) => matches(aclText(each)) && [wanted ?? each.principal, ALL_USERS].includes(each.principal))
             .sort((one, other) => aclText(one).localeCompare(aclText(other)))}
           keyOf={(each) => JSON.stringify(each)}
           columns={[
@@ -220,8 +230,10 @@ const entityText = ({ entity }: QuotaRow): string =>
 
 function openQuota(known?: QuotaRow): void {
   const save = async ({ text, number }: Values): Promise<string> => {
-    const named = Object.keys(ENTITIES).filter((type) => text(type) !== '');
-    const entity = Object.fromEntries(named.map((type) => [type, text(type) === DEFAULT_ENTITY ? null : text(type)]));
+    const named = Object.keys(ENTITIES)
+      .map((type) => [type, text(type).trim()] as const)
+      .filter(([, name]) => name !== '');
+    const entity = Object.fromEntries(named.map(([type, name]) => [type, name === DEFAULT_ENTITY ? null : name]));
     const { warnings } = await call('setQuota', {
       entity,
       name: text('name'),

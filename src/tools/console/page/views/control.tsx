@@ -87,28 +87,37 @@ const Clock = ({ nowMs, aheadMs, mayChange }: PartProps): JSX.Element => (
   >
     <div class="clock">
       <strong>{zonedSecond(nowMs)}</strong>
-      {mayChange && (
-        <Form
-          action="Advance"
-          canCancel={false}
-          run={({ text }) =>
-            call('advanceClock', { duration: text('duration') }).then(
-              () => `Advanced the clock by ${text('duration')}.`,
-            )
-          }
-        >
-          <Field
-            label="Duration"
-            name="duration"
-            initial="1 hour"
-            suggestions={['1 minute', '1 hour', '1 day', '7 days']}
-            required
-          />
-        </Form>
-      )}
+      {mayChange && <Advance />}
     </div>
   </Card>
 );
+
+function Advance(): JSX.Element {
+  // It stays after a lost response, so that a second attempt does not advance the clock again.
+  const changeId = useRef<string>(undefined);
+  const run = async ({ text }: Values): Promise<string> => {
+    changeId.current ??= crypto.getRandomValues(new Uint32Array(4)).join('-');
+    try {
+      const done = await call('advanceClock', { duration: text('duration'), changeId: changeId.current });
+      changeId.current = undefined;
+      return done;
+    } catch (error) {
+      if (failureOf(error).kind !== 'gone') changeId.current = undefined;
+      throw error;
+    }
+  };
+  return (
+    <Form action="Advance" canCancel={false} run={run}>
+      <Field
+        label="Duration"
+        name="duration"
+        initial="1 hour"
+        suggestions={['1 minute', '1 hour', '1 day', '7 days']}
+        required
+      />
+    </Form>
+  );
+}
 
 const asNumber = (text: string | undefined): string | number | undefined =>
   /^-?\d+$/.test(text ?? '') ? Number(text) : text;

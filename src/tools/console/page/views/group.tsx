@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Diagnosis, Group, Progress } from '../../api.ts';
+import type { Diagnosis, Group } from '../../api.ts';
 import { LIVE_MS, useAllowed, useCall, type Loading, type Output } from '../calls.ts';
 import { counted, digits, duration, NONE, numberRuns, words } from '../format.ts';
 import { confirmPlan } from '../parts/plan-form.tsx';
@@ -11,7 +11,7 @@ import { Table } from '../parts/table.tsx';
 import { go, link } from '../route.ts';
 import { Configs } from './configs.tsx';
 import { DiagnosisCard } from './diagnosis.tsx';
-import { lagColumn, Verdict } from './group-parts.tsx';
+import { LAG, Verdict } from './group-parts.tsx';
 import { Rebalances } from './rebalances.tsx';
 import { openReset } from './reset.tsx';
 
@@ -96,12 +96,12 @@ function Lag({
   const times = new Map(
     diagnosis.data?.partitions.map(({ topic, partition, behindMs }) => [`${topic}-${partition}`, behindMs]),
   );
-  const most = partitions.reduce((top, { lag, uncommitted }) => Math.max(top, lag ?? uncommitted), 0);
+  const most = partitions.reduce((top, { atMost }) => Math.max(top, atMost ?? 0), 0);
   return (
     <>
       <DiagnosisCard group={group} diagnosis={diagnosis} mayReset={mayReset} gap={gap} />
       <Card title="Lag over time">
-        <LagPlot label="Records behind" lag={group.history} atMost={group.atMost} />
+        <LagPlot label="Lag" lag={group.history} atMost={group.atMost} />
       </Card>
       <Card title="Partitions">
         <Table
@@ -122,12 +122,15 @@ function Lag({
               style: 'extra',
               cell: ({ clientIds }) => clientIds.join(', ') || <span class="muted">nobody</span>,
             },
-            { title: kind === 'share' ? 'Start offset' : 'Committed', figure: ({ offset }) => offset, format: digits },
+            {
+              title: kind === 'share' ? 'Start offset' : 'Committed',
+              width: 7.5,
+              style: 'number',
+              sort: ({ offset }) => offset ?? -1,
+              cell: ({ offset, isNotBegun }) => (isNotBegun ? <Badge tone="warn">Not begun</Badge> : digits(offset)),
+            },
             { title: 'End offset', figure: ({ end }) => end, format: digits, style: 'number extra' },
-            lagColumn<Progress>(({ lag, end, uncommitted }) => ({
-              lag,
-              atMost: end === null ? null : (lag ?? uncommitted),
-            })),
+            LAG,
             {
               title: 'Behind',
               figure: ({ topic, partition }) => times.get(`${topic}-${partition}`),
@@ -138,7 +141,7 @@ function Lag({
               title: 'Distribution',
               width: 8,
               style: 'number minor',
-              cell: ({ lag, uncommitted }) => <Bar share={(lag ?? uncommitted) / most} />,
+              cell: ({ atMost }) => <Bar share={(atMost ?? 0) / most} />,
             },
             {
               title: 'Actions',

@@ -113,7 +113,7 @@ function Traffic(data: Overview): JSX.Element {
             ? atMost === null || isPartial
               ? 'lag unknown'
               : `up to ${counted(atMost, 'record')} behind`
-            : `${isPartial ? 'at least ' : ''}${counted(lag, 'record')} behind`}
+            : `${isPartial ? 'at least ' : ''}${counted(lag, data.isLagExact ? 'record' : 'offset')} behind`}
           {data.untracedGroups > 0 &&
             (lag ?? atMost) !== null &&
             !isPartial &&
@@ -152,7 +152,7 @@ function Traffic(data: Overview): JSX.Element {
             columns={[
               { title: 'Topic', cell: ({ name }) => name },
               { title: 'Rate', figure: (each) => each.rate, format: rate },
-              { title: 'Records', figure: ({ records }) => records },
+              { title: 'Offsets', figure: ({ offsets }) => offsets },
             ]}
             empty={null}
           />

@@ -95,10 +95,16 @@ function Produce({
       .map((part) => `${text('topic').trim()}-${part}`)
       .filter((subject) => subjects.includes(subject));
     if (lacking.some((subject) => !ignored.includes(subject))) return void setIgnored(lacking);
+    const key = contentOf(values, 'key', original?.key);
+    const hasSameKey = key === null ? original?.key === null : 'base64' in key && key.base64 === original?.key?.base64;
+    const isBlank = (id: number): boolean =>
+      text(`header-name-${id}`).trim() === '' && original?.headers[id]?.key !== text(`header-name-${id}`);
+    if (headers.some(isBlank)) throw new Error('A header has no name. Enter one, or remove the header.');
     const place = await call('produce', {
       topic: text('topic').trim(),
-      partition: number('partition'),
-      key: contentOf(values, 'key', original?.key),
+      partition:
+        number('partition') ?? (hasSameKey && text('topic').trim() === topic ? original?.partition : undefined),
+      key,
       value: contentOf(values, 'value', original?.value),
       headers: headers.map((id) => {
         const [before, typed] = [original?.headers[id]?.value, text(`header-value-${id}`)];
@@ -136,8 +142,7 @@ function Produce({
           label="Partition"
           name="partition"
           type="number"
-          initial={original?.partition}
-          placeholder="By the key"
+          placeholder={original ? `${original.partition}, or by a changed key` : 'By the key'}
         />
       </div>
       {PARTS.map((part) => (

@@ -46,6 +46,7 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     // The browser can move blobs to its disk.
     const parts: Blob[] = [];
     const gaps = new Set<string>();
+    const notes = new Set<string>();
     let [count, total] = [0, 0];
     const later = new LaterPasses();
     let pass: readonly Range[] | undefined;
@@ -57,6 +58,7 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
       parts.push(new Blob([step.text]));
       count += step.count;
       for (const gap of step.gaps) gaps.add(gap);
+      for (const note of step.notes) notes.add(sentence(note));
       total ||= offsetsIn(step.ranges);
       rest = step.rest;
       pass ??= step.ranges;
@@ -75,7 +77,7 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     else saveFile(`${name}.jsonl`, parts);
     if (gaps.size > 0)
       throw new Error(`The file has ${counted(count, 'record')}, and is incomplete. ${[...gaps].join('. ')}.`);
-    return `Exported ${counted(count, 'record')}.`;
+    return [`Exported ${counted(count, 'record')}.`, ...notes].join(' ');
   };
   return (
     <Form action="Export" run={run}>

@@ -9,7 +9,7 @@ import { Icon } from '../parts/icon.tsx';
 import { Badge, Button, Card } from '../parts/layout.tsx';
 import { Empty, Notice, Problem, sentence, Skeleton } from '../parts/states.tsx';
 import { Table, type Column } from '../parts/table.tsx';
-import { go, linkWith, replaceQuery, useRoute, type Query } from '../route.ts';
+import { currentRoute, go, linkWith, replaceQuery, useRoute, type Query } from '../route.ts';
 import { FORMATS, RecordPanel, RecordState } from './record.tsx';
 import { recordsChanged, useRecordChanges } from './record-events.ts';
 import { openExport, openImport } from './record-files.tsx';
@@ -108,6 +108,40 @@ const openColumns = (columns: string | undefined): void =>
     </Form>,
   );
 
+function queryOf(topic: string, { q, from, at = '0', partition, columns }: Query): RecordQuery {
+  const keyHash = Object.keys(KEY_HASHES).find((hash) => hash === partition);
+  return {
+    topic,
+    search: q,
+    partition: partition === undefined || keyHash !== undefined ? undefined : Number(partition),
+    keyHash,
+    columns,
+    offset: from === 'offset' ? Number(at) : undefined,
+    timeMs: from === 'time' ? Number(at) : undefined,
+  };
+}
+
+/** The parameters of the URL for what the fields of the search have. @param from the start that the list has */
+function typedIn(form: HTMLFormElement, from = 'newest'): Query {
+  const { text } = valuesOf(form);
+  const start = text('from');
+  const fresh = { offset: '0', time: String(Date.now() - 3_600_000) }[start];
+  const typed = start === 'time' ? String(Math.max(0, new Date(text('at')).getTime() || 0)) : text('at');
+  return {
+    q: text('q').trim(),
+    partition: text('partition'),
+    from: start === 'newest' ? undefined : start,
+    at: start === from ? typed : fresh,
+  };
+}
+
+/** Applies a search that was only typed, because a sending that ignored it would send too much. */
+function sendMatchingBack(topic: string): void {
+  const form = document.querySelector<HTMLFormElement>('form[role=search]');
+  if (form !== null) replaceQuery(typedIn(form, currentRoute().query['from']));
+  openResend(queryOf(topic, currentRoute().query));
+}
+
 interface RecordsProps {
   readonly topic: string;
   readonly partitions: number;
@@ -132,7 +166,7 @@ function SendBack({
       <Button
         icon="send"
         label={places ? `Send ${places.length} back` : 'Send back'}
-        onClick={() => openResend({ ...query, places })}
+        onClick={() => (places ? openResend({ ...query, places }) : sendMatchingBack(query.topic))}
       />
       <span class="muted">
         These are dead letters. Select some, or send all that match the search back to their topics.
@@ -143,17 +177,8 @@ function SendBack({
 
 export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.Element {
   const { query: given } = useRoute();
-  const { q, from = 'newest', at, partition, live, record, columns, dead } = given;
-  const keyHash = Object.keys(KEY_HASHES).find((hash) => hash === partition);
-  const query: RecordQuery = {
-    topic,
-    search: q,
-    partition: partition === undefined || keyHash !== undefined ? undefined : Number(partition),
-    keyHash,
-    columns,
-    offset: from === 'offset' ? Number(at ?? 0) : undefined,
-    timeMs: from === 'time' ? Number(at ?? 0) : undefined,
-  };
+  const { q, from = 'newest', live, record, columns, dead } = given;
+  const query = queryOf(topic, given);
   const isLive = live !== undefined && from === 'newest';
   const list = useRecordList(query, from === 'newest' ? 'newest' : 'oldest', isLive, useRecordChanges());
   const [checked, setChecked] = useState<{ readonly list?: RecordList; readonly places: readonly string[] }>({
@@ -259,17 +284,7 @@ function Search({ given, partitions }: { readonly given: Query; readonly partiti
   const { q = '', from = 'newest', at = '0', partition = '' } = given;
   const apply = (form: HTMLFormElement | null): void => {
     if (form === null) return;
-    const { text } = valuesOf(form);
-    const start = text('from');
-    const fresh = { offset: '0', time: String(Date.now() - 3_600_000) }[start];
-    const typed = start === 'time' ? String(Math.max(0, new Date(text('at')).getTime() || 0)) : text('at');
-    const href = linkWith({
-      q: text('q').trim(),
-      partition: text('partition'),
-      from: start === 'newest' ? undefined : start,
-      at: start === from ? typed : fresh,
-      record: undefined,
-    });
+    const href = linkWith({ ...typedIn(form, from), record: undefined });
     if (href === location.hash) recordsChanged();
     else go(href);
   };

@@ -123,12 +123,17 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
         );
       },
     );
+    const refusals = (done?.skipped ?? [])
+      .filter(([reason]) => !plan.skipped.some(([previewed]) => previewed === reason))
+      .map(([reason, count]) => `Left out ${counted(count, 'record')}: ${reason}.`);
     if (closing.signal.aborted) toast(`Stopped. ${sentText()}`);
     else if (done?.count !== plan.count)
       throw new Error(
         [
           sentText(),
-          'Since the preview, records have changed or were sent back by somebody else.',
+          ...(refusals.length > 0
+            ? refusals
+            : ['Since the preview, records have changed or were sent back by somebody else.']),
           ...(done?.gaps ?? []),
         ].join(' '),
       );

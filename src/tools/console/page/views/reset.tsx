@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { Group, Reset } from '../../api.ts';
-import { count, digits, numbersIn, timeInput, zone } from '../format.ts';
+import { bounded, digits, numbersIn, timeInput, zone } from '../format.ts';
 import { Field, openDialog, type Values } from '../parts/dialog.tsx';
 import { GapNotice, useGap } from '../parts/gap.tsx';
 import { PlanForm } from '../parts/plan-form.tsx';
@@ -80,16 +80,16 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
                   {
                     title: 'Effect',
                     style: 'extra',
-                    cell: ({ current, offset }) =>
-                      current === null || current === offset ? (
-                        <span class="muted">{current === null ? 'new' : 'none'}</span>
-                      ) : offset < current ? (
-                        `reads ${count(current - offset)} again`
+                    cell: ({ current, offset, passed }) =>
+                      current !== null && offset < current ? (
+                        `reads ${bounded(passed)} again`
+                      ) : passed.records > 0 ? (
+                        `skips ${bounded(passed)}`
                       ) : (
-                        `skips ${count(offset - current)}`
+                        <span class="muted">{current === null ? 'new' : 'none'}</span>
                       ),
                   },
-                  { title: 'New lag', figure: ({ end, offset }) => end - offset, style: 'number extra' },
+                  { title: 'New lag', cell: ({ unread }) => bounded(unread), width: 7.5, style: 'number extra' },
                 ]}
                 empty={null}
               />

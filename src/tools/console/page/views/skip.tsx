@@ -3,7 +3,7 @@ import type { JSX } from 'preact';
 import { useRef, useState } from 'preact/hooks';
 import type { Group, RecordPlace, Skip, SkipPlan } from '../../api.ts';
 import { useCall } from '../calls.ts';
-import { count, zonedTime } from '../format.ts';
+import { zonedTime } from '../format.ts';
 import { Field, openDialog, type Values } from '../parts/dialog.tsx';
 import { Badge } from '../parts/layout.tsx';
 import { PlanForm } from '../parts/plan-form.tsx';
@@ -85,7 +85,7 @@ function SkipForm({
                 Records wait in{' '}
                 {plan.waiting
                   .slice(0, MAX_NAMED)
-                  .map(({ topic, partition, records }) => `${topic}-${partition} (${count(records)})`)
+                  .map(({ topic, partition, records }) => `${topic}-${partition} (${records})`)
                   .join(', ')}
                 {plan.waiting.length > MAX_NAMED && ' and other partitions'}.
               </p>

@@ -1,12 +1,13 @@
 /** The dialogs that delete records. Each shows who uses the topic beside its plan. */
 import type { ComponentChildren, JSX } from 'preact';
 import { LIVE_MS, useCall } from '../calls.ts';
-import { count, counted, rate } from '../format.ts';
+import { counted, rate } from '../format.ts';
 import { openDialog } from '../parts/dialog.tsx';
 import { GapNotice, useGap } from '../parts/gap.tsx';
 import { PlanForm } from '../parts/plan-form.tsx';
 import { Loaded } from '../parts/states.tsx';
 import { go, link } from '../route.ts';
+import { lagText } from './group-parts.tsx';
 import { recordsChanged } from './record-events.ts';
 
 const MAX_NAMED = 8;
@@ -27,12 +28,12 @@ export function useTopicUse(topic: string): { readonly isShown: boolean; readonl
         {({ groups, produced }) => (
           <ul class="loss">
             {(produced.values.at(-1) ?? 0) > 0 && <li>Producers are writing {rate(produced.values.at(-1))} to it.</li>}
-            {groups.slice(0, MAX_NAMED).map(({ id, members, lag }) => (
+            {groups.slice(0, MAX_NAMED).map(({ id, members, lag, atMost }) => (
               <li key={id}>
                 The group <code>{id}</code>{' '}
                 {members === null
                   ? 'is unavailable, and may read it.'
-                  : `reads it: ${counted(members, 'member')}, ${lag === null ? 'lag unknown' : `${count(lag)} unread`}.`}
+                  : `reads it: ${counted(members, 'member')}, ${atMost === null ? 'lag unknown' : `${lagText({ lag: atMost === 0 ? 0 : lag, atMost })} unread`}.`}
               </li>
             ))}
             {groups.length > MAX_NAMED && <li>{counted(groups.length - MAX_NAMED, 'more group')}.</li>}

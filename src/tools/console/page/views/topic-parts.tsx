@@ -2,7 +2,7 @@ import type { JSX } from 'preact';
 import type { PartitionRow, Replicas } from '../../api.ts';
 import { Badge } from '../parts/layout.tsx';
 
-export const recordsIn = ({ start, end }: PartitionRow): number | null =>
+export const offsetCount = ({ start, end }: PartitionRow): number | null =>
   start === null || end === null ? null : end - start;
 
 export const ReplicaList = ({ leader, replicas, isr }: Replicas): JSX.Element => (

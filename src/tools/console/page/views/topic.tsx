@@ -16,7 +16,7 @@ import { openProduce } from './produce.tsx';
 import { Records } from './records.tsx';
 import { Tiers } from './tiers.tsx';
 import { openDelete, openEmpty } from './topic-loss.tsx';
-import { recordsIn, ReplicaList } from './topic-parts.tsx';
+import { offsetCount, ReplicaList } from './topic-parts.tsx';
 
 const TABS = { records: 'Records', partitions: 'Partitions', consumers: 'Consumers', configs: 'Configs' };
 
@@ -44,12 +44,14 @@ export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab
   const loading = useCall('topic', { topic }, LIVE_MS);
   const partitions = loading.data?.partitions;
   const may = useAllowed('topic', topic);
-  const records = sumOf(partitions?.map(recordsIn) ?? []);
+  const stored = loading.data?.count;
   const size = sumOf(partitions?.map((each) => each.bytes) ?? []);
   const silent = partitions?.filter(({ end }) => end === null).length ?? 0;
   const facts = partitions ? (
     <>
-      <span>{records === null ? 'number of records unknown' : counted(records, 'record')}</span>
+      <span>
+        {stored ? `${stored.isExact ? '' : 'up to '}${counted(stored.records, 'record')}` : 'number of records unknown'}
+      </span>
       {size !== null && <span>{bytes(size)}</span>}
       <span>{counted(partitions.length, 'partition')}</span>
       <span>{counted(partitions[0]?.replicas.length ?? 0, 'replica')}</span>
@@ -101,7 +103,7 @@ function Partitions({
   readonly rows: readonly PartitionRow[];
   readonly may: ReturnType<typeof useAllowed>;
 }): JSX.Element {
-  const most = rows.reduce((top, each) => Math.max(top, recordsIn(each) ?? 0), 0);
+  const most = rows.reduce((top, each) => Math.max(top, offsetCount(each) ?? 0), 0);
   return (
     <Card
       title="Partitions"
@@ -130,12 +132,12 @@ function Partitions({
           { title: 'Start offset', figure: ({ start }) => start, format: digits, style: 'number extra' },
           { title: 'End offset', figure: ({ end }) => end, format: digits, style: 'number extra' },
           { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
-          { title: 'Records', figure: recordsIn },
+          { title: 'Offsets', figure: offsetCount },
           {
             title: 'Distribution',
             width: 10,
             style: 'extra',
-            cell: (each) => <Bar share={(recordsIn(each) ?? 0) / most} />,
+            cell: (each) => <Bar share={(offsetCount(each) ?? 0) / most} />,
           },
           {
             title: 'Actions',

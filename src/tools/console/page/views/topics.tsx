@@ -9,7 +9,7 @@ import { Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import type { TopicRow } from '../../api.ts';
 import { go, link, useRoute } from '../route.ts';
-import { lagColumn } from './group-parts.tsx';
+import { LAG } from './group-parts.tsx';
 
 const RETENTION_HOURS: Readonly<Record<string, number>> = {
   '1 hour': 1,
@@ -136,12 +136,12 @@ function TopicTable({
           width: 11,
           style: 'extra',
           sort: ({ offline, underReplicated }) => -offline * 1e6 - underReplicated,
-          cell: ({ offline, underReplicated, records }) =>
+          cell: ({ offline, underReplicated, offsets }) =>
             offline > 0 ? (
               <Badge tone="bad">{offline} without leader</Badge>
             ) : underReplicated > 0 ? (
               <Badge tone="warn">{underReplicated} under-replicated</Badge>
-            ) : records === null || failure !== undefined ? (
+            ) : offsets === null || failure !== undefined ? (
               <Badge tone="warn">No answer</Badge>
             ) : (
               <span class="muted">In sync</span>
@@ -149,13 +149,10 @@ function TopicTable({
         },
         { title: 'Partitions', figure: ({ partitions }) => partitions, style: 'number extra' },
         { title: 'Replicas', figure: ({ replicas }) => replicas, style: 'number extra' },
-        { title: 'Records', figure: ({ records }) => records },
+        { title: 'Offsets', figure: ({ offsets }) => offsets },
         { title: 'Size', figure: (each) => each.bytes, format: bytes, style: 'number extra' },
         { title: 'Rate', figure: (each) => each.rate, format: rate, style: 'number extra' },
-        lagColumn<(typeof rows)[number]>(({ lag = null, isLagUnknown }) => ({
-          lag,
-          atMost: isLagUnknown === true ? null : (lag ?? 0),
-        })),
+        LAG,
       ]}
       empty={
         isFiltered ? (

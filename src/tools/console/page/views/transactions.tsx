@@ -98,7 +98,7 @@ const Open = ({ id, state, producerId, epoch, startMs, timeoutMs, blocks }: Tran
         { title: 'Blocks', cell: ({ topic, partition }) => `${topic}-${partition}` },
         { title: 'Groups that read it', style: 'extra', cell: ({ groups }) => groups.join(', ') || NONE },
         { title: 'From offset', figure: ({ offset }) => (offset < 0 ? null : offset), format: digits },
-        { title: 'Held back', figure: ({ records }) => records },
+        { title: 'Held offsets', figure: ({ records }) => records },
       ]}
       empty={<Empty title="It has no partitions that you may see" />}
     />

@@ -2,10 +2,10 @@ import { isError, occurrences } from '../../../../base/index.ts';
 import { allSucceeded, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
 import { configSource, isDeletingConfig } from '../../../../config/index.ts';
 import { ApiVersions } from '../../../../wire/messages/index.ts';
-import type { BrokerRow } from '../../api.ts';
+import type { BrokerRow, ConfigOwner } from '../../api.ts';
 import type { Handlers } from '../call.ts';
+import type { Fields } from '../fields.ts';
 import { isInternal } from '../internal-topics.ts';
-import { ownerIn } from '../plans/config.ts';
 import { groupsGapIn, groupsIn } from '../sample.ts';
 import { isUntraced } from '../sampler.ts';
 import { sumOf } from '../sums.ts';
@@ -22,6 +22,11 @@ const SOURCES: Readonly<Record<number, string>> = {
   [configSource.staticBroker]: 'start-up',
   [configSource.group]: 'group',
 };
+
+export const ownerIn = (input: Fields): ConfigOwner => ({
+  type: input.oneOf('type', ['topic', 'broker', 'group']),
+  name: input.text('name'),
+});
 
 export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
   /** Asks all brokers, because the one that a client chooses may be frozen. */
@@ -83,12 +88,13 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
       troubledCount: health.partitions.length,
       troubled: health.partitions.slice(0, MAX_TROUBLED),
       busiest: figures
-        .sort((one, other) => (other.rate ?? 0) - (one.rate ?? 0) || (other.records ?? 0) - (one.records ?? 0))
+        .sort((one, other) => (other.rate ?? 0) - (one.rate ?? 0) || (other.offsets ?? 0) - (one.offsets ?? 0))
         .slice(0, TOP),
       slowest: groups.slice(0, TOP),
       produced: sampler.history(({ produced }) => produced),
       consumed: sampler.history(({ consumed }) => consumed),
       lag: sampler.history(({ lag }) => lag),
+      isLagExact: groupsIn(sample).every(({ total }) => total.isExact),
       lagAtMost: sampler.history(({ lagAtMost }) => lagAtMost),
     };
   },

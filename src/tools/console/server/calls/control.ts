@@ -50,8 +50,12 @@ export const controlCalls: Handlers<'control' | 'findings' | 'request' | 'addFau
     },
 
     async advanceClock(session, input) {
-      await checking(() => controlOf(session).advance(input.text('duration')));
-      session.sampler.outdate();
-      return null;
+      const duration = input.text('duration');
+      const advance = async (): Promise<string> => {
+        await checking(() => controlOf(session).advance(duration));
+        session.sampler.outdate();
+        return `Advanced the clock by ${duration}.`;
+      };
+      return input.has('changeId') ? session.plans.once(`${input.text('changeId')} ${duration}`, advance) : advance();
     },
   };

@@ -4,6 +4,7 @@ import {
   clusterRights,
   groupRights,
   groupToReset,
+  isOnlyCompacted,
   mayEndTransaction,
   mayOnSomeTopic,
   topicRights,
@@ -34,7 +35,7 @@ async function onTopic({ client, sight }: Session, topic: string): Promise<Allow
   const isOrdinary = (await sight.stateOf(topic)).contents === undefined;
   return {
     planDeleteTopic: isOrdinary && may('Delete'),
-    planEmptyTopic: isOrdinary && may('Delete'),
+    planEmptyTopic: isOrdinary && may('Delete') && !(may('DescribeConfigs') && (await isOnlyCompacted(client, topic))),
     growTopic: isOrdinary && may('Alter'),
     produce: isOrdinary && may('Write'),
     planConfig: may('AlterConfigs'),

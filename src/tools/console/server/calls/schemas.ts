@@ -1,6 +1,11 @@
 import { isError } from '../../../../base/index.ts';
 import { compareNames } from '../../../../client/index.ts';
-import { latestVersions, decodedJson, subjectPath } from '../../../../services/serde/index.ts';
+import {
+  latestVersions,
+  decodedJson,
+  subjectPath,
+  type RegistryRequestError,
+} from '../../../../services/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Fields } from '../fields.ts';
@@ -111,11 +116,23 @@ export const schemaCalls: Handlers<
         'invalid',
         `the subject ${input.text('subject')} exists already; its page has a button for a new version`,
       );
-    const { id } = await registry.request<Registered>('POST', `${pathIn(input)}/versions`, {
+    const schema = {
       schemaType: input.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']),
       schema: input.content('text'),
       references: input.list('references').map(({ all }) => all),
-    });
+    };
+    const { id } = await registry
+      .request<Registered>('POST', `${pathIn(input)}/versions`, schema)
+      .catch(async (error: Error) => {
+        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 409) throw error;
+        // With FULL, a registry names the version only if the new schema cannot read its data.
+        for (const version of error.message.includes('{oldSchemaVersion:') ? [] : before.toReversed()) {
+          const path = `/compatibility${pathIn(input)}/versions/${version}`;
+          if (!(await registry.request<{ readonly is_compatible: boolean }>('POST', path, schema)).is_compatible)
+            throw new Refusal('invalid', `${error.message} {oldSchemaVersion: ${version}}`);
+        }
+        throw error;
+      });
     return { id, isRegistered: (await versions()).some((version) => !before.includes(version)) };
   },
 

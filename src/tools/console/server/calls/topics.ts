@@ -7,12 +7,14 @@ import {
   describeTopics,
   isUnderReplicated,
   spareReplicaWarning,
+  sumOfCounts,
   totalLag,
 } from '../../../../client/index.ts';
-import type { TopicFigures } from '../../api.ts';
+import type { ShownLag, TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { changed } from '../changed.ts';
 import { INT32_MAX } from '../fields.ts';
+import { shownLag } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
 import { leftOut } from '../refusal.ts';
 import { FIGURE_MS, groupsIn, measureTopics, type Sample } from '../sample.ts';
@@ -25,24 +27,22 @@ const INT16_MAX = 2 ** 15 - 1;
 const SIZES_MS = 2 * FIGURE_MS;
 
 export function figuresOf(sample: Sample, sampler: Sampler): TopicFigures[] {
-  const lags = new Map<string, number | null>();
-  for (const group of groupsIn(sample)) {
+  const lags = new Map<string, ShownLag>();
+  const sizeOf = (lag: ShownLag | undefined): number => (lag === undefined ? -1 : (lag.atMost ?? Infinity));
+  for (const group of groupsIn(sample))
     for (const [topic, partitions] of groupBy(group.partitions, ({ topic }) => topic)) {
-      const { lag = 0, atMost } = totalLag(partitions);
-      const most = lags.get(topic);
-      lags.set(topic, lag !== atMost || most === null ? null : Math.max(most ?? 0, lag));
+      const lag = shownLag(totalLag(partitions));
+      if (sizeOf(lag) > sizeOf(lags.get(topic))) lags.set(topic, lag);
     }
-  }
   // A group that is missing or cannot be read may be the one that is furthest behind.
   const isKnown =
     !isError(sample.groups) && [sample.groups, ...sample.groups.groups].every(({ error }) => error === undefined);
   return sample.topics.map(({ name, partitions }) => ({
     name,
-    records: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
+    offsets: sumOf(partitions.map(({ start, end }) => (start === null || end === null ? null : end - start))),
     bytes: sumOf(partitions.map(({ bytes }) => bytes)),
     rate: sampler.rateOf(name),
-    lag: isKnown ? (lags.get(name) ?? null) : null,
-    isLagUnknown: !isKnown || lags.get(name) === null,
+    ...(isKnown ? (lags.get(name) ?? { lag: null, atMost: 0 }) : { lag: null, atMost: null }),
   }));
 }
 
@@ -64,15 +64,19 @@ export const topicCalls: Handlers<
 
   topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
 
-  async topic({ client, sight }, input) {
+  async topic({ client, sight, sampler }, input) {
     const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
     const partitions = described.flatMap((each) => each.partitions).filter(({ leader }) => leader >= 0);
     const sizing = describeLogDirs(client, partitions, [...new Set(partitions.map(({ leader }) => leader))]);
     const directories = await within(client.clock, SIZES_MS, sizing.catch(leftOut), undefined);
     const [topic] = await measureTopics(client, described, directories);
     const { contents, doubt = null } = await sight.stateOf(input.text('topic'));
+    const ranges = (topic?.partitions ?? []).flatMap(({ topic, partition, start, end }) =>
+      start === null || end === null ? [] : { topic, partition, offset: start, end },
+    );
     return {
       id: topic?.id ?? '',
+      count: ranges.length === topic?.partitions.length ? sumOfCounts(await sampler.counter.count(ranges)) : null,
       isInternal: described.some(isInternal) || contents !== undefined,
       doubt,
       partitions: await withTiers(client, topic),

@@ -1,22 +1,19 @@
 /**
- * Remembers in a topic which dead letters were sent back, so that all consoles of a cluster know it, also after a crash. A note with the
+ * Remembers in a topic which dead letters were sent back, so that all consoles and commands know it, also after a crash. A note with the
  * state `begun` is written before the records, and one with `done` after they are acknowledged.
  */
 import * as v from 'valibot';
 import { groupBy } from '../../../base/index.ts';
-import {
-  allSucceeded,
-  createTopics,
-  describeTopics,
-  offsetsAt,
-  Producer,
-  readRanges,
-  topicRights,
-  type Client,
-} from '../../../client/index.ts';
-import { SENT_BACK_TOPIC } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
-import { Refusal } from './refusal.ts';
+import type { Client } from '../../client.ts';
+import { offsetsAt } from '../../consumer/positions.ts';
+import { readRanges } from '../../consumer/reader.ts';
+import { allSucceeded } from '../../kafka-error.ts';
+import { Producer } from '../../producer/producer.ts';
+import { topicRights } from '../rights.ts';
+import { createTopics, describeTopics } from '../topics.ts';
+
+export const SENT_BACK_TOPIC = '_ottla_sent_back';
 
 const NOTE = v.object({
   state: v.picklist(['begun', 'done']),
@@ -69,7 +66,7 @@ export class SentBack {
     const sentBack = new SentBack(client, key);
     const may = await topicRights(client, SENT_BACK_TOPIC);
     if (!may('Read') || !may('Write'))
-      throw new Refusal('denied', `the console needs Read and Write on the topic ${SENT_BACK_TOPIC} for its notes`);
+      throw new Error(`the notes about that need Read and Write on the topic ${SENT_BACK_TOPIC}`);
     const [topic] = await describeTopics(client, [SENT_BACK_TOPIC]);
     if (topic?.error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) await sentBack.#create(true);
     else await sentBack.#load();

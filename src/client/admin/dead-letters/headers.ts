@@ -1,6 +1,10 @@
 /** Dead letters of Spring for Apache Kafka, Spring Cloud Stream, Kafka Connect (KIP-298), Kafka Streams (KIP-1034), Quarkus and share groups (KIP-1191). */
-import { offsetsAt, readRanges, type Client, type ConsumedRecord, type ProducerRecord } from '../../client/index.ts';
-import type { RecordHeader } from '../../wire/records/index.ts';
+import type { RecordHeader } from '../../../wire/records/index.ts';
+import type { Client } from '../../client.ts';
+import type { ConsumedRecord } from '../../consumer/fetched-records.ts';
+import { offsetsAt } from '../../consumer/positions.ts';
+import { readRanges } from '../../consumer/reader.ts';
+import type { ProducerRecord } from '../../producer/producer.ts';
 
 const SHARE_GROUPS = '__dlq.errors.';
 const QUARKUS = 'dead-letter-';
