@@ -2,7 +2,15 @@
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 /** Packages without a CommonJS build. Jest converts them like the sources. */
-const ES_MODULES = ['unbash', 'hysnappy', 'jose', 'string-width', 'strip-ansi', 'ansi-regex', 'get-east-asian-width'];
+const ES_MODULES = [
+  'just-bash',
+  'hysnappy',
+  'jose',
+  'string-width',
+  'strip-ansi',
+  'ansi-regex',
+  'get-east-asian-width',
+];
 
 /** All tests. The configs in test/ select the quick or the slow ones. */
 export default {
@@ -27,6 +35,8 @@ export default {
       },
     ],
   },
+  // The package exports this entry only to `import`.
+  moduleNameMapper: { '^just-bash/browser$': '<rootDir>/node_modules/just-bash/dist/bundle/browser.js' },
   transformIgnorePatterns: [`/node_modules/(?!(${ES_MODULES.join('|')})/)`],
   coverageProvider: 'v8',
   collectCoverageFrom: ['src/**/*.ts', '!src/**/*-fixture.ts'],

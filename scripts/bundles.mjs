@@ -36,6 +36,8 @@ const shared = {
     'jsonc-parser': 'jsonc-parser/lib/esm/main.js',
     // Without container files and RPC, which take longer to load than the types.
     avsc: 'avsc/etc/browser/avsc-types.js',
+    // just-bash imports it for a command that is not used. This build has no parser of HTML.
+    turndown: 'turndown/lib/turndown.browser.es.js',
   },
   define: { 'import.meta.url': '__url' },
   banner: { js: PROLOGUE },
@@ -87,6 +89,7 @@ const apart = {
 const apartForCommand = {
   'other-commands': { entry: 'src/cli/other-commands.ts', imported: /\/other-commands\.ts$/ },
   compose: { entry: 'src/launch/compose/read-compose.ts', imported: /\/read-compose\.ts$/ },
+  interpreter: { entry: 'src/launch/compose/scripts/interpreter.ts', imported: /\/interpreter\.ts$/ },
   rebuild: { entry: 'src/cli/controller/rebuild.ts', imported: /\/rebuild\.ts$/ },
   restore: { entry: 'src/cli/restore/run-restore.ts', imported: /\/run-restore\.ts$/ },
   clone: { entry: 'src/cli/clone/run-clone.ts', imported: /\/run-clone\.ts$/ },

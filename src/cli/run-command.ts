@@ -33,6 +33,7 @@ export function runCommand(): Command {
   const options = startCommand().options.filter(({ hidden, long }) => !hidden && long !== '--stop-with-stdin');
   for (const option of options) command.addOption(adapted(option));
   command
+    .option('--no-client-variables', 'set no variables with the addresses of the broker for the command')
     .option(
       '--fail-on-findings',
       'exit with 3 if the command succeeds, but its clients have findings (docs/testing/findings.md)',

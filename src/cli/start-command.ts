@@ -30,12 +30,12 @@ export const testKit: TestKit = {
     const sources = contentsSources(options);
     if (sources.length === 0) return [];
     // A start of the test kit needs no second bundle with this code.
-    if ((options.control ?? options.compose) === undefined) return readContents(sources);
+    if (options.isTest !== true) return readContents(sources);
     return (await import('../test-kit/index.ts')).readAllContents(sources);
   },
   loadContents,
-  runScript: async ({ access }, name, args) =>
-    (await import('../tools/kafka-scripts/index.ts')).runScriptOn(access, name, args),
+  runScript: async ({ access }, ...call) =>
+    (await import('../tools/kafka-scripts/index.ts')).runScriptOn(access, ...call),
   async warnOfDifferences(target, contents, flags, logger) {
     const command = ['ottla', 'apply', ...contents.files, ...flags, '--execute'].map(shellWord).join(' ');
     await warnOfDifferences(target, contents, command, logger);
@@ -87,6 +87,7 @@ export function startCommand(): Command {
       '--with-services',
       'with --compose: Docker Compose starts the services that do not need Kafka, until the end',
     )
+    .option('--build', 'with --with-services: Docker Compose builds their images first')
     .option('--properties <file>', 'a server.properties file of Apache Kafka')
     .option(
       '--metrics-port <port>',
@@ -179,7 +180,7 @@ export function startCommand(): Command {
       }
       const options = launchOptions(command);
       for (const name of ['turbulence', 'faults'] as const)
-        if (options[name] !== undefined && (options.control ?? options.compose) === undefined)
+        if (options[name] !== undefined && options.isTest !== true)
           command.error(`error: --${name} is for tests: add --control 127.0.0.1:0, or use ottla run`);
       return launch(options, testKit, unknownVariables(process.env));
     });
@@ -211,12 +212,18 @@ export function launchOptions(command: Command): LaunchOptions {
     command.error(`error: ${ofProxy.long} needs --proxy-port`);
   if (options.withServices === true && options.compose === undefined)
     command.error('error: --with-services needs --compose');
+  if (options.build === true && options.withServices !== true) command.error('error: --build needs --with-services');
   const control = controlEndpoint(command);
   if (options.brokerPort !== undefined && (control === undefined || options.brokerPort.length !== options.brokers))
     command.error('error: --broker-port needs --control, and must be given once for each of --brokers');
   // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
   const isRegistryForSchemas = options.startedBy !== undefined && !options.schemaRegistry;
-  return { ...options, isRegistryForSchemas, ...(control && { control }) };
+  return {
+    ...options,
+    isRegistryForSchemas,
+    isTest: (control ?? options.compose) !== undefined,
+    ...(control && { control }),
+  };
 }
 
 /** `npm start --port 9192` passes on only the number, and Apache Kafka's scripts take the properties file without a flag. */

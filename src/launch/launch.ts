@@ -5,10 +5,11 @@ import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
 import { protectNewFiles } from './ending/private-data.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
-import { readStartPlan, type StartInput, type StartPlan } from './start-plan.ts';
+import { readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
 import { exitWith, isUserError } from './process/print-error.ts';
 import { Stopping } from './process/stopping.ts';
+import { runComposed } from './runners/composed.ts';
 import { runControlled } from './runners/controlled.ts';
 import { runInChildren } from './runners/in-children.ts';
 import { runInProcess } from './runners/in-process.ts';
@@ -40,9 +41,11 @@ export async function launch(
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const contents = await testKit.readContents(options);
-    const planCompose: StartInput['planCompose'] = (...args) => readComposePlan(...args, stopping);
-    const input = { logger, variables: process.env, contents, container, planCompose };
-    const plan = await readStartPlan(options, input);
+    const input = { logger, variables: process.env, contents, container };
+    const { compose } = options;
+    const plan = await (compose === undefined
+      ? readStartPlan(options, input)
+      : readComposePlan(compose, options, input));
     if (options.check === true) return;
     // The command of `ottla run` would inherit that.
     if (onReady === undefined) protectNewFiles(plan);
@@ -68,8 +71,8 @@ export async function launch(
 }
 
 function run(plan: StartPlan, host: Host): Promise<Running> {
-  const { control } = plan.options;
-  if (control !== undefined) return runControlled(plan, control, host);
+  if (plan.compose !== undefined) return runComposed(plan, plan.compose, host);
+  if (plan.options.isTest === true) return runControlled(plan, host);
   useLightHttpClasses();
   return plan.cluster === undefined ? runInProcess(plan, host) : runInChildren(plan, plan.cluster, host);
 }

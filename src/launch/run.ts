@@ -4,11 +4,11 @@ import { diskFileSystem } from '../base/index.ts';
 import { formatAddress } from '../adapters/http/index.ts';
 import { metricsConfigs } from '../services/metrics/index.ts';
 import { registryConfigs } from '../services/registry/index.ts';
-import { clientVariables } from './ending/client-variables.ts';
-import { clientAddresses, composeLines } from './ending/ready-message.ts';
+import { clientVariables, withOwnVariables } from './ending/client-variables.ts';
+import { clientAddresses } from './ending/ready-message.ts';
 import { reportTurbulence } from './ending/report-turbulence.ts';
 import { launch } from './launch.ts';
-import type { ControlEndpoint, LaunchOptions } from './plan/start-options.ts';
+import { LOCAL_CONTROL, type ControlEndpoint, type LaunchOptions } from './plan/start-options.ts';
 import { temporaryFolder } from './process/temporary-folder.ts';
 import { UserCommand } from './process/user-command.ts';
 import type { TestKit } from './running.ts';
@@ -29,24 +29,33 @@ export async function runWithBrokers(given: LaunchOptions, words: readonly strin
   await launch(options, testKit, [], (plan, running, stopping, readyMessage) => {
     // Standard output belongs to the command.
     if (isVerbose(options)) process.stderr.write(readyMessage);
-    else for (const line of composeLines(plan, running)) process.stderr.write(`ottla: ${line}\n`);
+    else for (const line of running.composeLines ?? []) process.stderr.write(`ottla: ${line}\n`);
     const { host, token } = options.control;
     const { isSecured, ...addresses } = clientAddresses(plan, running);
-    const variables = clientVariables(inherited, {
+    const ours = clientVariables(inherited, {
       ...addresses,
       controlUrl: `http://${formatAddress({ host: isWildcard(host) ? 'localhost' : host, port: running.controlPort ?? 0 })}`,
       proxyUrl: running.proxyUrl,
       controlToken: token,
       secureFolder: isSecured && typeof options.secure === 'string' ? resolve(options.secure) : undefined,
     });
-    const report = running.watchFindings?.(options);
+    const { variables, warnings } =
+      options.compose === undefined ? { variables: ours, warnings: [] } : withOwnVariables(ours, inherited, running);
+    for (const warning of warnings) process.stderr.write(`ottla: ${warning}\n`);
+    const report = running.watchFindings?.(options, running.further);
     const { as, strict, turbulence } = options;
     const run: SurroundingRun = { folder: temporaryFolder(), as, strict, turbulence };
     diskFileSystem.makeDirectory(run.folder);
-    stopping.follow(new UserCommand(words, { ...variables, [RUN_VARIABLE]: JSON.stringify(run) }), async (code) => {
-      const ofTests = await readTestBrokerReports(run.folder);
-      return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code);
-    });
+    stopping.follow(
+      new UserCommand(words, {
+        ...(options.clientVariables === false ? inherited : variables),
+        [RUN_VARIABLE]: JSON.stringify(run),
+      }),
+      async (code) => {
+        const ofTests = await readTestBrokerReports(run.folder);
+        return reportTurbulence(running, ofTests, (await report?.(code, ofTests)) ?? code);
+      },
+    );
   });
 }
 
@@ -62,8 +71,10 @@ function withDefaults(options: LaunchOptions): LaunchOptions & { readonly contro
     ...(!hasFolder && { memory: true }),
     ...(compose === undefined && !config.has('listeners') && { host: 'localhost', port: 0 }),
     ...(compose === undefined && schemaRegistry && !config.has(registryConfigs.listener) && { schemaRegistryPort: 0 }),
-    control: { host: '127.0.0.1', port: 0 },
+    control: LOCAL_CONTROL,
     ...options,
+    isTest: true,
+    removesServices: !hasFolder,
     auditLog: options.auditLog !== false && isVerbose(options),
     metrics: options.metrics && (metricsPort !== undefined || config.has(metricsConfigs.listener)),
     console: options.console !== false && (options.consolePort ?? options.consoleHost) !== undefined,

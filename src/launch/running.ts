@@ -16,7 +16,8 @@ export interface Host {
   readonly environment: Environment;
   /** For the messages of the command itself. */
   readonly logger: Logger;
-  readonly stopping: Pick<Stopping, 'started' | 'closeFirst' | 'waitFor' | 'isRequested'>;
+  readonly stopping: Pick<Stopping, 'started' | 'closeFirst' | 'waitFor' | 'isRequested'> &
+    Partial<Pick<Stopping, 'atEnd'>>;
   /** When the start began, by `systemClock.elapsed`. */
   readonly startedMs: number;
   readonly testKit: TestKit;
@@ -48,13 +49,15 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   /** The rules of `--faults` that have changed nothing. */
   readonly unusedFaults?: () => readonly string[];
   readonly hasHadClients?: () => boolean;
-  /** For the user: what the clusters of a compose file have of it. */
-  readonly taken?: readonly string[];
+  /** For the user: what was taken from a compose file, and what was left out. */
+  readonly composeLines?: readonly string[];
+  /** The other clusters of a compose file. */
+  readonly further?: readonly RunningBrokers[];
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
-  /** Only for brokers of the test kit. */
-  readonly watchFindings?: (flags: FindingFlags) => ReportFindings;
+  /** Only for brokers of the test kit. One report covers the further clusters too. */
+  readonly watchFindings?: (flags: FindingFlags, further?: readonly RunningBrokers[]) => ReportFindings;
 }
 
 /** Prints the findings, with those of the tests' own brokers, and gives the exit code for that of the command. */
@@ -73,7 +76,7 @@ export interface TestKit {
   /** Rejects with ContentsError. */
   loadContents(target: ContentsTarget, contents: InitialContents, logger: Logger): Promise<void>;
   /** Runs a script of Apache Kafka against the target, whichever address its arguments have. */
-  runScript(target: ContentsTarget, name: string, args: readonly string[]): Promise<ScriptResult>;
+  runScript(target: ContentsTarget, name: string, args: readonly string[], input?: Buffer): Promise<ScriptResult>;
   /** @param flags those with which `ottla apply` reaches the brokers */
   warnOfDifferences(
     target: ContentsTarget,

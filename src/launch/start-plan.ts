@@ -1,17 +1,11 @@
 /** The planner of every start. A front end only translates its spelling into `StartOptions`. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import {
-  copyTree,
-  diskFileSystem,
-  MemoryFileSystem,
-  systemClock,
-  type FileSystem,
-  type Logger,
-} from '../base/index.ts';
-import { UnusableConfigError } from '../broker/index.ts';
+import { copyTree, diskFileSystem, MemoryFileSystem, systemClock, type FileSystem } from '../base/index.ts';
+import { UnusableConfigError, type NodeSettings } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
 import { canonicalHostName } from '../adapters/network/index.ts';
+import type { ComposeStart } from './compose-plan.ts';
 import { clusterFolderNotes, type ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
@@ -21,10 +15,9 @@ import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
 import { checkPreloadedFolder } from './plan/preloaded-folder.ts';
 import { refuseBusyPorts, refuseControllers } from './plan/refusals.ts';
 import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './plan/secure-folder.ts';
-import type { LaunchOptions } from './plan/start-options.ts';
+import { wordsOf, type LaunchOptions, type ListedNodes } from './plan/start-options.ts';
 import { readStartSettings, type StartSettings } from './plan/start-settings.ts';
-import { testClusterNodes, testDefaults, withBrokerPorts } from './plan/test-nodes.ts';
-import type { ContentsTarget, Host } from './running.ts';
+import { listedNodes, testClusterNodes, testDefaults, withBrokerPorts } from './plan/test-nodes.ts';
 import { withOptionsOfRun } from './test-brokers.ts';
 import { withImpliedOptions, type PlanInput } from './plan/plan-input.ts';
 import type { Contents } from '../tools/target/index.ts';
@@ -38,12 +31,7 @@ export interface StartPlan extends Plan {
   readonly cluster?: ClusterConfigs;
   /** Undefined unless this node is the program of a container. */
   readonly container?: ImageStart | undefined;
-  /** The further clusters of a compose file. */
-  readonly others?: readonly StartPlan[];
-  /** For the user: what no cluster has of a compose file. */
-  readonly leftOut?: readonly string[];
-  /** Adds the contents of a compose file. Resolves to the lines that tell the user what the cluster has of the file. */
-  readonly fillFromCompose?: (target: ContentsTarget, host: Host) => Promise<string[]>;
+  readonly compose?: ComposeStart;
   /** Whoever loads them empties the list, so that their records do not stay in memory. */
   readonly contents?: Contents[] | undefined;
   readonly secure: SecureFolder | undefined;
@@ -54,19 +42,17 @@ export interface StartPlan extends Plan {
 
 type Planned = Omit<StartPlan, 'options' | 'fs' | 'isInMemory'>;
 
-/** Logs the warnings, and prepares the folders. Rejects with an error whose message is meant for the user. */
-export async function readStartPlan(given: LaunchOptions, input: StartInput): Promise<StartPlan> {
-  const options = withImpliedOptions(withOptionsOfRun(given), input);
-  const plan = await (options.compose === undefined || input.planCompose === undefined
-    ? planNodes(options, input)
-    : input.planCompose(options.compose, options, input.logger));
-  return { ...plan, contents: input.contents };
-}
-
 export interface StartInput extends PlanInput {
   readonly container?: ImageStart | undefined;
-  /** A parameter, so that the bundle of the test kit has no code for compose files. */
-  readonly planCompose?: (files: readonly string[], options: LaunchOptions, logger: Logger) => Promise<StartPlan>;
+}
+
+/** Adds what a surrounding run and the contents imply. */
+export const completeOptions = (given: LaunchOptions, input: PlanInput): LaunchOptions =>
+  withImpliedOptions(withOptionsOfRun(given), input);
+
+/** Logs the warnings, and prepares the folders. Rejects with an error whose message is meant for the user. */
+export async function readStartPlan(given: LaunchOptions, input: StartInput): Promise<StartPlan> {
+  return { ...(await planNodes(completeOptions(given, input), input)), contents: input.contents };
 }
 
 async function planNodes(options: LaunchOptions, input: StartInput): Promise<StartPlan> {
@@ -74,6 +60,7 @@ async function planNodes(options: LaunchOptions, input: StartInput): Promise<Sta
   if (from !== undefined) return planPreloaded(from, options, input);
   refuseControllers(options);
   const fs = isInMemory ? new MemoryFileSystem() : diskFileSystem;
+  if (options.nodes !== undefined) return { ...planListed(options.nodes, input), options, fs, isInMemory };
   const planned = await (brokers === undefined
     ? planNode(options, input, fs)
     : planCluster({ ...options, brokers }, input, fs));
@@ -86,18 +73,19 @@ async function planPreloaded(
   { from: _from, memory: _memory, ...options }: LaunchOptions,
   input: StartInput,
 ): Promise<StartPlan> {
-  if (options.dataDir !== undefined)
-    throw new UnusableConfigError([{ name: '--from', message: '--from keeps all data in memory: remove --data-dir' }]);
-  if (options.brokers !== undefined && options.control === undefined)
-    throw new UnusableConfigError([{ name: '--from', message: '--from with --brokers needs --control' }]);
-  if ((options.controllers ?? 1) > 1)
-    throw new UnusableConfigError([{ name: '--from', message: '--from starts one controller: remove --controllers' }]);
+  const say = wordsOf(options);
+  const refuse = (problem: string): never => {
+    throw new UnusableConfigError([{ name: '--from', message: `${say('--from')} ${problem}` }]);
+  };
+  if (options.dataDir !== undefined) refuse(`keeps all data in memory: remove ${say('--data-dir')}`);
+  if (options.brokers !== undefined && options.isTest !== true) refuse('with --brokers needs --control');
+  if ((options.controllers ?? 1) > 1) refuse(`starts one controller: remove ${say('--controllers')}`);
   const dataDir = resolve(path);
   checkPreloadedFolder(diskFileSystem, dataDir, options.brokers);
   const plan = await planNodes({ ...options, dataDir }, input);
   const fs = new MemoryFileSystem();
   // The test kit copies the folder of each node itself.
-  if (options.control === undefined) copyTree({ files: diskFileSystem, path: dataDir }, { files: fs, path: dataDir });
+  if (options.isTest !== true) copyTree({ files: diskFileSystem, path: dataDir }, { files: fs, path: dataDir });
   return { ...plan, fs, isInMemory: true, isPreloaded: true };
 }
 
@@ -105,7 +93,7 @@ async function planNode(options: LaunchOptions, input: StartInput, fs: FileSyste
   const { container, logger, variables } = input;
   const secure = await secureFolder(options);
   const ofSecurity = (secure ?? input.security)?.properties;
-  const ofTest = options.control === undefined ? new Map() : testDefaults(options);
+  const ofTest = options.isTest !== true ? new Map() : testDefaults(options);
   const defaults = mergeProperties(ofTest, ofSecurity ?? new Map());
   await container?.chooseStore(defaults);
   const read = (machine: string): StartSettings =>
@@ -128,6 +116,20 @@ async function planNode(options: LaunchOptions, input: StartInput, fs: FileSyste
   return { ...nodes, newClusterId: settings.clusterId, settings, container, secure, folders, newFolders };
 }
 
+function planListed(listed: ListedNodes, { logger }: PlanInput): Planned {
+  const nodes = listedNodes(listed);
+  const [first] = nodes.brokers as readonly [NodeSettings];
+  for (const note of first.notes) logger.warn(note);
+  const settings = {
+    ...first,
+    schemaRegistry: nodes.schemaRegistry,
+    clusterId: undefined,
+    voter: undefined,
+    candidate: undefined,
+  };
+  return { ...nodes, settings, secure: undefined, folders: [], newFolders: [] };
+}
+
 async function planCluster(
   options: LaunchOptions & { readonly brokers: number },
   input: PlanInput,
@@ -144,9 +146,14 @@ async function planCluster(
   const folders =
     path === undefined
       ? newClusterFolders(undefined, options.brokers)
-      : openClusterFolder(fs, path, { count: options.brokers, metadataFolder: given.get('metadata.log.dir'), logger });
+      : openClusterFolder(fs, path, {
+          count: options.brokers,
+          metadataFolder: given.get('metadata.log.dir'),
+          logger,
+          flag: wordsOf(options)('--brokers'),
+        });
   return {
-    ...(options.control === undefined
+    ...(options.isTest !== true
       ? clusterNodes(common, folders, layout.controller)
       : withBrokerPorts(testClusterNodes(common, folders, options.controllers), options.brokerPort)),
     schemaRegistry: settings.schemaRegistry,

@@ -34,7 +34,7 @@ export function surroundingRun(): SurroundingRun | undefined {
 
 /** Gives a test broker the options of the surrounding run that its test has not set. */
 export function withOptionsOfRun(options: LaunchOptions): LaunchOptions {
-  const run = options.control && surroundingRun();
+  const run = options.isTest === true ? surroundingRun() : undefined;
   if (run === undefined) return options;
   const { as, strict, turbulence, config } = options;
   return {

@@ -11,6 +11,7 @@ import { COMMAND, endAll, ottla, printed, SHELL, type Run } from '../support/com
 const folder = mkdtempSync(join(tmpdir(), 'ottla-compose-'));
 const file = join(folder, 'compose.yaml');
 afterEach(endAll);
+afterEach(() => rmSync(join(folder, 'ottla-volumes'), { recursive: true, force: true }));
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function freePorts(length: number): Promise<number[]> {
@@ -150,16 +151,16 @@ test('an init container creates topics, configs, users and ACLs, and only the to
   }
 });
 
-test('a start keeps the data where the file has a volume for it, and a run begins without them', async () => {
+test.each([
+  ['without a volume', 'kafka', []],
+  ['in a volume whose service is renamed', 'broker', ['records:/kafka']],
+])('a start keeps the data %s, and a run begins without them', async (_, renamed, volumes) => {
   const [port] = await freePorts(1);
-  const write = (topics: string): void =>
-    writeFileSync(
-      file,
-      JSON.stringify({ services: { kafka: { ...single(port, topics), volumes: ['records:/kafka'] } } }),
-    );
-  write('orders:1:1');
+  const write = (name: string, topics: string): void =>
+    writeFileSync(file, JSON.stringify({ services: { [name]: { ...single(port, topics), volumes } } }));
+  write('kafka', 'orders:1:1');
   await stopped(await started());
-  write('');
+  write(renamed, '');
   const second = await started();
   expect(await topicsAt(port)).toEqual({ orders: [[1]] });
   await stopped(second);
@@ -217,5 +218,32 @@ test('a folder with the data of a file does not start as an empty broker in sile
     expect(await run.ended).toBe(0);
     expect(run.output()).toMatch(new RegExp(`\nlocalhost:${port} http://localhost:${proxy}\ntrue\n.*orders`, 's'));
     expect(run.output()).toContain(`ottla: Taken: kafka (port ${port}) as Apache Kafka 2.8; the HTTP proxy`);
+  },
+);
+
+(process.platform === 'win32' ? test.skip : test)(
+  'seeds reach each cluster and the registry of its tag, a variable of the user stays, and findings cover all clusters',
+  async () => {
+    const [west, registry] = await freePorts(2);
+    const seed = `echo tea | kafka-console-producer --bootstrap-server west:9092 --topic stock
+      curl -sf -H 'Content-Type: application/json' -d '{"schema": "\\"string\\""}' http://registry:8081/subjects/a/versions`;
+    const services = {
+      east: { ...single(0, ''), ports: [] },
+      west: single(west, 'stock:1:1'),
+      registry: { image: 'confluentinc/cp-schema-registry:5.5.3', ports: [`${registry}:8081`] },
+      seed: { image: 'confluentinc/cp-kafka', entrypoint: ['bash', '-ec', seed] },
+    };
+    writeFileSync(file, JSON.stringify({ services }));
+    const node = `"${process.execPath}"`;
+    const schema = `fetch(process.env.SCHEMA_REGISTRY_URL + '/subjects/a/versions/1').then((each) => each.text()).then(console.log)`;
+    const script = `echo $KAFKA_BOOTSTRAP_SERVERS; ${node} -e "${schema}"; ${node} "${COMMAND}" consume stock -b localhost:${west}`;
+    const env = { KAFKA_BOOTSTRAP_SERVERS: `["localhost:${west}"]`, KAFKA_BROKERS: 'other.invalid:9092' };
+    const run = ottla(['run', '--compose', file, '--fail-on-findings', '--', SHELL, '-c', script], { env });
+    expect(await run.ended).toBe(0);
+    expect(run.output()).toMatch(/Taken: east \(port \d{4,5}\)/);
+    expect(run.output().match(/\w+(?= keeps the value)/g)).toEqual(['KAFKA_BROKERS']);
+    expect(run.output()).toContain(
+      `["localhost:${west}"]\n{"subject":"a","version":1,"id":1,"schema":"\\"string\\""}\ntea\n`,
+    );
   },
 );

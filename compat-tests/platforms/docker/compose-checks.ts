@@ -62,7 +62,7 @@ export const composeChecks: Checks = {
     }
   },
 
-  async '--with-services takes its containers down after Ctrl-C, during the start and later, and `start` keeps the volumes'(
+  async '--with-services stops its containers after Ctrl-C, during the start and later, and `start` deletes nothing'(
     project,
   ) {
     const file = project.add(teamFile('confluent'));
@@ -71,7 +71,9 @@ export const composeChecks: Checks = {
       await until(() => moment.test(text()), `the output has ${moment}`);
       child.kill('SIGINT');
       await code;
-      assert.deepEqual(await leftOf(project), [0, 0, 1], text());
+      assert.equal(await project.compose('ps', '--quiet'), '', text());
+      assert.deepEqual((await leftOf(project)).slice(1), [1, 1], text());
+      assert.notEqual(await project.compose('ps', '--all', '--quiet', 'postgres'), '');
     }
   },
 
@@ -85,7 +87,7 @@ export const composeChecks: Checks = {
       'has run',
     );
     assert.notEqual(await code, 0);
-    assert.match(text(), /postgres is not healthy/);
+    assert.match(text(), /Compose could not start postgres/);
     assert.doesNotMatch(text(), /has run/);
     assert.deepEqual(await leftOf(project), [0, 0, 0]);
   },

@@ -25,6 +25,8 @@ import { attempt, servicesOf, type Model, type Service } from './service.ts';
 
 export interface Project {
   readonly name: string;
+  /** False if it has the name of its folder. */
+  readonly isNamed: boolean;
   readonly folder: string;
   readonly services: readonly Service[];
   readonly variables: Variables;
@@ -62,11 +64,8 @@ export function readProject(files: readonly string[], environment: Variables): P
   const isDisabled = /^(1|true)$/i.test(environment['COMPOSE_DISABLE_ENV_FILE'] ?? '');
   const given = reader.variables(chosen.length > 0 || isDisabled ? chosen : dotEnvIn(folder), environment);
   const written = files.flatMap((file) => reader.documents(file)).findLast(({ name }) => name)?.name ?? '';
-  const name = (
-    given['COMPOSE_PROJECT_NAME'] ||
-    interpolate(written, scopeOf(given), files.join(', ')) ||
-    basename(folder)
-  )
+  const own = given['COMPOSE_PROJECT_NAME'] || interpolate(written, scopeOf(given), files.join(', '));
+  const name = (own || basename(folder))
     .toLowerCase()
     .replace(/[^\w-]/g, '')
     .replace(/^[_-]+/, '');
@@ -74,6 +73,7 @@ export function readProject(files: readonly string[], environment: Variables): P
   const model = reader.model(files, folder, variables, []);
   return {
     name,
+    isNamed: own !== '',
     folder,
     variables,
     services: servicesOf(model, variables, (path) => reader.text(path), files.join(', ')),
@@ -88,6 +88,8 @@ const dotEnvIn = (folder: string): string[] =>
 class Reader {
   readonly #texts = new Map<string, string>();
   readonly #documents = new Map<string, Document[]>();
+  /** The models of included files, by their paths and variables. */
+  readonly #models = new Map<string, Model>();
   #includes = 0;
 
   text(path: string): string {
@@ -141,8 +143,6 @@ class Reader {
     { file, folder, variables }: Source,
     including: readonly string[],
   ): Model {
-    if (++this.#includes > MAX_INCLUDES)
-      refuse(file, `has more than ${MAX_INCLUDES} includes, with those of other files`);
     const {
       path,
       env_file: envFiles,
@@ -152,7 +152,13 @@ class Reader {
       [given].flat().map((each) => pathIn(folder, interpolate(each, scopeOf(variables), file)));
     const files = pathsOf(path);
     const [own = dirname(files[0] ?? '')] = pathsOf(directory ?? []);
-    return this.model(files, own, this.variables(envFiles ? pathsOf(envFiles) : dotEnvIn(own), variables), including);
+    const inner = this.variables(envFiles ? pathsOf(envFiles) : dotEnvIn(own), variables);
+    const key = JSON.stringify([files, own, Object.entries(inner).sort()]);
+    if (!this.#models.has(key) && ++this.#includes > MAX_INCLUDES)
+      refuse(file, `includes more than ${MAX_INCLUDES} files, with those of other files`);
+    const model = this.#models.get(key) ?? this.model(files, own, inner, including);
+    this.#models.set(key, model);
+    return model;
   }
 
   /** @param extending the services that have led to this one by `extends` */

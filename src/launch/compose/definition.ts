@@ -147,6 +147,8 @@ export function without<T>(value: T, [key = '', ...rest]: Path): T {
 /** Maps are merged, and lists get the entries that they lack. A command replaces the earlier one, and so does a variable without a value. */
 export function merged<T>(base: T | undefined, own: T, [key = '', parent]: Path = []): T {
   const isReplaced = ['command', 'entrypoint', 'test'].includes(key) || parent === 'environment';
+  // A file that several others include gives the same object each time.
+  if (own === base) return own;
   if (own === undefined || (own === null && !isReplaced)) return base ?? own;
   if (Array.isArray(base) && Array.isArray(own) && !isReplaced) {
     const earlier = new Set(key === 'volumes' ? [] : base.map((each) => JSON.stringify(each)));

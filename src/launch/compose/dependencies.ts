@@ -43,3 +43,16 @@ export function independentOf(absent: readonly Service[], services: readonly Ser
   }
   return rest.map(({ service }) => service);
 }
+
+/** Whether one of these services starts only after the success of that one. */
+export const isAwaited = ({ name }: Service, services: readonly Service[]): boolean =>
+  services.some(({ dependencies }) => dependencies.get(name) === 'service_completed_successfully');
+
+/** Those of `started`, which are in start order, whose success is awaited, but not by a service that keeps running. */
+export function completingOf(started: readonly Service[], all: readonly Service[]): Service[] {
+  const needed = new Set<string>();
+  for (const each of started.toReversed())
+    if (needed.has(each.name) || !isAwaited(each, all))
+      for (const name of [each.name, ...each.dependencies.keys()]) needed.add(name);
+  return started.filter(({ name }) => !needed.has(name));
+}

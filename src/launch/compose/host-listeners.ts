@@ -88,6 +88,18 @@ function onHost(
   return { ...opened, advertised: { ...address, host: 'localhost' }, note };
 }
 
+/** If the file has no listener for the host, one for containers becomes that: the first with a published port, or else on a free one. */
+export function withOneForHost(listeners: readonly HostListener[]): readonly HostListener[] {
+  const chosen = listeners.find(({ port }) => port !== 0) ?? listeners[0];
+  if (chosen === undefined || listeners.some(({ obstacle }) => obstacle === undefined)) return listeners;
+  const { name, host, port, obstacle } = chosen;
+  const note = `listener ${obstacle}; here it ${port === 0 ? 'has a free port' : `advertises localhost:${port}`}`;
+  return [
+    { name, host, port, advertised: { host: 'localhost', port }, note },
+    ...listeners.filter((each) => each !== chosen),
+  ];
+}
+
 /** Those for clients on the host come first, and among them those without security, because the first one is the bootstrap server. */
 export function hostListeners(
   listeners: readonly ContainerListener[],
@@ -97,6 +109,6 @@ export function hostListeners(
 ): HostListener[] {
   const protocols = protocolsOf(given);
   const rank = ({ name, obstacle }: HostListener): number =>
-    obstacle === undefined ? Number(protocols.get(name) !== 'PLAINTEXT') : 2;
+    (obstacle === undefined ? 0 : 2) + Number(protocols.get(name) !== 'PLAINTEXT');
   return listeners.map((each) => onHost(each, service, surroundings)).sort((one, other) => rank(one) - rank(other));
 }

@@ -1,6 +1,7 @@
 /** What a service is, by its image and its variables. */
 import { splitList, type Properties } from '../../config/index.ts';
 import { LATEST_RELEASE, RELEASES } from '../../server/index.ts';
+import { registryConfigs } from '../../services/registry/index.ts';
 import { refuse } from '../container/variables.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
 import { isRedpandaImage, mainTrace } from './programs.ts';
@@ -20,6 +21,8 @@ export const HTTP_SERVICES = {
   registry: { prefix: 'SCHEMA_REGISTRY_', port: 8081 },
   proxy: { prefix: 'KAFKA_REST_', port: 8082 },
 } as const;
+/** The end of the variable for CORS. */
+export const ORIGINS = 'ACCESS_CONTROL_ALLOW_ORIGIN';
 /** Confluent's name, its older name, and Bitnami's, which has that spelling. */
 export const COMPATIBILITY_VARIABLES = [
   'SCHEMA_COMPATIBILITY_LEVEL',
@@ -34,6 +37,23 @@ function partsOf(image: string): { readonly repository: string; readonly tag: st
 }
 
 export const isKnownImage = ({ image }: Service): boolean => KAFKA_IMAGE.test(partsOf(image).repository);
+
+/** The variables of Bitnami's image that a service with another known image has. That image ignores them. */
+export const ignoredVariables = (service: Service): string[] =>
+  isKnownImage(service) && !/bitnami|ottla/.test(partsOf(service.image).repository)
+    ? Object.keys(service.environment).filter((name) => name.startsWith('KAFKA_CFG_'))
+    : [];
+
+/** The configs for the tag and the variables of a schema registry. */
+export function registryConfigsOf({ image, environment }: Service): Map<string, string> {
+  const release = /^\d+(\.\d+)?/.exec(/confluentinc|bitnami/.test(image) ? partsOf(image).tag : '')?.[0];
+  const origins = environment[`${HTTP_SERVICES.registry.prefix}${ORIGINS}`];
+  const configs = [
+    [registryConfigs.release, release],
+    [registryConfigs.allowedOrigins, origins],
+  ];
+  return new Map(configs.filter((entry): entry is [string, string] => Boolean(entry[1])));
+}
 
 /** The image has the HTTP proxy beside the broker. */
 export const isConfluentLocal = ({ image }: Service): boolean => image.includes('confluent-local');

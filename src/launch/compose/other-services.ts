@@ -1,119 +1,104 @@
-/** `--with-services`: the user's own Compose starts the services that do not need Kafka. */
-import { spawn, spawnSync } from 'node:child_process';
+/** `--with-services`: the user's own Compose starts the services that do not need Kafka, and decides what to create and await. */
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { holdProcess, sleep, systemClock } from '../../base/index.ts';
+import * as v from 'valibot';
 import { refuse } from '../container/variables.ts';
 
 export interface OtherServices {
   readonly project: string;
   readonly files: readonly string[];
+  /** Each comes after those that it depends on. */
   readonly names: readonly string[];
-  /** Those that another service expects to complete, such as a migration. */
+  /** Those whose success only a service that is not started waits for, such as the migration of an application. */
   readonly completing: readonly string[];
 }
 
+export interface ServiceOptions {
+  readonly builds: boolean;
+  /** Whether the containers, networks and volumes that this start adds are removed at the end, instead of stopped. */
+  readonly removes: boolean;
+  /** Gets the function that ends what this start has begun. */
+  readonly atEnd: (takeDown: () => void) => void;
+}
+
 const FLAG = '--with-services';
-const POLL_MS = 250;
 /** In a group of its own, a process gets no Ctrl-C from the terminal. */
 const OWN_GROUP = { detached: process.platform !== 'win32' };
+const CONTAINERS = v.array(v.object({ Service: v.string(), State: v.string(), ExitCode: v.number() }));
 
 /** Returns the lines of its output. Throws UnusableConfigError. */
-function docker(...args: string[]): string[] {
-  const { error, status, stdout, stderr } = spawnSync('docker', args, { ...OWN_GROUP, encoding: 'utf8' });
-  if (status !== 0) refuse(FLAG, `needs Docker, but \`docker ${args[0]}\` failed: ${error?.message ?? stderr.trim()}`);
+function outputOf([program = '', ...args]: readonly string[]): string[] {
+  const { error, status, stdout, stderr } = spawnSync(program, args, { ...OWN_GROUP, encoding: 'utf8' });
+  if (status !== 0) refuse(FLAG, `needs Docker and Compose, but ${program} failed: ${error?.message ?? stderr.trim()}`);
   return stdout.split(/\r?\n/).filter((line) => line !== '');
 }
 
-interface Container {
-  readonly id: string;
-  readonly service: string;
-  readonly state: string;
-  /** Such as `Up 2 seconds (healthy)` or `Exited (1) 2 seconds ago`. */
-  readonly status: string;
+/** Compose before 2.21 prints one list, and later releases a line for each container. Throws UnusableConfigError. */
+function containersOf(compose: readonly string[]): v.InferOutput<typeof CONTAINERS> {
+  const lines = outputOf([...compose, 'ps', '--all', '--format', 'json']);
+  const text = lines[0]?.startsWith('[') === true ? lines.join('') : `[${lines.join()}]`;
+  const result = v.safeParse(v.pipe(v.string(), v.parseJson(), CONTAINERS), text);
+  return result.success
+    ? result.output
+    : refuse(FLAG, 'needs Docker Compose 2 or newer, which lists containers as JSON');
 }
 
-const filterOf = ({ project }: OtherServices): string[] => ['--filter', `label=com.docker.compose.project=${project}`];
-
-function containersOf(services: OtherServices): Container[] {
-  const format = '{{.ID}}\t{{.Label "com.docker.compose.service"}}\t{{.State}}\t{{.Status}}';
-  return docker(
-    'ps',
-    '--all',
-    ...filterOf(services),
-    '--filter',
-    'label=com.docker.compose.oneoff=False',
-    '--format',
-    format,
-  )
-    .map((line) => line.split('\t'))
-    .map(([id = '', service = '', state = '', status = '']) => ({ id, service, state, status }))
-    .filter(({ service }) => services.names.includes(service));
-}
-
-/**
- * Resolves when each service is healthy, runs without a health check, or has completed. Rejects with UnusableConfigError.
- * @param removesVolumes whether the named volumes that this start creates are removed at the end
- * @param atEnd gets the function that takes down what this start has added
- */
+/** Resolves when each service is healthy, runs without a health check, or has completed. Rejects with UnusableConfigError. */
 export async function startServices(
   services: OtherServices,
-  removesVolumes: boolean,
-  atEnd: (takeDown: () => void) => void,
+  { builds, removes, atEnd }: ServiceOptions,
 ): Promise<void> {
-  const before = new Map(containersOf(services).map(({ id, state }) => [id, state]));
-  const kinds = ['network', ...(removesVolumes ? ['volume'] : [])];
-  const existing = new Set(kinds.flatMap((kind) => docker(kind, 'ls', '--quiet')));
-  const hasPlugin = spawnSync('docker', ['compose', 'version']).status === 0;
-  const files = services.files.flatMap((file) => ['--file', file]);
-  // The file may have changed since an existing container was created, but that container is not ours to replace.
-  const args = [...files, '--project-name', services.project, 'up', '--detach', '--no-recreate', ...services.names];
-  const up = spawn(hasPlugin ? 'docker' : 'docker-compose', hasPlugin ? ['compose', ...args] : args, {
-    ...OWN_GROUP,
-    env: { ...process.env, COMPOSE_REMOVE_ORPHANS: 'false' },
-    stdio: ['ignore', process.stderr, process.stderr],
-  });
+  const { project, files, names, completing } = services;
+  const program = spawnSync('docker', ['compose', 'version']).status === 0 ? ['docker', 'compose'] : ['docker-compose'];
+  const compose = [...program, ...files.flatMap((file) => ['--file', file]), '--project-name', project];
+  const before = containersOf(compose);
+  const started = names.filter((name) => !before.some(({ Service, State }) => Service === name && State === 'running'));
+  const added = removes ? names.filter((name) => !before.some(({ Service }) => Service === name)) : [];
+  const listOf = (kind: string): string[] =>
+    outputOf(['docker', kind, 'ls', '--quiet', '--filter', `label=com.docker.compose.project=${project}`]);
+  // A container that stays may have joined a new network.
+  const kinds = !removes ? [] : added.length === names.length ? ['network', 'volume'] : ['volume'];
+  const existing = kinds.flatMap(listOf);
+  let child: ChildProcess | undefined;
   atEnd(() => {
-    if (up.pid !== undefined && up.exitCode === null && up.signalCode === null)
-      process.kill(OWN_GROUP.detached ? -up.pid : up.pid, 'SIGKILL');
-    const steps = [
-      () => stopAndRemove(services, before),
-      // The engine may have completed a request of the killed Compose meanwhile.
-      () => stopAndRemove(services, before),
-      ...kinds.map((kind) => () => {
-        const added = docker(kind, 'ls', '--quiet', ...filterOf(services)).filter((name) => !existing.has(name));
-        if (added.length > 0) docker(kind, 'rm', ...added);
-      }),
-    ];
-    for (const step of steps)
+    if (child?.pid !== undefined && child.exitCode === null && child.signalCode === null)
+      process.kill(OWN_GROUP.detached ? -child.pid : child.pid, 'SIGKILL');
+    const apply = (command: readonly string[], targets: () => readonly string[]): void => {
       try {
-        step();
+        const all = targets();
+        if (all.length > 0) outputOf([...command, ...all]);
       } catch (error) {
         process.stderr.write(`ottla: not everything was taken down: ${(error as Error).message}\n`);
       }
+    };
+    apply([...compose, 'stop'], () => started);
+    apply([...compose, 'rm', '--force', '--stop', '--volumes'], () => added);
+    for (const kind of kinds)
+      apply(['docker', kind, 'rm'], () => listOf(kind).filter((name) => !existing.includes(name)));
   });
-  const [code] = (await once(up, 'exit').catch(() => refuse(FLAG, 'needs Docker Compose, which is not installed'))) as [
-    number | null,
-  ];
-  if (code !== 0) refuse(FLAG, `failed, because Compose could not start ${services.names.join(', ')}`);
-  while (!containersOf(services).every((each) => isReady(each, services)))
-    await holdProcess(sleep(systemClock, POLL_MS));
-}
 
-function stopAndRemove(services: OtherServices, before: ReadonlyMap<string, string>): void {
-  const started = containersOf(services).filter(
-    ({ id }) => !['running', 'restarting', 'paused'].includes(before.get(id) ?? ''),
-  );
-  const added = started.filter(({ id }) => !before.has(id));
-  if (started.length > 0) docker('stop', ...started.map(({ id }) => id));
-  // This removes only the volumes without a name.
-  if (added.length > 0) docker('rm', '--force', '--volumes', ...added.map(({ id }) => id));
-}
+  async function up(...args: string[]): Promise<boolean> {
+    const [command = '', ...rest] = [...compose, 'up', ...args];
+    const env = { ...process.env, COMPOSE_REMOVE_ORPHANS: 'false' };
+    child = spawn(command, rest, { ...OWN_GROUP, env, stdio: ['ignore', process.stderr, process.stderr] });
+    return (await once(child, 'exit'))[0] === 0;
+  }
 
-/** Unlike `docker compose up --wait`, this accepts a service that has ended with code 0. Throws UnusableConfigError. */
-function isReady({ id, service, state, status }: Container, { completing }: OtherServices): boolean {
-  if (status.startsWith('Exited (0)')) return true;
-  if (state === 'running' && !status.includes('(unhealthy)'))
-    return !status.includes('health: starting') && !completing.includes(service);
-  spawnSync('docker', ['logs', '--tail', '20', id], { stdio: ['ignore', process.stderr, process.stderr] });
-  return refuse(FLAG, `failed, because ${service} is not healthy: ${status}. The end of its log is above`);
+  const ofBuild = builds ? ['--build'] : [];
+  let awaited = names.filter((name) => !completing.includes(name));
+  const fail = (): never => refuse(FLAG, `failed, because Compose could not start ${awaited.join(', ')}`);
+  // Only after a start that has succeeded does an exit code tell of this run, and not of an earlier one.
+  if (awaited.length > 0 && !(await up('--detach', ...ofBuild, ...awaited))) fail();
+  // `--wait` fails for a service that has done its work and has ended with code 0, and would start it again.
+  const hasPassedOver = (): boolean => {
+    const ended = containersOf(compose).filter(({ Service, State }) => awaited.includes(Service) && State === 'exited');
+    if (ended.some(({ ExitCode }) => ExitCode !== 0)) fail();
+    awaited = awaited.filter((name) => !ended.some(({ Service }) => Service === name));
+    return ended.length > 0;
+  };
+  hasPassedOver();
+  while (awaited.length > 0 && !(await up('--wait', '--no-deps', ...awaited))) if (!hasPassedOver()) fail();
+  for (const name of completing)
+    if (!(await up('--no-deps', '--exit-code-from', name, ...ofBuild, name)))
+      refuse(FLAG, `failed, because ${name} did not succeed`);
 }

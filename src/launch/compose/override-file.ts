@@ -11,21 +11,25 @@ import {
   compatibilityOf,
   FIRST_GENERATED_ID,
   httpPortsOf,
+  ignoredVariables,
   isBroker,
   isKnownImage,
+  registryConfigsOf,
   releaseOf,
   roleOf,
   type Member,
 } from './images.ts';
 import { reaches, shortened } from './init-containers.ts';
-import { mainCommand, mainTrace, traceOf } from './programs.ts';
+import { mainCommand, mainTrace, traceOf, withTraces } from './programs.ts';
 import { readRedpanda } from './redpanda.ts';
-import { dataMount, serviceConfigs } from './service-broker.ts';
+import { dataMount, initScriptsOf, serviceConfigs } from './service-broker.ts';
 import type { Service } from './service.ts';
 
 const SCRIPTS = '/app/docker/bin';
 const CONTROLLER_PORT = 9190;
 const REGISTRY_PORT = 8081;
+const ADMIN_PORT = 9644;
+const OF_ADMIN_PORT = /\b(cluster (health|config)|redpanda admin|user create)\b/;
 /** The Kafka images have these programs, but Ottla's does not. */
 const MISSING_PROGRAM = /\b(curl|rpk|pg_isready|dub)\b/;
 
@@ -36,18 +40,38 @@ const healthCheck = (...test: string[]): object => ({
   healthcheck: { test: ['CMD', ...test], interval: '2s', timeout: '10s', retries: 150, disable: false },
 });
 
-function runsInImage(service: Service, words: readonly string[]): boolean {
-  const { isUnderstood, calls } = traceOf(service, words);
-  return isUnderstood && !MISSING_PROGRAM.test([...words, ...calls.map(({ name }) => name)].join(' '));
+async function runsInImage(service: Service, words: readonly string[]): Promise<boolean> {
+  const { skipped, calls } = await traceOf(service, words);
+  return skipped.length === 0 && !MISSING_PROGRAM.test([...words, ...calls.map(({ name }) => name)].join(' '));
 }
 
-/** Throws UnusableConfigError. */
-export function overrideFile(
+/** Throws UnusableConfigError for a service that would wait for ever, or whose scripts would not run. */
+function refuseUnrunnable(service: Service, hasRedpanda: boolean): void {
+  const [script] = isBroker(service) ? initScriptsOf(service) : [];
+  if (script !== undefined)
+    refuse(`${service.name}:`, `Ottla's image would not run ${script}; run it in an init container of its own`);
+  const { calls, hasAdminProgram } = mainTrace(service);
+  const awaitsAdminPort = calls.some(
+    ({ name, args }) =>
+      args.some((word) => word.includes(`:${ADMIN_PORT}`) || word === `${ADMIN_PORT}`) ||
+      (name === 'rpk' && OF_ADMIN_PORT.test(args.join(' '))),
+  );
+  if (hasRedpanda && !isBroker(service) && (hasAdminProgram || service.ports.length === 0) && awaitsAdminPort)
+    refuse(
+      `${service.name}:`,
+      `its command needs Redpanda's admin port, which Ottla's image lacks; wait with \`rpk cluster info\``,
+    );
+}
+
+/** Rejects with UnusableConfigError. */
+export async function overrideFile(
   files: readonly string[],
   image: string,
   environment: Variables,
-): { text: string; warnings: string[] } {
-  const services = inStartOrder(readProject(files, environment).services);
+): Promise<{ text: string; warnings: string[] }> {
+  const services = inStartOrder(await withTraces(readProject(files, environment).services));
+  const hasRedpanda = services.some((each) => roleOf(each) === 'redpanda');
+  for (const service of services) refuseUnrunnable(service, hasRedpanda);
   const warnings: string[] = [];
   const members = services.filter(isBroker).map((service): Member => {
     const redpanda = roleOf(service) === 'redpanda' ? readRedpanda(service) : undefined;
@@ -56,14 +80,19 @@ export function overrideFile(
     return {
       service,
       redpanda,
-      given: serviceConfigs(own, own.environment, { metrics: true, schemaRegistry: true }, []).given,
+      given: serviceConfigs(
+        own,
+        { ...own.environment, ...Object.fromEntries(ignoredVariables(own).map((name) => [name, undefined])) },
+        { metrics: true, schemaRegistry: true },
+        [],
+      ).given,
     };
   });
   const clusters = [...groupBy(members, (each) => clusterKey(each, members)).values()];
   const [firstCluster = refuse(files.join(', '), 'has no Kafka broker')] = clusters;
   const volumes: Record<string, object> = {};
 
-  function changesOf(service: Service): object | undefined {
+  async function changesOf(service: Service): Promise<object | undefined> {
     const role = roleOf(service);
     const cluster = clusters.find((each) => each.some((member) => member.service === service));
     const member = cluster?.find((each) => each.service === service);
@@ -72,12 +101,12 @@ export function overrideFile(
       const volume = dataMount(service, member.given) === undefined ? undefined : `${service.name}-ottla`;
       if (volume !== undefined) volumes[volume] = {};
       for (const words of [member.redpanda ? [] : mainCommand(service), ...service.hooks])
-        if (!runsInImage(service, words))
+        if (!(await runsInImage(service, words)))
           warnings.push(
             `${service.name}: Ottla's image may lack a program of this command: ${shortened(words.join(' '))}`,
           );
-      const hasRegistry = services.some((each) => roleOf(each) === 'registry');
-      return { ...brokerChanges(member, cluster, hasRegistry), ...(volume && { volumes: [`${volume}:/data`] }) };
+      const registry = services.find((each) => roleOf(each) === 'registry');
+      return { ...(await brokerChanges(member, cluster, registry)), ...(volume && { volumes: [`${volume}:/data`] }) };
     }
     if (role === 'zookeeper') {
       const {
@@ -126,14 +155,15 @@ export function overrideFile(
     if (role === 'proxy')
       return { entrypoint: ['ottla', 'proxy'], command: [], ...healthCheck(`${SCRIPTS}/health-check`) };
     const isInit = isKnownImage(service) && mainTrace(service).hasAdminProgram;
-    return isInit && runsInImage(service, mainCommand(service)) ? {} : undefined;
+    return isInit && (await runsInImage(service, mainCommand(service))) ? {} : undefined;
   }
 
-  const changed = services.flatMap((service) => {
-    const changes = changesOf(service);
+  const changed: [string, object][] = [];
+  for (const service of services) {
+    const changes = await changesOf(service);
     const built = service.isBuilt && { build: { '!reset': null } };
-    return changes === undefined ? [] : [[service.name, { image: literal(image), ...built, ...changes }] as const];
-  });
+    if (changes !== undefined) changed.push([service.name, { image: literal(image), ...built, ...changes }]);
+  }
   const content = { services: Object.fromEntries(changed), ...(Object.keys(volumes).length > 0 && { volumes }) };
   return {
     text: `# Written by \`ottla compose-override\`. Give it to Compose after the other files.\n${yamlText(content)}`,
@@ -147,7 +177,11 @@ function innerListener(given: Properties): string | undefined {
   return (all.find((each) => each !== undefined && !isLoopback(each.host)) ?? all[0])?.name;
 }
 
-function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: boolean): object {
+async function brokerChanges(
+  member: Member,
+  cluster: readonly Member[],
+  registry: Service | undefined,
+): Promise<object> {
   const { service, given, redpanda } = member;
   const hasZooKeeper = given.has(ZOOKEEPER);
   const idOf = (each: Member): string =>
@@ -169,8 +203,14 @@ function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: 
     ...(!given.has(IMITATED_RELEASE) && { OTTLA_AS: releaseOf(service, hasZooKeeper).release }),
     ...(needsVoters && { KAFKA_NODE_ID: idOf(member), KAFKA_CONTROLLER_QUORUM_VOTERS: voters.join() }),
     ...(dataMount(service, given) && Object.fromEntries(folderVariables.map((name) => [name, '/data']))),
+    ...Object.fromEntries(
+      [...(registry ? registryConfigsOf(registry) : [])].map(([name, value]) => [
+        name.replaceAll('.', '_').toUpperCase(),
+        value,
+      ]),
+    ),
     // The registry of the file needs no password of a broker.
-    ...((hasRegistry || redpanda) && { OTTLA_SCHEMA_REGISTRY_AUTHENTICATION: 'none' }),
+    ...((registry ?? redpanda) && { OTTLA_SCHEMA_REGISTRY_AUTHENTICATION: 'none' }),
     ...(redpanda?.proxyPorts.some((port) => service.ports.some(({ target }) => target === port)) && {
       OTTLA_PROXY_PORT: `${redpanda.proxyPorts.at(-1)}`,
       OTTLA_PROXY_HOST: '0.0.0.0',
@@ -182,11 +222,15 @@ function brokerChanges(member: Member, cluster: readonly Member[], hasRegistry: 
   const { healthCheck: check = [] } = service;
   // The files that it would look for in the data folder are elsewhere now.
   const readsData = check.some((word) => word.includes(dataMount(service, given) ?? 'meta.properties'));
-  const keepsCheck = !readsData && runsInImage(service, check);
+  const keepsCheck = !readsData && (await runsInImage(service, check));
   return {
     ...(redpanda && { entrypoint: ['bash', '-c', `${forward}exec ottla start`], command: [] }),
     ...(service.image.includes('strimzi') && service.workingFolder === undefined && { working_dir: '/opt/kafka' }),
-    environment: Object.fromEntries(Object.entries(variables).map(([name, value = '']) => [name, literal(value)])),
+    environment: Object.fromEntries<string | null>([
+      ...Object.entries(variables).map(([name, value = '']) => [name, literal(value)] as const),
+      // Ottla's image would read them.
+      ...ignoredVariables(service).map((name) => [name, null] as const),
+    ]),
     ...(!keepsCheck && healthCheck(`${SCRIPTS}/health-check`)),
   };
 }

@@ -1,48 +1,52 @@
 /** The commands of a service, and what they would start in its container. */
+import { posix } from 'node:path';
 import { splitList } from '../../config/index.ts';
-import type { Variables } from '../container/variables.ts';
-import { mountedText, type Service } from './service.ts';
-import { Shell } from './shell/shell.ts';
-import { UNKNOWN, type Call } from './shell/state.ts';
+import { programName, SHELL, UNKNOWN, WRAPPER } from './scripts/calls.ts';
+import type { Answer, Call, Outcome, Programs, ServerStart, Trace } from './scripts/calls.ts';
+import { mountedText, workingFolderOf, type Service } from './service.ts';
 
-/** The call that starts the server of a container. */
-export interface ServerStart {
-  readonly name: string;
-  readonly args: readonly string[];
-  readonly environment: Variables;
-  /** The text of the file that `kafka-server-start` gets, if that is mounted or written by the command. */
-  readonly properties: string | undefined;
-}
-
-/** What a command does if each program of Kafka succeeds. */
-export interface Trace {
-  readonly server: ServerStart | undefined;
-  /** The calls of programs that read or change a cluster. */
-  readonly calls: readonly Pick<Call, 'name' | 'args'>[];
-  /** Whether it has a program that changes a cluster, even in a branch that was not taken. */
-  readonly hasAdminProgram: boolean;
-  readonly isUnderstood: boolean;
-}
-
-export const ADMIN_PROGRAM = /^(kafka-(topics|configs|acls)|rpk)$/;
+const ADMIN_PROGRAM = /^(kafka-(topics|configs|acls)|rpk)$/;
 const START_SCRIPT =
   /^\/(etc\/(confluent|kafka)\/docker\/(run|launch)|(opt\/bitnami\/scripts\/kafka\/)?run\.sh)$|start-kafka\.sh$/;
 /** Ottla does these steps itself. */
 const PREPARATION = /\/docker\/(configure|ensure)$|\/scripts\/kafka\/setup\.sh$|kafka-storage(\.sh)?$/;
-const WAITING_PROGRAM = /^kafka-(broker-api-versions|cluster|metadata-quorum)$/;
+/** These wait for other containers, or prepare their own. */
+const SUCCEEDING =
+  /^(ping|nslookup|getent|pg_isready|chmod|chown|chgrp|umask|ulimit|kill|sync|apk|apt|apt-get|yum|dnf|microdnf)$/;
+const RANDOM_UUID = 'b3R0bGEtY29tcG9zZS1pZA';
+const NO_TRACE: Trace = {
+  server: undefined,
+  calls: [],
+  skipped: [],
+  hasAdminProgram: false,
+  hasRecords: false,
+  hasSchemas: false,
+};
 const ENTRY_POINT = /^\/(__cacert_|opt\/bitnami\/scripts\/kafka\/)?entrypoint\.sh$/;
 
 export const isRedpandaImage = ({ image }: Service): boolean =>
   /(^|\/)(redpandadata|vectorized)\/redpanda([:@]|$)/.test(image);
 
-export const startsServer = ({ name, path, args }: Call): boolean =>
+const startsServer = ({ name, path, args }: Call): boolean =>
   /^(kafka|zookeeper)-server-start$/.test(name) ||
   START_SCRIPT.test(path) ||
   (/^(rpk|redpanda)$/.test(name) && /^(redpanda )?start\b/.test(args.join(' ')));
 
-/** Whether the call starts or awaits a broker, which runs already. */
-export const isNeedless = (call: Call): boolean =>
-  startsServer(call) || PREPARATION.test(call.path) || WAITING_PROGRAM.test(call.name);
+/** The answer of a program that starts a broker or only waits, as it is when all containers run. */
+export function knownAnswer(call: Call): Answer | undefined {
+  const { name, path, args } = call;
+  const has = (pattern: RegExp): boolean => args.some((word) => pattern.test(word));
+  if (startsServer(call) || PREPARATION.test(path))
+    return { status: 0, stdout: has(/^random-uuid$/) ? `${RANDOM_UUID}\n` : '' };
+  if (/^[cd]?ub$/.test(name) && has(/^(\w+-ready|wait|ready|ensure)$/)) return { status: 0, stdout: '' };
+  if (/^(nc|ncat|netcat)$/.test(name) && !has(/^-\w*l/)) {
+    if (has(/^-\w*z/)) return { status: 0, stdout: '', stderr: has(/^-\w*v/) ? 'Connection succeeded: open\n' : '' };
+    const sent = call.input().toString().trim();
+    return sent === 'ruok' ? { status: 0, stdout: 'imok' } : sent === '' ? { status: 0, stdout: '' } : undefined;
+  }
+  const isProbe = name === 'wget' && has(/^--spider$|health|ready/) && !has(/^--(post|method)/);
+  return isProbe || SUCCEEDING.test(name) ? { status: 0 } : undefined;
+}
 
 /** The entry points of the Kafka images run the command as it is, and Redpanda's passes it to `rpk`. */
 export function mainCommand(service: Service): readonly string[] {
@@ -54,51 +58,61 @@ export function mainCommand(service: Service): readonly string[] {
   return isForRpk ? ['rpk', ...words] : words;
 }
 
-export function shellOf(service: Service): Shell {
-  const usual = /strimzi/.test(service.image)
-    ? '/opt/kafka'
-    : /confluentinc/.test(service.image)
-      ? '/home/appuser'
-      : '/';
-  return new Shell(service.environment, service.workingFolder ?? usual, (path) => mountedText(service, path));
+/** Loads the interpreter only for a script. */
+export async function runCommand(service: Service, words: readonly string[], programs: Programs): Promise<Outcome> {
+  const [path = '', ...args] = words;
+  const name = programName(path);
+  const textOf = (file: string): string | undefined =>
+    mountedText(service, posix.resolve(workingFolderOf(service), file));
+  const isMounted = textOf(path) !== undefined || [...service.mounts.keys()].some((each) => /\/bin(\/|$)/.test(each));
+  if (SHELL.test(name) || WRAPPER.test(name) || name === 'curl' || isMounted)
+    return (await import('./scripts/interpreter.ts')).interpret(service, words, programs);
+  const { environment } = service;
+  const read = (file: string): Promise<string | undefined> => Promise.resolve(textOf(file));
+  const answer = await programs.run({ name, path, args, environment, input: () => Buffer.alloc(0), read });
+  return { status: answer?.status, skipped: answer === undefined ? [words.join(' ')] : [], scripts: [] };
 }
 
-export function traceOf(service: Service, words: readonly string[]): Trace {
-  const shell = shellOf(service);
+/** Rehearses a command, without a cluster. */
+export async function traceOf(service: Service, words: readonly string[]): Promise<Trace> {
+  if (words.length === 0) return NO_TRACE;
   const calls: Pick<Call, 'name' | 'args'>[] = [];
   let server: ServerStart | undefined;
-  const running = shell.start(words);
-  for (let step = running.next(); step.done !== true;) {
-    const call = step.value;
-    const { name, args } = call;
-    if (!startsServer(call)) calls.push({ name, args });
-    else if (server === undefined || name !== 'zookeeper-server-start') server = serverStart(call, service);
-    step = running.next(
-      isNeedless(call) || ADMIN_PROGRAM.test(name)
-        ? { status: 0, output: ADMIN_PROGRAM.test(name) ? '' : UNKNOWN }
-        : undefined,
-    );
-  }
-  const hasAdminProgram =
-    calls.some(({ name }) => ADMIN_PROGRAM.test(name)) ||
-    [...shell.scripts].some((text) => /^[^#\n]*\b(kafka-(topics|configs|acls)(\.sh)?|rpk)\s/m.test(text));
-  return { server, calls, hasAdminProgram, isUnderstood: shell.skipped.size === 0 };
+  const { status, skipped, scripts } = await runCommand(service, words, {
+    isRehearsal: true,
+    async run(call) {
+      const { name, args } = call;
+      if (!startsServer(call)) calls.push({ name, args });
+      else if (server === undefined || name !== 'zookeeper-server-start') server = await serverStart(call, service);
+      return knownAnswer(call) ?? (/^(kafka-|rpk$)/.test(name) ? { status: 0, stdout: '' } : undefined);
+    },
+    request: ({ method, url }) => void calls.push({ name: 'curl', args: [method, url] }),
+  });
+  const mentions = (pattern: RegExp): boolean =>
+    [...calls.map(({ name, args }) => `${name} ${args.join(' ')}`), ...scripts].some((text) => pattern.test(text));
+  return {
+    server,
+    calls,
+    skipped,
+    hasAdminProgram:
+      calls.some(({ name }) => ADMIN_PROGRAM.test(name)) ||
+      mentions(/^[^#\n]*\b(kafka-(topics|configs|acls)(\.sh)?|rpk)\s/m),
+    hasRecords: status !== 'endless' && mentions(/^[^#\n]*\bkafka-console-producer\b/m),
+    hasSchemas: mentions(/^[^#\n]*\bcurl\s/m) && mentions(/\/subjects\/|^curl PUT \S+\/config$/m),
+  };
 }
 
-function serverStart({ name, args, shell }: Call, service: Service): ServerStart {
+async function serverStart({ name, args, environment, read }: Call, service: Service): Promise<ServerStart> {
   const file = name === 'kafka-server-start' ? args.find((word) => !word.startsWith('-')) : undefined;
-  const entries = Object.entries(shell.environment).filter(([, value]) => !value.includes(UNKNOWN));
-  const properties = file === undefined || file.includes(UNKNOWN) ? undefined : shell.read(file);
+  const entries = Object.entries(environment).filter(([, value]) => value?.includes(UNKNOWN) === false);
+  const properties = file === undefined ? undefined : (await read(file))?.replace(new RegExp(`^${UNKNOWN}$`, 'gm'), '');
   return { name, args, environment: { ...service.environment, ...Object.fromEntries(entries) }, properties };
 }
 
-const traces = new WeakMap<Service, Trace>();
+export const withTraces = (services: readonly Service[]): Promise<Service[]> =>
+  Promise.all(services.map(async (each) => ({ ...each, trace: await traceOf(each, mainCommand(each)) })));
 
-export function mainTrace(service: Service): Trace {
-  const trace = traces.get(service) ?? traceOf(service, mainCommand(service));
-  traces.set(service, trace);
-  return trace;
-}
+export const mainTrace = ({ trace = NO_TRACE }: Service): Trace => trace;
 
 /** The values of a flag that is written as `--name value` or `--name=value`. */
 export const valuesOf = (args: readonly string[], ...flags: string[]): string[] =>

@@ -21,7 +21,7 @@ interface Given {
 function read(
   content: string | Buffer | object,
   { files = {}, variables = {}, options = {} }: Given = {},
-): Composition {
+): Promise<Composition> {
   const folder = mkdtempSync(join(root, 'project-'));
   const compose =
     typeof content === 'string' || Buffer.isBuffer(content) ? content : JSON.stringify({ services: content });
@@ -37,18 +37,27 @@ function read(
   );
 }
 
-/** The calls of Kafka's scripts that the file's commands lead to, and the lines after the one with "Taken". */
+/** The calls of Kafka's scripts and of the registry that the file's commands lead to, and the lines about them. */
 async function initialized(services: object, given?: Given): Promise<{ calls: string[]; lines: string[] }> {
   const calls: string[] = [];
-  const [, ...lines] = await read(services, given).clusters[0].initialize(
-    async (name, args) => {
-      calls.push([name, ...args.slice(0, -2)].join(' '));
-      return { status: 0, stdout: '', stderr: '' };
+  const { initialize } = await read(services, given);
+  const { lines } = await initialize([
+    {
+      async runScript(name, args, input) {
+        calls.push([name, ...args.slice(0, -2), ...(input ? ['<', input] : [])].join(' '));
+        return { status: 0, stdout: '', stderr: '' };
+      },
+      async schemaRegistry(request) {
+        calls.push(`${request.method} ${new URL(request.url).pathname} ${await request.text()}`);
+        return Response.json({ id: 1 });
+      },
     },
-    () => true,
-  );
+  ]);
   return { calls, lines };
 }
+
+const takenOf = ({ clusters: [cluster] }: Composition): string =>
+  cluster.describe({ brokers: [], registryPort: cluster.registryPort }, []);
 
 const configsOf = ({ clusters }: Composition): Record<string, string> =>
   Object.fromEntries(clusters[0].brokers[0]?.configs ?? []);
@@ -116,8 +125,8 @@ services:
     ['UTF-8', Buffer.from(YAML)],
     ['UTF-8 with a byte-order mark and CRLF', Buffer.from(`\ufeff${YAML.replaceAll('\n', '\r\n')}`)],
     ['UTF-16', Buffer.from(`\ufeff${YAML}`, 'utf16le')],
-  ])('has anchors, and variables from the host, .env and env_file (%s)', (_, bytes) => {
-    expect(configsOf(read(bytes, given))).toEqual({
+  ])('has anchors, and variables from the host, .env and env_file (%s)', async (_, bytes) => {
+    expect(configsOf(await read(bytes, given))).toEqual({
       listeners: 'PLAINTEXT://localhost:19092',
       'advertised.listeners': 'PLAINTEXT://localhost:19092',
       'auto.create.topics.enable': 'false',
@@ -128,7 +137,7 @@ services:
     });
   });
 
-  test('can include, extend and be overridden by other files', () => {
+  test('can include, extend and be overridden by other files', async () => {
     const files = {
       'parts/kafka.yaml':
         'services: { kafka: { extends: { file: base.yaml, service: base }, environment: [KAFKA_NUM_PARTITIONS=2] } }',
@@ -137,37 +146,47 @@ services:
       }),
       'override.yaml': 'services: { kafka: { environment: { KAFKA_BROKER_RACK: west } } }',
     };
-    expect(configsOf(read('include: [parts/kafka.yaml]', { files }))).toMatchObject({
+    expect(configsOf(await read('include: [parts/kafka.yaml]', { files }))).toMatchObject({
       'num.partitions': '2',
       'broker.rack': 'west',
     });
   });
 
-  test('can remove and replace what an earlier file has', () => {
+  test('reads a file once that many others include', async () => {
+    const level = (at: number): [string, string] => [`${at}.yaml`, `include: [${at + 1}.yaml, ${at + 1}.yaml]`];
+    const last = JSON.stringify({ services: { kafka: kafka({}, { volumes: ['records:/kafka'] }) } });
+    const files = { ...Object.fromEntries(Array.from({ length: 40 }, (_, at) => level(at))), '40.yaml': last };
+    expect((await read('include: [0.yaml]', { files })).clusters).toHaveLength(1);
+  });
+
+  test('can remove and replace what an earlier file has', async () => {
     const files = {
       'a.env': 'KAFKA_MESSAGE_MAX_BYTES=2048',
       'b.env': 'KAFKA_BROKER_RACK=${COMPOSE_PROJECT_NAME}',
       'override.yaml':
         'name: Shop\nservices: { db: !reset null, kafka: { env_file: !override [b.env], environment: { KAFKA_NUM_PARTITIONS: !reset null } } }',
     };
-    const composition = read({ kafka: kafka({ KAFKA_NUM_PARTITIONS: 7 }, { env_file: 'a.env' }), db: {} }, { files });
+    const composition = await read(
+      { kafka: kafka({ KAFKA_NUM_PARTITIONS: 7 }, { env_file: 'a.env' }), db: {} },
+      { files },
+    );
     expect(Object.entries(configsOf(composition)).filter(([name]) => !/listeners|ottla/.test(name))).toEqual([
       ['broker.rack', 'shop'],
     ]);
     expect(composition.lines).toEqual([]);
   });
 
-  test('is refused if the variables of an env_file double forty times', () => {
+  test('is refused if the variables of an env_file double forty times', async () => {
     const lines = Array.from({ length: 40 }, (_, at) => `V${at + 1}=\${V${at}}\${V${at}}`);
     const files = { 'kafka.env': ['V0=x', ...lines].join('\n') };
-    expect(() => read({ kafka: kafka({}, { env_file: 'kafka.env' }) }, { files })).toThrow(
+    await expect(read({ kafka: kafka({}, { env_file: 'kafka.env' }) }, { files })).rejects.toThrow(
       /kafka\.env has a value .* longer than 1 MiB/,
     );
   });
 
-  test('may have other services that are incomplete', () => {
+  test('may have other services that are incomplete', async () => {
     const shop = { build: '.', env_file: 'missing.env', ports: ['${PORT:?}:${PORT}'] };
-    expect(read({ kafka: kafka(), shop }).lines).toEqual([
+    expect((await read({ kafka: kafka(), shop })).lines).toEqual([
       'Left out: shop; to start them with Docker, add --with-services',
     ]);
   });
@@ -191,15 +210,6 @@ services:
       'has its broker kafka in a profile that is not active: set COMPOSE_PROFILES=test',
       { kafka: kafka({}, { profiles: ['test'] }) },
     ],
-    ['PLAINTEXT has port 9092, which is not published', { kafka: kafka({}, { ports: [] }) }],
-    [
-      'advertises kafka-1, a name that only containers know',
-      { kafka: kafka({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka-1:9092' }) },
-    ],
-    [
-      'are not set, and count as empty: IP',
-      { 'kafka-1': kafka({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://${IP}:9092' }) },
-    ],
     ['RACK_COMMAND is a command, and Ottla runs none', { kafka: kafka({ RACK_COMMAND: 'hostname' }) }],
     [
       'a and b have the same id',
@@ -207,8 +217,8 @@ services:
         ['a', 'b'].map((name) => [name, kafka({ KAFKA_BROKER_ID: 1, KAFKA_ZOOKEEPER_CONNECT: 'z:1' })]),
       ),
     ],
-  ])('is refused with "%s"', (message, content) => {
-    expect(() => read(content)).toThrow(message);
+  ])('is refused with "%s"', async (message, content) => {
+    await expect(read(content)).rejects.toThrow(message);
   });
 });
 
@@ -224,52 +234,84 @@ describe('a broker', () => {
     ['quay.io/strimzi/kafka:0.43.0-kafka-3.8.0', '3.8'],
     ['apache/kafka:latest', '4.4'],
     ['example/kafka:1.0', '4.4'],
-  ])('with the image %s imitates %s, unless the user names a release', (image, release) => {
-    expect(read({ kafka: kafka({}, { image }) }).clusters[0].release).toBe(release);
-    expect(read({ kafka: kafka({}, { image }) }, { options: { as: '4.1' } }).clusters[0].release).toBe('4.1');
+  ])('with the image %s imitates %s, unless the user names a release', async (image, release) => {
+    expect((await read({ kafka: kafka({}, { image }) })).clusters[0].release).toBe(release);
+    expect((await read({ kafka: kafka({}, { image }) }, { options: { as: '4.1' } })).clusters[0].release).toBe('4.1');
   });
 
-  test('listens on loopback and advertises it, unless a host is given', () => {
+  test('listens on loopback and advertises it, unless a host is given', async () => {
     const advertised = 'INNER://kafka-1:29092,OUTER://192.0.2.1:9094';
     const services = {
       'kafka-1': kafka({ KAFKA_ADVERTISED_LISTENERS: advertised }, { ports: ['9093-9094:9093-9094'] }),
     };
-    expect(configsOf(read(services))).toMatchObject({
+    expect(configsOf(await read(services))).toMatchObject({
       listeners: 'OUTER://localhost:9094,INNER://localhost:0',
       'advertised.listeners': 'OUTER://localhost:9094,INNER://localhost:0',
     });
-    expect(read(services).warnings).toEqual([
+    expect((await read(services)).warnings).toEqual([
       expect.stringContaining('instead of 192.0.2.1'),
       expect.stringContaining('published ports: 9093'),
     ]);
-    expect(configsOf(read(services, { options: { host: '0.0.0.0' } }))).toMatchObject({
+    expect(configsOf(await read(services, { options: { host: '0.0.0.0' } }))).toMatchObject({
       listeners: 'OUTER://:9094,INNER://localhost:0',
       'advertised.listeners': 'OUTER://192.0.2.1:9094,INNER://localhost:0',
     });
   });
 
-  test('reads mounted key stores, and leaves out a listener whose files are not mounted', () => {
+  test.each([
+    ['PLAINTEXT://kafka:9092', ['19092:9092'], 19092],
+    ['PLAINTEXT://localhost:9092', [], 0],
+  ])('that advertises %s with the ports %j gets an address for the host', async (advertised, ports, port) => {
+    const composition = await read({ kafka: kafka({ KAFKA_ADVERTISED_LISTENERS: advertised }, { ports }) });
+    expect(configsOf(composition)['advertised.listeners']).toBe(`PLAINTEXT://localhost:${port}`);
+    expect(composition.warnings).toEqual([expect.stringMatching(/^kafka: listener PLAINTEXT .*; here it/)]);
+  });
+
+  test.each([
+    ['confluentinc/cp-kafka', undefined],
+    ['apache/kafka', undefined],
+    ['bitnami/kafka', '5'],
+  ])("with the image %s gets %s from a variable of Bitnami's", async (image, count) => {
+    const composition = await read({ kafka: kafka({ KAFKA_CFG_NUM_PARTITIONS: 5 }, { image }) });
+    expect(configsOf(composition)['num.partitions']).toBe(count);
+  });
+
+  test('keeps an issuer that Apache Kafka would not use only if other machines can connect', async () => {
+    const services = { kafka: kafka({ KAFKA_SASL_OAUTHBEARER_EXPECTED_ISSUER: 'test' }) };
+    expect(configsOf(await read(services))['sasl.oauthbearer.expected.issuer']).toBeUndefined();
+    expect(configsOf(await read(services, { options: { host: '0.0.0.0' } }))['sasl.oauthbearer.expected.issuer']).toBe(
+      'test',
+    );
+  });
+
+  test('finds the folder that release 0.6 has written for its volume, also under another name of the project', async () => {
+    const files = { 'ottla-volumes/earlier_records/kafka.data/meta.properties': '' };
+    const { clusters } = await read({ kafka: kafka({}, { volumes: ['records:/var/lib/kafka/data'] }) }, { files });
+    expect(clusters[0].volumeFolder).toMatch(/earlier_records$/);
+  });
+
+  test('reads mounted key stores, and leaves out a listener whose files are not mounted', async () => {
     const environment = {
       KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:9092,SSL://localhost:9093',
       KAFKA_SSL_KEYSTORE_FILENAME: 'broker.jks',
     };
     const ports = ['9092:9092', '9093:9093'];
-    const mounted = read({ kafka: kafka(environment, { ports, volumes: ['./keys:/etc/kafka/secrets:ro'] }) });
+    const mounted = await read({ kafka: kafka(environment, { ports, volumes: ['./keys:/etc/kafka/secrets:ro'] }) });
     expect(configsOf(mounted)['ssl.keystore.location']).toMatch(/project-\w+.keys.broker\.jks$/);
-    const bare = read({ kafka: kafka(environment, { ports }) });
+    const bare = await read({ kafka: kafka(environment, { ports }) });
     expect([configsOf(bare)['listeners'], bare.warnings]).toEqual([
       'PLAINTEXT://localhost:9092',
       [expect.stringContaining('listener SSL is left out')],
     ]);
   });
 
-  test('has the settings of its start command, and of a config in the file', () => {
+  test('has the settings of its start command, and of a config in the file', async () => {
     const script =
       'export KAFKA_BROKER_RACK=east; kafka-storage.sh format -t $$(kafka-storage.sh random-uuid) --add-scram "SCRAM-SHA-512=[name=ann,password=tea]" && bin/kafka-server-start.sh /broker --override num.partitions=$${COUNT}';
     const services = {
       kafka: kafka({ COUNT: 7, KAFKA_NUM_PARTITIONS: 2 }, { command: ['sh', '-c', script], configs: ['broker'] }),
     };
-    const composition = read(
+    const composition = await read(
       JSON.stringify({ services, configs: { broker: { content: 'log.retention.hours=${HOURS:-5}' } } }),
     );
     expect(configsOf(composition)).toMatchObject({
@@ -281,11 +323,11 @@ describe('a broker', () => {
   });
 
   test.each([
-    [['records:/var/lib/kafka/data'], /ottla-volumes.project-\w+_records$/],
-    [['./kafka:/bitnami'], /ottla-volumes.project-\w+_kafka$/],
-    [['./keys:/etc/kafka/secrets'], /^undefined$/],
-  ])('with the volumes %s has a folder like %s', (volumes, folder) => {
-    expect(String(read({ kafka: kafka({}, { volumes }) }).clusters[0].volumeFolder)).toMatch(folder);
+    [['records:/var/lib/kafka/data'], /ottla-volumes.volume\.records$/],
+    [['./kafka:/bitnami'], /ottla-volumes.volume\.kafka$/],
+    [['./keys:/etc/kafka/secrets'], /ottla-volumes.containers\.kafka\.1$/],
+  ])('with the volumes %s has a folder like %s', async (volumes, folder) => {
+    expect(String((await read({ kafka: kafka({}, { volumes }) })).clusters[0].volumeFolder)).toMatch(folder);
   });
 
   test.each([
@@ -302,16 +344,16 @@ describe('a broker', () => {
         ],
       },
     ],
-  ])('of Redpanda with %j advertises its published port', (more) => {
+  ])('of Redpanda with %j advertises its published port', async (more) => {
     const panda = { image: 'redpandadata/redpanda', ports: ['1234:9092'], ...more };
-    expect(configsOf(read({ panda }))['advertised.listeners']).toMatch(/^\w+:\/\/localhost:1234/);
+    expect(configsOf(await read({ panda }))['advertised.listeners']).toMatch(/^\w+:\/\/localhost:1234/);
   });
 
-  test('of Redpanda has its ports', () => {
+  test('of Redpanda has its ports', async () => {
     const command =
       'redpanda start --kafka-addr in://0.0.0.0:9092,out://0.0.0.0:19092 --advertise-kafka-addr=in://panda:9092,out://localhost:19092';
     const panda = { image: 'redpandadata/redpanda', command, ports: ['19092:19092', '18081:8081', '18082:8082'] };
-    expect(read({ panda }).clusters[0].line).toBe(
+    expect(takenOf(await read({ panda }))).toBe(
       'Taken: panda (port 19092) as Apache Kafka 4.4; the schema registry (port 18081); the HTTP proxy (port 18082)',
     );
   });
@@ -375,36 +417,79 @@ describe('init commands', () => {
   test.each([
     ['psql --password=tea', 'Not run: a line of init: psql --password=…'],
     [
-      'kafka-topics --create --topic t-$$(date) --bootstrap-server kafka:9092',
-      'Not run: a line of init: kafka-topics --create --topic t-$(date)',
-    ],
-    [
       'kafka-topics --create --topic x --bootstrap-server example.com:9092',
       "Not run: the commands of init for 'example.com:9092'",
     ],
-    ['if [ $$(date) = 1 ]; then exit; fi', 'Not run: a line of init: if [ $(date) = 1 ]'],
+    ['if [ $$(uname) = 1 ]; then exit; fi', 'Not run: a line of init: if [ $(uname) = 1 ]'],
     ['until [ -f /flag ]; do sleep 1; done', 'Stopped: the command of init'],
     ['exit 3', 'Failed: the command of init ended with code 3'],
   ])('name the line %s', async (line, expected) => {
     const services = { kafka: kafka(), init: init(`${CREATE} --bootstrap-server kafka:9092\n${line}`) };
-    expect(await initialized(services)).toEqual({ calls: [CREATE], lines: [expect.stringContaining(expected)] });
+    expect(await initialized(services)).toEqual({
+      calls: [CREATE],
+      lines: expect.arrayContaining([expect.stringContaining(expected)]),
+    });
+  });
+
+  test.each([
+    [
+      `if python3 new.py; then ${CREATE}; fi`,
+      /init: the line `if python3 new\.py; .*` needs the result of python3.*--contents/,
+    ],
+    [
+      'kafka-topics --list --bootstrap-server kafka:9092; exit 3',
+      /init: another service waits for its success, .* code 3/,
+    ],
+  ])('fail the start: %s', async (script, message) => {
+    const app = { depends_on: { init: { condition: 'service_completed_successfully' } } };
+    await expect(initialized({ kafka: kafka(), init: init(script), app })).rejects.toThrow(message);
+  });
+
+  test.each([
+    [
+      'echo tea | kafka-console-producer --broker-list kafka:9092 --topic a',
+      'kafka-console-producer --topic a < tea\n',
+    ],
+    [
+      'echo tea | rpk topic produce a -k ann -H from:shop --brokers kafka:9092',
+      'kafka-console-producer --topic a --reader-property parse.headers=true --reader-property parse.key=true < from:shop\tann\ttea\n',
+    ],
+    [
+      'curl -sf -X POST --data @/a.json http://registry:8081/subjects/a/versions',
+      'POST /subjects/a/versions {"schema":"1"}',
+    ],
+  ])('seed with %s', async (script, call) => {
+    const registry = { image: 'confluentinc/cp-schema-registry' };
+    const services = { kafka: kafka(), registry, init: init(script, { volumes: ['./a.json:/a.json'] }) };
+    expect(await initialized(services, { files: { 'a.json': '{"schema":"1"}' } })).toEqual({
+      calls: [call],
+      lines: [],
+    });
+  });
+
+  test('send nothing to a registry that the file does not have', async () => {
+    const script = 'curl -d {} http://other.invalid:8081/subjects/a/versions';
+    const services = { kafka: kafka(), registry: { image: 'confluentinc/cp-schema-registry' }, init: init(script) };
+    expect(await initialized(services)).toEqual({ calls: [], lines: [`Not run: a line of init: ${script}`] });
   });
 });
 
 describe('the start tells of', () => {
-  test('a listener that sends its clients to a port that is not published', () => {
-    expect(read({ kafka: kafka({}, { ports: ['19092:9092'] }) }).warnings).toEqual([
+  test('a listener that sends its clients to a port that is not published', async () => {
+    expect((await read({ kafka: kafka({}, { ports: ['19092:9092'] }) })).warnings).toEqual([
       expect.stringContaining('is published on port 19092, but sends its clients to port 9092'),
     ]);
   });
 
-  test('an advertised address that is also the host name of the container', () => {
+  test('an advertised address that is also the host name of the container', async () => {
     const service = kafka({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://192.0.2.1:9092' }, { hostname: '192.0.2.1' });
-    expect(read({ service }).warnings).toEqual([expect.stringContaining('advertises localhost instead of 192.0.2.1')]);
+    expect((await read({ service })).warnings).toEqual([
+      expect.stringContaining('advertises localhost instead of 192.0.2.1'),
+    ]);
   });
 
-  test('the services that need Kafka, also through others, apart from those that Compose can start', () => {
-    const composition = read({
+  test('the services that need Kafka, also through others, apart from those that Compose can start', async () => {
+    const composition = await read({
       kafka: kafka(),
       web: { depends_on: ['shop'] },
       shop: {
@@ -418,19 +503,19 @@ describe('the start tells of', () => {
     expect(composition.lines[1]).toContain('need Kafka in a container: web, shop;');
   });
 
-  test('the release in an image that is too old to imitate', () => {
-    expect(read({ kafka: kafka({}, { image: 'confluentinc/cp-kafka:3.3.3' }) }).warnings).toEqual([
+  test('the release in an image that is too old to imitate', async () => {
+    expect((await read({ kafka: kafka({}, { image: 'confluentinc/cp-kafka:3.3.3' }) })).warnings).toEqual([
       expect.stringContaining('the image has Apache Kafka 0.11;'),
     ]);
   });
 
-  test('an override file that it was not given', () => {
-    expect(read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } }).lines).toEqual([
+  test('an override file that it was not given', async () => {
+    expect((await read({ kafka: kafka() }, { files: { 'compose.override.yml': 'services: {}' } })).lines).toEqual([
       expect.stringMatching(/^Not read: .*; to apply it, add --compose .*compose\.override\.yml$/),
     ]);
   });
 
-  test('the registry that runs, and refuses an unknown compatibility level', () => {
+  test('the registry that runs, and refuses an unknown compatibility level', async () => {
     const withLevel = (level: string): object => ({
       kafka: kafka(),
       registry: {
@@ -439,10 +524,10 @@ describe('the start tells of', () => {
         environment: { SCHEMA_REGISTRY_AVRO_COMPATIBILY_LEVEL: level },
       },
     });
-    expect(read(withLevel('none'))).toMatchObject({ clusters: [{ compatibility: 'NONE' }], warnings: [] });
-    expect(() => read(withLevel('ful'))).toThrow('is FUL, which is no compatibility level');
-    const without = read(withLevel('none'), { options: { schemaRegistry: false } });
-    expect([without.clusters[0].line, ...without.lines]).toEqual([
+    expect(await read(withLevel('none'))).toMatchObject({ clusters: [{ compatibility: 'NONE' }], warnings: [] });
+    await expect(read(withLevel('ful'))).rejects.toThrow('is FUL, which is no compatibility level');
+    const without = await read(withLevel('none'), { options: { schemaRegistry: false } });
+    expect([takenOf(without), ...without.lines]).toEqual([
       'Taken: kafka (port 9092) as Apache Kafka 4.4',
       'Left out, because they need Kafka in a container: registry; see ottla compose-override',
     ]);

@@ -1,16 +1,17 @@
 /** Finds the Kafka of a compose file. The command loads this file as a bundle of its own. */
-import { basename, join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { groupBy, isError } from '../../base/index.ts';
+import { parseOrigin } from '../../adapters/http/index.ts';
 import { IMITATED_RELEASE, protocolsOf, splitList, type Properties } from '../../config/index.ts';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
-import { thisContainer } from '../container/container.ts';
 import { refuse, type Variables } from '../container/variables.ts';
 import { isAccessible } from '../plan/folders.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { ZOOKEEPER } from '../plan/start-settings.ts';
-import type { InitialContents } from '../running.ts';
-import { readProject, type Project } from './compose-file.ts';
-import { independentOf, inStartOrder, namedHosts, namesOfHost } from './dependencies.ts';
+import type { InitialContents, RunningBrokers } from '../running.ts';
+import { readProject } from './compose-file.ts';
+import { volumeFolderOf, type StoredBroker } from './data-folders.ts';
+import { completingOf, independentOf, isAwaited, inStartOrder, namedHosts, namesOfHost } from './dependencies.ts';
 import { publishedAs } from './host-listeners.ts';
 import {
   clusterKey,
@@ -21,36 +22,53 @@ import {
   httpPortsOf,
   isBroker,
   isConfluentLocal,
+  ORIGINS,
+  registryConfigsOf,
   releaseOf,
   roleOf,
 } from './images.ts';
-import { CHANGES, reaches, runInitCommand, shortened, type InitCommand, type InitTarget } from './init-containers.ts';
+import {
+  CHANGES,
+  reaches,
+  runInitCommand,
+  shortened,
+  skippedLines,
+  type InitCluster,
+  type InitCommand,
+  type InitTarget,
+} from './init-containers.ts';
 import type { OtherServices } from './other-services.ts';
-import { mainCommand, mainTrace, traceOf } from './programs.ts';
+import { mainCommand, mainTrace, traceOf, withTraces } from './programs.ts';
 import { readRedpanda, type Redpanda } from './redpanda.ts';
-import { dataMount, INIT_SCRIPTS, readBroker, type ServiceBroker } from './service-broker.ts';
-import { pathOnHost, type Service } from './service.ts';
+import { dataMount, initScriptsOf, readBroker, type ServiceBroker } from './service-broker.ts';
+import type { Trace } from './scripts/calls.ts';
+import { mountedText, type Service } from './service.ts';
 
+export { nodeFolders } from './data-folders.ts';
 export { startServices } from './other-services.ts';
 export { overrideFile } from './override-file.ts';
 
 export interface ComposeCluster extends Pick<InitialContents, 'topics' | 'users' | 'compatibility'> {
-  readonly brokers: readonly { readonly service: string; readonly nodeId: number; readonly configs: Properties }[];
+  readonly brokers: readonly (StoredBroker & { readonly configs: Properties })[];
   readonly clusterId: string | undefined;
   readonly release: string;
-  /** The published ports. */
+  /** The published ports; 0 for a free one. */
   readonly registryPort: number | undefined;
   readonly proxyPort: number | undefined;
-  /** The folder that stands for the volumes of its data; undefined if the file has none. */
-  readonly volumeFolder: string | undefined;
+  readonly proxyOrigins: readonly string[] | undefined;
+  /** The folder that stands for its containers and volumes. */
+  readonly volumeFolder: string;
   /** What was taken, for the user. */
-  readonly line: string;
-  /** Applies the init commands of the file. Resolves to `line` with the topics that exist, and to what had no effect. */
-  readonly initialize: (runScript: InitTarget['runScript'], hasTopic: (name: string) => boolean) => Promise<string[]>;
+  readonly describe: (running: Pick<RunningBrokers, 'brokers' | 'registryPort'>, topics: readonly string[]) => string;
 }
 
 export interface Composition {
   readonly clusters: readonly [ComposeCluster, ...ComposeCluster[]];
+  /**
+   * Runs the init commands of the file, with one target for each cluster. Resolves to the topics that each was asked for, and to the
+   * lines about what had no effect. Rejects with UnusableConfigError.
+   */
+  readonly initialize: (targets: readonly InitTarget[]) => Promise<{ topics: ReadonlySet<string>[]; lines: string[] }>;
   /** Those that do not need Kafka. */
   readonly others: OtherServices;
   /** What was left out, for the user. */
@@ -77,8 +95,6 @@ const listed = (all: readonly (string | number)[]): string =>
   all.slice(0, MAX_LISTED).join(', ') + (all.length > MAX_LISTED ? ` and ${all.length - MAX_LISTED} more` : '');
 const namesOf = (services: readonly Service[]): string => services.map(({ name }) => name).join(', ');
 
-/** In the folder of the compose file. */
-const VOLUMES_FOLDER = 'ottla-volumes';
 const MAX_LISTED = 20;
 /** Redpanda without SASL stores ACLs, and allows everything. */
 const UNENFORCED_ACLS = {
@@ -86,15 +102,20 @@ const UNENFORCED_ACLS = {
   KAFKA_SUPER_USERS: 'User:ANONYMOUS',
 };
 const PREPARING = /kafka-(configs|acls|console)|\b(rpk|kcat|kafkacat)\b|topic|^\S*(init|setup|create)/i;
-/** Variables of the registry and the proxy that only connect them, or are for Java. */
+/** Variables of the registry and the proxy that only connect them, are for Java, or are for CORS. */
 const OF_PLUMBING =
-  /_(HOST_NAME|LISTENERS|PORT|DEBUG|BOOTSTRAP_SERVERS|KAFKA_BROKERS|ZOOKEEPER_CONNECT|SCHEMA_REGISTRY_URL|OPTS)$|_(KAFKASTORE|LOG4J|JMX)_/;
+  /_(ACCESS_CONTROL_ALLOW_(ORIGIN|METHODS|HEADERS)|HOST_NAME|LISTENERS|PORT|DEBUG|BOOTSTRAP_SERVERS|KAFKA_BROKERS|ZOOKEEPER_CONNECT|SCHEMA_REGISTRY_URL|OPTS)$|_(KAFKASTORE|LOG4J|JMX)_/;
 
-/** Throws UnusableConfigError. */
-export function readCompose(files: readonly string[], options: StartOptions, environment: Variables): Composition {
+/** Rejects with UnusableConfigError. */
+export async function readCompose(
+  files: readonly string[],
+  options: StartOptions,
+  environment: Variables,
+): Promise<Composition> {
   const file = files.join(', ');
   const project = readProject(files, environment);
-  const { services, variables } = project;
+  const { variables } = project;
+  const services = await withTraces(project.services);
   const profiles = splitList(variables['COMPOSE_PROFILES'] ?? '');
   const isActive = (service: Service): boolean =>
     service.profiles.length === 0 || service.profiles.some((each) => profiles.includes(each) || profiles.includes('*'));
@@ -126,46 +147,26 @@ export function readCompose(files: readonly string[], options: StartOptions, env
       ].join('\n'),
     );
   const groups = [...groupBy(brokers, (each) => clusterKey(each, brokers)).values()];
-  const reachable = groups.filter((group) =>
-    group.some(({ listeners }) => listeners.some(({ obstacle }) => obstacle === undefined)),
-  );
+  for (const { service, listeners, notes: ofBroker } of brokers)
+    if (listeners.length === 0)
+      refuse(`${service.name}:`, ['no listener can run', ...ofBroker, ...unsetNotes(service)].join('; '));
   const taken = new Set<string>();
-  const commands = inStartOrder(active).flatMap(initCommandsOf);
-  const members = (group: readonly Node[]): Service[] => {
+  const hasRegistry = active.some((each) => ['registry', 'redpanda'].includes(roleOf(each)));
+  // Compose starts services at the same time, so those with records may wait for the topics of others.
+  const ordered = inStartOrder([...active.filter((each) => mainTrace(each).hasAdminProgram), ...active]);
+  const commands = (await Promise.all(ordered.map((each) => initCommandsOf(each, active, hasRegistry)))).flat();
+  const clusters = groups.map((group, at) => {
+    const isOwn = (service: Service): boolean =>
+      isClientOf(service, group) || (at === 0 && !groups.some((other) => isClientOf(service, other)));
     const zooKeeper = group[0]?.given.get(ZOOKEEPER) ?? '';
     const isMember = (each: Service): boolean =>
       group.some(({ service }) => service.name === each.name) ||
       (roleOf(each) === 'zookeeper' && reaches(each, zooKeeper, [each]));
-    return active.filter(isMember);
-  };
-  const [first, ...others] = reachable.map((group, at) => {
-    const isOwn = (service: Service): boolean =>
-      isClientOf(service, group) || (at === 0 && !groups.some((other) => isClientOf(service, other)));
-    const ownerOf: InitTarget['ownerOf'] = (addresses, client) => {
-      const owner = reachable.find((each) => reaches(client, addresses ?? 'localhost', members(each)));
-      const found = owner ?? (addresses === undefined ? reachable[0] : undefined);
-      return found && (found === group ? 'this' : 'other');
-    };
-    const flags = at === 0 ? options : { schemaRegistry: options.schemaRegistry };
-    const cluster = readCluster(group, active.filter(isOwn), taken, notes, flags);
-    const initialize: ComposeCluster['initialize'] = async (runScript, hasTopic) => {
-      const topics = new Set(cluster.topics.map(({ name }) => name));
-      const lines: string[] = [];
-      for (const each of commands) lines.push(...(await runInitCommand(each, { runScript, ownerOf, topics })));
-      const existing = [...topics].filter(hasTopic);
-      return [cluster.line + (existing.length === 0 ? '' : `; the topics ${listed(existing)}`), ...lines];
-    };
-    return { ...cluster, volumeFolder: group.map((each) => volumeFolderOf(each, project)).find(Boolean), initialize };
+    const needsRegistry = commands.some(({ service }) => mainTrace(service).hasSchemas);
+    const cluster = readCluster(group, active.filter(isOwn), taken, notes, { ...options, needsRegistry });
+    return { ...cluster, members: active.filter(isMember), volumeFolder: volumeFolderOf(cluster.brokers, project) };
   });
-  if (first === undefined)
-    refuse(
-      file,
-      [
-        'offers no address to clients on the host',
-        ...brokers.flatMap(whyUnreachable),
-        'publish the port of a listener, and advertise it as localhost; for clients in containers, see ottla compose-override',
-      ].join('\n'),
-    );
+  const [first, ...others] = clusters as [(typeof clusters)[number], ...typeof clusters];
   const replaced = active.filter(
     (each) =>
       roleOf(each) === 'zookeeper' || nodes.some((node) => node.service.name === each.name && !brokers.includes(node)),
@@ -181,19 +182,29 @@ export function readCompose(files: readonly string[], options: StartOptions, env
   );
   const dependent = unused.filter((each) => !independent.includes(each));
   for (const each of rest.filter(isInit)) for (const text of unsetNotes(each)) note(notes, each, text);
-  const isCompleting = ({ name }: Service): boolean =>
-    active.some(({ dependencies }) => dependencies.get(name) === 'service_completed_successfully');
   const line = (some: readonly Service[], text: (names: string) => string): string[] =>
     some.length === 0 ? [] : [text(namesOf(some))];
   return {
     clusters: [first, ...others],
+    async initialize(targets) {
+      const running = clusters.map(({ members, registry, topics }, at) => ({
+        ...(targets[at] as InitTarget),
+        ...{ members, registry, topics: new Set(topics.map(({ name }) => name)) },
+      }));
+      const lines: string[] = [];
+      for (const each of commands) lines.push(...(await runInitCommand(each, running)));
+      return { topics: running.map(({ topics }) => topics), lines };
+    },
     others: {
       project: project.name,
       files,
       names: independent.map(({ name }) => name),
-      completing: independent.filter(isCompleting).map(({ name }) => name),
+      completing: completingOf(independent, active).map(({ name }) => name),
     },
     lines: [
+      ...brokers.flatMap(({ service }) =>
+        changesKafka(mainTrace(service)) ? [] : skippedLines(service, mainTrace(service).skipped),
+      ),
       ...line(rest.filter(isInit), (names) => `Read: the commands of ${names}`),
       ...line(replaced, (names) => `Not needed: ${names}`),
       ...line(independent, (names) =>
@@ -215,13 +226,7 @@ export function readCompose(files: readonly string[], options: StartOptions, env
         ),
       ...unreadOverrides(files).map((each) => `Not read: ${each}; to apply it, add --compose ${each}`),
     ],
-    warnings: [
-      ...groups
-        .filter((group) => !reachable.includes(group))
-        .flat()
-        .flatMap(whyUnreachable),
-      ...[...notes].map(([text, names]) => `${[...names].join(', ')}: ${text}`),
-    ],
+    warnings: [...notes].map(([text, names]) => `${[...names].join(', ')}: ${text}`),
   };
 }
 
@@ -257,48 +262,31 @@ function readNodes(services: readonly Service[], options: StartOptions, environm
 const unsetNotes = ({ unset }: Service): string[] =>
   unset.length === 0 ? [] : [`these variables are not set, and count as empty: ${[...new Set(unset)].join(', ')}`];
 
-function whyUnreachable({ service, listeners, notes }: Node): string[] {
-  const leftOut = notes.filter((text) => text.includes(' is left out, '));
-  const causes = [
-    ...listeners.flatMap(({ obstacle }) => (obstacle === undefined ? [] : `listener ${obstacle}`)),
-    ...leftOut,
-  ];
-  return [`${service.name} has no address for the host: ${[...causes, ...unsetNotes(service)].join('; ')}`];
-}
-
 /** Whether the variables of a service have the address of one of these brokers. */
 function isClientOf(client: Service, brokers: readonly Node[]): boolean {
   const hosts = namedHosts(client);
   return brokers.some(({ service }) => namesOfHost(service).some((name) => hosts.has(name)));
 }
 
-/** A broker's own command always counts, so that its lines without effect are named. */
-function initCommandsOf(service: Service): InitCommand[] {
-  if (service.problems.length > 0) return [];
-  const { healthCheck = [], hooks, mounts } = service;
-  const folder = pathOnHost(service, INIT_SCRIPTS);
-  const inFolder =
-    folder === undefined
-      ? []
-      : thisContainer({})
-          .list(folder)
-          .map((name) => `${INIT_SCRIPTS}/${name}`);
-  const scripts = [...inFolder, ...mounts.keys()].filter(
-    (path) => path.startsWith(INIT_SCRIPTS) && path.endsWith('.sh'),
-  );
-  // Most health checks only read, but some files create their topics there.
-  const hasChanges = traceOf(service, healthCheck).calls.some(({ args }) => args.some((word) => CHANGES.test(word)));
-  const all = isBroker(service)
-    ? [mainCommand(service), ...scripts.sort().map((path) => ['bash', path]), ...hooks, hasChanges ? healthCheck : []]
-    : [mainCommand(service), ...hooks].filter((words) => traceOf(service, words).hasAdminProgram);
-  return all.filter((words) => words.length > 0).map((words) => ({ service, words }));
-}
+const changesKafka = ({ hasAdminProgram, hasRecords }: Trace): boolean => hasAdminProgram || hasRecords;
 
-/** Has the name that Compose gives to the volume. Ottla leaves a folder of the host alone, which may have Apache Kafka's data. */
-function volumeFolderOf({ service, given }: Node, { name, folder }: Project): string | undefined {
-  const mount = service.mounts.get(dataMount(service, given) ?? '');
-  if (mount === undefined || 'content' in mount) return undefined;
-  return join(folder, VOLUMES_FOLDER, `${name}_${basename(('volume' in mount && mount.volume) || service.name)}`);
+async function initCommandsOf(service: Service, all: readonly Service[], hasRegistry: boolean): Promise<InitCommand[]> {
+  if (service.problems.length > 0) return [];
+  const { healthCheck: check = [], hooks } = service;
+  const counts = (trace: Trace): boolean => changesKafka(trace) || (hasRegistry && trace.hasSchemas);
+  const others = isBroker(service) ? initScriptsOf(service).map((path) => ['bash', path]) : [];
+  for (const words of hooks) if (isBroker(service) || counts(await traceOf(service, words))) others.push([...words]);
+  // Most health checks only read, but some files create their topics there.
+  const mayChange = check
+    .join(' ')
+    .split(/\s+/)
+    .some((word) => CHANGES.test(word) || mountedText(service, word) !== undefined);
+  const { calls } = await traceOf(service, isBroker(service) && mayChange ? check : []);
+  if (calls.some(({ args }) => args.some((word) => CHANGES.test(word)))) others.push([...check]);
+  const main = counts(mainTrace(service))
+    ? [{ service, words: mainCommand(service), isAwaited: isAwaited(service, all) }]
+    : [];
+  return [...main, ...others.map((words) => ({ service, words, isAwaited: false }))];
 }
 
 /** @param taken gets the names of the services that the cluster replaces */
@@ -307,8 +295,8 @@ function readCluster(
   clients: readonly Service[],
   taken: Set<string>,
   notes: Notes,
-  { schemaRegistry, schemaRegistryPort }: Pick<StartOptions, 'schemaRegistry' | 'schemaRegistryPort'>,
-): Omit<ComposeCluster, 'volumeFolder' | 'initialize'> {
+  { schemaRegistry, needsRegistry }: { readonly schemaRegistry: boolean; readonly needsRegistry: boolean },
+): Omit<ComposeCluster, 'volumeFolder'> & Pick<InitCluster, 'registry'> {
   const [first] = nodes as readonly [Node];
   const hasZooKeeper = first.given.has(ZOOKEEPER);
   const chosen = first.given.get(IMITATED_RELEASE)?.trim();
@@ -316,10 +304,11 @@ function readCluster(
     ? { release: chosen, note: undefined }
     : releaseOf(first.service, hasZooKeeper);
   if (ofRelease !== undefined) note(notes, first.service, ofRelease);
-  const ofFile = schemaRegistry ? httpPort('registry', first, clients, taken, notes) : undefined;
-  const registryPort = ofFile === undefined ? undefined : (schemaRegistryPort ?? ofFile);
-  const registry = clients.find((each) => roleOf(each) === 'registry' && taken.has(each.name));
-  const proxyPort = httpPort('proxy', first, clients, taken, notes);
+  const registry = schemaRegistry ? httpService('registry', first, clients, taken, notes, needsRegistry) : undefined;
+  const proxy = httpService('proxy', first, clients, taken, notes, false);
+  const [registryPort, proxyPort] = [registry?.port, proxy?.port];
+  const ofRegistry =
+    registry === undefined || registry.service === first.service ? [] : registryConfigsOf(registry.service);
   const brokers = nodes.map((node, at) => {
     const { service, given, configs, redpanda } = node;
     taken.add(service.name);
@@ -330,63 +319,82 @@ function readCluster(
     const id =
       given.get('node.id')?.trim() ?? `${at + (hasZooKeeper ? FIRST_GENERATED_ID : Number(redpanda === undefined))}`;
     if (!/^\d{1,9}$/.test(id)) refuse(service.name, `has the id '${id}', which is not a number`);
-    return { service: service.name, nodeId: Number(id), configs: new Map(configs).set(IMITATED_RELEASE, release) };
+    const mount = service.mounts.get(dataMount(service, given) ?? '');
+    return {
+      service: service.name,
+      nodeId: Number(id),
+      mount,
+      configs: new Map([...ofRegistry, ...configs, [IMITATED_RELEASE, release]]),
+    };
   });
   for (const [id, same] of groupBy(brokers, ({ nodeId }) => nodeId))
     if (same.length > 1) refuse(same.map(({ service }) => service).join(' and '), `have the same id, ${id}`);
-  const topics = nodes.flatMap((each) => each.topics);
-  const ports = ({ listeners, given }: Node): string[] =>
-    listeners
-      .filter(({ obstacle }) => obstacle === undefined)
-      .map(({ name, port }) => {
-        const protocol = protocolsOf(given).get(name) ?? 'PLAINTEXT';
-        return `${port || 'any free one'}${protocol === 'PLAINTEXT' ? '' : ` with ${protocol}`}`;
-      });
-  const parts = [
-    `${nodes.map((each) => `${each.service.name} (port ${ports(each).join(', ') || 'none'})`).join(', ')} as Apache Kafka ${release}`,
-    ...(registryPort === undefined ? [] : [`the schema registry (port ${registryPort})`]),
-    ...(proxyPort === undefined ? [] : [`the HTTP proxy (port ${proxyPort})`]),
-  ];
-  const users = nodes.flatMap((each) => each.users);
+  const describe: ComposeCluster['describe'] = (running, topics) => {
+    const ports = ({ listeners, given }: Node, at: number): string[] =>
+      listeners
+        .filter(({ obstacle }) => obstacle === undefined)
+        .map(({ name, port }) => {
+          const protocol = protocolsOf(given).get(name) ?? 'PLAINTEXT';
+          const free = running.brokers[at]?.addresses.find(({ listener }) => listener === name)?.port;
+          return `${port || free}${protocol === 'PLAINTEXT' ? '' : ` with ${protocol}`}`;
+        });
+    return [
+      `Taken: ${nodes.map((each, at) => `${each.service.name} (port ${ports(each, at).join(', ')})`).join(', ')} as Apache Kafka ${release}`,
+      ...(registryPort === undefined ? [] : [`the schema registry (port ${running.registryPort})`]),
+      ...(proxyPort === undefined ? [] : [`the HTTP proxy (port ${proxyPort})`]),
+      ...(topics.length === 0 ? [] : [`the topics ${listed(topics)}`]),
+    ].join('; ');
+  };
   return {
-    brokers,
-    clusterId: first.clusterId,
-    release,
-    registryPort,
-    proxyPort,
-    topics,
-    users,
-    compatibility: registry && compatibilityOf(registry),
-    line: `Taken: ${parts.join('; ')}`,
+    ...{ brokers, clusterId: first.clusterId, release, registry, registryPort, proxyPort, describe },
+    proxyOrigins: proxy?.service.environment[HTTP_SERVICES.proxy.prefix + ORIGINS]?.match(/[^\s,]+/g)?.map(originOf),
+    topics: nodes.flatMap((each) => each.topics),
+    users: nodes.flatMap((each) => each.users),
+    compatibility: registry && compatibilityOf(registry.service),
   };
 }
 
-/** The published port of the schema registry or the HTTP proxy, in a service of its own or in that of the broker. */
-function httpPort(
+const originOf = (text: string): string =>
+  parseOrigin(text) ??
+  refuse(HTTP_SERVICES.proxy.prefix + ORIGINS, `has ${text}, which is no origin such as http://localhost:3000`);
+
+/**
+ * The schema registry or the HTTP proxy, in a service of its own or in that of the broker: its port on the host, and all its ports.
+ * @param isNeeded whether it gets a free port if it publishes none
+ */
+function httpService(
   role: 'registry' | 'proxy',
   broker: Node,
   clients: readonly Service[],
   taken: Set<string>,
   notes: Notes,
-): number | undefined {
+  isNeeded: boolean,
+): { readonly service: Service; readonly port: number; readonly ports: readonly number[] } | undefined {
   const { prefix, port: usual } = HTTP_SERVICES[role];
   const published = (service: Service, targets: readonly number[]): number | undefined =>
-    targets.map((target) => publishedAs(service, target)).findLast((each) => each !== undefined)?.port;
+    targets.map((target) => publishedAs(service, target)).findLast((each) => each !== undefined)?.port ??
+    (isNeeded && targets.length > 0 ? 0 : undefined);
   for (const service of clients.filter((each) => roleOf(each) === role && !taken.has(each.name))) {
     const { environment } = service;
     const owner = clients.concat(broker.service).find(({ name }) => service.networkMode === `service:${name}`);
-    const port = published(owner ?? service, httpPortsOf(service, role));
+    const targets = httpPortsOf(service, role);
+    const port = published(owner ?? service, targets);
     if (port === undefined) continue;
     taken.add(service.name);
     const unread = Object.keys(environment).filter(
       (name) => name.startsWith(prefix) && !OF_PLUMBING.test(name) && !COMPATIBILITY_VARIABLES.includes(name),
     );
     if (unread.length > 0) note(notes, service, `these variables have no effect: ${unread.join(', ')}`);
-    return port;
+    return {
+      service: { ...service, aliases: [...service.aliases, ...(owner?.aliases ?? [])] },
+      port,
+      ports: [...targets, port],
+    };
   }
   const { service, redpanda } = broker;
   const builtIn = redpanda?.[`${role}Ports`] ?? (role === 'proxy' && isConfluentLocal(service) ? [usual] : []);
-  return published(service, builtIn);
+  const port = published(service, builtIn);
+  return port === undefined ? undefined : { service, port, ports: [...builtIn, port] };
 }
 
 /** Whether the service has a command that probably prepares Kafka. */

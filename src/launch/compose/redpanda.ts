@@ -74,7 +74,7 @@ export function readRedpanda(service: Service): Redpanda {
   const names = splitList(listeners).map((each) => each.replace(/:.*/, ''));
   environment['KAFKA_LISTENER_SECURITY_PROTOCOL_MAP'] = names.map((name) => `${name}:PLAINTEXT`).join();
   return {
-    service: { ...service, environment, program: [] },
+    service: { ...service, environment, program: [], trace: undefined },
     registryPorts: portsIn(addresses('schema-registry-addr')),
     proxyPorts: portsIn(addresses('pandaproxy-addr')),
     hasSeeds: line.includes('--seeds') || Boolean(variables['REDPANDA_SEEDS']),

@@ -10,6 +10,8 @@ export interface RpkCommand {
   readonly scripts: readonly (readonly string[])[];
   /** The topic configs that only Redpanda has. */
   readonly dropped: readonly string[];
+  /** Makes the input of the console producer from that of `rpk`. */
+  readonly input?: (bytes: Buffer) => Buffer;
   /** Makes the output of `rpk` from that of the scripts. */
   readonly output: (text: string) => string;
 }
@@ -51,6 +53,10 @@ const SHORT: Readonly<Record<string, string>> = {
   'topic-config': 'c',
   set: 's',
   num: 'n',
+  key: 'k',
+  format: 'f',
+  header: 'H',
+  compression: 'z',
 };
 const SWITCHES = ['cluster', 'if-not-exists', 'tls-enabled', 'exit-when-healthy', 'watch', 'no-confirm', 'verbose'];
 const OPTIONS = Object.fromEntries<NonNullable<ParseArgsConfig['options']>[string]>([
@@ -106,6 +112,13 @@ export function translateRpk(args: readonly string[], environment: Variables): R
         ...each('config', configs),
         ...(last('if-not-exists') === undefined ? [] : ['--if-not-exists']),
       );
+    case 'topic produce': {
+      const records =
+        names.length === 1 && last('partitions') === undefined && recordsOf(last('format'), last('key'), all('header'));
+      if (!records) return undefined;
+      const script = ['kafka-console-producer', '--topic', ...names, ...each('reader-property', records.properties)];
+      return { ...command([script]), input: records.input };
+    }
     case 'topic delete':
       return forTopics('--delete');
     case 'topic describe':
@@ -149,6 +162,28 @@ export function translateRpk(args: readonly string[], environment: Variables): R
     default:
       return undefined;
   }
+}
+
+/** Undefined for a format other than a line with a value, or with a key and a value. */
+function recordsOf(
+  format: string | undefined,
+  key: string | undefined,
+  headers: readonly string[],
+): { readonly properties: string[]; readonly input: (bytes: Buffer) => Buffer } | undefined {
+  const match = /^(?:%k([^%\\]|\\t))?%v(?:\\n|\n)$/.exec(format ?? '%v\n');
+  const separator = match?.[1]?.replace('\\t', '\t');
+  if (match === null || (separator !== undefined && key !== undefined) || headers.some((each) => /[,\t]/.test(each)))
+    return undefined;
+  const start = (headers.length === 0 ? '' : `${headers.join()}\t`) + (key === undefined ? '' : `${key}\t`);
+  return {
+    properties: [`parse.headers=${headers.length > 0}`, `parse.key=${(separator ?? key) !== undefined}`],
+    input: (bytes) =>
+      Buffer.from(
+        bytes
+          .toString()
+          .replace(/[^\n]*\n|[^\n]+/g, (line) => start + (separator ? line.replace(separator, '\t') : line)),
+      ),
+  };
 }
 
 function topicTable(described: string, wanted: readonly string[]): string {

@@ -1,5 +1,5 @@
 /** The configs with which the broker of a service runs on this machine. */
-import { diskFileSystem } from '../../base/index.ts';
+import { diskFileSystem, isLoopback } from '../../base/index.ts';
 import {
   endpointText,
   interBrokerListenerOf,
@@ -28,10 +28,17 @@ import { CONFIGS_OF_ONE_NODE } from '../plan/plan.ts';
 import type { StartOptions } from '../plan/start-options.ts';
 import { gatherConfigs, readConfigFile, ZOOKEEPER } from '../plan/start-settings.ts';
 import type { InitialContents, ScramUser } from '../running.ts';
-import { hostListeners, type ContainerListener, type HostListener, type Surroundings } from './host-listeners.ts';
+import {
+  hostListeners,
+  withOneForHost,
+  type ContainerListener,
+  type HostListener,
+  type Surroundings,
+} from './host-listeners.ts';
+import { ignoredVariables } from './images.ts';
 import { mainTrace, valuesOf } from './programs.ts';
+import { UNKNOWN } from './scripts/calls.ts';
 import { fileWith, mountAt, pathOnHost, type Service } from './service.ts';
-import { UNKNOWN } from './shell/state.ts';
 
 export interface ServiceBroker extends Pick<InitialContents, 'topics' | 'users'> {
   readonly service: Service;
@@ -46,7 +53,7 @@ export interface ServiceBroker extends Pick<InitialContents, 'topics' | 'users'>
 
 const PROPERTIES_FOLDERS = ['/mnt/shared/config', ...BITNAMI_CONFIG_FOLDERS, '/opt/kafka/config'];
 /** Bitnami's image runs the scripts in this folder. */
-export const INIT_SCRIPTS = '/docker-entrypoint-initdb.d';
+const INIT_SCRIPTS = '/docker-entrypoint-initdb.d';
 const STORE = /(^|\.)ssl\.(key|trust)store\.location$/;
 const OF_CONTAINER = [...Object.values(CONFIGS_OF_ONE_NODE).flat(), ZOOKEEPER, 'controller.listener.names'];
 
@@ -60,6 +67,13 @@ const DATA_FOLDERS = [
   '/tmp/kraft-combined-logs',
   '/tmp/kafka-logs',
 ];
+
+/** The paths in the container of the scripts that Bitnami's image runs at its first start. */
+export function initScriptsOf(service: Service): string[] {
+  const inFolder = thisContainer({}).list(pathOnHost(service, INIT_SCRIPTS) ?? '');
+  const paths = [...inFolder.map((name) => `${INIT_SCRIPTS}/${name}`), ...service.mounts.keys()];
+  return paths.filter((path) => path.startsWith(INIT_SCRIPTS) && path.endsWith('.sh')).sort();
+}
 
 /** The path in the container of the volume or host folder that has the data. */
 export function dataMount(service: Service, given: Properties): string | undefined {
@@ -147,7 +161,13 @@ export function readBroker(
 ): ServiceBroker {
   const notes: string[] = [];
   const container = containerOf(service, notes);
-  const variables = resolveVariables({ ...(mainTrace(service).server ?? service).environment, ...own }, container);
+  const ignored = ignoredVariables(service);
+  if (ignored.length > 0)
+    notes.push(`these variables have no effect, because only Bitnami's image reads them: ${ignored.join(', ')}`);
+  const written = Object.entries((mainTrace(service).server ?? service).environment).filter(
+    ([name]) => !ignored.includes(name),
+  );
+  const variables = resolveVariables({ ...Object.fromEntries(written), ...own }, container);
   const gathered = serviceConfigs(service, variables, options, notes);
   const ofListeners = listenerConfigs(variables, gathered.given, container, 'PLAINTEXT');
   const security = securityConfigs(variables, gathered.given, container);
@@ -163,12 +183,14 @@ export function readBroker(
     readFile: (path: string) => diskFileSystem.readFile(pathOnHost(service, path) ?? ''),
   };
   const jaas = withJaasFile(configs, { fs, environment: variables });
-  const usable = listeners.filter(({ name }) => {
+  const complete = listeners.filter(({ name }) => {
     const lack = unmounted(name, jaas.properties, service, jaas.notes.length > 0);
     if (lack !== undefined) notes.push(`listener ${name} is left out, because ${lack}`);
     return lack === undefined;
   });
+  const usable = withOneForHost(complete);
   const onHost = withAddresses(jaas.properties, usable);
+  notes.push(...dropTokenChecks(onHost, usable));
   for (const [name, path] of onHost) if (STORE.test(name)) onHost.set(name, pathOnHost(service, path) ?? path);
   for (const name of OF_CONTAINER) onHost.delete(name);
   const served = new Set(inContainer.map(({ port }) => port));
@@ -219,6 +241,20 @@ function withAddresses(given: Properties, listeners: readonly HostListener[]): M
   if (first !== undefined && !listeners.some(({ name }) => name === interBrokerListenerOf(given)))
     configs.set('inter.broker.listener.name', first.name).delete('security.inter.broker.protocol');
   return configs;
+}
+
+/** Apache Kafka ignores these for tokens without a signature. Ottla refuses them, unless only this machine can connect. */
+function dropTokenChecks(configs: Map<string, string>, listeners: readonly HostListener[]): string[] {
+  const names = [...configs.keys()];
+  const hasValidator = names.some((name) => name.endsWith('oauthbearer.sasl.server.callback.handler.class'));
+  if (hasValidator || !listeners.every(({ host }) => isLoopback(host))) return [];
+  const unused = names.filter((name) =>
+    /sasl\.oauthbearer\.(expected\.(issuer|audience)|jwks\.endpoint\.url)$/.test(name),
+  );
+  for (const name of unused) configs.delete(name);
+  return unused.map(
+    (name) => `${name} has no effect, as in Apache Kafka, because no listener checks the signatures of tokens`,
+  );
 }
 
 /** What a listener lacks if its files are in the image, or are written by a command. */

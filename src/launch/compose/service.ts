@@ -13,6 +13,7 @@ import { isAccessible } from '../plan/folders.ts';
 import { temporaryFolder } from '../process/temporary-folder.ts';
 import { commandWords, type Definition, type Mount } from './definition.ts';
 import { readEnvFile, readRawEnvFile, type Scope } from './interpolation.ts';
+import type { Trace } from './scripts/calls.ts';
 
 export interface PublishedPort {
   /** In the container. */
@@ -50,6 +51,8 @@ export interface Service {
   readonly unset: readonly string[];
   /** Why parts of it could not be read. */
   readonly problems: readonly string[];
+  /** That of its main command, after `withTraces`. */
+  readonly trace?: Trace | undefined;
 }
 
 export interface Model {
@@ -59,7 +62,7 @@ export interface Model {
   readonly secrets: Model['configs'];
 }
 
-const MAX_MOUNTED_BYTES = 1024 * 1024;
+const MAX_MOUNTED_BYTES = 32 * 1024 * 1024;
 
 /** Returns the fallback if a part of a service cannot be read, and keeps the problem. */
 export function attempt<T>(problems: string[], read: () => T, fallback: T): T {
@@ -221,6 +224,14 @@ export function pathOnHost(service: Service, path: string): string | undefined {
     posix.resolve('/', path.trim()).slice(target.length),
   );
 }
+
+export function isMountedFolder(service: Service, path: string): boolean {
+  const onHost = pathOnHost(service, path);
+  return onHost !== undefined && isAccessible(onHost) && diskFileSystem.info(onHost)?.isDirectory === true;
+}
+
+export const workingFolderOf = ({ workingFolder, image }: Service): string =>
+  workingFolder ?? (image.includes('strimzi') ? '/opt/kafka' : image.includes('confluentinc') ? '/home/appuser' : '/');
 
 /** Undefined if no such file is mounted, or if it cannot be read or is large. */
 export function mountedText(service: Service, path: string): string | undefined {

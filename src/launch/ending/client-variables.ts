@@ -1,6 +1,7 @@
 /** The environment in which `ottla run` starts its command. */
-import { diskFileSystem } from '../../base/index.ts';
+import { diskFileSystem, isLoopback } from '../../base/index.ts';
 import { readPropertiesFile, type Properties } from '../../config/index.ts';
+import type { RunningBrokers } from '../running.ts';
 
 export interface ClientAddresses {
   readonly bootstrapServers: string;
@@ -42,6 +43,35 @@ export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientA
     OTTLA_CONTROL_URL: controlUrl,
     OTTLA_CONTROL_TOKEN: controlToken,
   };
+}
+
+/** Under `--compose`, tests keep their addresses: each one that the user has set stays. */
+export function withOwnVariables(
+  ours: NodeJS.ProcessEnv,
+  inherited: NodeJS.ProcessEnv,
+  running: RunningBrokers,
+): { readonly variables: NodeJS.ProcessEnv; readonly warnings: string[] } {
+  const clusters = [running, ...(running.further ?? [])];
+  const brokers = clusters.flatMap((each) => each.brokers.flatMap(({ addresses }) => addresses));
+  const registries = clusters.flatMap(({ registryPort: port }) =>
+    port === undefined ? [] : { host: 'localhost', port },
+  );
+  const isOfBrokers = (name: string): boolean =>
+    BOOTSTRAP.includes(name) || /^SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS$/.test(name);
+  const own = Object.entries(inherited).filter(
+    ([name, value]) => value && (isOfBrokers(name) || REGISTRY.includes(name) || name.startsWith('OTTLA_CLIENT_')),
+  );
+  const warnings = own.flatMap(([name, value = '']) => {
+    const [kind, addresses] = isOfBrokers(name) ? ['broker', brokers] : ['schema registry', registries];
+    const isOfRun = [...value.matchAll(/([\w.-]+|\[[\d:a-f]+\]):(\d+)/gi)].some(([, host = '', port]) =>
+      addresses.some(
+        (each) => each.port === Number(port) && (each.host === host || isLoopback(host.replace(/[[\]]/g, ''))),
+      ),
+    );
+    const isAddress = isOfBrokers(name) || REGISTRY.includes(name);
+    return isAddress && !isOfRun ? `${name} keeps the value that you have set, which names no ${kind} of this run` : [];
+  });
+  return { variables: { ...ours, ...Object.fromEntries(own) }, warnings };
 }
 
 function securityVariables(folder: string): NodeJS.ProcessEnv {

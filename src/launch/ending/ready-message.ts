@@ -10,14 +10,14 @@ import { loopbackOnly, openAccess, openControlApi } from './open-access.ts';
 
 type Brokers = RunningBrokers['brokers'];
 type Single = Pick<Broker, 'addresses' | 'openPorts'>;
-type Ready = Pick<RunningBrokers, 'brokers' | 'request' | 'registryPort' | 'controlPort' | 'taken'> & {
+type Ready = Pick<RunningBrokers, 'brokers' | 'request' | 'registryPort' | 'controlPort' | 'composeLines'> & {
   readonly single?: Single | undefined;
 };
 
 /** With `--secure`, it writes the settings of clients, which must exist before a script sees the first line. */
 export async function readyMessage(
   plan: StartPlan,
-  { brokers, single, request, registryPort, controlPort, taken = [] }: Ready,
+  { brokers, single, request, registryPort, controlPort, composeLines = [] }: Ready,
   toolLines: readonly string[],
   elapsedMs: number,
 ): Promise<string> {
@@ -35,15 +35,9 @@ export async function readyMessage(
     ...openControlApi(control, settings),
     ...(secure ? secureLines(secure, settings, brokers, registryPort) : []),
     ...(release === undefined ? [] : [await releaseLine(release, request)]),
-    ...composeLines(plan, { taken }),
+    ...composeLines,
   ]);
 }
-
-/** What was taken from a compose file, and what was left out. */
-export const composeLines = ({ leftOut = [] }: StartPlan, { taken = [] }: Pick<Ready, 'taken'>): string[] => [
-  ...taken,
-  ...leftOut,
-];
 
 /** The message of a node without a broker. @param port undefined for a voter without work */
 export function controllerReadyMessage(plan: StartPlan, port: number | undefined, elapsedMs: number): string {

@@ -57,6 +57,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   topics: true,
   startedBy: true,
   control: true,
+  isTest: true,
   turbulence: true,
   faults: true,
   brokers: true,
@@ -66,7 +67,12 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   auditLog: true,
   dataDir: false,
   compose: false,
+  nodes: false,
   withServices: false,
+  build: false,
+  removesServices: false,
+  clientVariables: false,
+  spelling: false,
   secrets: false,
   image: false,
   writeProperties: false,
@@ -113,7 +119,7 @@ export async function runRequested(requested: Requested): Promise<boolean> {
       // Only the end of the input stops this broker, and that waits for the start.
       stopping: { started: () => {}, closeFirst: () => {}, waitFor: () => {}, isRequested: false },
     };
-    const running = await runControlled(plan, options.control, host);
+    const running = await runControlled(plan, host);
     const webConsole = await finishStart(plan, running, host, undefined, (_running, message) => print(message));
     isReady = true;
     await inputEnded;

@@ -14,7 +14,7 @@ import { brokerOfCluster } from './plan.ts';
 import { BY_NODE, refuseForCluster } from './refusals.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
 import { refuseUndoneSecurity, secureFolder, type SecureFolder } from './secure-folder.ts';
-import { DEFAULT_DATA_DIR, type StartOptions } from './start-options.ts';
+import { DEFAULT_DATA_DIR, wordsOf, type StartOptions } from './start-options.ts';
 import {
   chooseRegistryListener,
   gatherConfigs,
@@ -58,10 +58,10 @@ export async function readClusterConfigs(
   common.delete(ZOOKEEPER);
   const isOptional = chooseRegistryListener(common, options);
   const first = brokerOfCluster(common, { nodeId: 1, folder: MEMORY_FOLDER }, layout.controller);
-  const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given));
-  // With the control API, all brokers are in this process and can share a store in memory.
-  const inMemory = options.control === undefined ? [] : undefined;
-  refuseRemoteStorage(first.remoteStorage, path === undefined ? inMemory : [path]);
+  const path = options.memory === true ? undefined : (options.dataDir ?? configuredFolder(given, options));
+  // In a test, all brokers are in this process and can share a store in memory.
+  const inMemory = options.isTest !== true ? [] : undefined;
+  refuseRemoteStorage(first.remoteStorage, path === undefined ? inMemory : [path], wordsOf(options));
   if (ofSecurity !== undefined) refuseUndoneSecurity(first, options);
 
   const unset = [...defaults].filter(([name]) => !ofUser.has(name) && !BY_NODE.includes(name));
@@ -76,24 +76,24 @@ export async function readClusterConfigs(
   if (first.remoteStorage?.location.kind === 'folder' && given.get(REMOTE_STORAGE)?.trim())
     forChildren.set(REMOTE_STORAGE, first.remoteStorage.location.path);
   // Brokers in child processes log their warnings themselves.
-  const ofBrokers = options.control === undefined ? [] : first.notes;
+  const ofBrokers = options.isTest !== true ? [] : first.notes;
   const firstBroker = {
     ...first,
     clusterId,
     voter: undefined,
     candidate: undefined,
     schemaRegistry: first.schemaRegistry && { ...first.schemaRegistry, isOptional },
-    notes: [...notes, ...quorumNotes(ofUser, variables), ...layout.notes, ...ofBrokers],
+    notes: [...notes, ...quorumNotes(ofUser, variables, wordsOf(options)('--brokers')), ...layout.notes, ...ofBrokers],
   };
   return { given, common, forChildren, layout, path, secure, firstBroker };
 }
 
 /** If a properties file names the folder of a single node, it becomes the folder of the cluster. */
-function configuredFolder(given: Properties): string {
+function configuredFolder(given: Properties, options: StartOptions): string {
   const configured = given.get('log.dirs') ?? given.get('log.dir') ?? DEFAULT_DATA_DIR;
   const [folder = '', ...others] = configured.split(',').map((each) => each.trim());
   if (others.length === 0) return folder;
-  const message = `log.dirs names ${others.length + 1} folders, but a cluster on this machine uses only one: choose it with --data-dir`;
+  const message = `log.dirs names ${others.length + 1} folders, but a cluster on this machine uses only one: choose it with ${wordsOf(options)('--data-dir')}`;
   throw new UnusableConfigError([{ name: 'log.dirs', message }]);
 }
 
@@ -107,15 +107,15 @@ function addressConfigs(options: StartOptions, given: Properties, { listeners }:
 }
 
 /** The configs of a single node name itself as the only voter, and are not worth a warning unless a variable has them. */
-function quorumNotes(ofUser: Properties, variables: NodeJS.ProcessEnv): string[] {
+function quorumNotes(ofUser: Properties, variables: NodeJS.ProcessEnv, flag: string): string[] {
   return ['voters', 'bootstrap.servers'].flatMap((end) => {
     const name = `controller.quorum.${end}`;
     const suffix = name.toUpperCase().replaceAll('.', '_');
     const variable = [`KAFKA_CFG_${suffix}`, `KAFKA_${suffix}`].find((each) => variables[each]?.trim());
     if (variable === undefined && ofUser.get(name)?.includes(',') !== true) return [];
     return [
-      `${variable ?? name} has no effect with --brokers, which starts a cluster with a controller of its own: ` +
-        'leave out --brokers to join other nodes',
+      `${variable ?? name} has no effect with ${flag}, which starts a cluster with a controller of its own: ` +
+        `leave out ${flag} to join other nodes`,
     ];
   });
 }

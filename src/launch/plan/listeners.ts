@@ -9,7 +9,7 @@ import {
   type Properties,
 } from '../../config/index.ts';
 import { defaultListeners } from './default-listeners.ts';
-import { DEFAULT_PORT, type StartOptions } from './start-options.ts';
+import { wordsOf, DEFAULT_PORT, type StartOptions } from './start-options.ts';
 
 /** A listener of all brokers. `port` is that of the first broker. */
 export interface ClusterListener extends Listener {
@@ -54,7 +54,7 @@ export function clientListeners(options: StartOptions, given: Properties, count:
       options.port === undefined && [listener, advertised ?? listener].some(({ port }) => port !== placed.port);
     if (isMoved || (advertised?.host || placed.advertisedHost) !== placed.advertisedHost)
       notes.push(
-        `with --brokers, clients reach listener ${placed.name} on ${placed.advertisedHost} from port ${placed.port} on, instead of its configured address`,
+        `with ${wordsOf(options)('--brokers')}, clients reach listener ${placed.name} on ${placed.advertisedHost} from port ${placed.port} on, instead of its configured address`,
       );
     listeners.push(placed);
   }

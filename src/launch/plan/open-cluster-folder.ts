@@ -15,11 +15,17 @@ import {
 /**
  * Prepares the data folder for a start of `count` brokers. Throws LogDirectoryError, MetadataLogError or FileError.
  * @param metadataFolder `metadata.log.dir`
+ * @param flag the words for `--brokers`
  */
 export function openClusterFolder(
   fs: FileSystem,
   path: string,
-  { count, metadataFolder, logger }: { count: number; metadataFolder: string | undefined; logger: Logger },
+  {
+    count,
+    metadataFolder,
+    logger,
+    flag,
+  }: { count: number; metadataFolder: string | undefined; logger: Logger; flag: string },
 ): ClusterFolders {
   refuseFile(fs, path);
   refuseUnfinished(fs, path);
@@ -29,13 +35,13 @@ export function openClusterFolder(
   const folders = clusterFolders(fs, folder, count);
   if (adopts)
     logger.warn(
-      `${folder} held the data of a single node; they now belong to the first broker of the cluster, so later starts need --brokers`,
+      `${folder} held the data of a single node; they now belong to the first broker of the cluster, so later starts need ${flag}`,
     );
   refuseLostMetadata(fs, folder);
   const existing = brokersIn(fs, folder);
   if (existing > count)
     logger.warn(
-      `${folder} has the data of ${existing} brokers, but only ${count} will start: use --brokers ${existing} to start all`,
+      `${folder} has the data of ${existing} brokers, but only ${count} will start: use ${flag} ${existing} to start all`,
     );
   return folders;
 }

@@ -10,7 +10,7 @@ import {
 import { metricsConfigs } from '../../services/metrics/index.ts';
 import { registryConfigs } from '../../services/registry/index.ts';
 import { ListenError } from '../../server/index.ts';
-import { DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
+import { DEFAULT_REGISTRY_PORT, wordsOf, type StartOptions } from './start-options.ts';
 import type { ClusterListener } from './listeners.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
 import { metricsListener } from './start-settings.ts';
@@ -41,24 +41,25 @@ export function refuseForCluster(
   count: number,
 ): void {
   // The options of tests have no other way to ask for metrics.
-  const chosen = BY_NODE.filter((name) => name !== metricsConfigs.listener || options.control === undefined);
+  const chosen = BY_NODE.filter((name) => name !== metricsConfigs.listener || options.isTest !== true);
+  const say = wordsOf(options);
   const problems = [
     ...chosen
       .filter((name) => options.config?.has(name))
       .map((name) => ({
         name,
-        message: `--brokers chooses ${name} for each broker: leave out --config ${name}, or use ${options.control === undefined ? '--port, --host, --metrics-port' : '--port'} and --data-dir`,
+        message: `${say('--brokers')} chooses ${name} for each broker: leave out ${say('--config')} ${name}, or use ${options.isTest === true ? say('--port') : '--port, --host, --metrics-port'} and ${say('--data-dir')}`,
       })),
     ...REPLICATION_FACTORS.filter((name) => Number(given.get(name)) > count).map((name) => ({
       name,
-      message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with --brokers ${given.get(name)}`,
+      message: `${name} is ${given.get(name)}, and the cluster has ${count} brokers: start it with ${say('--brokers')} ${given.get(name)}`,
     })),
     ...(readControllerStore(given).settings === undefined
       ? []
       : [
           {
             name: controllerStoreConfigs.store,
-            message: `--brokers starts a controller of its own, without ${controllerStoreConfigs.store}: leave out one of them`,
+            message: `${say('--brokers')} starts a controller of its own, without ${controllerStoreConfigs.store}: leave out one of them`,
           },
         ]),
     ...portProblems(options, listeners, count, given),
@@ -67,13 +68,17 @@ export function refuseForCluster(
 }
 
 /** Throws UnusableConfigError, because several controllers on one machine share a store in the memory of the test kit. */
-export function refuseControllers({ controllers = 1, brokers, control, memory }: StartOptions): void {
-  if (controllers === 1 || (brokers !== undefined && control !== undefined && memory === true)) return;
+export function refuseControllers(options: StartOptions): void {
+  const { controllers = 1, brokers, isTest, memory } = options;
+  if (controllers === 1 || (brokers !== undefined && isTest === true && memory === true)) return;
+  const say = wordsOf(options);
   const message =
-    brokers !== undefined && control !== undefined
-      ? 'several controllers share a store in memory, which would not last as --data-dir does: use --memory'
-      : '--controllers is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see ' +
-        'docs/operating/controllers.md';
+    isTest !== true
+      ? '--controllers is for tests, and needs --brokers, --control and --memory. For a cluster that outlives any node, see ' +
+        'docs/operating/controllers.md'
+      : brokers === undefined
+        ? '--controllers needs --brokers, such as --brokers 3'
+        : `several controllers share a store in memory, which would not last as ${say('--data-dir')} does: use ${say('--memory')}`;
   throw new UnusableConfigError([{ name: '--controllers', message }]);
 }
 
@@ -103,7 +108,11 @@ function portProblems(
         .replace(/^\w+:\/\/|\/$/g, ''),
     ) ?? {};
   const wanted: Ports[] = [
-    ...listeners.map(({ name, port }, at) => ({ flag: at === 0 ? '--port' : `listener ${name}`, first: port, count })),
+    ...listeners.map(({ name, port }, at) => ({
+      flag: at === 0 ? wordsOf(options)('--port') : `listener ${name}`,
+      first: port,
+      count,
+    })),
     { flag: '--metrics-port', first: metricsPort, count },
     ...(schemaRegistry && !given.has(registryConfigs.listener)
       ? [{ flag: '--schema-registry-port', first: schemaRegistryPort, count: 1 }]

@@ -9,11 +9,14 @@ import { REMOTE_STORAGE, type RemoteStorageSettings } from '../../config/index.t
 export function refuseRemoteStorage(
   settings: RemoteStorageSettings | undefined,
   dataFolders: readonly string[] | undefined,
+  say: (flag: string) => string = String,
 ): void {
   if (settings === undefined || dataFolders === undefined) return;
   const { location } = settings;
   if (location.kind === 'memory')
-    refuse('--remote-storage memory is for a single broker with --memory: name a folder or s3://bucket/prefix');
+    refuse(
+      `${say('--remote-storage')} memory is for a single broker with ${say('--memory')}: name a folder or s3://bucket/prefix`,
+    );
   if (location.kind !== 'folder') return;
   const outer = dataFolders.find((folder) => isInside(location.path, folder));
   if (outer !== undefined)

@@ -5,7 +5,7 @@ import { diskFileSystem, systemClock, systemRandom, writePrivateFiles } from '..
 import { UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
 import { jaasText, listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
 import { propertiesText } from './properties-text.ts';
-import type { StartOptions } from './start-options.ts';
+import { wordsOf, type StartOptions } from './start-options.ts';
 
 export const DEFAULT_SECURE_FOLDER = './ottla-security';
 
@@ -60,15 +60,16 @@ export const listenerNames = ({ listeners, controllerListeners }: NodeSettings):
     .filter((name) => name !== NODE_LISTENER);
 
 /** Throws UnusableConfigError if other configs undo `--secure` or `--acls`. */
-export function refuseUndoneSecurity(settings: NodeSettings, { acls }: StartOptions): void {
-  if (acls === true && !settings.config.get('authorizer.class.name')) {
+export function refuseUndoneSecurity(settings: NodeSettings, options: StartOptions): void {
+  const say = wordsOf(options);
+  if (options.acls === true && !settings.config.get('authorizer.class.name')) {
     const message = '--acls would have no effect, because authorizer.class.name is set to nothing: remove that setting';
     throw new UnusableConfigError([{ name: 'authorizer.class.name', message }]);
   }
   const names = listenerNames(settings);
   if (names.some((name) => listenerProtocol(settings.config, name) !== 'PLAINTEXT')) return;
   const message =
-    `--secure would have no effect, because a file, a variable or --config sets listeners to ${names.join(', ')}, ` +
+    `${say('--secure')} would have no effect, because a file, a variable or ${say('--config')} sets listeners to ${names.join(', ')}, ` +
     'without TLS and passwords: remove that setting, or use SASL_SSL://host:port';
   throw new UnusableConfigError([{ name: 'listeners', message }]);
 }

@@ -17,6 +17,15 @@ export interface ControlEndpoint extends HttpAddress {
   readonly token?: string | undefined;
 }
 
+export const LOCAL_CONTROL: ControlEndpoint = { host: '127.0.0.1', port: 0 };
+
+/** The nodes of a test cluster whose brokers each have their own id, folder and configs. */
+export interface ListedNodes {
+  readonly brokers: readonly { readonly nodeId: number; readonly folder: string; readonly config: Properties }[];
+  /** Its folder. */
+  readonly controller: string;
+}
+
 /** A topic of `--topics`, as in a contents file. */
 export interface TopicFlag {
   readonly name: string;
@@ -68,6 +77,14 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly compose?: readonly string[];
   /** Whether Compose starts the services of these files that do not need Kafka. */
   readonly withServices?: boolean;
+  /** Whether Compose builds their images first. */
+  readonly build?: boolean;
+  /** Whether the containers that the start adds are removed at its end, instead of stopped. */
+  readonly removesServices?: boolean;
+  /** False with `--no-client-variables` of `ottla run`. */
+  readonly clientVariables?: boolean;
+  /** Instead of `brokers`. */
+  readonly nodes?: ListedNodes;
   readonly metricsPort?: number;
   /** False with `--no-metrics`. */
   readonly metrics: boolean;
@@ -99,14 +116,18 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly isRegistryForSchemas?: boolean;
   /** The package that has started the broker. Advice is in its language. */
   readonly startedBy?: 'python' | 'java' | 'go';
+  /** Whether the nodes run in the test kit: in one process, and with the defaults for tests. */
+  readonly isTest?: boolean;
+  /** Gives the words for a flag in a front end that has no flags. */
+  readonly spelling?: (flag: string) => string;
   /** Address of the control API for tests. */
   readonly control?: ControlEndpoint;
-  /** The seed. Only with `control`, like `faults`. */
+  /** The seed. Only for a test, like `faults`. */
   readonly turbulence?: number;
   /** A JSON file with fault rules. */
   readonly faults?: string;
   readonly brokers?: number | undefined;
-  /** Only with `brokers` and `control`; more than one also needs `memory`. */
+  /** Only for a test with `brokers`; more than one also needs `memory`. */
   readonly controllers?: number | undefined;
   /** Set by the entry point of the container image, to a mounted `server.properties` if there is one. */
   readonly image?: string | true;
@@ -115,6 +136,9 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
 }
 
 export type LaunchOptions = StartOptions & LogOptions;
+
+/** Names a flag in a message, in the words of the front end. */
+export const wordsOf = ({ spelling = String }: Pick<StartOptions, 'spelling'>): ((flag: string) => string) => spelling;
 
 export const contentsSources = ({ contents = [], topics }: StartOptions): readonly ContentsSource[] =>
   topics === undefined ? contents : [...contents, { topics }];

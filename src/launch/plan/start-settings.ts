@@ -29,7 +29,13 @@ import { defaultHost, defaultListeners } from './default-listeners.ts';
 import { isAccessible, logDirsOf, MEMORY_FOLDER } from './folders.ts';
 import { CONFIGS_OF_ONE_NODE } from './plan.ts';
 import { refuseRemoteStorage } from './remote-storage.ts';
-import { DEFAULT_DATA_DIR, DEFAULT_METRICS_PORT, DEFAULT_REGISTRY_PORT, type StartOptions } from './start-options.ts';
+import {
+  DEFAULT_DATA_DIR,
+  DEFAULT_METRICS_PORT,
+  DEFAULT_REGISTRY_PORT,
+  wordsOf,
+  type StartOptions,
+} from './start-options.ts';
 
 export const ZOOKEEPER = 'zookeeper.connect';
 const OWN_CONFIGS = [metricsConfigs, registryConfigs, imitationConfigs, controllerStoreConfigs].flatMap((each) =>
@@ -69,10 +75,10 @@ export function readStartSettings(
   completed.delete(ZOOKEEPER);
   const wildcardHost = advertisesMachine || options.properties !== undefined ? machine : 'localhost';
   const nodeSettings = readSettingsOfAnyNode(completed, { wildcardHost });
+  const say = wordsOf(options);
   const isVoter = nodeSettings.voter !== undefined || nodeSettings.candidate !== undefined;
-  if (options.control !== undefined && isVoter) {
-    const message =
-      '--control is for a single node: controller.quorum.voters must not name others, and it has no ottla.controller.store';
+  if (options.isTest === true && isVoter) {
+    const message = `${say('--control')} is for a single node: controller.quorum.voters must not name others, and it has no ottla.controller.store`;
     throw new UnusableConfigError([{ name: 'controller.quorum.voters', message }]);
   }
   if (options.secure !== undefined && isVoter) {
@@ -83,12 +89,14 @@ export function readStartSettings(
   }
   if (options.memory === true && nodeSettings.candidate?.controllerStore?.kind === 'managed') {
     const name = controllerStoreConfigs.store;
-    throw new UnusableConfigError([{ name, message: `${name} is managed, and etcd needs a disk: leave out --memory` }]);
+    throw new UnusableConfigError([
+      { name, message: `${name} is managed, and etcd needs a disk: leave out ${say('--memory')}` },
+    ]);
   }
   const { config } = nodeSettings;
-  refuseRemoteStorage(nodeSettings.remoteStorage, options.memory === true ? undefined : config.get('log.dirs'));
-  if (options.control !== undefined && config.isSet('process.roles') && config.get('process.roles').length === 1) {
-    const message = '--control is for a single node: process.roles must be broker,controller';
+  refuseRemoteStorage(nodeSettings.remoteStorage, options.memory === true ? undefined : config.get('log.dirs'), say);
+  if (options.isTest === true && config.isSet('process.roles') && config.get('process.roles').length === 1) {
+    const message = `${say('--control')} is for a single node: process.roles must be broker,controller`;
     throw new UnusableConfigError([{ name: 'process.roles', message }]);
   }
   if ((options.contents ?? options.topics) !== undefined && !config.get('process.roles').includes('broker'))
@@ -141,12 +149,12 @@ const METADATA_PARTITIONS = 'rlmm.config.remote.log.metadata.topic.num.partition
 
 /** Sets the configs that options stand for. */
 function setChoices(given: Map<string, string>, options: StartOptions): void {
-  const { strict, remoteStorage, control } = options;
+  const { strict, remoteStorage, isTest } = options;
   const release = options.as ?? given.get(imitationConfigs.release) ?? options.defaultAs;
   if (release !== undefined) given.set(imitationConfigs.release, release);
   if (remoteStorage !== undefined) given.set(REMOTE_STORAGE, remoteStorage);
   if (strict === true) given.set(imitationConfigs.strict, 'true');
-  else if ((remoteStorage === 'memory' || (control && given.has(REMOTE_STORAGE))) && !given.has(METADATA_PARTITIONS))
+  else if ((remoteStorage === 'memory' || (isTest && given.has(REMOTE_STORAGE))) && !given.has(METADATA_PARTITIONS))
     given.set(METADATA_PARTITIONS, '1');
 }
 
@@ -188,9 +196,10 @@ function chooseListeners(given: Map<string, string>, { host, port, config }: Sta
 export function refuseContradictions(options: StartOptions): void {
   const { host, port, dataDir, memory, metricsPort, metrics, schemaRegistryPort, schemaRegistry, config } = options;
   const { remoteStorage } = options;
+  const say = wordsOf(options);
   const twice = (value: unknown, flag: string, name: string, what: string): ConfigProblem[] =>
     value !== undefined && value !== false && config?.has(name) === true
-      ? [{ name, message: `${flag} and --config ${name} both set ${what}: use only one of them` }]
+      ? [{ name, message: `${say(flag)} and ${say('--config')} ${name} both set ${what}: use only one of them` }]
       : [];
   const folderFlag = dataDir === undefined ? '--memory' : '--data-dir';
   const registry = registryConfigs.listener;
@@ -205,7 +214,12 @@ export function refuseContradictions(options: StartOptions): void {
     ...(schemaRegistry || schemaRegistryPort === undefined ? [] : contradiction('schema-registry')),
     ...twice(remoteStorage, '--remote-storage', REMOTE_STORAGE, 'the remote storage'),
     ...(remoteStorage?.trim() === ''
-      ? [{ name: REMOTE_STORAGE, message: '--remote-storage is empty: give it s3://bucket/prefix or a folder' }]
+      ? [
+          {
+            name: REMOTE_STORAGE,
+            message: `${say('--remote-storage')} is empty: give it s3://bucket/prefix or a folder`,
+          },
+        ]
       : []),
     ...['log.dirs', 'log.dir'].flatMap((name) => twice(dataDir ?? memory, folderFlag, name, 'the data folder')),
   ];

@@ -5,6 +5,7 @@ import { principalText, THIS_BROKER } from '../../metadata/index.ts';
 import { imitationConfigs, readImitation } from '../../server/index.ts';
 import { CONTROLLER_ID, type ClusterFolders } from './folders.ts';
 import { clusterNodes, type PlannedNodes } from './plan.ts';
+import type { ListedNodes } from './start-options.ts';
 
 /** The controller opens no port: only the network of the test kit knows this address. Further ones have the following ports. */
 export const TEST_CONTROLLER = { name: 'CONTROLLER', host: 'controller.invalid', port: 9093 } as const;
@@ -89,6 +90,21 @@ export function testClusterNodes(given: Properties, folders: ClusterFolders, con
     schemaRegistry: schemaRegistry && { ...schemaRegistry, host: '127.0.0.1', port: 0, isOnlyWriter: true },
   }));
   return { ...nodes, brokers, candidates: controllers === 1 ? undefined : voters.map(candidateOf) };
+}
+
+/** Apache Kafka's defaults, which listed brokers expect instead of those of `--brokers`. */
+const AS_IN_KAFKA: Properties = new Map([
+  ['default.replication.factor', '1'],
+  ['min.insync.replicas', '1'],
+]);
+
+/** The controller has the configs of the first broker. */
+export function listedNodes({ brokers, controller }: ListedNodes): PlannedNodes {
+  const defaults = mergeProperties(clusterProperties(brokers.length), AS_IN_KAFKA);
+  const each = brokers.map(({ config, ...node }) =>
+    testClusterNodes(mergeProperties(defaults, config), { clusterId: undefined, controller, brokers: [node] }),
+  );
+  return { ...(each[0] as PlannedNodes), brokers: each.flatMap((nodes) => nodes.brokers) };
 }
 
 /** Gives the first listener of each broker its port. */

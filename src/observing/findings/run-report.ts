@@ -32,7 +32,7 @@ const UNCHECKED: Finding = {
  * Throws FileError before the command has run if the report cannot be written. Returns the function that reports after the command,
  * and turns its exit code into that of the run.
  */
-export function watchFindings(findings: Findings, flags: FindingFlags): ReportFindings {
+export function watchFindings(ofClusters: readonly Findings[], flags: FindingFlags): ReportFindings {
   const allow = allowedKinds({ allow: (flags.allowFindings ?? []) as readonly FindingKind[] });
   const path = flags.findingsJunit && resolve(flags.findingsJunit);
   if (path) {
@@ -43,7 +43,7 @@ export function watchFindings(findings: Findings, flags: FindingFlags): ReportFi
   }
   const doubts = new Report();
   const archive: Archive = { report: new Report(), doubts, sources: new Set(), hasSeenRequests: false };
-  findings.keepIn(archive);
+  for (const findings of ofClusters) findings.keepIn(archive);
   return async (code, ofTests) => {
     for (const source of archive.sources) await source.end();
     for (const report of ofTests as readonly TestBrokerReport<TestFinding>[]) {

@@ -7,9 +7,10 @@ import {
   type RequestHandler,
 } from '../../adapters/http/index.ts';
 import type { Registry, RequestHandlerOptions } from './request-handler.ts';
+import type { RegistrySettings } from './settings.ts';
 
 export interface RegistryServerOptions extends RequestHandlerOptions, Pick<HttpListenerOptions, 'keptPorts'> {
-  readonly listener: HttpEndpoint;
+  readonly listener: HttpEndpoint & Pick<RegistrySettings, 'release'>;
   readonly security: HttpSecurity | undefined;
   /** The name of this machine for other registries, if the listener is on all interfaces. */
   readonly advertisedHost: string;
@@ -62,6 +63,7 @@ export class RegistryServer {
     const { listener, advertisedHost, isAuthorized } = this.#options;
     const options: RequestHandlerOptions = {
       ...this.#options,
+      release: listener.release,
       isAuthorized: isAuthorized && ((client, ...asked) => client === THIS_PROCESS || isAuthorized(client, ...asked)),
     };
     this.#registry ??= openRegistry(options, {

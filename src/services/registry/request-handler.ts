@@ -15,6 +15,7 @@ import { RegistryStore, type HighestIds } from './store.ts';
 export interface RequestHandlerOptions extends SchemasLogOptions, OtherRegistries {
   readonly clusterId: string;
   readonly highestIds: HighestIds;
+  readonly release?: number | undefined;
   /** Creates the topic. Resolves when its partition has a leader. */
   readonly createTopic: () => Promise<void>;
   readonly access: BrokerAccess | Transport;

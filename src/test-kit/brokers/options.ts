@@ -1,5 +1,5 @@
-/** Translates the options of `startBroker` and `startCluster` for the planner, and its messages back. */
-import { isError, MAX_PORT, silentLogger } from '../../base/index.ts';
+/** Translates the options of `startBroker` and `startCluster` for the planner, which names them in its messages. */
+import { MAX_PORT, silentLogger } from '../../base/index.ts';
 import { MAX_BROKERS, MAX_CONTROLLERS, readStartPlan, surroundingRun, type LaunchOptions } from '../../launch/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
@@ -65,18 +65,13 @@ const clusterOptions = closed(
 
 /** The flags in the planner's messages that no option of the same name stands for. */
 const SPELLINGS: Readonly<Record<string, string>> = {
-  config: 'the config',
-  control: 'a test broker',
-  memory: 'data in memory',
-  secure: 'the option security',
+  '--config': 'the config',
+  '--control': 'a test broker',
+  '--data-dir': 'the option dataDir',
+  '--memory': 'data in memory',
+  '--remote-storage': 'the option remoteStorage',
+  '--secure': 'the option security',
 };
-
-const inOptions = (message: string): string =>
-  message.replace(
-    /(?<![\w-])--([a-z-]+)/g,
-    (_, flag: string) =>
-      SPELLINGS[flag] ?? `the option ${flag.replace(/-(.)/g, (__, first: string) => first.toUpperCase())}`,
-  );
 
 interface ReadOptions {
   readonly settings: KitSettings;
@@ -97,13 +92,10 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const { properties, credentials } = options.security === true ? await secure(usersOf(contents)) : {};
   if (credentials !== undefined) contents.push({ users: { [credentials.username]: credentials.password } });
   const plan = await readStartPlan(startOptionsOf(options, defaultBrokers), {
-    logger: { ...silentLogger, warn: (message) => warn(logger, inOptions(message)) },
+    logger: { ...silentLogger, warn: (message) => warn(logger, message) },
     variables: {},
     contents,
     security: properties && credentials && { properties, user: credentials.username },
-  }).catch((error: unknown) => {
-    if (isError(error, 'UnusableConfigError')) error.message = inOptions(error.message);
-    throw error;
   });
   const turbulenceSeed = turbulence === undefined ? plan.options.turbulence : seedOf(turbulence);
   // Jest and Vitest do not tell a broker that a test has failed, and without the seed nobody could repeat it.
@@ -140,8 +132,8 @@ function startOptionsOf(options: TestClusterOptions, defaultBrokers: number | un
     metrics: config.has(metricsConfigs.listener),
     schemaRegistry: config.has(registryConfigs.listener),
     isRegistryForSchemas: true,
-    // This marks the start of a test, whether or not its control API is opened.
-    control: ANY_LOCAL_PORT,
+    isTest: true,
+    spelling: (flag) => SPELLINGS[flag] ?? `the option ${flag.slice(2)}`,
     logLevel: 'warn',
   };
 }

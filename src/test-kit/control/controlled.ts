@@ -22,6 +22,7 @@ const MAX_CONNECTIONS = 100;
 const TIMEOUT_MS = 600_000;
 /** The ids of snapshots begin at random between this number and its double, so that those of another process are unknown. */
 const SNAPSHOT_IDS = 1_000_000_000;
+const kits = new WeakMap<RunningBrokers, Kit>();
 
 /**
  * Rejects with the errors of `startBroker`.
@@ -35,7 +36,9 @@ export async function startControlled(
   const pendingWarnings = keepWarnings(settings.logger, settings.notes ?? []);
   const initialFaults = settings.faultsFile === undefined ? undefined : readFaults(settings.faultsFile);
   const kit = await Kit.start({ ...settings, initialFaults }, contents);
-  return withControl(kit, endpoint, pendingWarnings);
+  const running = await withControl(kit, endpoint, pendingWarnings);
+  kits.set(running, kit);
+  return running;
 }
 
 /** The cluster for one run of `ottla hunt`, with a control API on a free port. */
@@ -96,7 +99,11 @@ async function withControl(
       consoleTarget: () => consoleTarget(kit, controlled, token),
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,
-      watchFindings: (flags) => watchFindings(kit.traffic.findings, flags),
+      watchFindings: (flags, further = []) =>
+        watchFindings(
+          [kit, ...further.flatMap((each) => kits.get(each) ?? [])].map(({ traffic }) => traffic.findings),
+          flags,
+        ),
       describeTurbulence: () => kit.earlierTurbulence.describeWith(kit.traffic.turbulence),
       unusedFaults: () => kit.unusedRules.map((rule) => JSON.stringify(rule)),
       hasHadClients: () => kit.traffic.recorder.hasRecorded,

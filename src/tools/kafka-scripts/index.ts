@@ -99,13 +99,18 @@ export async function runScript(
   }
 }
 
-/** Runs a script against brokers of this process, without input. Resolves to its exit code and its output. */
+/** Runs a script against brokers of this process. Resolves to its exit code and its output. */
 export async function runScriptOn(
   access: BrokerAccess | Transport,
   name: string,
   args: readonly string[],
+  input?: Buffer,
 ): Promise<{ status: number; stdout: string; stderr: string }> {
-  const streams = { stdin: Readable.from([]), stdout: new PassThrough(), stderr: new PassThrough() };
+  const streams = {
+    stdin: Readable.from(input === undefined ? [] : [input]),
+    stdout: new PassThrough(),
+    stderr: new PassThrough(),
+  };
   const terminal: Terminal = { ...streams, env: {}, cwd: () => process.cwd(), once: () => {} };
   const output = Promise.all([text(streams.stdout), text(streams.stderr)]);
   const transport = 'local' in access ? brokerTransport(access) : access;

@@ -35,6 +35,11 @@ class _Compose:
         )
 
 
+def _commands(given: Any) -> list[str]:
+    """The fixtures of pytest-docker give one command, several, or none."""
+    return [given] if isinstance(given, str) and given else list(given or [])
+
+
 @pytest.fixture(scope=containers_scope)
 def docker_ip() -> str:
     return "127.0.0.1"
@@ -42,17 +47,28 @@ def docker_ip() -> str:
 
 @pytest.fixture(scope=containers_scope)
 def docker_services(
-    docker_compose_command: str, docker_compose_file: Any, docker_compose_project_name: str
+    docker_compose_command: str,
+    docker_compose_file: Any,
+    docker_compose_project_name: str,
+    docker_setup: Any,
+    docker_cleanup: Any,
 ) -> Iterator[Services]:
     files = files_of(docker_compose_file)
     # The file can refer to any variable, and its brokers read none of them.
     variables = {**os.environ, "COMPOSE_PROJECT_NAME": docker_compose_project_name}
-    process = Process([*(f"--compose={file}" for file in files), "--with-services", "--memory"], variables=variables)
+    flags = [*(f"--compose={file}" for file in files), "--with-services", "--memory"]
+    if any({"build", "--build"} & set(command.split()) for command in _commands(docker_setup)):
+        flags.append("--build")
+    real = DockerComposeExecutor(docker_compose_command, files, docker_compose_project_name)
+    process = Process(flags, variables=variables)
     try:
         for line in re.findall(r"^(?:Left out|Not run|Failed|Stopped)\b.*", process.output, re.MULTILINE):
             warn(OttlaWarning(line))
         Broker(process, Control(process.control_port, process.ended)).report_warnings()
-        real = DockerComposeExecutor(docker_compose_command, files, docker_compose_project_name)
         yield Services(_Compose(process.output, real))
     finally:
         process.stop()
+        # Ottla only stops the containers. A file with Kafka alone needs no Docker.
+        if re.search(r"^Started with Compose: ", process.output, re.MULTILINE):
+            for command in _commands(docker_cleanup):
+                real.execute(command)

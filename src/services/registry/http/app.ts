@@ -14,6 +14,7 @@ import { forwardWrites, isWrite } from './forwarding.ts';
 import { configUpdate, schemaRequest } from './json-body.ts';
 import { contextOf, page, subjectOf, TARGET } from './parameters.ts';
 import { Rights, type IsAuthorized } from './rights.ts';
+import { RELEASE } from './schema-body.ts';
 import { schemaRoutes } from './schemas.ts';
 import { settingRoutes } from './settings.ts';
 import { subjectRoutes } from './subjects.ts';
@@ -25,6 +26,8 @@ const MAX_UNPRIVILEGED_ID = 2 ** 30;
 
 export interface RegistryAppOptions {
   readonly clusterId: string;
+  /** See `RegistrySettings`. */
+  readonly release?: number | undefined;
   readonly elections: Pick<Elections, 'leader'>;
   /** The name of the group in which registries elect their leader. */
   readonly groupId: string;
@@ -38,7 +41,18 @@ export interface RegistryAppOptions {
 
 export function registryApp(
   registry: SchemaRegistry,
-  { clusterId, elections, groupId, httpRequest, isAuthorized, runTask, clock, logger, audit }: RegistryAppOptions,
+  {
+    clusterId,
+    release,
+    elections,
+    groupId,
+    httpRequest,
+    isAuthorized,
+    runTask,
+    clock,
+    logger,
+    audit,
+  }: RegistryAppOptions,
 ): Hono {
   const api = new Hono();
   const rights = new Rights(isAuthorized);
@@ -79,6 +93,7 @@ export function registryApp(
   const app = new Hono({ strict: false });
   app.use(auditWrites(audit));
   app.use((context, next) => {
+    (context as Context).set(RELEASE, release);
     checkHeaders(context);
     prepareBody(context, runTask);
     return next();

@@ -7,6 +7,25 @@ import type { Version } from '../state.ts';
 import { subjectInContextOf } from '../subject.ts';
 import { formatOf } from './parameters.ts';
 
+/** Variable of Hono's context with the major number of the imitated release. */
+export const RELEASE = 'release';
+
+const isBefore8 = (context: Context): boolean => ((context.get(RELEASE) as number | undefined) ?? 8) < 8;
+
+/** Releases before 8.0 have no `guid`, `ts` and `deleted`, and name no type for Avro. */
+export function inRelease(context: Context, body: object): object {
+  if (!isBefore8(context)) return body;
+  const isNew = ([name, value]: [string, unknown]): boolean =>
+    ['guid', 'ts', 'deleted'].includes(name) || (name === 'schemaType' && value === 'AVRO');
+  return Object.fromEntries(Object.entries(body).filter((entry) => !isNew(entry)));
+}
+
+/** Releases before 8.0 answer with the id alone, unless the schema has metadata or rules. */
+export const registrationBody = (context: Context, version: Registered): object =>
+  isBefore8(context) && !version.metadata && !version.ruleSet
+    ? { id: version.id }
+    : inRelease(context, registeredBody(version));
+
 const present = ({
   references,
   metadata,

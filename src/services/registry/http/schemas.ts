@@ -10,7 +10,7 @@ import { associationBody } from './associations.ts';
 import { reply, replyList, text } from './exchange.ts';
 import { filterOf, flag, formatOf, idOf, namesQuery, page, prefixOf, subjectQuery } from './parameters.ts';
 import type { Rights } from './rights.ts';
-import { inFormat, schemaBody, tagsFor, versionBody } from './schema-body.ts';
+import { inFormat, inRelease, schemaBody, tagsFor, versionBody } from './schema-body.ts';
 
 export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights, clock: Clock): void {
   api.get('/schemas/types', (context) => reply(context, SCHEMA_TYPE_NAMES));
@@ -39,7 +39,7 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
       context,
       page(context, selected),
       ({ version, associations }) => ({
-        ...versionBody(version),
+        ...inRelease(context, versionBody(version)),
         ...(aliases.has(version.subject) && { aliases: aliases.get(version.subject) }),
         ...(associations.length > 0 && { associations: associations.map(associationBody) }),
       }),
@@ -65,7 +65,7 @@ export function schemaRoutes(api: Hono, registry: SchemaRegistry, rights: Rights
     return reply(context, {
       subject: version.subject,
       version: version.version,
-      ...schemaBody(await inFormat(context, registry, version), { tags, maxId }),
+      ...inRelease(context, schemaBody(await inFormat(context, registry, version), { tags, maxId })),
     });
   });
   api.get('/schemas/ids/:id/schema', async (context) =>

@@ -19,7 +19,15 @@ import {
   versionNumber,
 } from './parameters.ts';
 import type { Rights } from './rights.ts';
-import { foundBody, inFormat, registeredBody, tagsFor, versionBody } from './schema-body.ts';
+import {
+  foundBody,
+  inFormat,
+  inRelease,
+  registeredBody,
+  registrationBody,
+  tagsFor,
+  versionBody,
+} from './schema-body.ts';
 
 export function subjectRoutes(api: Hono, registry: SchemaRegistry, rights: Rights, clock: Clock): void {
   api.get('/subjects', async (context) => {
@@ -31,7 +39,7 @@ export function subjectRoutes(api: Hono, registry: SchemaRegistry, rights: Right
   api.post('/subjects/:subject', async (context) => {
     const options = { normalize: flag(context, 'normalize'), deleted: flag(context, 'deleted') };
     const version = await registry.lookUp(subjectOf(context), schemaRequest(await bodyOf(context)), options);
-    return reply(context, foundBody(await inFormat(context, registry, version)));
+    return reply(context, inRelease(context, foundBody(await inFormat(context, registry, version))));
   });
   api.delete('/subjects/:subject', async (context) =>
     reply(context, await registry.deleteSubject(subjectOf(context), flag(context, 'permanent'))),
@@ -43,7 +51,7 @@ export function subjectRoutes(api: Hono, registry: SchemaRegistry, rights: Right
       return value === undefined ? [] : [[key, value] as const];
     });
     const found = await registry.versionWith(subjectOf(context), properties, flag(context, 'deleted'));
-    return reply(context, versionBody(await inFormat(context, registry, found)));
+    return reply(context, inRelease(context, versionBody(await inFormat(context, registry, found))));
   });
   versionRoutes(api, registry);
   compatibilityRoutes(api, registry);
@@ -62,19 +70,22 @@ function versionRoutes(api: Hono, registry: SchemaRegistry): void {
     checkSubject(subject, false);
     const options = { normalize: flag(context, 'normalize'), force: flag(context, 'force') };
     const registered = await registry.register(subject, schemaRequest(await bodyOf(context)), options);
-    return reply(context, registeredBody(await inFormat(context, registry, registered)));
+    return reply(context, registrationBody(context, await inFormat(context, registry, registered)));
   });
   api.post('/subjects/:subject/versions/:version/tags', async (context) => {
     const request = tagRequest(await bodyOf(context));
     return reply(
       context,
-      registeredBody(await registry.changeTags(subjectOf(context), versionNumber(context), request)),
+      inRelease(
+        context,
+        registeredBody(await registry.changeTags(subjectOf(context), versionNumber(context), request)),
+      ),
     );
   });
   api.get('/subjects/:subject/versions/:version', async (context) => {
     const version = await versionIn(context, registry, flag(context, 'deleted'));
     const tags = await tagsFor(context, registry, version);
-    return reply(context, versionBody(await inFormat(context, registry, version), tags));
+    return reply(context, inRelease(context, versionBody(await inFormat(context, registry, version), tags)));
   });
   api.get('/subjects/:subject/versions/:version/schema', async (context) => {
     const version = await versionIn(context, registry, flag(context, 'deleted'));

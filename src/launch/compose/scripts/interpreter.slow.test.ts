@@ -1,0 +1,250 @@
+/** Compares the calls of Kafka's scripts with those in bash. `OTTLA_SCRIPTS=1000` tries more generated scripts. */
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { fc } from '../../../../test/support/fast-check.ts';
+import { knownAnswer } from '../programs.ts';
+import type { Service } from '../service.ts';
+import type { Outcome } from './calls.ts';
+import { interpret } from './interpreter.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-scripts-'));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const environment = { LIST: 'a:1, b:2', EMPTY: '' };
+const FILES = {
+  'init/topics.txt': '# name count\norders 3\n\npayments\t12\ncafé 1\n',
+  'init/topics/a.properties': 'retention.ms=1\n',
+  'init/topics/b.properties': 'cleanup.policy=compact\n',
+  'init/topics.json': '[{"name":"a","count":1},{"name":"b","count":2}]',
+  'init/library.sh': 'create() { kafka-topics --create --topic "$1" --partitions "${2:-1}"; }\n',
+  'bin/kafka-topics':
+    '#!/bin/bash\n(IFS="|"; echo "$*") >> "$CALLS"\n[ "$1" != fail ] || { echo refused >&2; exit 1; }\n',
+  'bin/kafka-console-producer': '#!/bin/bash\ncat >> "$CALLS"\n',
+};
+for (const [name, text] of Object.entries(FILES)) {
+  mkdirSync(join(folder, name, '..'), { recursive: true });
+  writeFileSync(join(folder, name), text, { mode: 0o755 });
+}
+
+async function inOttla(script: string): Promise<Outcome & { calls: string }> {
+  const mounts = new Map([['/init', { path: join(folder, 'init') }]]);
+  const service = { name: 'init', image: '', environment, mounts, workingFolder: '/init' } as unknown as Service;
+  let calls = '';
+  const outcome = await interpret(service, ['bash', '-c', script], {
+    isRehearsal: false,
+    request: () => undefined,
+    run(call) {
+      if (!call.name.startsWith('kafka-')) return Promise.resolve(knownAnswer(call));
+      calls += call.name === 'kafka-topics' ? `${call.args.join('|')}\n` : call.input().toString();
+      const fails = call.args[0] === 'fail';
+      return Promise.resolve({ status: Number(fails), stdout: '', stderr: fails ? 'refused\n' : '' });
+    },
+  });
+  return { ...outcome, calls };
+}
+
+function inBash(script: string): { calls: string; hasSucceeded: boolean } {
+  const CALLS = join(folder, 'calls');
+  writeFileSync(CALLS, '');
+  const env = { ...environment, CALLS, LC_ALL: 'C.UTF-8', PATH: `${folder}/bin:${process.env['PATH']}` };
+  const { status } = spawnSync('bash', ['--norc', '-c', script], { env, cwd: join(folder, 'init') });
+  return { calls: readFileSync(CALLS, 'utf8'), hasSucceeded: status === 0 };
+}
+
+const WORDS = [
+  ...[
+    'orders',
+    '"a b"',
+    '$t',
+    '"$t"',
+    '$LIST',
+    '"$EMPTY"',
+    '$EMPTY',
+    '$?',
+    '{a,b}.{1..2}',
+    'é€',
+    '"${A[@]}"',
+    '${A[n-1]}',
+  ],
+  ...['${t%%:*}', '${t##*:}', '${t//[:.]/_}', '"${t^^}"', '${#t}', '${t:1:2}', '${NONE:-x y}', '${t:+--config "$t"}'],
+  ...[
+    '$((n * 24 * 3600 * 1000))',
+    '$(<topics.txt)',
+    '$(seq 2)',
+    'topics/*.properties',
+    '"$(basename "$t" .properties)"',
+  ],
+  '$(echo "$t" | cut -d: -f2)',
+  `$(echo "$LIST" | tr ',' '\\012' | tr -d ' ')`,
+  `"$(echo "$t" | sed -e 's/a/b/' -e 's/:.*//')"`,
+  `$(awk -F'\\t' 'NF > 1 { print $2 }' topics.txt)`,
+  `$(grep -v '^#' topics.txt | awk '{ print $1 }' | sort -r | head -n 2)`,
+  `$(jq -r '.[] | .name' topics.json)`,
+  '"$(echo "  $t " | xargs)"',
+  '$(false; echo late)',
+];
+const word = fc.constantFrom(...WORDS);
+const words = fc.array(word, { minLength: 1, maxLength: 3 }).map((all) => all.join(' '));
+const filled = (...templates: string[]): fc.Arbitrary<string> =>
+  fc
+    .tuple(fc.constantFrom(...templates), words, word)
+    .map(([text, many, one]) => text.split('WORDS').join(many).split('WORD').join(one));
+const condition = filled(
+  ...[
+    'true',
+    'false',
+    'kafka-topics WORDS',
+    'kafka-topics fail',
+    '[ -n "$t" ]',
+    '[[ $t == a* ]]',
+    '[ -f "$t" ]',
+    '(( n > 1 ))',
+  ],
+  ...['echo WORDS | grep -q a', 'kafka-topics fail 2>&1 | grep -q refused', 'check', 'kafka-topics fail | cat'],
+);
+const simple = filled(
+  ...[
+    'kafka-topics WORDS',
+    '$TOPICS WORDS',
+    'create WORDS',
+    'retry create WORD',
+    'exec kafka-topics WORD',
+    'eval "create \\$t"',
+  ],
+  ...['t=$(echo WORD)', 'A=(WORDS)', 'n=$((n + 1))', 'set -e', 'set -o pipefail', 'IFS=: read -r t rest <<< "$LIST"'],
+  ...[
+    'echo WORDS | xargs -n 2 kafka-topics',
+    'printf "%s\\n" WORDS | xargs -I{} kafka-topics {}',
+    'trap "echo done" EXIT',
+  ],
+  ...[
+    'echo WORDS | kafka-console-producer',
+    'kafka-console-producer < topics.txt',
+    'kafka-console-producer <<END\n{"k": "$t"}\nEND\n:',
+  ],
+  `T=$t bash -ec 'kafka-topics "$T" "$@"' sh WORDS`,
+  'timeout 9 kafka-topics WORD',
+);
+const { block } = fc.letrec<{ block: string; statement: string }>((tie) => ({
+  block: fc.array(tie('statement'), { minLength: 1, maxLength: 3 }).map((all) => all.join('\n')),
+  statement: fc.oneof(
+    { maxDepth: 2 },
+    simple,
+    condition,
+    fc.tuple(condition, fc.constantFrom('&&', '||'), simple).map((parts) => parts.join(' ')),
+    fc
+      .tuple(
+        filled(
+          ...[
+            'for t in WORD; do\nBLOCK\ndone',
+            'if TEST; then\nBLOCK\nelse create other; fi',
+            'if ! TEST; then\nBLOCK\nfi',
+          ],
+          ...['(\nBLOCK\n)', '{\nBLOCK\n} || create failed', 'case $t in a*|*s)\nBLOCK\n;; *) create rest;; esac'],
+          ...['while read -r t rest; do\nBLOCK\ndone < topics.txt', 'echo WORDS | while read -r t; do\nBLOCK\ndone'],
+        ),
+        condition,
+        tie('block'),
+      )
+      .map(([text, asked, body]) => text.split('TEST').join(asked).split('BLOCK').join(body)),
+  ),
+}));
+const START = `. ./library.sh; t=a.b:3; n=1; A=(x "y z"); TOPICS="kafka-topics --create"
+check() { false; create checked; [ "$n" = 1 ] && create first; }
+retry() { local i; for i in 1 2; do "$@" && return; done; return 1; }`;
+
+/** Each is a form in which just-bash alone differs from bash. */
+const CORRECTED = [
+  'set -e; check || create no; ! check; check && create yes; n=2; check; create never',
+  'set -e; x=$(false; echo a); create $x; kafka-topics fail || false; create never',
+  'export -f create; echo a b | xargs -n1 -P2 bash -euo pipefail -c \'create "$0"\'',
+  `printf '"a b" c\\n d e\\n' | xargs -I{} kafka-topics {}; echo "'x y' z" | xargs -L 1 kafka-topics; : | xargs kafka-topics none`,
+  'while read -r t <&3; do echo "$t ö" | kafka-console-producer; done 3< topics.txt',
+  'seq 2 | if true; then kafka-console-producer; fi',
+  'status() { create $?; }; false; status; exec kafka-topics a; create never',
+];
+
+(process.platform === 'linux' ? describe : describe.skip)('the calls are those of bash', () => {
+  async function compare(body: string): Promise<boolean> {
+    const script = `${START}\n${body}`;
+    const { calls, status, refusal, skipped } = await inOttla(script);
+    if (refusal !== undefined) return false;
+    expect({ calls, hasSucceeded: status === 0, skipped }).toEqual({ ...inBash(script), skipped: [] });
+    return true;
+  }
+
+  test.each(CORRECTED)('%s', async (script) => {
+    expect(await compare(script)).toBe(true);
+  });
+
+  test('in generated scripts, of which few are refused', async () => {
+    const numRuns = Number(process.env['OTTLA_SCRIPTS'] ?? 40);
+    let refused = 0;
+    await fc.assert(
+      fc.asyncProperty(fc.constantFrom('', 'set -e\n'), block, block, async (...parts) => {
+        if (!(await compare(parts.join('\n')))) refused++;
+      }),
+      { numRuns },
+    );
+    expect(refused).toBeLessThan(numRuns / 10);
+  }, 3_600_000);
+});
+
+test.each([
+  'until nc -z kafka 9092; do sleep 1; done',
+  'while true; do if nc -zv kafka 9092 2>&1 | grep -q succeeded; then break; fi; sleep 1; done',
+  'while [ "$(curl -s -o /dev/null -w %{http_code} http://connect:8083)" != 200 ]; do echo $(date) >&2; sleep 1; done',
+  'until curl -sf --retry 3 http://search:9200/_cluster/health | grep -q green; do sleep 1; done',
+  'timeout 30 bash -c "until echo > /dev/tcp/kafka/9092; do sleep 1; done" >/dev/null',
+  'for i in 1 2; do echo ruok | nc zk 2181 | grep -q imok && break; [ $i = 2 ] && exit 1; sleep 1; done',
+  './wait-for-it.sh kafka:9092 -t 30 -- true',
+  'cub kafka-ready -b kafka:9092 1 20',
+])('a wait ends at once: %s', async (wait) => {
+  expect(await inOttla(`set -e; ${wait}\nkafka-topics done; tail -f /dev/null`)).toMatchObject({
+    calls: 'done\n',
+    status: 0,
+    skipped: [],
+  });
+});
+
+test.each([
+  'if python3 check.py; then kafka-topics a; fi',
+  'python3 check.py || kafka-topics a',
+  'set -e; python3 check.py; kafka-topics a',
+  'python3 check.py; [ $? = 0 ] || exit; kafka-topics a',
+  'n=$(python3 count.py); [ "$n" = 3 ] && kafka-topics a',
+  'python3 list.py | while read t; do kafka-topics $t; done',
+  'python3 list.py > /tmp/list; xargs kafka-topics < /tmp/list',
+  'list() { python3 list.py; echo b; }; for t in $(list); do kafka-topics $t; done',
+  'bash -c "python3 check.py" && kafka-topics a',
+  'command -v python3 && kafka-topics a',
+  'kafka-topics $(curl -s http://config/topics)',
+  'while read t; do kafka-topics $t; done < /built/into/the/image',
+  'source /opt/library.sh; kafka-topics a',
+  'kafka-topics $(echo a | sed -z s/a/b/ 2>/dev/null)',
+  'trap "kafka-topics a" EXIT',
+  'mapfile -t names < topics.txt; kafka-topics "${names[@]}"',
+  'until [ -f /tmp/flag ]; do sleep 1; done; kafka-topics a',
+  'for x in; kafka-topics a',
+  'f() { f; }; f; kafka-topics a',
+])('a script is refused before it acts on what is unknown: %s', async (script) => {
+  expect(await inOttla(script)).toMatchObject({ calls: '', refusal: { line: expect.any(String) } });
+});
+
+test.each([
+  'python3 other.py; kafka-topics a',
+  'set -e; echo "on $(uname)"; kafka-topics a',
+  'kafka-topics a && curl -X POST -d {} http://connect:8083/connectors | grep -q RUNNING',
+  'until python3 ready.py; do sleep 1; done; kafka-topics a',
+])('a result that changes no later call is only named: %s', async (script) => {
+  expect(await inOttla(script)).toMatchObject({ calls: 'a\n', skipped: [script] });
+});
+
+test('a script changes no file of the host', async () => {
+  const { calls } = await inOttla('echo other > topics.txt; rm -r topics; kafka-topics $(cat topics.txt; ls topics*)');
+  expect(calls).toBe('other|topics.json|topics.txt\n');
+  expect(readFileSync(join(folder, 'init/topics.txt'), 'utf8')).toBe(FILES['init/topics.txt']);
+});

@@ -1,0 +1,63 @@
+/** The programs that just-bash has, and the forms of them in which it differs from bash and the GNU tools. */
+import { parseArgs } from 'node:util';
+import type { CommandName } from 'just-bash/browser';
+
+export const UTILITIES =
+  `echo printf cat ls mkdir mktemp rmdir touch rm cp mv ln pwd readlink head tail wc grep fgrep egrep sed awk
+  sort uniq comm cut paste tr rev nl join tee find basename dirname printenv true false jq base64 diff date seq expr md5sum sha1sum
+  sha256sum tac`.split(/\s+/) as CommandName[];
+
+/** How just-bash says that it lacks a form. */
+export const UNSUPPORTED =
+  /(invalid|unrecognized|unknown|illegal) (option|number|command|predicate|function)|not (supported|implemented|available)|unsupported|(syntax|parse) error|bad substitution|command not found|^awk: /im;
+
+const OF_CONNECTIONS = /^--(retry(-delay|-max-time)?|cacert|cert|key)$/;
+
+/** Another spelling of the same arguments, which just-bash reads correctly. */
+export function respelled(name: string, args: readonly string[]): string[] {
+  if (name === 'tr')
+    return args.map((word) =>
+      word.replace(/\\([0-7]{1,3})|\\./g, (all, octal?: string) =>
+        octal ? String.fromCharCode(parseInt(octal, 8)) : all,
+      ),
+    );
+  if (name !== 'curl') return [...args];
+  return args.flatMap((word, at) => {
+    if ([word, args[at - 1] ?? ''].some((each) => OF_CONNECTIONS.test(each))) return [];
+    if (word === '--json') return ['-H', 'Content-Type: application/json', '--data-binary'];
+    return /^(--retry-.*|-k|--insecure|--no-progress-meter)$/.test(word)
+      ? []
+      : word.replace(/^--fail-with-body$/, '--fail');
+  });
+}
+
+/** The commands that `xargs` runs; undefined for a form that is not known. That of just-bash ignores quotes and exported variables. */
+export function xargsCommands(args: readonly string[], input: string): string[][] | undefined {
+  const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const;
+  const options = { I: text, n: text, L: text, P: text, d: text, r: flag, t: flag, 0: flag };
+  const { tokens } = parseArgs({ args: [...args], options, strict: false, tokens: true });
+  const start = tokens.find(({ kind }) => kind === 'positional')?.index ?? args.length;
+  const given = new Map(
+    tokens.flatMap((each) => (each.kind === 'option' && each.index < start ? [[each.name, each.value]] : [])),
+  );
+  const separator = given.has('0') ? '\0' : given.get('d')?.replace('\\n', '\n');
+  const mark = given.get('I');
+  const word = /(?:"[^"\n]*"|'[^'\n]*'|\\.|[^\s"'\\])+/g;
+  const isMalformed = separator === undefined ? /\S/.test(input.replace(word, '')) : separator.length !== 1;
+  if (isMalformed || [...given.keys()].some((name) => !(name in options)) || (given.has('L') && /[ \t]$/m.test(input)))
+    return undefined;
+  const unquoted = (item: string): string => item.replace(/"([^"]*)"|'([^']*)'|\\(.)/g, '$1$2$3');
+  const lines =
+    separator === undefined
+      ? (input.match(/\S.*/g) ?? []).map((line) =>
+          (mark === undefined ? (line.match(word) ?? []) : [line]).map(unquoted),
+        )
+      : input.split(separator).flatMap((item, at, all) => (item === '' && at === all.length - 1 ? [] : [[item]]));
+  const command = start < args.length ? args.slice(start) : ['echo'];
+  if (mark !== undefined) return lines.map(([item]) => command.map((each) => each.split(mark).join(item)));
+  const units = given.has('L') ? lines : lines.flat().map((item) => [item]);
+  const size = Number(given.get('L') ?? given.get('n') ?? Math.max(units.length, 1));
+  if (!(size >= 1)) return undefined;
+  const length = Math.max(Math.ceil(units.length / size), Number(!given.has('r')));
+  return Array.from({ length }, (_, at) => [...command, ...units.slice(at * size, (at + 1) * size).flat()]);
+}

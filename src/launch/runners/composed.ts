@@ -1,0 +1,68 @@
+/** Runs the clusters of a compose file in the test kit, so that they need none of the file's links between containers. */
+import { isError } from '../../base/index.ts';
+import type { ComposeStart } from '../compose-plan.ts';
+import type { ComposeCluster } from '../compose/read-compose.ts';
+import { refuse } from '../container/variables.ts';
+import type { ContentsTarget, Host, RunningBrokers } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+import { startNodes } from './controlled.ts';
+
+export async function runComposed(plan: StartPlan, compose: ComposeStart, host: Host): Promise<RunningBrokers> {
+  const { withServices, build, removesServices } = plan.options;
+  const { others: services } = compose.composition;
+  if (withServices === true && services.names.length > 0) {
+    const { startServices } = await import('../compose/read-compose.ts');
+    const atEnd = (takeDown: () => void): void => host.stopping.atEnd?.(takeDown);
+    await startServices(services, { builds: build === true, removes: removesServices === true, atEnd });
+  }
+  // Brokers would read the JAAS file that it names.
+  delete process.env['KAFKA_OPTS'];
+  const starting = startClusters(plan, compose, host);
+  host.stopping.started({ close: async () => (await starting).close() });
+  return starting;
+}
+
+/** The first cluster starts last, so that the init commands reach all of them, and a reset of the first returns to their result. */
+async function startClusters(
+  plan: StartPlan,
+  { composition, others }: ComposeStart,
+  host: Host,
+): Promise<RunningBrokers> {
+  const { testKit, logger } = host;
+  const all: RunningBrokers[] = [];
+  const targets: ContentsTarget[] = [];
+  const close = async (): Promise<void> => void (await Promise.all(all.map((each) => each.close())));
+  let result: Awaited<ReturnType<typeof composition.initialize>> | undefined;
+
+  async function fill(target: ContentsTarget, { topics, users, compatibility }: ComposeCluster): Promise<void> {
+    await testKit.loadContents(target, { sources: [], topics, users, compatibility, isOfCluster: false }, logger);
+    if (targets.unshift(target) < composition.clusters.length) return;
+    result = await composition.initialize(
+      targets.map((each) => ({
+        schemaRegistry: each.schemaRegistry,
+        runScript: (...call) => testKit.runScript(each, ...call),
+      })),
+    );
+  }
+
+  for (const [at, cluster] of [...composition.clusters.entries()].reverse())
+    try {
+      all.unshift(await startNodes(others[at - 1] ?? plan, host, (target) => fill(target, cluster)));
+    } catch (error) {
+      await close();
+      if (at === 0 || !isError(error, 'UnusableConfigError')) throw error;
+      refuse(`${cluster.brokers.map(({ service }) => service).join(', ')}:`, error.message);
+    }
+  const [first, ...further] = all as [RunningBrokers, ...RunningBrokers[]];
+  const taken = composition.clusters.map((cluster, at) => {
+    const exists = (name: string): boolean => targets[at]?.image().topics.byName(name) !== undefined;
+    return cluster.describe(all[at] ?? first, [...(result?.topics[at] ?? [])].filter(exists));
+  });
+  return {
+    ...first,
+    close,
+    further,
+    composeLines: [...taken, ...(result?.lines ?? []), ...composition.lines],
+    hasHadClients: () => all.some((each) => each.hasHadClients?.()),
+  };
+}
