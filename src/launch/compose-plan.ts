@@ -6,7 +6,7 @@ import { listenerForHttp, UnusableConfigError } from '../broker/index.ts';
 import { listenerProtocol, mergeProperties } from '../config/index.ts';
 import { metricsConfigs } from '../services/metrics/index.ts';
 import { registryConfigs } from '../services/registry/index.ts';
-import type { ComposeCluster, Composition } from './compose/read-compose.ts';
+import type { ComposeCluster } from './compose/read-compose.ts';
 import { refuse } from './container/variables.ts';
 import {
   brokersIn,
@@ -22,12 +22,6 @@ import { CONFIGS_OF_ONE_NODE } from './plan/plan.ts';
 import { LOCAL_CONTROL, type LaunchOptions } from './plan/start-options.ts';
 import { exitWith, isUserError } from './process/print-error.ts';
 import { completeOptions, readStartPlan, type StartPlan } from './start-plan.ts';
-
-export interface ComposeStart {
-  readonly composition: Composition;
-  /** Those of the clusters after the first. */
-  readonly others: readonly StartPlan[];
-}
 
 /** Starts and changes nothing. Rejects with an error whose message is meant for the user. */
 export async function readComposePlan(

@@ -5,7 +5,7 @@ import { copyTree, diskFileSystem, MemoryFileSystem, systemClock, type FileSyste
 import { UnusableConfigError, type NodeSettings } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
 import { canonicalHostName } from '../adapters/network/index.ts';
-import type { ComposeStart } from './compose-plan.ts';
+import type { Composition } from './compose/read-compose.ts';
 import { clusterFolderNotes, type ImageStart } from './container/image-start.ts';
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
@@ -38,6 +38,12 @@ export interface StartPlan extends Plan {
   readonly fs: FileSystem;
   /** The folders that did not exist before this start. */
   readonly newFolders: readonly string[];
+}
+
+export interface ComposeStart {
+  readonly composition: Composition;
+  /** The plans of the clusters after the first. */
+  readonly others: readonly StartPlan[];
 }
 
 type Planned = Omit<StartPlan, 'options' | 'fs' | 'isInMemory'>;

@@ -11,6 +11,7 @@ import type { Service } from '../../../src/launch/compose/service.ts';
 import { Tally } from '../../support/tally.ts';
 import { dockerCompose } from '../../support/toolchain.ts';
 import { generate } from './generate.ts';
+import { checkServices } from './services.ts';
 
 type Sources = Record<string, { file?: string; content?: string }>;
 type Mounted = { type?: string; source?: string; target?: string }[];
@@ -143,6 +144,7 @@ for (let seed = first; seed <= last; seed++) {
 const count = last - first + 1;
 if (refused > count / 4) tally.fail('most generated projects are valid', `Compose refuses ${refused} of ${count}`);
 else if (differences === 0) tally.ok(`${count - refused} generated projects mean the same to Ottla and to Compose`);
+await checkServices(tally, program, root);
 if (values.keep === true) console.log(`the files are in ${root}`);
 else rmSync(root, { recursive: true });
 tally.close();

@@ -96,7 +96,7 @@ export async function traceOf(service: Service, words: readonly string[]): Promi
     skipped,
     hasAdminProgram:
       calls.some(({ name }) => ADMIN_PROGRAM.test(name)) ||
-      mentions(/^[^#\n]*\b(kafka-(topics|configs|acls)(\.sh)?|rpk)\s/m),
+      mentions(/^[^#\n]*\b(kafka-(topics|configs|acls)(\.sh)?[\s"']|rpk\s)/m),
     hasRecords: status !== 'endless' && mentions(/^[^#\n]*\bkafka-console-producer\b/m),
     hasSchemas: mentions(/^[^#\n]*\bcurl\s/m) && mentions(/\/subjects\/|^curl PUT \S+\/config$/m),
   };

@@ -1,10 +1,9 @@
 /** Runs the clusters of a compose file in the test kit, so that they need none of the file's links between containers. */
 import { isError } from '../../base/index.ts';
-import type { ComposeStart } from '../compose-plan.ts';
 import type { ComposeCluster } from '../compose/read-compose.ts';
 import { refuse } from '../container/variables.ts';
 import type { ContentsTarget, Host, RunningBrokers } from '../running.ts';
-import type { StartPlan } from '../start-plan.ts';
+import type { ComposeStart, StartPlan } from '../start-plan.ts';
 import { startNodes } from './controlled.ts';
 
 export async function runComposed(plan: StartPlan, compose: ComposeStart, host: Host): Promise<RunningBrokers> {

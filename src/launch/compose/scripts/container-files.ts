@@ -7,7 +7,7 @@ import { UNKNOWN } from './calls.ts';
 
 const MAX_BYTES = 256 * 1024 * 1024;
 const KAFKA_PROGRAM = /^\/(usr|opt\/kafka|opt\/bitnami\/kafka)\/bin\/kafka-[\w-]+(\.sh)?$/;
-const SOCKET = /^\/dev\/tcp\//;
+const SOCKET = /^\/dev\/tcp\/[^/]+\/\d+$/;
 const NOT_OF_IMAGE = /^\/(tmp|dev|proc)(\/|$)|\/bin(\/|$)/;
 
 /** @param onUnknown gets the path of a file that the image or another container may have */
@@ -44,11 +44,15 @@ export function containerFiles(service: Service, onUnknown: (path: string) => vo
   for (const [target, mount] of service.mounts)
     if ('volume' in mount) files.mkdirSync(target, { recursive: true });
     else copy(target);
-  for (const folder of ['/opt/kafka/bin', '/opt/bitnami/kafka/bin']) files.mkdirSync(folder, { recursive: true });
+  for (const folder of ['/tmp', '/opt/kafka/bin', '/opt/bitnami/kafka/bin'])
+    files.mkdirSync(folder, { recursive: true });
   return new Proxy(files, {
     get(_, method: string) {
       const member = (files as unknown as Record<string, (...args: unknown[]) => unknown>)[method];
       if (typeof member !== 'function') return member;
+      // just-bash writes a file for each of its programs, but not as an executable one.
+      if (method === 'writeFileSync')
+        return (path: string, text: string) => files.writeFileSync(path, text, 'utf8', { mode: 0o755 });
       if (/Sync$|^(resolvePath|getAllPaths)$/.test(method)) return member.bind(files);
       return async (path: string, ...rest: unknown[]) => {
         await prepare(method, posix.resolve('/', path));

@@ -1,4 +1,4 @@
-/** Compares the calls of Kafka's scripts with those in bash. `OTTLA_SCRIPTS=1000` tries more generated scripts. */
+/** Compares the calls of Kafka's scripts with those in bash. `OTTLA_SCRIPT_SEEDS=1000` tries more generated scripts. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -163,6 +163,7 @@ const CORRECTED = [
   'export -f create; echo a b | xargs -n1 -P2 bash -euo pipefail -c \'create "$0"\'',
   `printf '"a b" c\\n d e\\n' | xargs -I{} kafka-topics {}; echo "'x y' z" | xargs -L 1 kafka-topics; : | xargs kafka-topics none`,
   'while read -r t <&3; do echo "$t ö" | kafka-console-producer; done 3< topics.txt',
+  'file=$(mktemp); seq 2 > "$file"; [ -x /bin/cat ] && kafka-console-producer < "$file"; rm "$file"',
   'seq 2 | if true; then kafka-console-producer; fi',
   'status() { create $?; }; false; status; exec kafka-topics a; create never',
 ];
@@ -181,7 +182,7 @@ const CORRECTED = [
   });
 
   test('in generated scripts, of which few are refused', async () => {
-    const numRuns = Number(process.env['OTTLA_SCRIPTS'] ?? 40);
+    const numRuns = Number(process.env['OTTLA_SCRIPT_SEEDS'] ?? 40);
     let refused = 0;
     await fc.assert(
       fc.asyncProperty(fc.constantFrom('', 'set -e\n'), block, block, async (...parts) => {
@@ -200,6 +201,7 @@ test.each([
   'until curl -sf --retry 3 http://search:9200/_cluster/health | grep -q green; do sleep 1; done',
   'timeout 30 bash -c "until echo > /dev/tcp/kafka/9092; do sleep 1; done" >/dev/null',
   'for i in 1 2; do echo ruok | nc zk 2181 | grep -q imok && break; [ $i = 2 ] && exit 1; sleep 1; done',
+  'until (exec 3<>/dev/tcp/kafka/9092); do sleep 1; done',
   './wait-for-it.sh kafka:9092 -t 30 -- true',
   'cub kafka-ready -b kafka:9092 1 20',
 ])('a wait ends at once: %s', async (wait) => {
