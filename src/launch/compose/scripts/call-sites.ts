@@ -67,11 +67,12 @@ const listOf = (...pipelines: Pipeline[]): Statement => ({
 const statement = (...commands: Command[]): Statement => listOf(...commands.map(alone));
 
 const group = (...body: Statement[]): Command => ({ type: 'Group', body, redirections: [] });
+const subshell = (...body: Statement[]): Command => ({ type: 'Subshell', body, redirections: [] });
 const STATUS: Word = { type: 'Word', parts: [{ type: 'ParameterExpansion', parameter: '?', operation: null }] };
 
-/** In just-bash, `read` leaves UTF-8 undecoded, and the input of a pipe does not reach `if`, `for` and `case`. */
-function corrected(command: Command, at: number): Command {
-  if (command.type !== 'SimpleCommand') return at > 0 ? group(statement(command)) : command;
+/** In just-bash, `read` leaves UTF-8 undecoded, and a compound command in a pipe is no subshell, and may get no input. */
+function corrected(command: Command, _: number, all: readonly Command[]): Command {
+  if (command.type !== 'SimpleCommand') return all.length > 1 ? subshell(statement(command)) : command;
   if (command.name === null || textOf(command.name) !== 'read') return command;
   return group(
     statement(command, simple(':')),
@@ -161,6 +162,12 @@ export class CallSites {
         if (pipeline.negated || index < operators.length) pipelines[index] = withoutErrexit(pipeline);
         else if (index > 0) pipelines[index] = alone(group(listOf(pipeline)));
       }
+      // A loop whose last test has failed does not end a script with `set -e`.
+      const [only, ...others] = pipelines.flatMap(({ commands }) => commands);
+      if (others.length === 0 && (only?.type === 'While' || only?.type === 'Until') && endsInTest(only.body)) {
+        pipelines.push(alone(simple(':')));
+        operators.push('&&');
+      }
     }
   }
 
@@ -246,13 +253,7 @@ export class CallSites {
       [this.#lines, this.#line] = [lines, line];
       // Bash turns `set -e` off in there. `$(<file)` must stay as it is.
       if (part.type === 'CommandSubstitution' && JSON.stringify(part.body).includes('"name":{'))
-        part.body.statements = [
-          statement({
-            type: 'Subshell',
-            body: [statement(simple('set', literal('+e'))), ...part.body.statements],
-            redirections: [],
-          }),
-        ];
+        part.body.statements = [statement(subshell(statement(simple('set', literal('+e'))), ...part.body.statements))];
       return;
     }
     // just-bash has no BASH_SOURCE.
@@ -268,6 +269,11 @@ export class CallSites {
     while (this.#lines[to]?.endsWith('\\') === true) to++;
     return this.#lines.slice(from, to + 1).join('\n');
   }
+}
+
+function endsInTest(body: readonly Statement[]): boolean {
+  const { pipelines = [] } = body.at(-1) ?? {};
+  return pipelines.length > 1 || pipelines.some(({ commands: [first] }) => first?.type !== 'SimpleCommand');
 }
 
 /** As in `program || true`. */

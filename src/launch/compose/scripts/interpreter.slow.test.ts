@@ -82,6 +82,7 @@ const WORDS = [
   `"$(echo "$t" | sed -e 's/a/b/' -e 's/:.*//')"`,
   `$(awk -F'\\t' 'NF > 1 { print $2 }' topics.txt)`,
   `$(grep -v '^#' topics.txt | awk '{ print $1 }' | sort -r | head -n 2)`,
+  `$(echo "$t|x" | awk -F. '{ print $NF }' | awk -F '|' '{ print $1 }')`,
   `$(jq -r '.[] | .name' topics.json)`,
   '"$(echo "  $t " | xargs)"',
   '$(false; echo late)',
@@ -164,6 +165,8 @@ const CORRECTED = [
   `printf '"a b" c\\n d e\\n' | xargs -I{} kafka-topics {}; echo "'x y' z" | xargs -L 1 kafka-topics; : | xargs kafka-topics none`,
   'while read -r t <&3; do echo "$t ö" | kafka-console-producer; done 3< topics.txt',
   'file=$(mktemp); seq 2 > "$file"; [ -x /bin/cat ] && kafka-console-producer < "$file"; rm "$file"',
+  "cut -f2 topics.txt | kafka-console-producer; kafka-topics $(printf 'é\\nb:ü\\n' | cut -d: -f2) $(printf %q a=b)",
+  'set -e; while read -r t rest; do [ "$t" = orders ] && create $t; done < topics.txt; create last',
   'seq 2 | if true; then kafka-console-producer; fi',
   'status() { create $?; }; false; status; exec kafka-topics a; create never',
 ];

@@ -7,7 +7,7 @@ import { workingFolderOf, type Service } from '../service.ts';
 import { BUILT_IN, CallSites, type Site } from './call-sites.ts';
 import { programName, SHELL, UNKNOWN, WRAPPER, type Outcome, type Programs } from './calls.ts';
 import { containerFiles } from './container-files.ts';
-import { respelled, UNSUPPORTED, UTILITIES, xargsCommands } from './utilities.ts';
+import { correctedOutput, respelled, UNSUPPORTED, UTILITIES, xargsCommands } from './utilities.ts';
 
 /** What a program gets from its caller. */
 interface Process {
@@ -315,7 +315,7 @@ class Container {
         this.#start(words, {
           cwd: context.cwd,
           env: context.exportedEnv ?? {},
-          stdin: () => context.stdin as unknown as string,
+          stdin: () => bytesOf(context),
         }),
       __decode: ([status, ...names], { env: variables }) => {
         for (const name of new Set(names)) {
@@ -369,12 +369,21 @@ class Container {
       /^(rm|mkdir|touch)$/.test(name) || (name === 'sed' && args.some((word) => word.startsWith('-i')));
     const result = (await context.origCommand?.(respelled(name, args))) ?? SUCCESS;
     this.#ignoresFiles = false;
-    const isLacking = !BUILT_IN.has(name) && UNSUPPORTED.test(result.stderr);
-    if (isLacking) return this.#unknown('file', `has a form of ${name} that Ottla lacks: ${result.stderr.trim()}`);
+    const stdout = await correctedOutput(name, args, result.stdout, async (files) => {
+      const paths = files.map((file) => posix.resolve(context.cwd, file));
+      const texts = await Promise.all(paths.map((path) => this.#files.readFile(path, 'latin1').catch(() => '')));
+      const bytes = files.length === 0 ? bytesOf(context) : texts.join('');
+      const areBytes = result.stdoutKind === 'bytes' || result.stdoutEncoding === 'binary';
+      return areBytes ? bytes : Buffer.from(bytes, 'latin1').toString();
+    });
+    if (stdout === undefined || (!BUILT_IN.has(name) && UNSUPPORTED.test(result.stderr)))
+      return this.#unknown('file', `has a form of ${name} that Ottla lacks ${result.stderr}`.trim());
     const hasUnknownBody =
       name === 'curl' &&
       [UNKNOWN, Buffer.from(UNKNOWN).toString('latin1')].some((mark) => result.stdout.includes(mark));
-    return hasUnknownBody ? this.#unknown('output', 'needs the answer of a service that Ottla does not run') : result;
+    return hasUnknownBody
+      ? this.#unknown('output', 'needs the answer of a service that Ottla does not run')
+      : { ...result, stdout };
   }
 
   async #fetch(request: Request): ReturnType<NonNullable<ResolvedCommandContext['fetch']>> {
@@ -394,6 +403,9 @@ class Container {
     };
   }
 }
+
+/** One character for each byte of the input. */
+const bytesOf = ({ stdin }: ResolvedCommandContext): string => stdin as unknown as string;
 
 const isUtility = (path: string): boolean =>
   [...UTILITIES, 'curl', '__unsupported'].includes(path.replace(/^(\/usr)?\/bin\//, ''));

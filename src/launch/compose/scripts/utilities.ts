@@ -9,7 +9,7 @@ export const UTILITIES =
 
 /** How just-bash says that it lacks a form. */
 export const UNSUPPORTED =
-  /(invalid|unrecognized|unknown|illegal) (option|number|command|predicate|function)|not (supported|implemented|available)|unsupported|(syntax|parse) error|bad substitution|command not found|^awk: /im;
+  /(unrecognized|unknown|illegal) (option|command|predicate|function)|invalid |not (supported|implemented|available)|unsupported|(syntax|parse) error|bad substitution|command not found|^awk: /im;
 
 const OF_CONNECTIONS = /^--(retry(-delay|-max-time)?|cacert|cert|key)$/;
 
@@ -21,6 +21,11 @@ export function respelled(name: string, args: readonly string[]): string[] {
         octal ? String.fromCharCode(parseInt(octal, 8)) : all,
       ),
     );
+  // A separator of one character is no pattern.
+  if (name === 'awk')
+    return args.map((word, at) =>
+      word.replace(args[at - 1] === '-F' ? /^[.|*+?$(){}]$/ : /(?<=^-F)[.|*+?$(){}]$/, '[$&]'),
+    );
   if (name !== 'curl') return [...args];
   return args.flatMap((word, at) => {
     if ([word, args[at - 1] ?? ''].some((each) => OF_CONNECTIONS.test(each))) return [];
@@ -29,6 +34,29 @@ export function respelled(name: string, args: readonly string[]): string[] {
       ? []
       : word.replace(/^--fail-with-body$/, '--fail');
   });
+}
+
+/** The output of the GNU tool, from that of just-bash. Undefined for a form that just-bash misreads. */
+export async function correctedOutput(
+  name: string,
+  args: readonly string[],
+  output: string,
+  inputOf: (files: readonly string[]) => Promise<string>,
+): Promise<string | undefined> {
+  if (name === 'sed' && args.some((word) => /\\[ULul]/.test(word))) return undefined;
+  if (name === 'printf' && args.some((word) => word.includes('%q'))) return output.replaceAll('\\=', '=');
+  if (name !== 'cut') return output;
+  const text = { type: 'string' } as const;
+  const { values, positionals } = parseArgs({ args: [...args], options: { d: text, f: text, c: text }, strict: false });
+  if (values.f === undefined || 's' in values) return output;
+  // A line without the delimiter is printed whole.
+  const lines = (await inputOf(positionals)).split('\n');
+  return output
+    .split('\n')
+    .map((cut, at, all) =>
+      at === all.length - 1 || lines[at]?.includes(String(values.d ?? '\t')) !== false ? cut : lines[at],
+    )
+    .join('\n');
 }
 
 /** The commands that `xargs` runs; undefined for a form that is not known. That of just-bash ignores quotes and exported variables. */
