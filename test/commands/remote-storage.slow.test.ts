@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
 import { QUICK, TieredTopic } from '../support/tiered-topic.ts';
+import { commandsFor } from '../support/client-command.ts';
 import { endAll, ottla, printed } from '../support/command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-remote-'));
@@ -34,6 +35,11 @@ describe('ottla start --remote-storage', () => {
       await topic.untilRemote(10);
       await topic.assertReadable();
       expect(readdirSync(remote, { recursive: true })).toContainEqual(expect.stringMatching(/^events-.*\.log$/));
+      const disabling = 'configs set -t events remote.storage.enable=false remote.log.delete.on.disable=true';
+      expect(await commandsFor(`127.0.0.1:${port}`).run(disabling)).toMatchObject({
+        code: 3,
+        out: expect.stringContaining('delete 10 records of events for good, which only remote storage has'),
+      });
       run.process.kill();
       expect(await run.ended).toBe(0);
     },
