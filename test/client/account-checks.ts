@@ -27,7 +27,7 @@ export const accountConfig = {
   'log.cleaner.backoff.ms': '100',
 };
 
-const CASES = Number(process.env['OTTLA_ACCOUNT_CASES'] ?? 2);
+const CASES = Number(process.env['OTTLA_ACCOUNT_SEEDS'] ?? 2);
 const PARTITIONS = numbers(3);
 const HOUR_MS = 3_600_000;
 const END = 'end';
