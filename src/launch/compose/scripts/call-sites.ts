@@ -253,7 +253,7 @@ export class CallSites {
       [this.#lines, this.#line] = [lines, line];
       // Bash turns `set -e` off in there. `$(<file)` must stay as it is.
       if (part.type === 'CommandSubstitution' && JSON.stringify(part.body).includes('"name":{'))
-        part.body.statements = [statement(subshell(statement(simple('set', literal('+e'))), ...part.body.statements))];
+        part.body.statements = [statement(subshell(statement(simple('__without_errexit')), ...part.body.statements))];
       return;
     }
     // just-bash has no BASH_SOURCE.

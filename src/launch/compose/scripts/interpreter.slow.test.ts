@@ -168,7 +168,7 @@ const CORRECTED = [
   "cut -f2 topics.txt | kafka-console-producer; kafka-topics $(printf 'é\\nb:ü\\n' | cut -d: -f2) $(printf %q a=b)",
   'set -e; while read -r t rest; do [ "$t" = orders ] && create $t; done < topics.txt; create last',
   'seq 2 | if true; then kafka-console-producer; fi',
-  'status() { create $?; }; false; status; exec kafka-topics a; create never',
+  'status() { create $?; }; false; status; false; create $(echo $?); exec kafka-topics a; create never',
 ];
 
 (process.platform === 'linux' ? describe : describe.skip)('the calls are those of bash', () => {

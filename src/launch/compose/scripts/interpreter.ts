@@ -37,6 +37,7 @@ const PRELUDE = `__call() { local __status=$? __sites="\${__sites-} $1"; shift
   if /bin/__is_built_in "$@"; then __return "$__status" && :; \${__none-} "$@" && :; else /bin/__program "$@" && :; fi
   return; }
 __return() { return "$1"; }
+__without_errexit() { local __status=$?; set +e; return "$__status"; }
 __exec() { __call "$@"; exit; }`;
 
 export const interpret = (service: Service, words: readonly string[], programs: Programs): Promise<Outcome> =>
