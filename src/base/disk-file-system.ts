@@ -2,7 +2,6 @@ import {
   close,
   closeSync,
   constants,
-  existsSync,
   fdatasync,
   fdatasyncSync,
   fstat,
@@ -12,7 +11,6 @@ import {
   ftruncateSync,
   lstatSync,
   mkdir,
-  mkdirSync,
   open,
   openSync,
   read,
@@ -40,6 +38,7 @@ import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
 import { countRead } from './heavy-reading.ts';
+import { DIRECTORY_MODE, FILE_MODE, makeDataDirectory, makeDirectories } from './disk-directories.ts';
 import { Removals } from './removals.ts';
 import { Slots } from './slots.ts';
 import { Writeback } from './writeback.ts';
@@ -253,21 +252,17 @@ function unlinkingLater(call: Promise<void>): Promise<void> {
 const identityOf = ({ dev, ino }: BigIntStats): string => `${dev}:${ino}`;
 
 const openLater = (path: string, flags: number): Promise<number> =>
-  attemptLater<number>('open', path, (done) => open(path, flags, 0o644, done));
+  attemptLater<number>('open', path, (done) => open(path, flags, FILE_MODE, done));
 
 const removals = new Removals(systemClock);
 
-/** Node's recursive mkdir never returns if a parent refuses new directories, as /proc does. */
-function makeDirectories(path: string): void {
-  try {
-    mkdirSync(path);
-  } catch (cause) {
-    const { code } = cause as NodeJS.ErrnoException;
-    if (code === 'EEXIST' && statSync(path).isDirectory()) return;
-    if (code !== 'ENOENT' || existsSync(dirname(path))) throw cause;
-    makeDirectories(dirname(path));
-    makeDirectories(path);
-  }
+/** Writes a report that every user can read, such as the one who runs a CI around a container. Creates its folder. Throws FileError. */
+export function writeReport(path: string, text: string): void {
+  attempt('write', path, () => {
+    makeDirectories(dirname(path), 0o777);
+    writeFileSync(`${path}.tmp`, text);
+    renameSync(`${path}.tmp`, path);
+  });
 }
 
 /** Directory syncs in progress; each keeps a file open. */
@@ -315,7 +310,7 @@ export const diskFileSystem: FileSystem = {
   open: (path, options) =>
     new DiskFile(
       path,
-      attempt('open', path, () => openSync(path, flagsOf(options), 0o644)),
+      attempt('open', path, () => openSync(path, flagsOf(options), FILE_MODE)),
     ),
   async openLater(path, options) {
     const fd = await openLater(path, flagsOf(options));
@@ -334,7 +329,7 @@ export const diskFileSystem: FileSystem = {
   replaceFile(path, content) {
     attempt('write', path, () => {
       const temporary = `${path}.tmp`;
-      writeFileSync(temporary, content, { flush: true });
+      writeFileSync(temporary, content, { flush: true, mode: FILE_MODE });
       renameSync(temporary, path);
     });
     this.syncDirectory(dirname(path));
@@ -347,8 +342,9 @@ export const diskFileSystem: FileSystem = {
   setModified: (path, modifiedMs) =>
     attempt('set time of', path, () => utimesSync(path, modifiedMs / 1000, modifiedMs / 1000)),
   makeDirectory: (path) => void attempt('make directory', path, () => makeDirectories(path)),
+  makeDataDirectory: (path) => attempt('make directory', path, () => makeDataDirectory(path)),
   makeDirectoryLater: (path) =>
-    attemptLater('make directory', path, (done) => mkdir(path, done)).catch(unlessCode('EEXIST')),
+    attemptLater('make directory', path, (done) => mkdir(path, DIRECTORY_MODE, done)).catch(unlessCode('EEXIST')),
   rename: (from, to) => attempt('rename', from, () => freeingLater(to, () => renameSync(from, to))),
   renameLater: (from, to) => unlinkingLater(attemptLater('rename', from, (done) => rename(from, to, done))),
   remove: (path) => attempt('remove', path, () => freeingLater(path, () => rmSync(path, { force: true }))),

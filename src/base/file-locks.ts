@@ -136,5 +136,5 @@ function loadSqlite(): Sqlite | undefined {
 }
 
 function openOrCreate(path: string): number {
-  return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o644);
+  return openSync(path, constants.O_RDWR | constants.O_CREAT, 0o600);
 }

@@ -77,7 +77,8 @@ export interface DirectoryLock {
 }
 
 /**
- * The only access to disks. Paths are absolute or relative to the working directory. Every method throws (or rejects with) FileError.
+ * The only access to disks. Only their owner can read the files and directories that it creates. Paths are absolute or relative to the
+ * working directory. Every method throws (or rejects with) FileError.
  * A method whose name ends in `Later` does not block the event loop.
  */
 export interface FileSystem {
@@ -106,6 +107,8 @@ export interface FileSystem {
   setModified(path: string, modifiedMs: number): void;
   /** Creates the directory and its parents if they are missing. */
   makeDirectory(path: string): void;
+  /** For `makeDataFolder`. On a disk, a new directory appears together with its `.gitignore`, and one of an earlier release becomes private. */
+  makeDataDirectory(path: string): void;
   /** Creates the directory if it is missing. Its parent must exist. */
   makeDirectoryLater(path: string): Promise<void>;
   rename(from: string, to: string): void;

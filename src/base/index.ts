@@ -19,13 +19,14 @@ export {
   type DiskSteps,
   type Syncable,
 } from './ordered-steps.ts';
+export { GIT_IGNORE, makeDataFolder } from './data-folder.ts';
 export { makeDurableDirectory } from './durable-directory.ts';
 export { isoDurationMs, milliseconds } from './duration.ts';
 export { asError, isError, messageOf } from './errors.ts';
 export { EventLoopDelay, eventLoopTimes } from './event-loop-delay.ts';
 export { every } from './every.ts';
 export { extended } from './extended.ts';
-export { diskFileSystem } from './disk-file-system.ts';
+export { diskFileSystem, writeReport } from './disk-file-system.ts';
 export { readUnsized, streamOfFile } from './file-stream.ts';
 export {
   FileError,
@@ -69,7 +70,7 @@ export { laterTurn, nextTurn } from './next-turn.ts';
 export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
-export { keepNewFilesPrivate, makePrivate, renewPrivateFolder, writePrivateFiles } from './private-files.ts';
+export { renewPrivateFolder, writePrivateFiles } from './private-files.ts';
 export { privateModule } from './private-module.ts';
 export { NEAR_FILE_LIMIT } from './descriptor-reserve.ts';
 export { diskTraffic, openFileLimit, processStatus } from './process-status.ts';

@@ -30,6 +30,7 @@ export function measuredFileSystem(fs: FileSystem, clock: Clock, figures: FileSy
     infoLater: (path) => fs.infoLater(path),
     setModified: (path, modifiedMs) => fs.setModified(path, modifiedMs),
     makeDirectory: (path) => fs.makeDirectory(path),
+    makeDataDirectory: (path) => fs.makeDataDirectory(path),
     makeDirectoryLater: (path) => fs.makeDirectoryLater(path),
     rename: (from, to) => fs.rename(from, to),
     renameLater: (from, to) => fs.renameLater(from, to),

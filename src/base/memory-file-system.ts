@@ -217,6 +217,10 @@ export class MemoryFileSystem implements FileSystem {
     this.#directory(dirname(path))?.change([[basename(path), new DirectoryNode(this.#simulateCrashes)]]);
   }
 
+  makeDataDirectory(path: string): void {
+    if (this.info(path) === undefined) this.makeDirectory(path);
+  }
+
   async makeDirectoryLater(path: string): Promise<void> {
     if (this.#directory(dirname(path)) === undefined) throw new FileError('ENOENT', 'make directory', path);
     this.makeDirectory(path);

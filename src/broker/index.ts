@@ -7,6 +7,7 @@ export {
   SECURITY_PROTOCOL_ID,
   UNGUARDED,
   UnusableConfigError,
+  likeBroker,
   readNodeSettings,
   type ListenerPlan,
   type NodeSettings,
@@ -21,3 +22,4 @@ export { readSettingsOfAnyNode, type SettingsOfAnyNode } from './voter-settings.
 export { managesEtcdByDefault } from './default-store.ts';
 export { partRules } from './validation.ts';
 export { httpRequiresSignIn, listenerForHttp, requiresSignIn, takesUnsignedTokens } from './sign-in-rules.ts';
+export { storeFormerGuards } from './guarded-folder.ts';

@@ -8,7 +8,7 @@ import type { BrokerContext } from './context.ts';
 import { DynamicListeners } from './dynamic-listeners.ts';
 import { removeExpiredTokens } from './expired-tokens.ts';
 import { failWhenReplaced } from './follow-metadata.ts';
-import { keepGuards } from './guarded-folder.ts';
+import { keepGuards, storeFormerGuards } from './guarded-folder.ts';
 import { LOGGERS } from './loggers.ts';
 import { openDirectories, type OpenedDirectories } from './open-directories.ts';
 import { openListeners, type OpenedListeners } from './open-listeners.ts';
@@ -56,6 +56,7 @@ export async function joinCluster(
   const storage = openDirectories(context, fs, newClusterId ?? (await clusterIdToJoin(forCluster)));
   const { directories } = storage;
   restoreTopicIds(fs, directories, nodeId);
+  const hasReadMetadata = storeFormerGuards(fs, directories.metadataPath);
   void candidate?.failed.then(storage.metadataFailed);
   const listeners = await openListeners(context, plans, security.listeners, fs, controls?.keptPorts);
   const { listening, openPorts, endpoints } = listeners;
@@ -78,7 +79,7 @@ export async function joinCluster(
   cleanups.add(() => cluster.close({ fence: config.get('controlled.shutdown.enable') }));
   if (controller !== undefined) cleanups.add(removeExpiredTokens(cluster, { image, config, clock }));
   storage.registeredWith(cluster);
-  keepGuards(fs, directories.metadataPath, config, plans, cluster.image());
+  keepGuards(fs, directories.metadataPath, { config, listeners: plans }, cluster.image(), hasReadMetadata);
   failWhenReplaced(context, cluster, storage.metadataFailed);
   current.update(cluster.image());
   const dynamicListeners = new DynamicListeners(context, {

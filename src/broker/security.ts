@@ -154,10 +154,10 @@ class IncomingSecurity {
   }
 
   /** The HTTP interfaces have the keys and users of one listener. */
-  ofHttp({ hasTls, hasUsers }: HttpEndpoint): HttpSecurity | undefined {
+  ofHttp({ hasTls, hasUsers, offersTls = false }: HttpEndpoint): HttpSecurity | undefined {
     if (!hasTls && !hasUsers) return undefined;
     const listener = listenerForHttp(this.#config);
-    const acceptor = hasTls ? this.#keys.acceptorOf(listener, 'HTTP with TLS') : undefined;
+    const acceptor = hasTls || offersTls ? this.#keys.acceptorOf(listener, 'HTTP with TLS') : undefined;
     const secure = acceptor && ((socket: Socket) => this.#accept(acceptor, socket, 'HTTPS'));
     if (!hasUsers) return { secure, signIn: undefined };
     this.#httpUsers ??= new this.#authentication.HttpSignIn(
@@ -165,7 +165,11 @@ class IncomingSecurity {
       this.#services.random,
     );
     const delayMs = this.#config.get('connection.failed.authentication.delay.ms');
-    return { secure, signIn: slowRefusals(this.#httpUsers, delayMs, this.#services) };
+    return {
+      secure,
+      isTlsOptional: !hasTls && offersTls,
+      signIn: slowRefusals(this.#httpUsers, delayMs, this.#services),
+    };
   }
 
   async #accept(acceptor: TlsAcceptor, socket: Socket, listener: string): ReturnType<TlsAcceptor['accept']> {

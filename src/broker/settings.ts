@@ -21,7 +21,7 @@ import {
   type Properties,
   type RemoteStorageSettings,
 } from '../config/index.ts';
-import type { HttpEndpoint } from '../adapters/http/index.ts';
+import { sendsPlainPasswords, type HttpEndpoint } from '../adapters/http/index.ts';
 import { hasRemoteController } from './cluster.ts';
 import { persisterNotes } from './share-settings.ts';
 import { listenerForHttp, requiresSignIn } from './sign-in-rules.ts';
@@ -139,13 +139,19 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
   const hasMetricsUsers = given.has(metricsConfigs.authentication)
     ? metrics.listener?.hasUsers === true
     : requiresSignIn(config, listenerForHttp(config));
+  const { hasTls, ...ofBroker } = likeBroker(config);
+  const metricsAccess = {
+    ...ofBroker,
+    hasUsers: hasMetricsUsers,
+    ...(hasTls && hasMetricsUsers && { offersTls: true }),
+  };
   if (ignored.length > 0) notes.push(`these configs have no effect yet: ${ignored.join(', ')}`);
   return {
     config,
     listeners: plan(listeners.listeners, listeners.advertised, wildcardHost),
     controllerListeners: plan(listeners.controllerListeners, listeners.advertisedControllers, wildcardHost),
-    metrics: { ...metrics, listener: metrics.listener && { ...metrics.listener, hasUsers: hasMetricsUsers } },
-    schemaRegistry: registry && { ...likeBroker(config), ...registry },
+    metrics: { ...metrics, listener: metrics.listener && { ...metrics.listener, ...metricsAccess } },
+    schemaRegistry: registry && { hasTls, ...ofBroker, ...registry },
     remoteStorage: remote.settings,
     controllerStore: store.settings,
     notes,
@@ -153,9 +159,15 @@ export function readNodeSettings(texts: Properties, { wildcardHost }: { readonly
 }
 
 /** By default, an HTTP interface has TLS and authentication if `listenerForHttp` has them. */
-function likeBroker(config: BrokerConfig): Pick<HttpEndpoint, 'hasTls' | 'hasUsers'> {
-  const protocol = listenerProtocol(config, listenerForHttp(config)) ?? 'PLAINTEXT';
-  return { hasTls: protocol.endsWith('SSL'), hasUsers: protocol.startsWith('SASL_') };
+export function likeBroker(config: BrokerConfig): Pick<HttpEndpoint, 'hasTls' | 'hasUsers' | 'allowsPlainPasswords'> {
+  const listener = listenerForHttp(config);
+  const protocol = listenerProtocol(config, listener) ?? 'PLAINTEXT';
+  const isPlain = sendsPlainPasswords(protocol, config.ofListener(listener, 'sasl.enabled.mechanisms'));
+  return {
+    hasTls: protocol.endsWith('SSL'),
+    hasUsers: protocol.startsWith('SASL_'),
+    ...(isPlain && { allowsPlainPasswords: true }),
+  };
 }
 
 /** Without these classes, the node would accept what they refuse. Only a controller runs the policy for new topics. */

@@ -1,4 +1,4 @@
-import { assert, holdProcess, LogLevels, makeDurableDirectory, sleep, type DirectoryLock } from '../base/index.ts';
+import { assert, holdProcess, LogLevels, makeDataFolder, sleep, type DirectoryLock } from '../base/index.ts';
 import type { BrokerConfig, Voter } from '../config/index.ts';
 import { emptyImage, MetadataLogError } from '../metadata/index.ts';
 import type { Connect } from '../adapters/network/index.ts';
@@ -176,7 +176,7 @@ function lockFolder(
     lock = undefined;
   };
   try {
-    makeDurableDirectory(fs, folder);
+    makeDataFolder(fs, folder);
     lock = fs.lock(folder);
     if (lock.warning !== undefined) logger.warn(lock.warning);
     const paths = config.get('process.roles').includes('broker') ? [folder, ...config.get('log.dirs')] : [folder];

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { isLoopback, systemClock } from '../base/index.ts';
+import { sendsPlainPasswords } from '../adapters/http/index.ts';
 import type * as Commands from '../tools/commands/index.ts';
 import type { Properties } from '../config/index.ts';
 import { DEFAULT_CONSOLE_PORT, listenForBrowsers, openLog } from '../launch/index.ts';
@@ -25,6 +26,9 @@ export const passwordMechanisms = (given: Properties): string[] => [
   ]),
 ];
 
+export const hasPlainPasswords = (given: Properties): boolean =>
+  sendsPlainPasswords(given.get('security.protocol'), [given.get('sasl.mechanism')?.toUpperCase() ?? '']);
+
 /** @param commands loaded by the caller, because a broker does not need them */
 export function consoleCommand({ defineOn, UsageError }: typeof Commands): Command {
   const command = new Command('console').description('serve the web console').helpGroup('For any Kafka cluster:');
@@ -44,6 +48,7 @@ export function consoleCommand({ defineOn, UsageError }: typeof Commands): Comma
     const target = {
       properties: asks ? new Map([...given].filter(([name]) => !CREDENTIALS.test(name))) : given,
       mechanisms: asks ? passwordMechanisms(given) : undefined,
+      allowsPlainPasswords: hasPlainPasswords(given),
       registry: { ...(await session.registryPlace()), isOwn: false },
     };
     const flags = {
@@ -57,7 +62,7 @@ export function consoleCommand({ defineOn, UsageError }: typeof Commands): Comma
     const { url } = await listenForBrowsers(flags, { target: () => target, logger }, DEFAULT_CONSOLE_PORT);
     const isLocal = isLoopback(host || 'localhost');
     if (asks && !isLocal)
-      session.output.note('Passwords reach the console without TLS: put a proxy with TLS before it.');
+      session.output.note('The console has no TLS: for other machines, put a proxy with TLS before it.');
     if (!asks && (hasSasl || !isLocal))
       session.output.note(
         `${isLocal ? 'Programs on this machine' : 'Other machines'} can use the console without signing in, with the rights of this command.`,

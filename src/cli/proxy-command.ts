@@ -5,7 +5,7 @@ import { consumerOptions, parseBootstrapServers, producerOptions, readProperties
 import type { Properties } from '../config/index.ts';
 import type { HttpSecurity } from '../adapters/http/index.ts';
 import { DEFAULT_PROXY_PORT, listenForCallers, openLog, writeProxyState } from '../launch/index.ts';
-import { CREDENTIALS, passwordMechanisms } from './console-command.ts';
+import { CREDENTIALS, hasPlainPasswords, passwordMechanisms } from './console-command.ts';
 import { proxyOptions } from './proxy-options.ts';
 import { readRestVariables } from './rest-variables.ts';
 
@@ -64,6 +64,7 @@ export function proxyCommand({ defineOn, UsageError }: typeof Commands): Command
     const target = {
       properties,
       mechanisms: hasSasl ? passwordMechanisms(given) : undefined,
+      allowsPlainPasswords: hasPlainPasswords(given),
       registry: { ...(await session.registryPlace()), isOwn: false },
     };
     const isInImage = options.image === true;
@@ -81,7 +82,7 @@ export function proxyCommand({ defineOn, UsageError }: typeof Commands): Command
       logger,
     });
     if (!isLoopback(host) && hasSasl && tls === undefined)
-      output.note('Passwords reach the proxy without TLS: add --tls.');
+      output.note('The proxy has no TLS: for other machines, add --tls.');
     if (!isLoopback(host) && !hasSasl && tls?.get('ssl.client.auth') !== 'required')
       output.note('Other machines can use the proxy without signing in.');
     const stopped = new Promise((done) => session.stopSignal().addEventListener('abort', done));

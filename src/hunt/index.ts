@@ -1,9 +1,9 @@
 /** `ottla hunt`: learns what a service writes, searches for faults under which it loses a record, reports that, and shrinks the faults. */
-import { counted, messageOf, printable, systemClock } from '../base/index.ts';
+import { counted, messageOf, printable, systemClock, writeReport } from '../base/index.ts';
 import { readFaults } from '../test-kit/index.ts';
 import { faultOf, type Fault } from './faults/kinds.ts';
 import { describeProblem } from './report/finding.ts';
-import { EXIT_CODES, found, inconclusive, junitOf, textOf, writeFile, type Result } from './report/result.ts';
+import { EXIT_CODES, found, inconclusive, junitOf, textOf, type Result } from './report/result.ts';
 import type { HuntOptions, Session } from './results/options.ts';
 import type { Baseline } from './results/run.ts';
 import type { Problem, Verdict } from './results/verdict.ts';
@@ -23,7 +23,7 @@ const print = (text: string): Promise<unknown> =>
 export async function hunt(options: HuntOptions): Promise<number> {
   const startMs = now();
   const save = (result: Result): void => {
-    if (options.junit !== undefined) writeFile(options.junit, junitOf(result, (now() - startMs) / 1_000));
+    if (options.junit !== undefined) writeReport(options.junit, junitOf(result, (now() - startMs) / 1_000));
   };
   const say = (text: string): void => {
     const seconds = String(Math.round((now() - startMs) / 1_000));
@@ -86,7 +86,7 @@ async function huntIn(session: Session): Promise<Hunted> {
 function saveFaults(path: string, faults: readonly Fault[]): string[] | undefined {
   const json = `[\n${faults.map(({ rule }) => `  ${JSON.stringify(rule)}`).join(',\n')}\n]\n`;
   try {
-    return void writeFile(path, json);
+    return void writeReport(path, json);
   } catch (error) {
     return [`${path} cannot be written: ${messageOf(error)}`, ...json.split('\n')];
   }

@@ -3,7 +3,6 @@ import { useLightHttpClasses } from '../adapters/http/index.ts';
 import { readComposePlan } from './compose-plan.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
-import { protectNewFiles } from './ending/private-data.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
 import { readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
@@ -47,8 +46,6 @@ export async function launch(
       ? readStartPlan(options, input)
       : readComposePlan(compose, options, input));
     if (options.check === true) return;
-    // The command of `ottla run` would inherit that.
-    if (onReady === undefined) protectNewFiles(plan);
     const environment = {
       fs: plan.fs,
       clock: systemClock,

@@ -1,4 +1,4 @@
-import { makeDurableDirectory, type FileSystem } from '../base/index.ts';
+import { makeDataFolder, makeDurableDirectory, type FileSystem } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import { ConfigResourceType } from './configs.ts';
 import {
@@ -52,7 +52,7 @@ interface Bootstrap extends Pick<QuorumVoters, 'voters'> {
 
 /** Writes `bootstrap.checkpoint` into a new log directory, and with voters the first snapshot of a dynamic quorum (KIP-853). */
 export function writeBootstrapFiles(fs: FileSystem, directory: string, { records, voters, now }: Bootstrap): void {
-  makeDurableDirectory(fs, directory);
+  makeDataFolder(fs, directory);
   fs.replaceFile(pathIn(directory), encodeSnapshot(records, { epoch: 0, lastTimestampMs: 0, now }));
   if (voters.length === 0) return;
   const log = `${directory}/${METADATA_TOPIC}-0`;

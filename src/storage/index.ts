@@ -58,11 +58,12 @@ export type { ProducerEntry } from './producers/producer-entry.ts';
 export { decodeProducerSnapshot, isProducerSnapshot } from './producers/producer-snapshot.ts';
 export {
   EMPTY_FOLDER_NAMES,
+  UNFINISHED_CONTENTS,
+  unfinishedContentsWarning,
   refuseUnfinished,
   UNFINISHED_CLONE,
   UNFINISHED_RESTORE,
 } from './directories/unfinished-commands.ts';
-export { isOwnFolder, keepOutOfGit } from './directories/keep-out-of-git.ts';
 export { readOffsetCheckpoint } from './recovery/checkpoint-file.ts';
 export { CHECKPOINT } from './directories/directory-checkpoints.ts';
 export { markerOf } from './producers/transaction-marker.ts';

@@ -439,7 +439,7 @@ describe('two clusters and one storage', () => {
       '__cluster_metadata',
       'throw Object.assign(new Error(), { code: "ENOSPC" })',
     );
-    expect([await run.ended, filesIn(dataDir)]).toEqual([1, []]);
+    expect([await run.ended, filesIn(dataDir)]).toEqual([1, ['.gitignore']]);
     expect(run.output()).toContain('delete _cluster/claim.json to return to the old cluster');
     rmSync(join(store, '_cluster/claim.json'));
     const before = objectsOf(store, 'orders').length;

@@ -1,5 +1,5 @@
 /** Nothing is open that the user did not open. */
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -87,19 +87,25 @@ test('a clone with ACLs starts only with an authorizer', async () => {
   await serveOnce(...secure(), '--acls');
 });
 
-describe('other users of the machine cannot read the data of --secure', () => {
-  test('in a folder that the user has made', async () => {
-    mkdirSync(data());
-    await serveOnce(...secure());
-    expect(readdirSync(data()).filter((name) => (statSync(join(data(), name)).mode & 0o077) !== 0)).toEqual([]);
-  });
-
-  test('in the folder of an earlier plain start', async () => {
-    await serveOnce();
-    await serveOnce(...secure());
-    expect(statSync(data()).mode & 0o077).toBe(0);
-  });
-});
+test.each([
+  [[], []],
+  [[], ['--brokers', '2']],
+  [
+    ['--brokers', '2'],
+    ['--brokers', '2'],
+  ],
+])(
+  'a folder of an earlier release, served with sign-in as %j, is refused again and again to a plain start %j',
+  async (before, after) => {
+    await serveOnce(...before, ...secure());
+    for (const name of readdirSync(data(), { recursive: true, encoding: 'utf8' }))
+      if (name.endsWith('ottla-guards')) rmSync(join(data(), name));
+    expect(await refusalOf(...after)).toContain('was last served with sign-in');
+    expect(await refusalOf(...after)).toContain('was last served with sign-in');
+    await serveOnce(...after, ...secure());
+  },
+  60_000,
+);
 
 test('with --secure, the metrics need a password and the probes do not', async () => {
   const run = start(...secure());

@@ -158,6 +158,6 @@ test('--secure names the listener that it protects, an open one, and the control
   );
   await printed(run, /Clients of listener SASL_SSL need TLS and a password/);
   expect(run.output()).toContain('can connect to listener PLAINTEXT without signing in');
-  expect(run.output()).toContain('The control API needs no TLS and no password');
+  expect(run.output()).toContain('The control API needs no password');
   await produce(createRequire(import.meta.url)(join(folder, 'kafkajs.cjs')) as KafkaConfig);
 });

@@ -36,7 +36,8 @@ async function expectFirstRecords(values: readonly string[]): Promise<void> {
 }
 
 test('the wait lasts until a slow consumer has found the end of its partitions', async () => {
-  broker.addFault({ api: 'ListOffsets', delay: 300 });
+  // Longer than the time after which a member without requests counts as paused.
+  broker.addFault({ api: 'ListOffsets', delay: 2_500, times: 1 });
   const values = await consume('kitchen');
   await broker.waitForGroup('kitchen', PATIENT);
   await expectFirstRecords(values);

@@ -11,9 +11,10 @@ import type * as testing from '../../../src/test-kit/index.ts';
 import { Program, type Command } from '../../support/program.ts';
 import { Tally } from '../../support/tally.ts';
 import { APPLICATIONS } from './applications.ts';
+import { readsAcknowledged, waitsForSlowJava } from './early-waits.ts';
 import { READERS, readsSecondTopic } from './second-topic.ts';
 
-const { startBroker } = createRequire(import.meta.url)('ottla/testing') as typeof testing;
+const { startBroker, startCluster } = createRequire(import.meta.url)('ottla/testing') as typeof testing;
 const { values, positionals } = parseArgs({ options: { long: { type: 'boolean' } }, allowPositionals: true });
 
 /** The checks mostly wait for commits and heartbeats. */
@@ -139,5 +140,11 @@ for (const reader of READERS) {
   if (what.includes(positionals[0] ?? ''))
     checks.push(slots.run(() => tally.check(what, () => readsSecondTopic(startBroker, reader))));
 }
+for (const [what, check] of Object.entries({
+  'Sarama, with acks=1 on a cluster': () => readsAcknowledged(startCluster),
+  'Java, classic, with a slow start': () => waitsForSlowJava(startBroker, 'classic'),
+  'Java, consumer, with a slow start': () => waitsForSlowJava(startBroker, 'consumer'),
+}))
+  if (what.includes(positionals[0] ?? '')) checks.push(slots.run(() => tally.check(what, check)));
 await Promise.all(checks);
 tally.close();

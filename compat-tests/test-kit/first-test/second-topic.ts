@@ -11,6 +11,7 @@ export const READERS = [
   ['confluent-kafka', 'subscribe', 'consumer'],
   ['confluent-kafka', 'pattern', 'consumer'],
   ['confluent-kafka', 'assign', 'classic'],
+  ['franz-go', 'subscribe', 'classic'],
   ['kafka-python', 'subscribe', 'classic'],
   ['kafka-python', 'assign', 'classic'],
 ] as const;
@@ -20,13 +21,18 @@ export async function readsSecondTopic(
   [library, way, protocol]: (typeof READERS)[number],
 ): Promise<void> {
   const command =
-    library === 'confluent-kafka'
-      ? (await toolchain.confluentPython()).python
-      : await toolchain.pythonWith(library, library, '3.0.13');
+    library === 'franz-go'
+      ? await toolchain.compiledGo(fileURLToPath(new URL('go', import.meta.url)), 'audit')
+      : library === 'confluent-kafka'
+        ? (await toolchain.confluentPython()).python
+        : await toolchain.pythonWith(library, library, '3.0.13');
   const topics = way === 'assign' ? ['events.south'] : [];
   const broker = await startBroker({ topics, records: { 'events.north': ['opened'] }, logger: silentLogger });
   const handled: string[] = [];
-  const args = [fileURLToPath(new URL('readers.py', import.meta.url)), library, way, broker.bootstrapServers, protocol];
+  const args =
+    library === 'franz-go'
+      ? [broker.bootstrapServers]
+      : [fileURLToPath(new URL('readers.py', import.meta.url)), library, way, broker.bootstrapServers, protocol];
   const program = new Program('audit', { command, args }, (line) => handled.push(line));
   program.start();
   try {

@@ -14,6 +14,10 @@ export interface HttpEndpoint extends HttpAddress {
   readonly hasTls: boolean;
   /** Whether clients sign in with a user and a password. */
   readonly hasUsers: boolean;
+  /** Without `hasTls`: whether clients may connect with TLS all the same. */
+  readonly offersTls?: boolean;
+  /** Whether other machines may send passwords without TLS, because the configs ask for that. */
+  readonly allowsPlainPasswords?: boolean;
   /** Origins whose web pages may send requests, or `*` for all. By default none. */
   readonly allowedOrigins?: readonly string[];
 }

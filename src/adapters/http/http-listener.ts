@@ -16,7 +16,14 @@ import {
 import { browserRefusal, corsHeaders, isPreflight, type BrowserRules } from './browser-guard.ts';
 import type { HttpAddress, HttpEndpoint } from './http-address.ts';
 import { HttpConnection } from './http-connection.ts';
-import { noHttpSecurity, UNAUTHORIZED, type HttpClient, type HttpSecurity } from './http-security.ts';
+import {
+  beginsWithTls,
+  isExposed,
+  noHttpSecurity,
+  UNAUTHORIZED,
+  type HttpClient,
+  type HttpSecurity,
+} from './http-security.ts';
 import { sendPlain, type PlainRequest, type PlainResponse } from './plain-response.ts';
 
 /** Answers a request: the `fetch` of a Hono app, which finds the client in `context.env`. */
@@ -30,9 +37,14 @@ type Respond = (request: IncomingMessage, response: ServerResponse) => Promise<v
 export interface HttpListenerOptions {
   /** Name in log messages, such as `the schema registry`. */
   readonly name: string;
-  readonly listener: HttpAddress & Pick<HttpEndpoint, 'allowedOrigins'>;
+  readonly listener: HttpAddress & Pick<HttpEndpoint, 'allowedOrigins' | 'allowsPlainPasswords'>;
   /** By default, the listener has neither TLS nor users. */
   readonly security?: HttpSecurity | undefined;
+  /**
+   * Whether the handler checks passwords or tokens itself. Other machines then need TLS, as they do with `security.signIn`. Called for
+   * the first connection.
+   */
+  readonly takesSecrets?: () => boolean;
   /** Keeps the port after `close`. Connections are then closed until the next listener of this name opens. */
   readonly keptPorts?: KeptPorts | undefined;
   /** Maximum number of open connections. A further one replaces the one that has waited longest for its client. */
@@ -133,7 +145,8 @@ export class HttpListener {
     if (socket.destroyed) return;
     const address = socket.remoteAddress;
     try {
-      const secured = (await security.secure?.(socket)) ?? { socket, user: undefined };
+      const isPlain = security.isTlsOptional === true && !(await beginsWithTls(socket));
+      const secured = (isPlain ? undefined : await security.secure?.(socket)) ?? { socket, user: undefined };
       connection.user = secured.user;
       this.#bySocket.set(secured.socket, connection);
       serve(secured.socket);
@@ -144,9 +157,11 @@ export class HttpListener {
   }
 
   /** Answers a refused request or a preflight request. Returns whether the request goes on to the handler. */
-  #guard(request: IncomingMessage, response: ServerResponse, rules: BrowserRules): boolean {
-    const { name, logger } = this.#options;
-    const refusal = browserRefusal(request, rules);
+  #guard(request: IncomingMessage, response: ServerResponse, rules: BrowserRules, takesSecrets: boolean): boolean {
+    const { name, logger, openPaths = [], security } = this.#options;
+    // Before a challenge or a page can ask for the password.
+    const needsTls = takesSecrets && isExposed(request) && !openPaths.includes(pathOf(request.url ?? ''));
+    const refusal = needsTls ? tlsRefusal(security) : browserRefusal(request, rules);
     if (refusal !== undefined) {
       logger.info(`${name}: ${refusal}`, { address: request.socket.remoteAddress });
       response.writeHead(403, { 'content-type': 'application/json', connection: 'close' });
@@ -225,14 +240,17 @@ export class HttpListener {
     const rules: BrowserRules = {
       allowedOrigins: listener.allowedOrigins ?? [],
       hostNames: [listener.host.toLowerCase(), hostname().toLowerCase()],
-      hasTls: security?.secure !== undefined,
+      hasTls: security?.secure !== undefined && security.isTlsOptional !== true,
       hasPages,
     };
+    const takesSecrets =
+      listener.allowsPlainPasswords !== true &&
+      (security?.signIn !== undefined || this.#options.takesSecrets?.() === true);
     const limits = { maxHeaderSize: MAX_HEADER_BYTES, keepAliveTimeout: timeoutMs };
     const server = createHttpServer(limits, (request, response) => {
       if (!keepsAlive) response.setHeader('connection', 'close');
       response.setHeader('x-content-type-options', 'nosniff');
-      if (this.#guard(request, response, rules)) void respond(request, response);
+      if (this.#guard(request, response, rules, takesSecrets)) void respond(request, response);
     });
     return (socket) => {
       if (socket.destroyed) return;
@@ -241,6 +259,9 @@ export class HttpListener {
     };
   }
 }
+
+const tlsRefusal = (security: HttpSecurity | undefined): string =>
+  `a password or token from another machine needs TLS: ${security?.secure === undefined ? 'give this port TLS, or put a proxy with TLS before it that sets X-Forwarded-Proto' : 'use https:// with the same port'}`;
 
 /** A request to a proxy has a whole URL. */
 const pathOf = (url: string): string => url.replace(/^https?:\/\/[^/?]*|\?.*/g, '');

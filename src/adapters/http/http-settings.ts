@@ -15,7 +15,7 @@ export interface HttpConfigs {
 
 /** The configured values. Each HTTP interface has its own defaults for undefined fields. */
 export interface HttpSettings
-  extends HttpAddress, Partial<Pick<HttpEndpoint, 'hasTls' | 'hasUsers' | 'allowedOrigins'>> {}
+  extends HttpAddress, Partial<Pick<HttpEndpoint, 'hasTls' | 'hasUsers' | 'allowsPlainPasswords' | 'allowedOrigins'>> {}
 
 const SCHEME = /^(https?):\/\//i;
 const AUTHENTICATION: Readonly<Record<string, boolean>> = { required: true, none: false };
@@ -56,6 +56,7 @@ export function readHttpSettings(
     settings: address && {
       ...address,
       ...(scheme !== undefined && { hasTls: scheme === 'https' }),
+      ...(scheme === 'http' && { allowsPlainPasswords: true }),
       ...(hasUsers !== undefined && { hasUsers }),
       ...(allowedOrigins.length > 0 && { allowedOrigins }),
     },

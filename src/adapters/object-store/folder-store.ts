@@ -3,6 +3,8 @@ import { dirname, join, resolve } from 'node:path';
 import {
   assert,
   FileError,
+  GIT_IGNORE,
+  makeDataFolder,
   isError,
   isFileError,
   nextTurn,
@@ -228,7 +230,9 @@ export class FolderStore implements ObjectStore {
     if ((await this.#files.info(path)) !== undefined) return;
     if (mustExist) throw new FileError('ENOENT', 'open', path);
     await this.#makeDirectory(dirname(path));
-    await this.#files.makeDirectory(path);
+    // Its parent has just answered, so this call does not meet a mount that hangs.
+    if (path === this.#root) makeDataFolder(this.#fs, path);
+    else await this.#files.makeDirectory(path);
     this.#hasExisted ||= path === this.#root;
     await this.#files.syncDirectory(dirname(path));
   }
@@ -259,7 +263,7 @@ export class FolderStore implements ObjectStore {
     const entries: (FileInfo & { readonly key: string })[] = [];
     for (const name of await this.#files.names(join(this.#root, folder))) {
       const key = folder + name;
-      if (key === UPLOADS || !key.startsWith(prefix)) continue;
+      if (key === UPLOADS || key === GIT_IGNORE.name || !key.startsWith(prefix)) continue;
       // Skips earlier entries without a call. A key that is a prefix of `after` can be a folder with later keys.
       if (key < after && !after.startsWith(key)) continue;
       const info = await this.#files.info(join(this.#root, key));

@@ -1,118 +1,169 @@
 /** Reads YAML. The library is large, so import this module only on demand. */
 import {
-  isAlias,
-  isCollection,
-  isMap,
-  isNode,
-  isPair,
-  isScalar,
-  LineCounter,
-  parseAllDocuments,
-  Pair,
-  stringify,
-  YAMLMap,
-  type Scalar,
-} from 'yaml';
+  DEFAULT_SCHEMA,
+  dump,
+  FAILSAFE_SCHEMA,
+  loadAll,
+  Type,
+  types,
+  type LoadOptions,
+  type YAMLException,
+} from 'js-yaml';
+import { lineFinder, type Path } from './lines.ts';
 
-type Path = readonly (string | number)[];
+declare module 'js-yaml' {
+  export const types: Readonly<Record<'null' | 'bool' | 'merge' | 'binary', Type>>;
+  interface LoadOptions {
+    maxDepth?: number;
+    maxTotalMergeKeys?: number;
+  }
+}
+
+type Convert = (text: string, type: Literal['type']) => unknown;
 
 export interface YamlDocument {
   /** @param convert gets the text of each boolean, and of each number that is one in JSON too. `007` is always text */
-  value(convert: (text: string, type: 'number' | 'boolean') => unknown): unknown;
+  value(convert: Convert): unknown;
   readonly lineOf: (path: Path) => number;
 }
 
-type Converted = readonly [node: Scalar, type: 'number' | 'boolean'];
-
 const JSON_NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d+)?$/;
+/** As for JSON. */
+const MAX_DEPTH = 500;
 /** The limit of what aliases add to a document. A value counts with its text and about the memory of its place. */
 const MAX_EXPANSION_MIB = 64;
+const MAX_EXPANSION_BYTES = MAX_EXPANSION_MIB * 1024 * 1024;
 const BYTES_OF_VALUE = 16;
+/** Longer numbers are rarely repeated. */
+const MAX_SHARED_LENGTH = 4;
+
+/** A number or a boolean as it is written. As a key, the library takes its `toString`, if it has a `toStringTag`. */
+class Literal {
+  readonly text: string;
+  readonly type: 'number' | 'boolean';
+
+  constructor(text: string, type: Literal['type']) {
+    this.text = text;
+    this.type = type;
+  }
+
+  get [Symbol.toStringTag](): string {
+    return 'Literal';
+  }
+
+  toString(): string {
+    return this.text;
+  }
+}
+
+function optionsFor(tags: readonly string[]): LoadOptions {
+  const shared = new Map<string, Literal>();
+  const literal = (name: string, type: Literal['type'], resolve: (text: string) => boolean): Type =>
+    new Type(`tag:yaml.org,2002:${name}`, {
+      kind: 'scalar',
+      resolve,
+      construct(text: string) {
+        const made = shared.get(text) ?? new Literal(text, type);
+        if (text.length <= MAX_SHARED_LENGTH) shared.set(text, made);
+        return made;
+      },
+    });
+  const isNumber = (text: string): boolean => JSON_NUMBER.test(text);
+  const tagged = tags.flatMap((tag) =>
+    (['scalar', 'sequence', 'mapping'] as const).map(
+      (kind) => new Type(tag, { kind, construct: (value: unknown) => ({ [tag]: value ?? '' }) }),
+    ),
+  );
+  const schema = FAILSAFE_SCHEMA.extend({
+    implicit: [
+      literal('float', 'number', isNumber),
+      literal('bool', 'boolean', (text) => types.bool.resolve(text)),
+      types.null,
+      types.merge,
+    ],
+    explicit: [literal('int', 'number', isNumber), types.binary, ...tagged],
+  });
+  return { schema, maxDepth: MAX_DEPTH, maxTotalMergeKeys: MAX_EXPANSION_BYTES / BYTES_OF_VALUE / 2 };
+}
 
 /**
  * Leaves out empty documents. Throws an error with the line of a mistake, and without its text, which can be a password.
  * @param tags those that the file may have. `!tag value` is read as `{ '!tag': value }`
  */
 export function parseYaml(name: string, text: string, tags: readonly string[] = []): YamlDocument[] {
-  const lineCounter = new LineCounter();
-  const refuse = (reason: string, offset = 0): never => {
-    throw new Error(`${name} is not YAML: ${reason} at line ${lineCounter.linePos(offset).line}`);
+  const options = optionsFor(tags);
+  const lineAt = lineFinder(text, options);
+  const refuse = (reason: string, line: number): never => {
+    throw new Error(`${name} is not YAML: ${reason} at line ${line}`);
   };
-  // The library's check for repeated keys takes quadratic time.
-  const options = { uniqueKeys: false, merge: true, prettyErrors: false, lineCounter };
-  return parseAllDocuments(text.replace(/\r(?!\n)/g, '\n'), options).flatMap((document) => {
-    const problem = [...document.errors, ...document.warnings].find(
-      ({ code, pos }) => code !== 'TAG_RESOLVE_FAILED' || !tags.includes(text.slice(...pos)),
-    );
-    if (problem !== undefined) refuse(problem.message.replace(/(: | \S*["\\!]).*/s, ''), problem.pos[0]);
-    if (isScalar(document.contents) && document.contents.value === null) return [];
-    const scalars = expandAliases(document.contents, tags, refuse);
-    return {
-      value(convert) {
-        for (const [node, type] of scalars) node.value = convert(node.source ?? '', type);
-        return (document.toJS() as unknown) ?? {};
-      },
-      lineOf: (path: Path) => lineCounter.linePos(offsetOf(document.contents, path)).line,
-    };
+  let roots: unknown[] = [];
+  try {
+    roots = loadAll(text, null, options);
+  } catch (error) {
+    if (!hasMark(error)) throw error;
+    refuse(reasonOf(error), Math.min(error.mark.line + 1, text.trimEnd().split(/\r\n?|\n/).length));
+  }
+  return roots.flatMap((root, index) => {
+    if (root === null || root === undefined) return [];
+    const lineOf = (path: Path): number => lineAt([index, ...path]);
+    checkExpansion(root, text.length * BYTES_OF_VALUE, (reason, path) => refuse(reason, lineOf(path)));
+    return { value: (convert) => converted(root, convert), lineOf };
   });
 }
 
+const hasMark = (error: unknown): error is YAMLException => (error as Partial<YAMLException>).mark !== undefined;
+
+const TOO_DEEP = `it has more than ${MAX_DEPTH} levels`;
+
+function reasonOf({ reason }: YAMLException): string {
+  if (reason.includes('maxDepth')) return TOO_DEEP;
+  if (reason.startsWith('unidentified alias')) return 'a * has no anchor before it';
+  return reason === 'duplicated mapping key' ? 'Map keys must be unique' : reason.replace(/(: | \S*["!]).*/s, '');
+}
+
+/** The library does not know that YAML 1.1 has numbers such as `1_000`. */
+const WRITTEN = DEFAULT_SCHEMA.extend({
+  implicit: [new Type('!number', { kind: 'scalar', resolve: (text: string) => /^[-+]?[\d.][\w.+-]*_/.test(text) })],
+});
+
 /** Quotes what YAML 1.1 would not read as text. `{ '!reset': null }` is written as that tag. */
 export const yamlText = (value: object): string =>
-  stringify(value, { version: '1.1', lineWidth: 0, aliasDuplicateObjects: false }).replace(
+  dump(value, { schema: WRITTEN, lineWidth: -1, noRefs: true, quotingType: '"' }).replace(
     /\n +"!reset": null$/gm,
     ' !reset null',
   );
 
-/** Replaces each alias by the node of its anchor, because the library limits only their number. Returns the numbers and booleans. */
-function expandAliases(
-  root: unknown,
-  tags: readonly string[],
-  refuse: (reason: string, offset?: number) => never,
-): Converted[] {
-  const anchors = new Map<string, { readonly node: unknown; readonly bytes: number }>();
-  const scalars: Converted[] = [];
-  let [bytes, addedBytes] = [0, 0];
-  const expand = (node: unknown, isKey = false): unknown => {
-    if (isAlias(node)) {
-      const known = anchors.get(node.source) ?? refuse('a * has no anchor before it', node.range?.[0]);
-      bytes += known.bytes;
-      if ((addedBytes += known.bytes) > MAX_EXPANSION_MIB * 1024 * 1024)
-        refuse(`its aliases expand to more than ${MAX_EXPANSION_MIB} MiB`, node.range?.[0]);
-      return known.node;
+const isCollection = (node: unknown): node is Readonly<Record<string, unknown>> =>
+  typeof node === 'object' && node !== null && !(node instanceof Literal) && !(node instanceof Uint8Array);
+
+/**
+ * An alias shares the value of its anchor, so a small file can stand for a huge or an endless one.
+ * @param ownBytes what the text could count without aliases
+ */
+function checkExpansion(root: unknown, ownBytes: number, refuse: (reason: string, path: Path) => never): void {
+  const path: (string | number)[] = [];
+  let bytes = -ownBytes;
+  const visit = (node: unknown): void => {
+    bytes += BYTES_OF_VALUE + (isCollection(node) ? 0 : String(node).length);
+    if (bytes > MAX_EXPANSION_BYTES) refuse(`its aliases expand to more than ${MAX_EXPANSION_MIB} MiB`, path);
+    if (!isCollection(node)) return;
+    if (path.length > MAX_DEPTH) refuse(TOO_DEEP, path);
+    for (const key of Array.isArray(node) ? node.keys() : Object.keys(node)) {
+      if (key === '[object Object]') refuse('a key is a map: put quotes around a text that begins with {', path);
+      if (typeof key === 'string') bytes += key.length;
+      path.push(key);
+      visit(node[key]);
+      path.pop();
     }
-    const before = bytes;
-    if (isPair(node)) [node.key, node.value] = [expand(node.key, true), expand(node.value)];
-    else bytes += BYTES_OF_VALUE + (isScalar(node) ? (node.source?.length ?? 0) : 0);
-    if (isMap(node)) checkKeys(node, refuse);
-    if (isCollection(node)) node.items = node.items.map((each) => expand(each));
-    if (isScalar(node) && typeof node.value === 'number')
-      if (!isKey && JSON_NUMBER.test(node.source ?? '')) scalars.push([node, 'number']);
-      else node.value = node.source;
-    if (isScalar(node) && typeof node.value === 'boolean') scalars.push([node, 'boolean']);
-    if (!isNode(node)) return node;
-    const isTagged = node.tag !== undefined && tags.includes(node.tag);
-    const result = isTagged ? Object.assign(new YAMLMap(), { items: [new Pair(node.tag, node)] }) : node;
-    if (node.anchor !== undefined) anchors.set(node.anchor, { node: result, bytes: bytes - before });
-    return result;
   };
-  expand(root);
-  return scalars;
+  visit(root);
 }
 
-function checkKeys({ items }: YAMLMap, refuse: (reason: string, offset?: number) => never): void {
-  const keys = new Set<unknown>();
-  for (const { key } of items) {
-    if (!isScalar(key)) continue;
-    if (keys.has(key.value)) refuse('Map keys must be unique', key.range?.[0]);
-    keys.add(key.value);
-  }
-}
-
-/** Where a property starts; for one that `<<` has merged, where its object starts. */
-function offsetOf(node: unknown, [step, ...rest]: Path, offset = 0): number {
-  if (step === undefined || !isCollection(node)) return offset;
-  const pair = isMap(node) ? node.items.find(({ key }) => isScalar(key) && String(key.value) === step) : undefined;
-  const [start, next] = isMap(node) ? [pair?.key, pair?.value] : [node.get(step, true), node.get(step, true)];
-  return offsetOf(next, rest, (isNode(start) ? start : node).range?.[0]);
+/** A copy in which no two places share a value. */
+function converted(node: unknown, convert: Convert): unknown {
+  if (node instanceof Literal) return convert(node.text, node.type);
+  if (node instanceof Uint8Array) return Buffer.from(node);
+  if (Array.isArray(node)) return node.map((each) => converted(each, convert));
+  if (!isCollection(node)) return node;
+  return Object.fromEntries(Object.entries(node).map(([key, each]) => [key, converted(each, convert)]));
 }

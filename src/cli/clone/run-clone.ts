@@ -1,5 +1,5 @@
 import { join, resolve } from 'node:path';
-import { counted, isError, keepNewFilesPrivate, messageOf, shellWord } from '../../base/index.ts';
+import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
 import {
   CloneFolder,
   executeClone,
@@ -171,7 +171,6 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   const startedMs = earlier?.startedMs ?? environment.clock.elapsed();
   const count = (earlier?.count ?? 0) + 1;
   const pass = { ...transferOptions(run, 'Copied'), isLastPass: count === MAX_PASSES };
-  if (summary.acls > 0) keepNewFilesPrivate();
   let cloned: Cloned;
   try {
     cloned = await executeClone(source.client, plan, folder, environment, pass);

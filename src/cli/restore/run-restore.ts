@@ -2,8 +2,7 @@ import {
   diskFileSystem as fs,
   holdProcess,
   isError,
-  keepNewFilesPrivate,
-  makeDurableDirectory,
+  makeDataFolder,
   systemClock as clock,
   systemRandom as random,
   shellWord,
@@ -32,7 +31,7 @@ import {
   refuseRemoteStorage,
   type StartOptions,
 } from '../../launch/index.ts';
-import { diskNameProblem, EMPTY_FOLDER_NAMES, keepOutOfGit, UNFINISHED_RESTORE } from '../../storage/index.ts';
+import { diskNameProblem, EMPTY_FOLDER_NAMES, UNFINISHED_RESTORE } from '../../storage/index.ts';
 
 const EXIT = { failed: 1, misused: 2 } as const;
 
@@ -115,7 +114,6 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   refuseUsedFolder(target.folder);
   const nodes = nodesOf(target, brokers);
   const hasAcls = plan.snapshot?.metadata.some(({ type }) => type === 'AccessControlEntryRecord') === true;
-  if (hasAcls) keepNewFilesPrivate();
   // A file or --config may have the authorizer.
   const guards = hasAcls && (options.properties ?? options.config) === undefined ? ' --secure --acls' : '';
   const clusterId = await fillFolder(target.folder, () =>
@@ -131,8 +129,7 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
 async function fillFolder(folder: string, write: () => Promise<string>): Promise<string> {
   const marker = `${folder}/${UNFINISHED_RESTORE}`;
   let clusterId: string;
-  const isNew = fs.info(folder) === undefined;
-  makeDurableDirectory(fs, folder);
+  makeDataFolder(fs, folder);
   try {
     fs.open(marker, { create: true }).close();
     fs.syncDirectory(folder);
@@ -142,7 +139,6 @@ async function fillFolder(folder: string, write: () => Promise<string>): Promise
     fs.remove(marker);
     throw error;
   }
-  if (isNew) keepOutOfGit(fs, folder);
   fs.remove(marker);
   fs.syncDirectory(folder);
   return clusterId;

@@ -138,8 +138,14 @@ export class Producer {
     );
   }
 
-  /** Appends records and resolves to their offsets. Rejects with the first error, which does not stop the producer. */
-  async send(records: readonly ProducerRecord[]): Promise<PartitionOffset[]> {
+  /**
+   * Appends records and resolves to their offsets. Rejects with the first error, which does not stop the producer.
+   * @param explain gets that error and the index of its record, and returns the error to reject with
+   */
+  async send(
+    records: readonly ProducerRecord[],
+    explain?: (error: Error, at: number) => Error,
+  ): Promise<PartitionOffset[]> {
     for (const topic of new Set(records.map(({ topic }) => topic))) await this.open(topic);
     const places = new Array<PartitionOffset>(records.length);
     const errors: Error[] = [];
@@ -149,8 +155,8 @@ export class Producer {
         places[at] = place;
         open--;
       },
-      failed: (error) => {
-        errors.push(error);
+      failed: (error, at) => {
+        if (errors.length === 0) errors.push(explain?.(error, at) ?? error);
         open--;
       },
     };

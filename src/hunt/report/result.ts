@@ -1,6 +1,5 @@
 /** The end of a hunt, as text, exit code and JUnit XML. */
-import { dirname, resolve } from 'node:path';
-import { diskFileSystem, printable } from '../../base/index.ts';
+import { printable } from '../../base/index.ts';
 import { junitXml } from '../../observing/index.ts';
 
 export const EXIT_CODES = { clean: 0, inconclusive: 1, found: 3 } as const;
@@ -22,11 +21,6 @@ export const found = (headline: string, lines: readonly string[]): Result => ({
   headline: `FOUND: ${headline}.`,
   lines,
 });
-
-export function writeFile(path: string, text: string): void {
-  diskFileSystem.makeDirectory(dirname(resolve(path)));
-  diskFileSystem.replaceFile(resolve(path), text);
-}
 
 export const textOf = ({ headline, lines }: Result): string => [headline, ...lines].map(printable).join('\n');
 

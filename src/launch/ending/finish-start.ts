@@ -1,11 +1,12 @@
 /** The steps that follow every runner: contents, HTTP proxy, console, ready message and warnings. */
+import { join } from 'node:path';
 import { diskFileSystem, systemClock, type Logger } from '../../base/index.ts';
 import type { Broker } from '../../broker/index.ts';
 import type { OpenConsole } from '../../tools/console/index.ts';
 import { untilKnown, type MetadataImage } from '../../metadata/index.ts';
 import { CRASHED_LEADER_WAIT_MS, isWithheldWithoutLeader } from '../../replication/index.ts';
 import { unreachable } from '../../server/index.ts';
-import { keepOutOfGit } from '../../storage/index.ts';
+import { UNFINISHED_CONTENTS, unfinishedContentsWarning } from '../../storage/index.ts';
 import { followController, writeImageState } from '../container/image-state.ts';
 import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
@@ -13,7 +14,6 @@ import type { Host, InitialContents, Running, RunningBrokers } from '../running.
 import type { StartPlan } from '../start-plan.ts';
 import { firstFolderOnDisk } from '../plan/plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
-import { protectOwnFolders } from './private-data.ts';
 import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
 import { proxyEndpointOf, proxyLines, startProxy } from './start-proxy.ts';
@@ -32,9 +32,6 @@ export async function finishStart(
 ): Promise<OpenConsole | undefined> {
   const { settings, container } = plan;
   const { logger, stopping, startedMs } = host;
-  if (container === undefined && supervisor === undefined)
-    for (const folder of plan.newFolders) keepOutOfGit(plan.fs, folder);
-  protectOwnFolders(plan);
   if (!('brokers' in running)) {
     process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);
@@ -115,6 +112,11 @@ async function loadContents(
   { testKit, stopping, logger }: Host,
 ): Promise<void> {
   const { topics = [], users = [], isOfCluster = false } = plan.container?.contents ?? {};
+  const folder = firstFolderOnDisk(plan);
+  // With contents or the test kit, the load itself reads the mark.
+  const mark =
+    folder && sources.length === 0 && plan.options.control === undefined && join(folder, UNFINISHED_CONTENTS);
+  if (mark && plan.fs.info(mark) !== undefined) logger.warn(unfinishedContentsWarning(mark));
   if (sources.length + topics.length + users.length === 0) return;
   const loading = Promise.resolve(running.contentsTarget()).then(async (target) => {
     if (sources.length > 0 && comparesInternalLogs(target.image())) {
@@ -122,7 +124,6 @@ async function loadContents(
       await untilKnown(systemClock, hasEnded, CRASHED_LEADER_WAIT_MS);
       if (stopping.isRequested) return;
     }
-    const folder = firstFolderOnDisk(plan);
     await testKit.loadContents(target, { sources, folder, topics, users, isOfCluster }, logger);
   });
   // The next start would take half of a file's contents for complete.

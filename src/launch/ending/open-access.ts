@@ -15,7 +15,7 @@ import type { ControlEndpoint, StartOptions } from '../plan/start-options.ts';
 export function openControlApi(control: ControlEndpoint | undefined, settings: NodeSettings): string[] {
   if (control === undefined || !hasSecurity(settings)) return [];
   const who = control.token === undefined ? 'on this machine' : 'with its token';
-  return [`The control API needs no TLS and no password: every program ${who} can read and change all data through it`];
+  return [`The control API needs no password: every program ${who} can read and change all data through it`];
 }
 
 /** Whether the node has TLS, SASL or an authorizer for its clients, so that users expect no open way in. */

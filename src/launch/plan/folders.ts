@@ -1,5 +1,6 @@
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
-import { diskFileSystem, isFileError, makeDurableDirectory, type FileSystem } from '../../base/index.ts';
+import { diskFileSystem, isFileError, makeDataFolder, type FileSystem } from '../../base/index.ts';
+import { storeFormerGuards } from '../../broker/index.ts';
 import { oneFolder, splitList, type BrokerConfig } from '../../config/index.ts';
 import { agreedVoters, METADATA_FOLDER } from '../../metadata/index.ts';
 import { identityOf, LogDirectoryError, ownNamesIn } from '../../storage/index.ts';
@@ -38,7 +39,7 @@ const META_PROPERTIES = 'meta.properties';
  */
 export function clusterFolders(fs: FileSystem, folder: string, count: number): ClusterFolders {
   refuseParentOfVoters(fs, folder);
-  makeDurableDirectory(fs, folder);
+  makeDataFolder(fs, folder);
   if (isSingleNode(fs, folder)) adoptSingleNode(fs, folder);
   for (const path of pathsOf(newClusterFolders(folder, count))) refuseFile(fs, path);
   // Any broker shows the ids, also if the folder of the first one was lost.
@@ -215,9 +216,11 @@ function adoptSingleNode(fs: FileSystem, folder: string): void {
   try {
     const [controller, first] = [join(folder, CONTROLLER), join(folder, brokerFolder(1))];
     const metadata = join(folder, METADATA_FOLDER);
-    makeDurableDirectory(fs, first);
+    // The broker will find no metadata in its folder.
+    storeFormerGuards(fs, folder);
+    makeDataFolder(fs, first);
     if (fs.info(metadata) !== undefined) {
-      makeDurableDirectory(fs, controller);
+      makeDataFolder(fs, controller);
       fs.rename(metadata, join(controller, METADATA_FOLDER));
       fs.syncDirectory(controller);
     }

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { makeDurableDirectory, randomUuid, runSteps, type Clock, type Random } from '../../base/index.ts';
+import { makeDataFolder, randomUuid, runSteps, type Clock, type Random } from '../../base/index.ts';
 import { checkMetaProperties, identityOf, strayDirectoryName } from '../../storage/index.ts';
 import { CANDIDATE_FOLDER } from '../candidate-folder.ts';
 import { METADATA_VERSION } from '../features.ts';
@@ -29,7 +29,7 @@ export function executeRebuild(
     const unique = Buffer.from(randomUuid(random), 'base64url').toString('hex');
     return join(path, strayDirectoryName({ topic: METADATA_TOPIC, partition: 0 }, unique));
   };
-  makeDurableDirectory(fs, path);
+  makeDataFolder(fs, path);
   const lock = fs.lock(path);
   try {
     const [log, prepared] = [join(path, METADATA_FOLDER), strayPath()];

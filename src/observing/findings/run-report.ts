@@ -1,6 +1,6 @@
 /** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
-import { dirname, resolve } from 'node:path';
-import { diskFileSystem } from '../../base/index.ts';
+import { resolve } from 'node:path';
+import { diskFileSystem, writeReport } from '../../base/index.ts';
 import type { FindingFlags, ReportFindings, TestBrokerReport } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { listFindings, summariseFindings } from './describing.ts';
@@ -36,9 +36,8 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
   const allow = allowedKinds({ allow: (flags.allowFindings ?? []) as readonly FindingKind[] });
   const path = flags.findingsJunit && resolve(flags.findingsJunit);
   if (path) {
-    diskFileSystem.makeDirectory(dirname(path));
     // The report of an earlier run must not stand for one that is killed.
-    diskFileSystem.replaceFile(path, '');
+    writeReport(path, '');
     diskFileSystem.remove(path);
   }
   const doubts = new Report();
@@ -62,7 +61,7 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
     await print('', found);
     if (flags.findingKindsFile !== undefined)
       diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
-    if (path) diskFileSystem.replaceFile(path, findingsXml(archive.report.findings, allow));
+    if (path) writeReport(path, findingsXml(archive.report.findings, allow));
     return code === 0 && found.length > 0 && flags.failOnFindings === true ? EXIT_FINDINGS : code;
   };
 }

@@ -48,6 +48,8 @@ export class Client {
   disturbedAtMs = -Infinity;
   /** Its last request or response of `LOOKUPS`. */
   lookedUpMs = 0;
+  /** Its last OffsetFetch request or response. */
+  askedMs = 0;
   /** Its last ListOffsets request or response. */
   listedMs = 0;
 
@@ -90,6 +92,7 @@ export class Client {
 
   noteLookup({ api }: Exchange): void {
     if (LOOKUPS.has(api.apiKey)) this.lookedUpMs = systemClock.elapsed();
+    if (api.apiKey === OffsetFetch.request.apiKey) this.askedMs = this.lookedUpMs;
     if (api.apiKey === ListOffsets.request.apiKey) this.listedMs = this.lookedUpMs;
   }
 

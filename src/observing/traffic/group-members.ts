@@ -31,6 +31,8 @@ export interface Member {
   isWaiting: boolean;
   /** When it got its first assignment, by `systemClock.elapsed`; undefined if that was not seen. */
   firstAssignedMs?: number;
+  /** The same for its last assignment. */
+  lastAssignedMs?: number;
 }
 
 /** Includes what members that have left have shown. */
@@ -112,7 +114,9 @@ export class GroupMembers {
         this.#groupOf(groupId).assignedMs = systemClock.elapsed();
         // The first response of the consumer protocol can have an assignment without partitions.
         const { topicPartitions } = assignment as { readonly topicPartitions?: readonly unknown[] };
-        if (member?.joined !== undefined && topicPartitions?.length !== 0) member.firstAssignedMs ??= request.arrivedMs;
+        if (member?.joined === undefined || topicPartitions?.length === 0) return;
+        member.firstAssignedMs ??= request.arrivedMs;
+        member.lastAssignedMs = request.arrivedMs;
       },
       ended: (isDelivered) => {
         if (member?.last !== request) return;

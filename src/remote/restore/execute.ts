@@ -1,4 +1,4 @@
-import { isFileError, makeDurableDirectory, randomUuid } from '../../base/index.ts';
+import { isFileError, makeDataFolder, randomUuid } from '../../base/index.ts';
 import { writeFirstLog } from '../../metadata/rebuild/index.ts';
 import {
   appendRecord,
@@ -55,7 +55,7 @@ export async function executeRestore(plan: RestorePlan, target: RestoreTarget): 
   // All replicas get the same bytes.
   const content = { plan, topics, clusterId, now: clock.now() };
   const directories = new Map(brokers.map((broker) => [broker.nodeId, writeBroker(broker, content, target)]));
-  makeDurableDirectory(fs, controller.folder);
+  makeDataFolder(fs, controller.folder);
   checkMetaProperties(fs, random, controller.folder, { nodeId: controller.nodeId, clusterId });
   const metadataTopicId = topics.find(({ name }) => name === REMOTE_METADATA_TOPIC)?.id ?? '';
   await takeOver?.({ clusterId, metadataTopicId });

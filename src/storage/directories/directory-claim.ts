@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import {
   isFileError,
-  makeDurableDirectory,
+  makeDataFolder,
   type DirectoryLock,
   type FileSystem,
   type Logger,
@@ -27,8 +27,8 @@ export function claimDirectory(
 ): DirectoryClaim {
   let lock: DirectoryLock | undefined;
   try {
-    if (fs.info(path) === undefined) makeDurableDirectory(fs, path);
-    else refuseForeignLock(fs, path);
+    makeDataFolder(fs, path);
+    refuseForeignLock(fs, path);
     lock = fs.lock(path);
     if (lock.warning !== undefined) logger.warn(lock.warning);
     return { meta: checkMetaProperties(fs, random, path, expected), release: lock.release.bind(lock) };

@@ -11,6 +11,13 @@ export const UNFINISHED_REPAIR = 'ottla-repair.unfinished';
 /** `ottla restore` keeps this file until the folder is complete. A partly written folder could start as an empty cluster. */
 export const UNFINISHED_RESTORE = 'ottla-restore.unfinished';
 
+/** A start keeps this file while it loads contents. */
+export const UNFINISHED_CONTENTS = 'ottla-contents.unfinished';
+
+/** For a start that cannot complete the load. */
+export const unfinishedContentsWarning = (path: string): string =>
+  `an earlier start ended while it loaded its contents, so a part of them may be missing: start with the same contents to load the rest, or delete ${path}`;
+
 /** A clone or restore takes a folder with only these for empty. The root of a new volume has the first, and a start writes the second. */
 export const EMPTY_FOLDER_NAMES: ReadonlySet<string> = new Set(['lost+found', '.gitignore']);
 

@@ -1,6 +1,7 @@
 /** `ottla start --control`: a test broker or cluster with an HTTP API. */
 import { systemClock, systemRandom } from '../../base/index.ts';
 import { HttpListener } from '../../adapters/http/index.ts';
+import { likeBroker } from '../../broker/index.ts';
 import type { ControlEndpoint, ControlledPlan, RunningBrokers } from '../../launch/index.ts';
 import { imitationConfigs, ListenError } from '../../server/index.ts';
 import { registryConfigs } from '../../services/registry/index.ts';
@@ -78,9 +79,15 @@ async function withControl(
   const snapshotIdBase = SNAPSHOT_IDS + systemRandom.below(SNAPSHOT_IDS);
   const onTest = (name: string): void => void (kit.traffic.namedTest = name);
   const options = { token, logger: settings.logger, pendingWarnings, brokers, snapshotIdBase, onTest };
+  const { hasTls, hasUsers, allowsPlainPasswords = false } = likeBroker(nodes.first.settings.config);
+  const offersTls = token !== undefined && hasTls;
+  const tls = offersTls ? nodes.current.forConsole.security({ ...listener, hasTls: true, hasUsers: false }) : undefined;
   const http = new HttpListener({
     name: 'the control API',
-    listener,
+    listener: { ...listener, allowsPlainPasswords },
+    security: tls && { ...tls, isTlsOptional: true },
+    // A broker without TLS and SASL gives all rights to everyone, also without the token.
+    takesSecrets: () => hasTls || hasUsers,
     maxConnections: MAX_CONNECTIONS,
     keepsAlive: true,
     timeoutMs: TIMEOUT_MS,

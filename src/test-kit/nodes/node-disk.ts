@@ -1,5 +1,6 @@
 import {
   copyTree,
+  makeDataFolder,
   diskFileSystem,
   inside,
   MemoryFileSystem,
@@ -77,6 +78,6 @@ const savedNamesIn = ({ files, path }: Place): string[] =>
   ownNamesIn(files, path).filter((name) => name !== 'remote-storage-origin');
 
 function copyLogDirectory(from: Place, to: Place): void {
-  to.files.makeDirectory(to.path);
+  makeDataFolder(to.files, to.path);
   for (const name of savedNamesIn(from)) copyTree(inside(from, name), inside(to, name));
 }

@@ -14,6 +14,7 @@ import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
+import { noteLogEnds } from '../access/replicating.ts';
 import { checkWaitOptions } from '../access/waiting.ts';
 import { missingOutput, obstacles } from '../waits/obstacles.ts';
 import { describeMatch } from './describing.ts';
@@ -44,7 +45,14 @@ export function recordMethods(kit: Kit): RecordMethods {
   const { nodes: target, activity, traffic, earlierTransactions } = kit;
   const [{ emptyReads }, { logger }] = [traffic, target.settings];
   const readerOf = (topic: string): TopicReader =>
-    new TopicReader(topic, () => untilMarkersAreWritten(target, activity, topic));
+    new TopicReader(topic, async () => {
+      const unreplicated = noteLogEnds(target, [topic]);
+      if (unreplicated() !== undefined) await activity.untilDone(async () => unreplicated());
+      await untilMarkersAreWritten(target, activity, topic);
+      // The test has cut off a follower, and may want to see what a consumer sees then.
+      const problem = unreplicated();
+      if (problem !== undefined) warn(logger, problem);
+    });
   /**
    * A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to.
    * @param needsAll whether further records could change the verdict of the test

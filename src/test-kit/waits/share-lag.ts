@@ -1,5 +1,6 @@
 import { byPartition, partitionName, shareOffsets, type GroupDescription } from '../../client/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
+import type { Unreplicated } from '../access/replicating.ts';
 import type { Kit } from '../assembly/kit.ts';
 
 /** Describes what a share group has not yet accepted or given up; undefined if there is nothing. */
@@ -7,14 +8,20 @@ export async function shareLag(
   { nodes, traffic }: Kit,
   { groupId, members }: GroupDescription,
   given: readonly string[] | undefined,
+  unreplicated: Unreplicated,
 ): Promise<string | undefined> {
   const missing = given?.find((topic) => nodes.image().topics.byName(topic) === undefined);
   if (missing !== undefined) return `topic ${missing} does not exist`;
-  const stored = await shareOffsets(nodes.client, groupId);
+  // The lag counts only what is readable when it is asked for.
+  const wasReplicated = unreplicated() === undefined;
+  let stored = await shareOffsets(nodes.client, groupId);
   const subscribed = [...members.flatMap(({ topics }) => topics), ...traffic.account.members.topicsOf(groupId)];
   const topics = new Set(given ?? [...stored.map(({ topic }) => topic), ...subscribed]);
   const partitions = [...topics].flatMap((topic) => partitionsOfTopic(nodes, topic));
   if (partitions.length === 0) return `group ${groupId} subscribes to no existing topic`;
+  const problem = unreplicated(topics);
+  if (problem !== undefined) return problem;
+  if (!wasReplicated) stored = await shareOffsets(nodes.client, groupId);
   const storedOf = byPartition(stored);
   const positions = partitions
     .filter((each) => storedOf(each)?.lag !== 0)

@@ -7,8 +7,7 @@ import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedP
 
 /** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
 const IDLE_MS = 2_000;
-/** With the consumer protocol, a long poll of the Java client 3.9 sleeps up to 5 s before each of its two requests for the offsets of its assignment. */
-const ASLEEP_MS = 5_000 + IDLE_MS;
+/** Unless the test gives a longer timeout. */
 const MAX_WAIT_MS = 15_000;
 
 interface StartingMember {
@@ -28,7 +27,7 @@ export const ownsAllPartitions = (kit: Kit, group: GroupDescription): boolean =>
  * Resolves when no member is still looking for its first offsets. With `auto.offset.reset=latest`, such a member would miss a record that
  * is produced now. It only warns of a member that takes no step, because a paused one looks the same.
  */
-export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promise<void> {
+export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeoutMs: number): Promise<void> {
   let unknown: readonly TopicPartition[] = [];
   let missing: readonly string[] = [];
   const check = async (): Promise<true | undefined> => {
@@ -40,7 +39,7 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
     const starting = await startingMembers(kit, group);
     unknown = starting.flatMap((member) => member.unknown);
     missing = missingSubscriptions(kit, group);
-    return starting.every((member) => isIdle(kit, groupId, member)) || undefined;
+    return starting.every((member) => isIdle(kit, groupId, member, group.type === 'share')) || undefined;
   };
   const { logger } = kit.nodes.settings;
   const mayMiss = (what: string): void =>
@@ -49,7 +48,7 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
     unknown.length === 0 ? 'it is rebalancing again' : `no member has fetched ${listedPartitions(unknown)}`;
   try {
     await kit.activity.until(check, {
-      timeout: MAX_WAIT_MS,
+      timeout: Math.max(timeoutMs, MAX_WAIT_MS),
       missing: () => `group ${groupId} is not ready: ${problem()}`,
     });
   } catch (error) {
@@ -60,13 +59,20 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string): Promis
   if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
 }
 
-function isIdle({ traffic }: Kit, groupId: string, { memberId, needsLookup }: StartingMember): boolean {
+function isIdle(
+  { traffic }: Kit,
+  groupId: string,
+  { memberId, needsLookup }: StartingMember,
+  isShare: boolean,
+): boolean {
   const { members } = traffic.account;
   const member = members.get(groupId, memberId);
   const assignedMs = members.assignedMs(groupId);
-  const { lookedUpMs = 0, listedMs = 0 } = member?.last.client ?? {};
-  const mayBeAsleep = needsLookup && member?.last.api === 'ConsumerGroupHeartbeat' && listedMs < assignedMs;
-  return systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= (mayBeAsleep ? ASLEEP_MS : IDLE_MS);
+  const { lookedUpMs = 0, listedMs = 0, askedMs = 0, disturbedRequests = 0, library } = member?.last.client ?? {};
+  // A paused member asks for its offsets too, and with the Java client for the end of its partitions. One that has not is only slow.
+  const lastLookupMs = library === 'java' ? listedMs : Math.max(askedMs, listedMs);
+  const isSlow = disturbedRequests > 0 || lastLookupMs < (member?.lastAssignedMs ?? 0);
+  return !(needsLookup && isSlow && !isShare) && systemClock.elapsed() - Math.max(assignedMs, lookedUpMs) >= IDLE_MS;
 }
 
 /** The members that have not shown where they begin. A committed offset does not show it: by default, Platformatic's client ignores it. */

@@ -76,7 +76,8 @@ async function waitForGroup(
     },
   );
   // A timeout of 0 asks for one look at the group.
-  if (stable.length > 0 && milliseconds(timeout ?? 1) > 0) await untilMembersHaveStarted(kit, groupId);
+  const timeoutMs = milliseconds(timeout ?? 1);
+  if (stable.length > 0 && timeoutMs > 0) await untilMembersHaveStarted(kit, groupId, timeoutMs);
   return stable;
 }
 

@@ -2,6 +2,7 @@ import { byPartition, partitionName, type GroupDescription, type PartitionOffset
 import { checkType, checkValues } from '../../services/input/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
+import { noteLogEnds, type Unreplicated } from '../access/replicating.ts';
 import type { WaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
@@ -33,11 +34,13 @@ export async function waitForZeroLag(
   checkValues('topics', topics ?? [], ['string']);
   if (topics?.length === 0) throw new Error('topics is an empty list');
   let progress: Progress;
+  let unreplicated: Unreplicated | undefined;
   let markers: Promise<void> | undefined;
   const wait = kit.activity.until(
     async () => {
+      unreplicated ??= noteLogEnds(kit.nodes, topics ?? [...kit.nodes.image().topics].map(({ name }) => name));
       await (markers ??= untilMarkersAreWritten(kit.nodes, kit.activity));
-      progress = await progressOf(kit, groupId, topics);
+      progress = await progressOf(kit, groupId, topics, unreplicated);
       if (progress.problem !== undefined) return undefined;
       if (progress.positions.length === 0) return true;
       return (await unreadRecords(kit.nodes, progress.positions, true)).length === 0 ? true : undefined;
@@ -55,10 +58,16 @@ export async function waitForZeroLag(
   await withCheckedNames(kit, { group: groupId, topics }, wait);
 }
 
-async function progressOf(kit: Kit, groupId: string, given: readonly string[] | undefined): Promise<Progress> {
+async function progressOf(
+  kit: Kit,
+  groupId: string,
+  given: readonly string[] | undefined,
+  unreplicated: Unreplicated,
+): Promise<Progress> {
   const { nodes } = kit;
   const group = await describeGroup(nodes, groupId);
-  if (group?.type === 'share') return { group, positions: [], problem: await shareLag(kit, group, given) };
+  if (group?.type === 'share')
+    return { group, positions: [], problem: await shareLag(kit, group, given, unreplicated) };
   const committed = await offsetsOfGroup(nodes, groupId);
   const topics = new Set(given ?? [...committed.map(({ topic }) => topic), ...subscriptionOf(kit, group)]);
   const committedOf = byPartition(committed);
@@ -71,7 +80,7 @@ async function progressOf(kit: Kit, groupId: string, given: readonly string[] | 
   return {
     group,
     positions,
-    problem: positions.length > 0 ? undefined : `group ${groupId} has committed nothing: ${why}`,
+    problem: positions.length > 0 ? unreplicated(topics) : `group ${groupId} has committed nothing: ${why}`,
   };
 }
 

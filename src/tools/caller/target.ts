@@ -9,6 +9,8 @@ export interface Target {
   readonly properties: Properties;
   /** The SASL mechanisms with which users sign in; undefined if the properties suffice. */
   readonly mechanisms: readonly string[] | undefined;
+  /** Whether other machines may send their passwords without TLS, because the clients of the cluster do so too. */
+  readonly allowsPlainPasswords?: boolean;
   /** The brokers of this process. They are reached without sockets, so faults and recordings do not apply. */
   readonly local?: {
     readonly brokers: () => readonly LocalBroker[];
@@ -41,3 +43,6 @@ export interface Identity {
   readonly token?: string;
   readonly address: string;
 }
+
+export const takesSecrets = ({ mechanisms, allowsPlainPasswords }: Target): boolean =>
+  mechanisms !== undefined && allowsPlainPasswords !== true;

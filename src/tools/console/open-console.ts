@@ -1,5 +1,6 @@
 import { systemClock, type Logger } from '../../base/index.ts';
 import { formatUrl, HttpListener, type HttpAddress, type HttpSecurity } from '../../adapters/http/index.ts';
+import { takesSecrets } from '../caller/index.ts';
 import type { ConsoleApp } from './server/console-app.ts';
 import type { ConsoleTarget } from './target.ts';
 
@@ -31,6 +32,7 @@ export async function openConsole(options: ConsoleOptions): Promise<OpenConsole>
     name: 'the console',
     listener: { host, port, allowedOrigins },
     security: { secure, signIn: undefined },
+    takesSecrets: () => takesSecrets(target()),
     maxConnections: MAX_CONNECTIONS,
     keepsAlive: true,
     timeoutMs: TIMEOUT_MS,

@@ -1,7 +1,7 @@
 /** The console of brokers that this process runs or has started. */
 import { listenerForHttp, type Broker, type NodeSettings } from '../../broker/index.ts';
 import { listenerProtocol } from '../../config/index.ts';
-import { formatAddress, formatUrl, type HttpEndpoint } from '../../adapters/http/index.ts';
+import { formatAddress, formatUrl, sendsPlainPasswords, type HttpEndpoint } from '../../adapters/http/index.ts';
 import type { ConsoleTarget } from './target.ts';
 
 const WITH_PASSWORD = ['PLAIN', 'SCRAM-SHA-512', 'SCRAM-SHA-256'];
@@ -56,6 +56,7 @@ export function ownTarget({ settings, brokers, registryPort, local, ...others }:
   return {
     properties,
     mechanisms: protocol.startsWith('SASL') ? WITH_PASSWORD.filter((name) => enabled.includes(name)) : undefined,
+    allowsPlainPasswords: sendsPlainPasswords(protocol, enabled),
     registry:
       schemaRegistry && registryPort !== undefined
         ? { url: formatUrl({ ...schemaRegistry, port: registryPort }), isOwn: true }

@@ -1,5 +1,6 @@
 import { systemClock, type Clock, type Logger } from '../../base/index.ts';
 import { formatUrl, HttpListener, type HttpAddress, type HttpSecurity } from '../../adapters/http/index.ts';
+import { takesSecrets } from '../caller/index.ts';
 import type { Target } from '../caller/index.ts';
 import type { ProxyApp } from './server/proxy-app.ts';
 
@@ -37,6 +38,7 @@ export async function openProxy(options: ProxyOptions): Promise<OpenProxy> {
     name: 'the HTTP proxy',
     listener: { host, port, allowedOrigins },
     security: { secure, signIn: undefined },
+    takesSecrets: () => takesSecrets(target()),
     maxConnections: MAX_CONNECTIONS,
     keepsAlive: true,
     timeoutMs: TIMEOUT_MS,

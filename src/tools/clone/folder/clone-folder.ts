@@ -1,13 +1,8 @@
 import { dirname, join } from 'node:path';
-import { isFileError, makeDurableDirectory, type DirectoryLock, type FileSystem } from '../../../base/index.ts';
+import { isFileError, makeDataFolder, type DirectoryLock, type FileSystem } from '../../../base/index.ts';
 import { hasCandidateFolder, metadataEndOffset } from '../../../metadata/index.ts';
 import type { FolderServices, NewFolders, NodeFolder } from '../../../remote/new-cluster/index.ts';
-import {
-  EMPTY_FOLDER_NAMES,
-  keepOutOfGit,
-  parsePartitionDirectoryName,
-  UNFINISHED_CLONE,
-} from '../../../storage/index.ts';
+import { EMPTY_FOLDER_NAMES, parsePartitionDirectoryName, UNFINISHED_CLONE } from '../../../storage/index.ts';
 import { storedBatches } from '../../../storage/inspection/index.ts';
 import type { RecordBatch } from '../../../wire/records/index.ts';
 import { CloneError } from '../clone-error.ts';
@@ -91,9 +86,8 @@ export class CloneFolder {
   /** From now on, no broker starts from the folder. */
   markUnfinished(progress: CloneProgress): void {
     const { fs } = this;
-    const isNew = fs.info(this.path) === undefined;
     for (const folder of this.#folders) {
-      makeDurableDirectory(fs, folder);
+      makeDataFolder(fs, folder);
       this.#lock(folder);
       if (folder === this.path && this.earlier === undefined) this.#refuseContent();
       fs.replaceFile(join(folder, UNFINISHED_CLONE), 'Run the same `ottla clone --execute` again.\n');
@@ -101,7 +95,6 @@ export class CloneFolder {
       if (folder === this.path && this.earlier === undefined) this.save(progress);
     }
     this.save({ ...progress, finished: undefined });
-    if (isNew) keepOutOfGit(fs, this.path);
   }
 
   markFinished(progress: CloneProgress): void {

@@ -22,15 +22,20 @@ import {
 import { readFile } from '../../../services/input/index.ts';
 import { isRecordFile } from './contents-input.ts';
 
+export interface PlacedRecord extends RecordToAppend {
+  /** Its line in a file, or its number in a list. */
+  readonly place: number;
+}
+
 /** Converts the records that contents have for a topic to bytes, in steps. Throws an error that has the place of an invalid one. */
 export async function* recordsInSteps(
   target: Target,
   topic: string,
   given: readonly RecordToProduce[] | RecordFile,
   onWarning: (text: string) => void,
-): AsyncGenerator<RecordToAppend[]> {
+): AsyncGenerator<PlacedRecord[]> {
   if (isRecordFile(given)) yield* readRecordFile(target, topic, given, onWarning);
-  else yield await encodeRecords(target, topic, given);
+  else yield (await encodeRecords(target, topic, given)).map((record, at) => Object.assign(record, { place: at + 1 }));
 }
 
 export async function recordsOf(...args: Parameters<typeof recordsInSteps>): Promise<RecordToAppend[]> {
@@ -44,7 +49,7 @@ async function* readRecordFile(
   topic: string,
   { file, schema, keySchema }: RecordFile,
   onWarning: (text: string) => void,
-): AsyncGenerator<RecordToAppend[]> {
+): AsyncGenerator<PlacedRecord[]> {
   const content = readFile(file);
   const schemas = new Schemas(
     async () => registryOf(target),
@@ -64,7 +69,7 @@ async function* readRecordFile(
         ? bytes
         : (parts.value.encode?.(json ?? jsonIn(bytes), bytes) ?? (kind === 'json' ? compactJson(bytes) : bytes));
     for await (const items of itemsOfFile(file, content)) {
-      const records: RecordToAppend[] = [];
+      const records: PlacedRecord[] = [];
       for (const item of items) {
         line = item.line;
         if (count++ === 0 && !/\.txt$/i.test(file)) stray = strayFieldsOf(item.bytes);
@@ -74,6 +79,7 @@ async function* readRecordFile(
             ? await readJsonRecord(item.bytes, schemas, parts, item.json)
             : { key: null, value: valueOf(item), isCopy: false };
         records.push({
+          place: item.line,
           key: key ?? null,
           value,
           headers: headers ?? [],

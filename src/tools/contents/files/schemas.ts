@@ -89,28 +89,31 @@ export function unlessMissing(error: unknown): undefined {
 export const levelAt = async (registry: RegistryClient, path: string): Promise<string | undefined> =>
   (await registry.request<{ compatibilityLevel?: string }>('GET', path).catch(unlessMissing))?.compatibilityLevel;
 
-/** Registers the subjects that do not exist. */
-export async function addSchemas(target: Target, wanted: ReadonlyMap<string, Subject>, undo: Undo): Promise<void> {
-  const subjects = new Map(wanted);
-  if (subjects.size === 0) return;
+/** Also the deleted ones. */
+export const existingSubjects = async (target: Target): Promise<Set<string>> =>
+  new Set(await registryOf(target).request<string[]>('GET', '/subjects?subjectPrefix=:*:&deleted=true'));
+
+/** Registers the versions that the subject lacks. */
+export async function addSubject(
+  target: Target,
+  subject: string,
+  { versions, compatibility }: Subject,
+  undo: Undo,
+): Promise<void> {
   const registry = registryOf(target);
-  for (const existing of await registry.request<string[]>('GET', '/subjects?subjectPrefix=:*:&deleted=true'))
-    subjects.delete(existing);
-  for (const [subject, { versions, compatibility }] of subjects) {
-    const path = subjectPath(subject);
-    if (compatibility !== undefined && (await levelAt(registry, configPath(subject))) === undefined) {
-      await registry.request('PUT', configPath(subject), { compatibility });
-      // The deletion of a subject has removed its level too.
-      undo.push(() => registry.request('DELETE', configPath(subject)).catch(unlessMissing));
-    }
-    for (const version of versions) {
-      await registry.request('POST', `${path}/versions`, version).catch((cause: unknown) => {
-        throw new Error(`the ${version.schemaType} schema of ${subject}: ${(cause as Error).message}`, { cause });
-      });
-      if (version === versions[0])
-        undo.push(() =>
-          registry.request('DELETE', path).then(() => registry.request('DELETE', `${path}?permanent=true`)),
-        );
-    }
+  const path = subjectPath(subject);
+  if (compatibility !== undefined && (await levelAt(registry, configPath(subject))) === undefined) {
+    await registry.request('PUT', configPath(subject), { compatibility });
+    // The deletion of a subject has removed its level too.
+    undo.push(() => registry.request('DELETE', configPath(subject)).catch(unlessMissing));
+  }
+  for (const version of versions) {
+    await registry.request('POST', `${path}/versions`, version).catch((cause: unknown) => {
+      throw new Error(`the ${version.schemaType} schema of ${subject}: ${(cause as Error).message}`, { cause });
+    });
+    if (version === versions[0])
+      undo.push(() =>
+        registry.request('DELETE', path).then(() => registry.request('DELETE', `${path}?permanent=true`)),
+      );
   }
 }

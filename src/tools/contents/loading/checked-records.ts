@@ -1,6 +1,6 @@
 import { hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
 import { buildBatch, RecordBatch, recordsOf } from '../../../wire/records/index.ts';
-import type { RecordToAppend } from '../../target/index.ts';
+import type { PlacedRecord } from '../files/record-file.ts';
 
 /** Each step waits for the disk. */
 const STEP_BYTES = 1024 * 1024;
@@ -10,10 +10,20 @@ export class CheckedRecords {
   /** The smallest timestamp. */
   oldestMs = Infinity;
   readonly partsWithoutSchemaId: Set<Part> = new Set<Part>();
-  readonly #batches: { readonly bytes: Buffer; readonly partitions: readonly (number | undefined)[] | undefined }[] =
-    [];
+  readonly #batches: {
+    readonly bytes: Buffer;
+    readonly places: Uint32Array;
+    readonly partitions: readonly (number | undefined)[] | undefined;
+  }[] = [];
 
-  add(records: readonly RecordToAppend[]): void {
+  /** What stands before the place of a record in a message. */
+  readonly source: string;
+
+  constructor(source: string) {
+    this.source = source;
+  }
+
+  add(records: readonly PlacedRecord[]): void {
     if (records.length === 0) return;
     for (const record of records) {
       if (record.timestampMs >= 0) this.oldestMs = Math.min(this.oldestMs, record.timestampMs);
@@ -25,15 +35,19 @@ export class CheckedRecords {
     }
     const partitions = records.map(({ partition }) => partition);
     const bytes = buildBatch({ baseOffset: 0, records });
-    this.#batches.push({ bytes, partitions: partitions.some((each) => each !== undefined) ? partitions : undefined });
+    this.#batches.push({
+      bytes,
+      places: new Uint32Array(records.map(({ place }) => place)),
+      partitions: partitions.some((each) => each !== undefined) ? partitions : undefined,
+    });
   }
 
   /** Yields the records in steps, and forgets them. */
-  *take(): Generator<RecordToAppend[]> {
+  *take(): Generator<PlacedRecord[]> {
     while (this.#batches.length > 0) {
       let size = 0;
       const end = this.#batches.findIndex(({ bytes }) => (size += bytes.length) >= STEP_BYTES);
-      yield this.#batches.splice(0, end < 0 ? Infinity : end + 1).flatMap(({ bytes, partitions }) =>
+      yield this.#batches.splice(0, end < 0 ? Infinity : end + 1).flatMap(({ bytes, places, partitions }) =>
         recordsOf(new RecordBatch(bytes, 0), { maxBytes: Infinity }).map(
           ({ key, value, headers, timestampMs }, at) => ({
             key,
@@ -41,6 +55,7 @@ export class CheckedRecords {
             headers,
             timestampMs,
             partition: partitions?.[at],
+            place: places[at] ?? 0,
           }),
         ),
       );

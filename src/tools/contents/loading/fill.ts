@@ -15,6 +15,7 @@ import {
 import type { ContentsTarget, InitialContents } from '../../../launch/index.ts';
 import type { Acl } from '../../../metadata/index.ts';
 import type { Part } from '../../../services/serde/index.ts';
+import { unfinishedContentsWarning } from '../../../storage/index.ts';
 import { expiryCheckOf } from '../../readable-records/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import {
@@ -25,45 +26,63 @@ import {
   unencodedParts,
   type Contents,
   type OffsetsToCommit,
+  type RecordToAppend,
   type Target,
 } from '../../target/index.ts';
 import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
 import { recordsInSteps } from '../files/record-file.ts';
-import { addSchemas, type Undo } from '../files/schemas.ts';
-import { wantedBy } from '../files/wanted.ts';
+import { addSubject, existingSubjects, type Undo } from '../files/schemas.ts';
+import { wantedBy, type Wanted } from '../files/wanted.ts';
 import { CheckedRecords } from './checked-records.ts';
+import { LoadMark } from './load-mark.ts';
+import { missingRecordsOf } from './loaded-records.ts';
 import { withTargetOf } from './running-target.ts';
-import { UnfinishedTopics } from './unfinished-topics.ts';
 
 /**
- * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed. If a step fails,
- * the earlier ones are taken back, because the next start would take their results for complete. Resolves to warnings.
+ * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed, unless a killed
+ * start has left them incomplete. If a step fails, the earlier ones are taken back. Resolves to warnings.
  * @param folder a data folder on the disk, in which a load that is killed leaves a mark
  */
 export async function fill(target: Target, all: readonly Contents[], folder?: string): Promise<string[]> {
-  const hasRecords = all.some(({ records }) => records !== undefined);
-  const unfinished = hasRecords && folder !== undefined ? new UnfinishedTopics(diskFileSystem, folder) : undefined;
+  const mark = folder === undefined ? undefined : new LoadMark(diskFileSystem, folder);
   const undo: Undo = [];
   try {
     const wanted = wantedBy(all);
     const warnings = [...wanted.warnings];
     const onWarning = (text: string): void => void warnings.push(text);
-    unfinished?.check((name) => target.image().topics.byName(name) !== undefined);
-    await addSchemas(target, wanted.subjects, undo);
-    await addTopics(target, wanted.topics, all, undo, onWarning, unfinished);
+    await addSubjects(target, wanted.subjects, undo, mark);
+    await addTopics(target, wanted.topics, all, undo, onWarning, mark);
     for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
     await addAcls(target, wanted.acls ?? [], undo);
     // Last, because a replaced password cannot be restored.
     await setPasswords(target.client, wanted.users, systemRandom);
+    if (mark?.isLeftOver === true && !completes(all, wanted, mark)) onWarning(unfinishedContentsWarning(mark.path));
+    else mark?.end();
     return warnings;
   } catch (cause) {
-    const reasons = [(cause as Error).message];
+    const remaining: string[] = [];
     for (const step of undo.reverse())
       await step().catch((error: unknown) =>
-        reasons.push(`a part of the contents remains in the data: ${(error as Error).message}`),
+        remaining.push(`a part of the contents remains in the data: ${(error as Error).message}`),
       );
-    throw new ContentsError(reasons.join('\n'), { cause });
+    if (remaining.length === 0 && mark?.isLeftOver === false) mark.end();
+    throw new ContentsError([(cause as Error).message, ...remaining].join('\n'), { cause });
   }
+}
+
+/** Whether these contents have all that a killed start had begun. */
+const completes = (all: readonly Contents[], wanted: Wanted, { topics, subjects }: LoadMark): boolean =>
+  all.some((each) => Object.values(each).some((part) => part !== undefined)) &&
+  [...topics].every((topic) => all.some(({ records = {} }) => Object.hasOwn(records, topic))) &&
+  [...subjects].every((subject) => wanted.subjects.has(subject));
+
+async function addSubjects(target: Target, wanted: Wanted['subjects'], undo: Undo, mark?: LoadMark): Promise<void> {
+  if (wanted.size === 0) return;
+  const existing = await existingSubjects(target);
+  const open = [...wanted].filter(([name]) => !existing.has(name) || mark?.subjects.has(name));
+  if (open.length > 0) mark?.begin({ subjects: open.map(([name]) => name) });
+  // A subject of an earlier start may be in use, so it is never taken back.
+  for (const [name, subject] of open) await addSubject(target, name, subject, existing.has(name) ? [] : undo);
 }
 
 export { readAllContents };
@@ -83,7 +102,7 @@ async function addTopics(
   all: readonly Contents[],
   undo: Undo,
   onWarning: (text: string) => void,
-  unfinished: UnfinishedTopics | undefined,
+  mark: LoadMark | undefined,
 ): Promise<void> {
   const exists = (name: string): boolean => target.image().topics.byName(name) !== undefined;
   // Not one replica on each broker, because the other brokers of a new cluster may be about to join.
@@ -92,18 +111,21 @@ async function addTopics(
     .filter(({ name }) => !exists(name))
     .map((topic) => ((topic.replicationFactor ?? 0) > brokers ? { ...topic, replicationFactor: undefined } : topic));
   const encoded: { readonly topic: string; readonly records: CheckedRecords; readonly parts: Part[] }[] = [];
+  const begun = new Map<string, (record: RecordToAppend) => boolean>();
   for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
-    if (exists(topic)) continue;
-    const records = new CheckedRecords();
-    for await (const some of recordsInSteps(target, topic, given, onWarning)) records.add(some);
+    if (exists(topic) && mark?.topics.has(topic) !== true) continue;
+    if (mark !== undefined && exists(topic) && !begun.has(topic))
+      begun.set(topic, await missingRecordsOf(target, topic, () => refuseOtherRecords(topic, mark)));
+    const records = new CheckedRecords(isRecordFile(given) ? `${given.file}, line` : `records.${topic}, record`);
+    for await (const some of recordsInSteps(target, topic, given, onWarning))
+      records.add(begun.has(topic) ? some.filter((record) => begun.get(topic)?.(record)) : some);
     const parts = isRecordFile(given) ? [...records.partsWithoutSchemaId].sort() : unencodedParts(given);
     encoded.push({ topic, records, parts });
   }
-  if (encoded.length > 0) unfinished?.begin(encoded.map(({ topic }) => topic));
+  if (missing.length > 0) mark?.begin({ topics: encoded.map(({ topic }) => topic) });
   undo.push(async () => {
     const created = missing.map(({ name }) => name).filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
-    unfinished?.end();
   });
   const problems: string[] = [];
   await createMissingTopics(target, missing, ({ message }) => problems.push(message));
@@ -112,8 +134,16 @@ async function addTopics(
     await refuseUnencoded(target, topic, parts);
     await refuseExpired(target, topic, records.oldestMs);
   }
-  for (const { topic, records } of encoded) for (const some of records.take()) await appendRecords(target, topic, some);
-  unfinished?.end();
+  for (const { topic, records } of encoded)
+    for (const some of records.take())
+      await appendRecords(target, topic, some, (at) => `${records.source} ${some[at]?.place}`);
+}
+
+function refuseOtherRecords(topic: string, { path }: LoadMark): never {
+  throw new Error(
+    `records may be missing in ${topic}, because an earlier start ended while it loaded them, and the topic has other records than ` +
+      `these contents. To load them again, delete the data folder. To keep the topic as it is, delete ${path}`,
+  );
 }
 
 async function refuseExpired({ client, clock }: Target, topic: string, oldestMs: number): Promise<void> {
