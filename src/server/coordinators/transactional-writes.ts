@@ -22,8 +22,12 @@ export interface WritePermit {
 
 const UNVERIFIED: WritePermit = { refusal: () => ErrorCode.NONE, verification: () => undefined };
 
-export const isTransactional = (records: Buffer): boolean =>
-  records.length >= RecordBatch.HEADER_BYTES && new RecordBatch(records).isTransactional;
+export function isTransactional(records: Buffer): boolean {
+  if (records.length < RecordBatch.HEADER_BYTES) return false;
+  const batch = new RecordBatch(records);
+  // Older formats have a timestamp or a key where the attributes are.
+  return batch.magic >= 2 && batch.isTransactional;
+}
 
 /**
  * Verifies with the coordinator that the transaction includes each partition to which it writes for the first time
