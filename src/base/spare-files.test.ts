@@ -19,5 +19,6 @@ const hasHighLimit = process.platform === 'linux' && Number(execSync('ulimit -n'
   clock.advance(1_000);
   await until(() => openNulls() === before + 64);
   files.release();
-  expect(openNulls()).toBe(before);
+  // A file that is still being opened is closed when it arrives.
+  await until(() => openNulls() === before);
 });

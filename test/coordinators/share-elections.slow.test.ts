@@ -90,10 +90,14 @@ test('a group gets no record again that it acknowledged in a later epoch of the 
   expect(await accepted(await atLeader())).toEqual(['c']);
 });
 
-test('a reset does not wait for a silent leader until its client gives up', async () => {
-  const { resetTo, leader } = await start({ 'replica.lag.time.max.ms': 2_000 });
+test('a reset does not wait for the request to a silent leader', async () => {
+  const { resetTo, atLeader, leader } = await start({
+    'request.timeout.ms': 3_600_000,
+    'replica.lag.time.max.ms': 2_000,
+  });
   cluster.cut(cluster.brokers[0]!, leader);
-  const startMs = performance.now();
   await resetTo(1);
-  expect(performance.now() - startMs).toBeLessThan(28_000);
+  cluster.heal();
+  await cluster.produce('jobs', 'b');
+  expect(await accepted(await atLeader())).toEqual(['b']);
 });

@@ -68,18 +68,14 @@ test(
   async () => {
     const schema = `"value_schema":${JSON.stringify('{"not":{"pattern":"^(?=a)(a+)+$"}}')},`;
     await http.produce('checked', bodyOf(1, '{"value":"b"}', schema), 'jsonschema');
-    const state = { isDone: false, longestMs: 0 };
-    const startMs = performance.now();
+    const state = { isDone: false, answered: 0 };
     const large = http
       .produce('checked', bodyOf(3_000, `{"value":"${'a'.repeat(16)}!"}`, schema), 'jsonschema')
       .finally(() => (state.isDone = true));
-    while (!state.isDone) {
-      const beforeMs = performance.now();
-      await http.send('GET /');
-      state.longestMs = Math.max(state.longestMs, performance.now() - beforeMs);
-    }
+    for (; !state.isDone; state.answered++) await http.send('GET /');
     expect((await large).status).toBe(200);
-    expect(state.longestMs).toBeLessThan((performance.now() - startMs) / 2);
+    // A proxy that encodes in one piece answers only a few, while it reads the body and while it writes the records.
+    expect(state.answered).toBeGreaterThan(10);
   },
   TIMEOUT_MS,
 );
