@@ -68,8 +68,8 @@ export default defineConfig({
   base,
   head: [['link', { rel: 'icon', type: 'image/svg+xml', href: `${base}icon.svg` }]],
   srcDir: '..',
-  srcExclude: ['README.md', '!(docs)/*.md', '!(docs)/*/**', '.*/**'],
-  rewrites: (path) => (path === 'docs/why.md' ? 'index.md' : path.replace(/README\.md$/, 'index.md')),
+  srcExclude: ['!(docs)/*.md', '!(docs)/*/**', '.*/**'],
+  rewrites: (path) => path.replace(/README\.md$/, 'index.md'),
   outDir: 'dist',
   // check-links.mjs checks the built pages, because VitePress does not know the copied files.
   ignoreDeadLinks: true,
@@ -89,11 +89,7 @@ export default defineConfig({
     config(markdown) {
       markdown.core.ruler.before('normalize', 'repository', (state) => {
         const page = state.env.realPath?.slice(root.length) ?? '';
-        // The first page is in docs/, but is served from the top.
-        const text = withSourceLinks(withTabs(state.src), page);
-        const placed =
-          page === 'docs/why.md' ? text.replace(/\]\((?![a-z]+:|#)(?![^)]*\.(?:png|svg)\))/g, '](docs/') : text;
-        state.src = placed.replace(/README\.md(?=[)#])/g, 'index.md').replaceAll('](why.md', '](/index.md');
+        state.src = withSourceLinks(withTabs(state.src), page).replace(/README\.md(?=[)#])/g, 'index.md');
       });
       markdown.core.ruler.push('cells', labelCells);
       // Vue would evaluate `{{ }}` in code.

@@ -57,7 +57,7 @@ export function startCommand(): Command {
     )
     .option(
       '--brokers <count>',
-      'run a cluster of this many brokers on this machine, each in its own process, on consecutive ports',
+      'run a cluster of this many brokers on this machine, on consecutive ports',
       parseBrokerCount,
     )
     .option(

@@ -69,7 +69,7 @@ export async function startBroker(options: TestBrokerOptions = {}): Promise<Test
 }
 
 /**
- * Starts a cluster in this process: brokers in memory on free ports, and a controller that never fails. Resolves when clients can
+ * Starts a cluster in this process: brokers in memory on free ports, and one controller or several. Resolves when clients can
  * connect. Rejects like `startBroker`.
  * @example
  * const cluster = await startCluster({ brokers: 3, topics: ['orders'] });

@@ -13,12 +13,6 @@ import { Tally } from '../../support/tally.ts';
 const NAMED_BLOCK = /^```\w+\n((?:\/\/|#) ([\w.-]+\.(?:mjs|yaml))\n.*?)^```/gms;
 /** The files of the examples that each page shows in full. */
 const EXAMPLES = {
-  'why.md': [
-    'node-test/first.test.js',
-    'pytest/test_orders.py',
-    'junit5/src/test/java/shop/OrdersTest.java',
-    'go/orders_test.go',
-  ],
   'testing/recipes.md': ['pytest/test_kitchen.py', 'junit5/src/test/java/shop/KitchenTest.java', 'go/kitchen_test.go'],
   'testing/testing.md': ['vitest/vitest.config.ts', 'vitest/orders.test.ts'],
   'testing/python.md': ['pytest/test_orders.py'],
