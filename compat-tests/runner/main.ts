@@ -1,11 +1,11 @@
 /**
  * Runs the compat suites, several at a time, because most of them wait half of the time.
- *   compat-tests/run                       runs the suites of CI
+ *   compat-tests/run                       runs all suites that need no Docker engine
  *   compat-tests/run robustness main-job   runs some suites; `--list` prints the names of all
- *   compat-tests/run --all                 runs all suites
  *   compat-tests/run --long [SUITE..]      runs all suites, or some, in their long forms
+ *   compat-tests/run --record [SUITE..]    records the results of Apache Kafka anew, with which some suites compare
  *   compat-tests/run --prepare             only downloads and compiles what the suites need
- * COMPAT_AT_ONCE is the number of suites that run at a time, COMPAT_SUITE_SECONDS the time limit for each.
+ * COMPAT_AT_ONCE fixes the number of suites that run at a time, COMPAT_SUITE_SECONDS the time limit for each.
  * The output of each suite is in compat-tests/.cache/logs. The last line is "N passed, N failed". The exit code is 0 if none failed.
  * No suite runs twice. races.ts lists the single checks that may; their first failure is printed as UNSTEADY.
  */
@@ -19,22 +19,22 @@ import { hideExtraCertificates } from '../support/extra-certificates.ts';
 import { LIGHT_JVM, lightJava } from './light-java.ts';
 import { prepare } from './prepare.ts';
 import { runSuites } from './run-suites.ts';
-import { allSuites, OPTIONAL } from './suites.ts';
+import { allSuites, NEED_DOCKER } from './suites.ts';
 
 /** More suites would need more memory than a small machine has. */
-const MAX_AT_ONCE = 4;
+const MAX_AT_ONCE = 6;
 
 const { values: options, positionals: names } = parseArgs({
   allowPositionals: true,
   options: {
-    all: { type: 'boolean', default: false },
+    record: { type: 'boolean', default: false },
     long: { type: 'boolean', default: false },
     list: { type: 'boolean', default: false },
     prepare: { type: 'boolean', default: false },
   },
 });
 
-const suites = allSuites(options.long);
+const suites = allSuites(options.record ? 'record' : options.long ? 'long' : 'short');
 const known = suites.map(({ name }) => name).sort();
 const unknown = names.find((name) => !known.includes(name));
 if (unknown !== undefined) refuse(`unknown suite ${unknown}; the suites are: ${known.join(' ')}`);
@@ -42,7 +42,10 @@ if (options.list) {
   console.log(known.join('\n'));
   process.exit();
 }
-const atOnce = setting('COMPAT_AT_ONCE', Math.min(availableParallelism() + 1, MAX_AT_ONCE));
+const atOnce = {
+  min: setting('COMPAT_AT_ONCE', Math.min(availableParallelism(), MAX_AT_ONCE)),
+  max: setting('COMPAT_AT_ONCE', MAX_AT_ONCE),
+};
 const limitMs = setting('COMPAT_SUITE_SECONDS', options.long ? 7_200 : 1_500) * 1000;
 
 if (isBuildOld() && spawnSync('npm', ['run', '--silent', 'build'], { stdio: 'inherit' }).status !== 0) {
@@ -50,7 +53,9 @@ if (isBuildOld() && spawnSync('npm', ['run', '--silent', 'build'], { stdio: 'inh
   process.exit(1);
 }
 process.env['MAVEN_OPTS'] ??= LIGHT_JVM.join(' ');
-if (options.prepare || names.length === 0) await prepare(options.long || options.all);
+// The Go compiler and esbuild need less CPU time if they collect garbage less often.
+process.env['GOGC'] ??= '400';
+if (options.prepare || (names.length === 0 && !options.record)) await prepare(options.long);
 if (options.prepare) process.exit();
 hideExtraCertificates();
 await lightJava().then(
@@ -59,10 +64,16 @@ await lightJava().then(
 );
 
 const isChosen = (name: string): boolean =>
-  names.length > 0 ? names.includes(name) : options.all || options.long || !OPTIONAL.includes(name);
+  names.length > 0 ? names.includes(name) : options.long || !NEED_DOCKER.includes(name);
 const { passed, failed } = await runSuites(
   suites.filter(({ name }) => isChosen(name)),
-  { logs: join(repository, 'compat-tests/.cache/logs'), atOnce, limitMs, print: console.log },
+  {
+    logs: join(repository, 'compat-tests/.cache/logs'),
+    atOnce,
+    limitMs,
+    times: process.env['OTTLA_TEST_TIMES'],
+    print: console.log,
+  },
 );
 process.exit(failed === 0 && passed > 0 ? 0 : 1);
 

@@ -12,7 +12,6 @@ const clients = join(repository, 'compat-tests/clients/behaviours/clients');
 
 /** The lanes run at the same time, the steps of each in order. */
 const LANES: readonly Steps[] = [
-  { kafrust: () => toolchain.compiledRust(join(clients, 'rust'), 'rust-client') },
   {
     'Apache Kafka': lightJava,
     'the older Apache Kafka': toolchain.olderKafkaClassPath,
@@ -28,6 +27,7 @@ const LANES: readonly Steps[] = [
     Chromium: toolchain.chromium,
     BusyBox: toolchain.busybox,
     Prometheus: toolchain.prometheusPrograms,
+    PostgreSQL: toolchain.postgresPrograms,
     etcd: toolchain.etcdProgram,
     helm: toolchain.helm,
     Kubernetes: toolchain.kubernetesPrograms,
@@ -44,9 +44,9 @@ const LANES: readonly Steps[] = [
 ];
 
 const FOR_LONG_RUNS: Steps = {
+  kafrust: () => toolchain.compiledRust(join(clients, 'rust'), 'rust-client'),
   '@confluentinc/kafka-javascript': toolchain.confluentJavascript,
   'Apache Kafka 2.8': toolchain.zookeeperKafkaClassPath,
-  PostgreSQL: toolchain.postgresPrograms,
 };
 
 /** Only prints a failure, because the suites that need the tool fail with the same reason. */

@@ -181,7 +181,16 @@ export async function pythonWith(
     const fresh = `${home}.${process.pid}`;
     await run('python3', ['-m', 'venv', fresh]);
     const packages = [`${name}==${version}`, ...further];
-    await run(join(fresh, 'bin/python'), ['-m', 'pip', 'install', '-q', '--only-binary', ':all:', ...packages]);
+    await run(join(fresh, 'bin/python'), [
+      '-m',
+      'pip',
+      'install',
+      '-q',
+      '--no-compile',
+      '--only-binary',
+      ':all:',
+      ...packages,
+    ]);
     moveInPlace(fresh, home);
   }
   return join(home, 'bin/python');
@@ -283,8 +292,8 @@ async function nodePackage(
   return { folder, version };
 }
 
-/** The release from which a cluster is upgraded. */
-export const RELEASED_COMMIT = '504a129';
+/** The last release, 0.6.0, from which clusters are upgraded. */
+export const RELEASED_COMMIT = '5cc00b31';
 
 /** Builds a commit of this repository, once. Returns the path of its command. */
 export function releasedOttla(commit: string): Promise<string> {
@@ -316,8 +325,8 @@ async function debianPackages(names: readonly string[], neededFile: string): Pro
 /** Runs one installation at a time, over all processes, because apt-get does not support concurrent runs. */
 async function aptGet(names: readonly string[]): Promise<void> {
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const commands =
-    'apt-get update -q && apt-get install -qy --no-install-recommends -o DPkg::Lock::Timeout=300 -- "$@"';
+  const install = 'apt-get install -qy --no-install-recommends -o DPkg::Lock::Timeout=300 -- "$@"';
+  const commands = `${install} || { apt-get update -q && ${install}; }`;
   mkdirSync(cache, { recursive: true });
   await run('flock', [join(cache, 'apt-get.lock'), 'sh', '-c', commands, 'sh', ...names], { env, maxBuffer });
 }

@@ -16,7 +16,7 @@ async function printedBy(script: string, limitMs = 50_000): Promise<string[]> {
   const print = (line: string): void => void lines.push(line.replace(/ \(\d+ s\)$/, ''));
   try {
     const command = [process.execPath, '--eval', script, join(logs, 'ran')] as const;
-    await runSuites([{ name: 'one', command }], { logs, atOnce: 2, limitMs, print });
+    await runSuites([{ name: 'one', command }], { logs, atOnce: { min: 2, max: 2 }, limitMs, print });
     return lines;
   } finally {
     rmSync(logs, { recursive: true });

@@ -13,7 +13,9 @@ const builds = join(root, '.cache/command');
 export const COMMAND = builtCommand();
 
 function builtCommand(): string {
-  const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' }).map((path) => `src/${path}`);
+  const sources = readdirSync(join(root, 'src'), { recursive: true, encoding: 'utf8' })
+    .filter((path) => !path.endsWith('.test.ts'))
+    .map((path) => `src/${path}`);
   const changes = [...sources, 'scripts/bundles.mjs', 'package.json'].map((path) => statSync(join(root, path)).mtimeMs);
   const changedMs = Math.max(...changes);
   const build = join(builds, String(Math.trunc(changedMs)));

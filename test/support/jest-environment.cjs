@@ -1,4 +1,6 @@
-/** Jest's environment for Node, without two costs that every test file would pay. */
+/** Jest's environment for Node, without two costs that every test file would pay. It also records the time of each file. */
+const { appendFileSync, readFileSync } = require('node:fs');
+const { relative } = require('node:path');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 
@@ -27,9 +29,26 @@ function compileOnce(source, parameters, options) {
   return compiled.get(filename).script.runInContext(parsingContext);
 }
 
+/** The file in which `.ci/run` collects times. */
+const TIMES = process.env.OTTLA_TEST_TIMES;
+
+/** Of this worker and the children that it has waited for: the fields 14 to 17 of Linux's `stat`, in hundredths of a second. */
+function cpuSeconds() {
+  const fields = readFileSync('/proc/self/stat', 'utf8').split(') ')[1].split(' ').slice(11, 15);
+  return fields.reduce((sum, each) => sum + Number(each), 0) / 100;
+}
+
 module.exports = class extends TestEnvironment {
+  #start;
+
   constructor(config, context) {
     super(config, context);
+    if (TIMES !== undefined)
+      this.#start = {
+        file: relative(config.projectConfig.rootDir, context.testPath),
+        ms: Date.now(),
+        cpu: cpuSeconds(),
+      };
     // V8's coverage counts characters from the start of the script.
     if (!config.globalConfig.collectCoverage) vm.compileFunction = compileOnce;
   }
@@ -37,5 +56,15 @@ module.exports = class extends TestEnvironment {
   async setup() {
     await super.setup();
     vm.runInContext(`const { ${BUILT_INS} } = globalThis;`, this.getVmContext());
+  }
+
+  async teardown() {
+    await super.teardown();
+    if (TIMES === undefined) return;
+    const { file, ms, cpu } = this.#start;
+    appendFileSync(
+      TIMES,
+      `file\t${file}\t${Math.round((Date.now() - ms) / 1000)}\t${(cpuSeconds() - cpu).toFixed(1)}\n`,
+    );
   }
 };

@@ -1,4 +1,7 @@
-/** Runs the same commands against Apache Kafka and Ottla, and compares the output by line. `--only PATTERN` selects commands. */
+/**
+ * Runs Apache Kafka's tools against Ottla, and compares the output by line with what they printed for Apache Kafka.
+ * `--only PATTERN` selects commands. `--live` starts Apache Kafka, and `--record` also replaces the recording.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -6,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Driver } from '../behaviours/clients/driver.ts';
 import { Broker, repository } from '../../support/brokers.ts';
+import { Recording } from '../../support/recorded.ts';
 import { Tally } from '../../support/tally.ts';
 import { compiledJava } from '../../support/toolchain.ts';
 import { classOf, commands, type Command } from './commands.ts';
@@ -20,11 +24,17 @@ const settleLimitMs = 4000;
 const pauseMs = 150;
 
 const { values: options } = parseArgs({
-  options: { only: { type: 'string', default: '' }, show: { type: 'boolean', default: false } },
+  options: {
+    only: { type: 'string', default: '' },
+    show: { type: 'boolean', default: false },
+    live: { type: 'boolean', default: false },
+    record: { type: 'boolean', default: false },
+  },
 });
 const tally = new Tally('apache-tools');
 const folder = mkdtempSync(join(tmpdir(), 'ottla-apache-tools-'));
 const file = join(folder, 'file.json');
+const recording = new Recording<Printed>('apache-tools');
 const seen = new Set<Difference>();
 /** The producer id of the last open transaction, by broker. */
 const producers = new Map<Broker, string>();
@@ -73,17 +83,21 @@ function differingLines(command: Command, theirs: Printed, ours: Printed): strin
   return [`the order differs: apache ${their}, ottla ${our}`];
 }
 
-async function compare(host: Driver, apache: Broker, ottla: Broker, command: Command): Promise<void> {
+async function compare(host: Driver, apache: Broker | undefined, ottla: Broker, command: Command): Promise<void> {
   if (command.file !== undefined) writeFileSync(file, JSON.stringify(command.file));
+  // Some commands run several times.
+  const key = `${nameOf(command)} #${commands.filter((each) => nameOf(each) === nameOf(command)).indexOf(command)}`;
   const { openTransaction, streamsMember } = command;
-  if (streamsMember !== undefined)
-    await Promise.all([apache, ottla].map(({ port }) => runStreamsMember(port, streamsMember)));
+  if (streamsMember !== undefined) await Promise.all(brokers.map(({ port }) => runStreamsMember(port, streamsMember)));
   if (openTransaction !== undefined)
-    for (const broker of [apache, ottla]) producers.set(broker, await startTransaction(broker.port, openTransaction));
+    for (const broker of brokers) producers.set(broker, await startTransaction(broker.port, openTransaction));
   const deadline = Date.now() + settleLimitMs;
   for (;;) {
     // The console tools run one after the other, because they keep input and counts in static fields of the shared JVM.
-    const first = runTool(host, apache, command);
+    const first =
+      apache === undefined
+        ? recording.get(key)
+        : runTool(host, apache, command).then((result) => recording.add(key, result));
     if (command.tool.startsWith('console-')) await first;
     const [theirs, ours] = await Promise.all([first, runTool(host, ottla, command)]);
     const wrong = differingLines(command, theirs, ours);
@@ -100,13 +114,15 @@ try {
   const java = (name: string): string => join(repository, 'compat-tests/clients/behaviours/clients/java', name);
   const classPath = await compiledJava([java('ToolHost.java'), java('Lines.java')]);
   host = new Driver('java', ['-Xmx512m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', classPath, 'ToolHost']);
-  brokers = await Promise.all([Broker.start('apache'), Broker.start('ottla')]);
-  const [apache, ottla] = brokers as [Broker, Broker];
+  const isLive = options.live || options.record;
+  brokers = await Promise.all([Broker.start('ottla'), ...(isLive ? [Broker.start('apache')] : [])]);
+  const [ottla, apache] = brokers as [Broker, Broker?];
   for (const command of commands) {
     if (!new RegExp(options.only).test(nameOf(command))) continue;
     await compare(host, apache, ottla, command);
-    if (!command.isReadOnly) await sleep(pauseMs);
+    if (isLive && !command.isReadOnly) await sleep(pauseMs);
   }
+  if (options.record) recording.save(options.only === '');
   if (options.only === '')
     for (const difference of differences)
       if (!seen.has(difference)) tally.fail(difference.why, 'this accepted difference did not occur');

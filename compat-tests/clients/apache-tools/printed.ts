@@ -37,7 +37,7 @@ export function printed({ code, output, error }: Outcome, { port }: Named): Prin
     .replace(/\/tmp\/[^\s"\]]*/g, '<path>')
     .replace(/-[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}/g, '-<uuid>')
     .replace(/Epoch: \d+$/gm, 'Epoch: <number>')
-    .replace(/\b17\d{11}\b/g, '<time>')
+    .replace(/\b1[7-9]\d{11}\b/g, '<time>')
     .replace(/^(1 +\t)(<id>|A{22})\t.*\t(\w+)[ \t]*$/gm, '$1<id>\t<changing>\t$3');
   const lines = text
     .split('\n')

@@ -48,8 +48,8 @@ const clients: Readonly<Record<string, (address: string) => Promise<Client>>> = 
   rust: rustClient,
 };
 
-/** Other versions and bindings of the remaining clients. They run with `--long`, or by name. */
-const FURTHER_CLIENTS = ['java-4.3', 'java-3.6', 'apache-tools', 'confluent-javascript', 'kcat', 'sarama'];
+/** Other versions and bindings of the remaining clients, and one that takes minutes to compile. They run with `--long`, or by name. */
+const FURTHER_CLIENTS = ['java-4.3', 'java-3.6', 'apache-tools', 'confluent-javascript', 'kcat', 'sarama', 'rust'];
 
 const behaviours: readonly Behaviour[] = [
   ...produceBehaviours,

@@ -16,7 +16,7 @@ const lineCount = 20_000;
 /** Lines that are written after the restart of both workers. */
 const laterLines = 2000;
 const batch = 100;
-/** The workers or the broker to kill, when this share of the lines is in the source's file. */
+/** The workers or the broker to kill, when this share of the lines is in the source's file. The short form has the first two. */
 const kills: readonly (readonly [share: number, what: 'first' | 'second' | 'both' | 'broker'])[] = [
   [0.2, 'first'],
   [0.45, 'broker'],
@@ -63,7 +63,7 @@ async function killAndStart(broker: Broker, what: string): Promise<void> {
 
 /** Appends lines to the source's file while workers and broker are killed. */
 async function writeLinesAndKill(broker: Broker, source: string): Promise<void> {
-  const waiting = [...kills];
+  const waiting = kills.slice(0, options.long ? undefined : 2);
   let before = 0;
   for (let n = 0; n < lineCount; n += batch) {
     appendFileSync(source, `${lines(n, batch).join('\n')}\n`);
@@ -145,9 +145,11 @@ async function connect(broker: Broker, folder: string): Promise<void> {
   );
 }
 
-const { values: options } = parseArgs({ options: { broker: { type: 'string', default: 'ottla' } } });
+const { values: options } = parseArgs({
+  options: { broker: { type: 'string', default: 'ottla' }, long: { type: 'boolean' } },
+});
 if (options.broker !== 'ottla' && options.broker !== 'apache') {
-  console.error('usage: connect/run [--broker ottla|apache]');
+  console.error('usage: connect/run [--broker ottla|apache] [--long]');
   process.exit(2);
 }
 const folder = mkdtempSync(join(tmpdir(), 'ottla-connect-'));

@@ -15,7 +15,7 @@ import { Postgres } from './postgres.ts';
 const debezium = '3.5.0.Final';
 const rowsAtFirst = 2000;
 const rounds = 60;
-/** The process to kill, by round of changes. */
+/** The process to kill, by round of changes. The short form has only the first, because `connect` kills workers. */
 const kills: Readonly<Record<number, 'worker' | 'broker'>> = { 10: 'broker', 25: 'worker', 45: 'broker' };
 const tally = new Tally('debezium');
 
@@ -142,13 +142,13 @@ async function replicate(broker: Broker, postgres: Postgres, folder: string): Pr
     250_000,
   );
   await tally.check(
-    'inserts, updates and deletes arrive although worker and broker are killed: both databases are equal',
+    'inserts, updates and deletes arrive despite kills: both databases are equal',
     async () => {
       for (let round = 0; round < rounds; round++) {
         await postgres.sql('source', changes(round));
         await sleep(100);
         const toKill = kills[round];
-        if (toKill === undefined) continue;
+        if (toKill === undefined || (round > 10 && options.long !== true)) continue;
         console.log(`   kill -9 of the ${toKill} after ${round} rounds of changes`);
         if (toKill === 'worker') {
           await connected.kill();
@@ -176,9 +176,11 @@ async function replicate(broker: Broker, postgres: Postgres, folder: string): Pr
   });
 }
 
-const { values: options } = parseArgs({ options: { broker: { type: 'string', default: 'ottla' } } });
+const { values: options } = parseArgs({
+  options: { broker: { type: 'string', default: 'ottla' }, long: { type: 'boolean' } },
+});
 if (options.broker !== 'ottla' && options.broker !== 'apache') {
-  console.error('usage: debezium/run [--broker ottla|apache]');
+  console.error('usage: debezium/run [--broker ottla|apache] [--long]');
   process.exit(2);
 }
 const folder = mkdtempSync(join(tmpdir(), 'ottla-debezium-'));

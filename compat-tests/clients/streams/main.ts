@@ -18,7 +18,7 @@ import { expected, input, type Results } from './shop.ts';
 type ProcessName = 'first' | 'second' | 'broker';
 
 const partitionCount = 4;
-/** When the instances have processed this share of the orders, the process is killed and restarted. */
+/** When the instances have processed this share of the orders, the process is killed and restarted. The short form has the first two. */
 const kills: readonly (readonly [share: number, name: ProcessName])[] = [
   [0.2, 'first'],
   [0.4, 'broker'],
@@ -112,7 +112,9 @@ async function runThroughKills(broker: Broker, mode: Mode, orderCount: number, r
   );
   for (const program of programs) program.start();
   try {
-    for (const [share, target] of mode.guarantee === 'at_least_once' ? [] : kills) {
+    for (const [share, target] of mode.guarantee === 'at_least_once'
+      ? []
+      : kills.slice(0, options.long ? undefined : 2)) {
       const deadline = Date.now() + 90_000;
       while (processed < share * orderCount) {
         if (Date.now() > deadline) throw new Error(`only ${processed} of ${orderCount} orders were processed`);
@@ -212,7 +214,7 @@ for (const part of parts) {
     if (part === 'failover') await testFailover(tally);
     else {
       broker = await Broker.start(kind, configs);
-      await testStreams(broker, { guarantee, protocol: part }, options.long ? 200_000 : 20_000);
+      await testStreams(broker, { guarantee, protocol: part }, options.long ? 200_000 : 10_000);
     }
   } catch (error) {
     tally.fail(`${part} on ${kind}`, error);

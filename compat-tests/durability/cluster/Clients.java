@@ -51,8 +51,9 @@ import org.apache.kafka.common.serialization.StringSerializer;
 public final class Clients {
     private static final int PARTITIONS = 6;
     private static final int KEYS = 60;
-    private static final int RECORDS_PER_ROUND = 10;
-    private static final int ROUND_MS = 20;
+    private static final int RECORDS_PER_ROUND = 25;
+    /** Each round causes a transaction, so this sets the CPU time of the suites that use these clients. */
+    private static final int ROUND_MS = 60;
     private static final int ATTEMPTS_PER_ABORT = 15;
     private static final long LIMIT_MS = 120_000;
     private static final int READY_CHECKS = 10;

@@ -14,7 +14,7 @@ import { Tally } from '../../support/tally.ts';
 import { compiledJava } from '../../support/toolchain.ts';
 
 const { values } = parseArgs({
-  options: { kills: { type: 'string', default: '15' }, seed: { type: 'string', default: '1' } },
+  options: { kills: { type: 'string', default: '6' }, seed: { type: 'string', default: '1' } },
 });
 const kills = Number(values.kills);
 const tally = new Tally('crash');

@@ -120,7 +120,7 @@ interface Names {
 
 async function exactlyOnce(broker: Broker, client: string, processor: Processor): Promise<void> {
   const names: Names = { input: `${client}-input`, output: `${client}-output`, group: `${client}-processors` };
-  const inputs = processor.inputs * (options.long ? 10 : 1);
+  const inputs = processor.inputs * (options.long ? 40 : 1);
   const topics = [names.input, names.output].map((topic) => ({ topic, numPartitions: partitionCount }));
   await createTopics(broker.address, topics);
   await produceInputs(broker.address, names.input, inputs);

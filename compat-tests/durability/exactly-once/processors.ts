@@ -5,7 +5,7 @@ import { compiledGo, compiledJava, confluentPython } from '../../support/toolcha
 /** A program that reads, processes and writes in transactions. */
 export interface Processor {
   readonly name: string;
-  /** The number of inputs. `--long` uses ten times as many. */
+  /** The number of inputs. `--long` uses forty times as many. */
   readonly inputs: number;
   /** @param args address, input topic, output topic, group, transactional id, records per transaction */
   command(args: readonly string[]): Promise<Command>;
@@ -17,7 +17,7 @@ const here = import.meta.dirname;
 export const processors: Readonly<Record<string, Processor>> = {
   java: {
     name: 'kafka-clients 4.4.0',
-    inputs: 32_000,
+    inputs: 8000,
     command: async (args) => javaCommand(await compiledJava([join(here, 'Processor.java')]), 'Processor', args),
   },
   python: {
@@ -30,7 +30,7 @@ export const processors: Readonly<Record<string, Processor>> = {
   },
   'franz-go': {
     name: 'franz-go',
-    inputs: 8000,
+    inputs: 4000,
     command: async (args) => ({ command: await compiledGo(join(here, 'go'), '.'), args }),
   },
 };

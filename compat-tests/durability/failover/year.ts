@@ -9,13 +9,11 @@ import { killAtExit } from '../../support/children.ts';
 import { OTTLA } from '../cluster/cluster.ts';
 import { Program } from '../../support/program.ts';
 import type { Tally } from '../../support/tally.ts';
-import { etcdProgram, releasedOttla } from '../../support/toolchain.ts';
+import { etcdProgram, RELEASED_COMMIT, releasedOttla } from '../../support/toolchain.ts';
 import { powerCut } from './power-cut.ts';
 import { Stage } from './stage.ts';
 import { CONTROLLER_PORT, type Node, type Voters } from './voters.ts';
 
-/** The first release with controllers that take over. */
-const RELEASE = '42bfde0a';
 /** A node listens this far above the ports of its proxy. */
 const PORT_OFFSET = 10_000;
 const BURNERS_PER_CORE = 6;
@@ -30,7 +28,7 @@ export interface YearOptions {
 
 /** Needs the network, which the checks do not have. */
 export async function toolsOfYear(): Promise<Pick<YearOptions, 'release' | 'oldEtcd'>> {
-  return { release: await releasedOttla(RELEASE), oldEtcd: await etcdProgram() };
+  return { release: await releasedOttla(RELEASED_COMMIT), oldEtcd: await etcdProgram() };
 }
 
 function putBehindProxy(node: Node): Program {
@@ -78,7 +76,7 @@ async function upgrade(stage: Stage): Promise<void> {
     await voters.controller();
   };
   const first = await voters.controller();
-  await stage.step(`the controller's node is upgraded from ${RELEASE}`, () => restart(first));
+  await stage.step(`the controller's node is upgraded from ${RELEASED_COMMIT}`, () => restart(first));
   for (const node of voters.brokers.filter((each) => each !== first)) {
     const what = `${node.name} is upgraded`;
     if (node === (await voters.controller())) await stage.step(what, () => restart(node));

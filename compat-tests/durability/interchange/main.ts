@@ -27,11 +27,13 @@ interface Sequence {
   readonly isStandalone?: boolean;
 }
 
-const SEQUENCES: readonly Sequence[] = [
-  { kinds: ['ottla', 'apache', 'ottla', 'apache'] },
-  { kinds: ['apache', 'ottla', 'apache', 'ottla'] },
-  { kinds: ['apache', 'ottla', 'apache', 'ottla'], isStandalone: true },
-];
+const SEQUENCES: readonly Sequence[] = process.argv.includes('--long')
+  ? [
+      { kinds: ['ottla', 'apache', 'ottla', 'apache'] },
+      { kinds: ['apache', 'ottla', 'apache', 'ottla'] },
+      { kinds: ['apache', 'ottla', 'apache', 'ottla'], isStandalone: true },
+    ]
+  : [{ kinds: ['ottla', 'apache'] }, { kinds: ['apache', 'ottla', 'apache'], isStandalone: true }];
 
 /** The data that clients saw at the start and at the end of a broker's turn. */
 interface Turn {

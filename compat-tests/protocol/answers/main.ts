@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { apis } from '../../../src/wire/messages/index.ts';
 import { answersApiVersions, Broker, FOLDER, repository } from '../../support/brokers.ts';
+import { asRecorded, Recording } from '../../support/recorded.ts';
 import { Tally } from '../../support/tally.ts';
 import { mismatches } from './compare.ts';
 import type { Conversation } from './conversation.ts';
@@ -14,13 +15,15 @@ import { untilShareCoordinators } from './share-member.ts';
 import { compareRandomRequests } from './random/index.ts';
 import { Report, describeMismatch } from './report.ts';
 import { fromSchema } from './schema/conversations.ts';
-import { Talk, type Address } from './talk.ts';
+import { Talk, type Address, type Step } from './talk.ts';
 
 /** Configs for both brokers. The reference also gets those that a single node needs. */
 const settings = {
   'log.dirs': ['data', 'data-2', 'data-3'].map((name) => `${FOLDER}/${name}`).join(','),
   // The records of these conversations have timestamps from 1970.
   'log.retention.ms': '-1',
+  // The lists of groups must not depend on how long a run takes.
+  'offsets.retention.check.interval.ms': '86400000',
   'group.initial.rebalance.delay.ms': '0',
   'group.consumer.assignment.interval.ms': '0',
   // Group members of finished conversations must not expire before the end of the run.
@@ -50,6 +53,8 @@ const docsPage = join(repository, 'docs/reference/differences.md');
 
 const { values: options } = parseArgs({
   options: {
+    live: { type: 'boolean', default: false },
+    record: { type: 'boolean', default: false },
     self: { type: 'boolean', default: false },
     against: { type: 'string' },
     reference: { type: 'string' },
@@ -71,15 +76,19 @@ if (options.write) {
 /** Whether this is a complete run with Ottla, for which docs/reference/differences.md is valid. */
 const isCompleteRun =
   !options.self && options.against === undefined && options.only === '' && options.random === undefined;
+/** Whether Apache Kafka runs. Otherwise its responses come from the recording. */
+const isLive =
+  options.live || options.record || options.self || options.reference !== undefined || options.random !== undefined;
 const testedBroker = options.against ?? (options.self ? 'Apache Kafka' : 'Ottla');
 
 const tally = new Tally('answers');
 const report = new Report();
+const recording = new Recording<readonly Step[]>('answers');
 const seen = new Set<Difference>();
 
 const nameOf = ({ api, title }: Conversation, version: number): string => `${api} v${version} ${title}`;
 
-async function run(address: Address, conversation: Conversation, version: number): Promise<Talk> {
+async function run(address: Address, conversation: Conversation, version: number): Promise<readonly Step[]> {
   const name = nameOf(conversation, version).replace(/[^a-zA-Z0-9]+/g, '-');
   const talk = new Talk(address, conversation.api, version, name);
   try {
@@ -89,27 +98,32 @@ async function run(address: Address, conversation: Conversation, version: number
   } finally {
     talk.close();
   }
-  return talk;
+  return talk.steps;
 }
 
-async function compare(one: Address, other: Address, conversation: Conversation, version: number): Promise<void> {
+async function compare(
+  one: Address | undefined,
+  other: Address,
+  conversation: Conversation,
+  version: number,
+): Promise<void> {
   const { api, title } = conversation;
   const name = nameOf(conversation, version);
-  const [referenceTalk, testedTalk] = await Promise.all([
-    run(one, conversation, version),
-    run(other, conversation, version),
+  const [referenceSteps, testedSteps] = await Promise.all([
+    one === undefined ? recording.get(name) : run(one, conversation, version).then((all) => recording.add(name, all)),
+    run(other, conversation, version).then(asRecorded),
   ]);
   const found: string[] = [];
   const addDifference = (what: string): void => {
     found.push(what);
     report.addDifference(api, version, title, what);
   };
-  const steps = Math.min(referenceTalk.steps.length, testedTalk.steps.length);
+  const steps = Math.min(referenceSteps.length, testedSteps.length);
   if (steps === 0) addDifference('no responses were compared');
-  if (referenceTalk.steps.length !== testedTalk.steps.length)
-    addDifference('the conversation was aborted with one broker');
+  if (referenceSteps.length !== testedSteps.length)
+    addDifference('the conversation was aborted with one broker, or has changed since it was recorded');
   for (let i = 0; i < steps; i++) {
-    const [reference, tested] = [referenceTalk.steps[i], testedTalk.steps[i]];
+    const [reference, tested] = [referenceSteps[i], testedSteps[i]];
     const label = reference?.label ?? '';
     const listedHere = new Set<Difference>();
     const unexpected = mismatches(reference?.outcome, tested?.outcome).filter((each) => {
@@ -127,7 +141,7 @@ async function compare(one: Address, other: Address, conversation: Conversation,
   else tally.fail(name, `${found.length} differences: ${found.join('; ')}`);
 }
 
-async function compareAll(one: Address, other: Address): Promise<void> {
+async function compareAll(one: Address | undefined, other: Address): Promise<void> {
   const generated = (await advertised(other)).flatMap(fromSchema);
   const chosen = [...generated, ...conversations]
     .flatMap((conversation) => conversation.versions.map((version) => ({ conversation, version })))
@@ -199,18 +213,19 @@ async function addressOf(running: string | undefined, kind: 'apache' | 'ottla'):
 
 try {
   const [one, other] = await Promise.all([
-    addressOf(options.reference, 'apache'),
+    isLive ? addressOf(options.reference, 'apache') : undefined,
     addressOf(options.against, options.self ? 'apache' : 'ottla'),
   ]);
-  await Promise.all([one, other].map(createInternalTopics));
+  await Promise.all([one ?? [], other].flat().map(createInternalTopics));
   await sleep(200);
-  if (options.random === undefined) {
+  if (options.random === undefined || one === undefined) {
     await compareAll(one, other);
     for (const difference of report.unexpectedDifferences()) console.log(`   ${difference}`);
     console.log(`   ${report.responses} responses compared; the report is in ${options.report}`);
     mkdirSync(dirname(options.report), { recursive: true });
     writeFileSync(options.report, report.page(testedBroker));
   } else await compareRandomRequests([one, other], options.random, tally);
+  if (options.record) recording.save(options.only === '');
   if (isCompleteRun) {
     for (const difference of differences)
       if (!seen.has(difference)) tally.fail(difference.what, 'this difference is listed but did not appear');

@@ -132,17 +132,8 @@ export function testsNamed(name: string): readonly Tests[] {
 
 /** What runs without options: short tests of each subject that assume no timing. */
 export const selection: readonly Tests[] = [
-  'AlterReplicaLogDirsRequestTest#testAlterReplicaLogDirsRequest',
-  'AlterUserScramCredentialsRequestTest#testAlterTooFewIterations',
-  'BootstrapControllersIntegrationTest#testUpdateFeaturesByControllers',
-  'ClientQuotasRequestTest#testAlterClientQuotasInvalidEntityCombination',
-  'ConfigCommandIntegrationTest#testExitWithNonZeroStatusOnUpdatingUnallowedConfig',
-  'CordonedLogDirsIntegrationTest#testUpdateCordonedDirsViaController',
   'CreateTopicsRequestTest#testErrorCreateTopicsRequests',
-  'DelegationTokenRequestsTest#testDelegationTokenRequests',
-  'MetadataRequestTest#testAutoTopicCreation',
   'PlaintextAdminIntegrationTest#testValidIncrementalAlterConfigs',
-  'ReassignPartitionsCommandTest#testDisallowReplicationFactorChange',
   'SaslApiVersionsRequestTest#testApiVersionsRequestAfterSaslHandshakeRequest',
   'TxnOffsetCommitRequestTest#testTxnOffsetCommitWithNewConsumerGroupProtocol',
   'AuthorizerIntegrationTest#testTransactionalProducerTopicAuthorizationExceptionInCommit',

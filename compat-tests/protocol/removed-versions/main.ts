@@ -5,14 +5,18 @@ import { buildBatch, COMPRESSION_TYPES, legacyBytes, prepareCompression } from '
 import { fetchIn, produceIn, requestIn } from '../../../test/support/removed-versions.ts';
 import { WireClient } from '../../../test/support/wire-client.ts';
 import { Broker, FOLDER, PORT, reference } from '../../support/brokers.ts';
+import { asRecorded, Recording } from '../../support/recorded.ts';
 import { Tally } from '../../support/tally.ts';
 
 const configs = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'allow.everyone.if.no.acl.found': 'true',
   'offsets.topic.num.partitions': '1',
+  'log.retention.ms': '-1',
 };
-const startMs = Date.now();
+const RELEASE = '3.9.1';
+/** Fixed, because the recorded responses contain it. In a message of magic 1, it sets the bit that is `isTransactional` in a batch. */
+const startMs = Date.UTC(2026, 0);
 const records = ['tea', 'coffee', null].map((value, offset) => ({
   offset,
   timestampMs: startMs + offset,
@@ -75,7 +79,7 @@ async function* ofRecords(wire: WireClient): Steps {
 }
 
 async function* ofOffsets(wire: WireClient): Steps {
-  const times = { latest: -1, earliest: -2, past: 1, future: startMs + 3_600_000 };
+  const times = { latest: -1, earliest: -2, past: 1, future: Date.now() + 3_600_000 };
   for (const [title, timestamp] of Object.entries(times))
     for (const maxNumOffsets of [1, 5]) {
       const partitions = [0, 7].map((partitionIndex) => ({ partitionIndex, timestamp, maxNumOffsets }));
@@ -186,10 +190,13 @@ async function resultsOf(broker: Broker): Promise<Map<string, unknown>> {
 }
 
 const tally = new Tally('removed-versions');
-const properties = Object.entries(configs).map((pair) => pair.join('='));
-const ofOttla = await resultsOf(await Broker.start('ottla', { ...configs, 'ottla.as': '3.9' }));
-const ofKafka = await resultsOf(
-  await Broker.startOther(['env', 'KAFKA_VERSION=3.9.1', reference, 'start', PORT, FOLDER, ...properties]),
-);
-for (const [title, expected] of ofKafka) await tally.check(title, () => deepStrictEqual(ofOttla.get(title), expected));
+const recording = new Recording<unknown>('removed-versions', RELEASE);
+if (process.argv.includes('--record')) {
+  const properties = Object.entries(configs).map((pair) => pair.join('='));
+  const start = ['env', `KAFKA_VERSION=${RELEASE}`, reference, 'start', PORT, FOLDER, ...properties];
+  for (const [title, result] of await resultsOf(await Broker.startOther(start))) recording.add(title, result);
+  recording.save();
+}
+for (const [title, result] of await resultsOf(await Broker.start('ottla', { ...configs, 'ottla.as': '3.9' })))
+  await tally.check(title, () => deepStrictEqual(asRecorded(result), recording.get(title)));
 tally.close();

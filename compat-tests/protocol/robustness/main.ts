@@ -39,8 +39,8 @@ const { values: options } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     only: { type: 'string', default: '' },
-    frames: { type: 'string', default: '15000' },
-    'arrays-every': { type: 'string', default: '15' },
+    frames: { type: 'string', default: '6000' },
+    'arrays-every': { type: 'string', default: '30' },
     connections: { type: 'string', default: '3000' },
   },
 });

@@ -1,7 +1,7 @@
 /**
- * Runs `ottla hunt` on each program of subjects.ts and services.ts. A bug must be found and explained within the default five minutes, and a correct
- * program must stay clean. Those get one round of runs, and 100 runs with `--long`. An argument selects the programs with that text
- * in their name.
+ * Runs `ottla hunt` on the programs of subjects.ts and services.ts. A bug must be found and explained within the default five minutes, and a
+ * correct program must stay clean. By default, only the hunts of `SHORT` run. `--all` runs a whole search on every program, with one round
+ * of runs for correct ones, and `--long` gives those 100 runs. An argument selects the programs with that text in their name.
  */
 import { deepStrictEqual, match } from 'node:assert';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -16,7 +16,7 @@ import { SERVICE_SUBJECTS, stopDatabase } from './services.ts';
 import { file, SUBJECTS, type Subject } from './subjects.ts';
 
 const { values: options, positionals } = parseArgs({
-  options: { long: { type: 'boolean', default: false } },
+  options: { all: { type: 'boolean', default: false }, long: { type: 'boolean', default: false } },
   allowPositionals: true,
 });
 
@@ -26,11 +26,28 @@ const HUNTS_AT_ONCE = options.long ? 9 : 4;
 const RUNS_OF_ROUND = { dependency: 16, service: 16, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
+/** One bug for each family of faults, and its twin. The kinds of fault to try, by the start of the name; none means a whole search. */
+const SHORT: Readonly<Record<string, readonly string[]>> = {
+  'kafkajs 2.2.4, several partitions': [],
+  'kafkajs 2.2.4, one partition': ['moving-leaders'],
+  'a commit before the worker has finished': ['kill-after-commit'],
+  'a commit after the worker has finished': ['kill-after-commit'],
+  'accounts.py, logging': ['dependency-outage'],
+  'bills.py, skipping': ['registry'],
+  'format AVRO, summing': [],
+};
+const isShort = !options.all && !options.long && positionals.length === 0;
+const kindsOf = (name: string): readonly string[] | undefined =>
+  isShort ? Object.entries(SHORT).find(([start]) => name.startsWith(start))?.[1] : [];
+
 async function check({ name, explanation, words, variables }: Subject): Promise<void> {
-  const given = await words();
+  const given = [...(kindsOf(name) ?? []).map((kind) => `--only=${kind}`), ...(await words())];
   const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
   const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
-  const limits = explanation === undefined && !given.includes('--only') ? ['--runs', String(runs), '--time', '2h'] : [];
+  const limits =
+    explanation === undefined && !given.some((word) => word.startsWith('--only'))
+      ? ['--runs', String(runs), '--time', '2h']
+      : [];
   const args = [join(repository, 'dist/cli/main.js'), 'hunt', '--contents', file('topics.json'), ...limits, ...given];
   const report: string[] = [];
   const hunt = new Program(name, { command: process.execPath, args, env: { ...(await variables?.()) } }, (line) =>
@@ -51,7 +68,7 @@ const tally = new Tally('hunt');
 const slots = new Slots(HUNTS_AT_ONCE);
 await Promise.all(
   [...SUBJECTS, ...SERVICE_SUBJECTS]
-    .filter(({ name }) => name.includes(positionals[0] ?? ''))
+    .filter(({ name }) => name.includes(positionals[0] ?? '') && kindsOf(name) !== undefined)
     .map((subject) => {
       const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;
       return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));

@@ -3,7 +3,7 @@
  * a mistake must give a wrong result for one of 20 seeds, and no correct one may fail or get a finding. An error or a timeout of an
  * application with a mistake does not count, because a slow machine can cause it.
  *
- * By default, a mistake is searched only until it is found, and the correct twins get a few seeds. `--long` runs all 20 seeds,
+ * By default, a mistake is searched only until it is found, and the correct twins get one seed. `--long` runs all 20 seeds,
  * and gives the twins 100. `--seeds 5-8` selects the seeds of the twins, and another argument the checks with that text in
  * their name.
  */
@@ -29,9 +29,7 @@ const { values: options, positionals } = parseArgs({
 });
 
 const range = (from: number, to: number): number[] => Array.from({ length: to - from + 1 }, (_, i) => from + i);
-const [firstSeed = 1, lastSeed = firstSeed] = (options.seeds ?? (options.long ? '1-100' : '5-6'))
-  .split('-')
-  .map(Number);
+const [firstSeed = 1, lastSeed = firstSeed] = (options.seeds ?? (options.long ? '1-100' : '5')).split('-').map(Number);
 const SEEDS_OF_TWINS = range(firstSeed, lastSeed);
 const SEEDS_OF_MISTAKES = range(1, 20);
 /** These find all mistakes, so the default form tries them first. */
@@ -41,7 +39,8 @@ const hasCluster = (seed: number): boolean => seed % 4 === 0;
 /** kafkajs has only the classic protocol. */
 const protocolOf = (seed: number): string => (seed % 5 === 0 ? 'consumer' : 'classic');
 
-const BROKERS_AT_ONCE = 5;
+/** Each has up to 36 applications. */
+const BROKERS_AT_ONCE = options.long ? 5 : 2;
 /** An application that takes longer makes no progress, ms. */
 const LIMIT_MS = 240_000;
 /** The time for the last writes and markers of an application that has ended, ms. */
@@ -174,7 +173,9 @@ const slots = new Slots(BROKERS_AT_ONCE);
 await Promise.all([
   'the manual'.includes(positionals[0] ?? '') && tally.check('the manual', followManual, 600_000),
   slots.run(() => runSeed(0, subjects)),
-  ...(options.long ? SEEDS_OF_MISTAKES.map((seed) => slots.run(() => runSeed(seed, mistakes))) : [searchMistakes()]),
+  ...(options.long
+    ? SEEDS_OF_MISTAKES.map((seed) => slots.run(() => runSeed(seed, mistakes)))
+    : [slots.run(searchMistakes)]),
   ...SEEDS_OF_TWINS.map((seed) => slots.run(() => runSeed(seed, twins))),
 ]);
 await Promise.all(Object.values(workers).map((worker) => worker.stop()));

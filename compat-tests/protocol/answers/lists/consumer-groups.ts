@@ -13,7 +13,7 @@ interface Topic {
 }
 
 /** Within this time, Apache Kafka's coordinator applies a change of topics, also on a busy machine. */
-const TOPIC_CHANGE_MS = 2000;
+const TOPIC_CHANGE_MS = 3_000;
 
 const bytes = (text: string): Buffer => Buffer.from(text);
 
