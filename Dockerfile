@@ -1,16 +1,16 @@
 # Builds the broker, then keeps only what it needs to run. The image's scripts are in docker/. The user is not root.
-FROM node:24-alpine AS build
+FROM node:26-alpine AS build
 WORKDIR /app
 COPY package.json package-lock.json .npmrc tsconfig.json ./
 COPY scripts scripts
 COPY src src
 RUN npm ci && npm prune --omit=dev --ignore-scripts && chmod +x dist/cli/main.js
 
-FROM golang:1.26-alpine AS etcd
+FROM golang:1.27-alpine AS etcd
 COPY docker/build-etcd /
 RUN sh /build-etcd /out
 
-FROM node:24-alpine
+FROM node:26-alpine
 LABEL org.opencontainers.image.title="ottla" org.opencontainers.image.licenses="Apache-2.0"
 RUN apk add --no-cache bash
 COPY --from=build /app/package.json /app/

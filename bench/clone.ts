@@ -1,6 +1,6 @@
 /**
  * Measures `ottla clone` beside MirrorMaker 2. Both copy the same topic of Apache Kafka into Ottla. The time of the clone is that of
- * its whole process, with the sync to disk; that of MirrorMaker begins with its first record. Needs Java 17, Maven, Linux and a build.
+ * its whole process, with the sync to disk; that of MirrorMaker begins with its first record. Needs Java 25, Maven, Linux and a build.
  *
  *   node --import tsx bench/clone.ts [--mebibytes 1024] [--record-bytes 1000] [--compression none] [--partitions 1000]
  */

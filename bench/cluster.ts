@@ -4,7 +4,7 @@
  *
  *   node --import tsx bench/cluster.ts [produce] [latency] [fail-over] [catch-up] [partitions] [--rounds 3] [--records 1000000] [--topics 1000]
  *
- * Runs all parts by default. Needs Java 17 and Maven, and `npm run build` before.
+ * Runs all parts by default. Needs Java 25 and Maven, and `npm run build` before.
  */
 import { parseArgs } from 'node:util';
 import type { BrokerKind } from '../compat-tests/support/brokers.ts';

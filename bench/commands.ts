@@ -1,6 +1,6 @@
 /**
  * Measures the commands beside Apache Kafka's tools, a script on confluent-kafka for Python, and kcat: whole processes, in turn, with
- * the same broker. Prints a table of median times. Needs Java 17, Maven, Python 3 and a build.
+ * the same broker. Prints a table of median times. Needs Java 25, Maven, Python 3 and a build.
  *
  *   node --import tsx bench/commands.ts [--broker ottla|apache] [--records 1000,300000] [--topics 10,1000] [--rounds 3] [--smoke]
  */

@@ -4,7 +4,7 @@
  *
  *   node --import tsx bench/failover.ts [--rounds 5]
  *
- * Needs Java 17, Maven and Go, and `npm run build` before. `ETCD` names another etcd than that of the image.
+ * Needs Java 25, Maven and Go, and `npm run build` before. `ETCD` names another etcd than that of the image.
  */
 import { dirname, delimiter } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -4,7 +4,7 @@
  *
  *   node --expose-gc --import tsx bench/testing.ts [--brokers 100] [--rounds 20] [--without-apache]
  *
- * Needs Java 17 and Maven for Apache Kafka, and `npm run build` before.
+ * Needs Java 25 and Maven for Apache Kafka, and `npm run build` before.
  */
 import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';

@@ -5,7 +5,7 @@
  *   npm run kafka-changes -- --to 4.5.0       with this release
  *   npm run kafka-changes -- --from 4.3.0     starts from this release instead of Ottla
  *
- * Exits with 1 if something differs, or if the release is not the one that Ottla follows. Needs Java 17, Maven and unzip.
+ * Exits with 1 if something differs, or if the release is not the one that Ottla follows. Needs Java 25, Maven and unzip.
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';

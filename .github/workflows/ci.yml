@@ -13,7 +13,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 22, 24]
+        node: [20, 24, 26]
     runs-on: ${{ matrix.os }}
     # Nothing has run on macOS or on Windows itself yet, so a failure there fails neither a push nor a release.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}

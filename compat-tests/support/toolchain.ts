@@ -124,7 +124,7 @@ function pomOf(dependency: string): string {
  */
 export async function compiledJava(sources: readonly string[], libraries?: string): Promise<string> {
   const libs = libraries ?? (await kafkaClassPath());
-  return orMissing('javac 17', async () => {
+  return orMissing('javac 25', async () => {
     const content = createHash('sha256').update(libs);
     for (const source of sources) content.update(readFileSync(source));
     const classes = join(cache, `java-${content.digest('hex').slice(0, 16)}`);
@@ -148,7 +148,7 @@ export async function compiledJava(sources: readonly string[], libraries?: strin
   });
 }
 
-const confluentKafkaVersion = '2.16.1';
+const confluentKafkaVersion = '2.16.2';
 
 /** The `python` of a virtual environment with confluent-kafka, and the versions of its libraries. */
 export const confluentPython = once(() =>
@@ -166,6 +166,9 @@ export const confluentRegistryPython = once(() =>
   ),
 );
 
+/** Releases with the bugs that the hunt must find. Their last wheels are for Python 3.13. */
+const WITHOUT_NEW_WHEELS = ['aiokafka==0.12.0', 'confluent-kafka==2.8.0'];
+
 /**
  * Installs a package in a virtual environment, once per version. Returns the path of its `python`.
  * @param further packages that it needs, but does not declare
@@ -179,7 +182,8 @@ export async function pythonWith(
   const home = join(cache, `${label}-${version}`);
   if (!existsSync(home)) {
     const fresh = `${home}.${process.pid}`;
-    await run('python3', ['-m', 'venv', fresh]);
+    const isOld = WITHOUT_NEW_WHEELS.includes(`${name}==${version}`);
+    await run(isOld ? await condaProgram('python', '3.13', 'python3') : 'python3', ['-m', 'venv', fresh]);
     const packages = [`${name}==${version}`, ...further];
     await run(join(fresh, 'bin/python'), [
       '-m',
@@ -481,7 +485,7 @@ export const etcdProgram = once(() =>
 
 /** Path of the etcd that the image has. Its first build takes minutes. */
 export const etcdOfImage = once(() =>
-  orMissing('Go 1.26, and the Go module proxy', async () => {
+  orMissing('Go 1.27, and the Go module proxy', async () => {
     const script = join(repository, 'docker/build-etcd');
     const home = join(cache, `etcd-${createHash('sha256').update(readFileSync(script)).digest('hex').slice(0, 16)}`);
     if (!existsSync(home)) {
@@ -527,7 +531,7 @@ export const dockerCompose = once(() =>
 
 /** Builds a program of a Go module and caches it by the module's content. Returns its path. */
 export async function compiledGo(module: string, program: string): Promise<string> {
-  return orMissing('Go 1.26, and the Go module proxy', () =>
+  return orMissing('Go 1.27, and the Go module proxy', () =>
     builtOnce(`go-${program}`, module, async (place) => {
       await run('go', ['build', '-buildvcs=false', '-mod=readonly', '-o', place, `./${program}`], { cwd: module });
     }),
@@ -536,7 +540,7 @@ export async function compiledGo(module: string, program: string): Promise<strin
 
 /** Builds the program of a Cargo package and caches it by the package's content. Returns its path. */
 export async function compiledRust(folder: string, program: string): Promise<string> {
-  return orMissing('Rust 1.87 with Cargo, and crates.io', () =>
+  return orMissing('Rust 1.100 with Cargo, and crates.io', () =>
     builtOnce(`rust-${program}`, folder, async (place) => {
       const target = join(cache, 'rust-target');
       await run('cargo', ['build', '--locked', '--target-dir', target], { cwd: folder, maxBuffer });

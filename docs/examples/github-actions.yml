@@ -11,6 +11,6 @@ jobs:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npx --no-install ottla run --topics orders --fail-on-findings --findings-junit findings.xml -- npm test

@@ -12,7 +12,7 @@ export {
   type ListenerPlan,
   type NodeSettings,
 } from './settings.ts';
-export type { Address, Broker, BrokerControls, Environment } from './broker.ts';
+export type { Broker, BrokerControls, Environment } from './broker.ts';
 export { startBroker } from './start-broker.ts';
 export type { CandidateNode, Controller } from './controller.ts';
 export { startController } from './start-controller.ts';

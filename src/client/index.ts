@@ -15,20 +15,17 @@ export {
   describeLogDirs,
   describeQuorum,
   type BrokerDescription,
-  type ClusterDescription,
   type LogDirDescription,
   type QuorumDescription,
 } from './admin/cluster.ts';
 export {
   alterConfigs,
-  CONFIG_RESOURCE_TYPES,
   describeConfigs,
   listConfigResources,
   withTopicId,
   type ConfigChange,
   type ConfigEntry,
   type ConfigResource,
-  type ResourceConfigs,
 } from './admin/configs.ts';
 export { missingCoordinators } from './admin/coordinators.ts';
 export { originOf, reasonOf } from './admin/dead-letters/headers.ts';
@@ -45,14 +42,7 @@ export {
 } from './admin/plans/deletions.ts';
 export { planReset, type ResetPreview } from './admin/plans/reset.ts';
 export { planSkip, type SkipPreview } from './admin/plans/skip.ts';
-export {
-  QUICK_COUNT,
-  RecordCounter,
-  recordsText,
-  sumOfCounts,
-  type RangeCount,
-  type RecordCount,
-} from './admin/record-counter.ts';
+export { QUICK_COUNT, RecordCounter, sumOfCounts, type RangeCount, type RecordCount } from './admin/record-counter.ts';
 export { storedRecords, storedText, storedTotal } from './admin/stored-records.ts';
 export { emptyTopic } from './admin/emptying.ts';
 export { describeFeatures, updateFeatures, type FeatureUpdate } from './admin/features.ts';
@@ -62,16 +52,9 @@ export { examineHealth, isUnderReplicated, NO_CONTROLLER, type Health } from './
 export { executeRecovery, planRecovery } from './admin/recovery.ts';
 export { retiredVotersNote } from './admin/voter-note.ts';
 export { examineDamage, type DamagedPartition } from './admin/damage.ts';
-export { readLayout, type BrokerLoad, type Layout } from './admin/layout.ts';
+export { readLayout } from './admin/layout.ts';
 export { eligibleReplicas, type EligibleReplicas } from './admin/eligible-replicas.ts';
-export {
-  commitOffsets,
-  committedOffsets,
-  offsetsInTransactions,
-  deleteOffsets,
-  type CommittedOffset,
-  type GroupOffsets,
-} from './admin/group-offsets.ts';
+export { commitOffsets, committedOffsets, deleteOffsets, type CommittedOffset } from './admin/group-offsets.ts';
 export {
   deleteGroups,
   describeGroups,
@@ -82,24 +65,16 @@ export {
   type ListedGroup,
   type MemberDescription,
 } from './admin/groups.ts';
-export {
-  alterShareOffsets,
-  deleteShareOffsets,
-  shareOffsets,
-  sharePartitions,
-  type ShareOffset,
-} from './admin/share-groups.ts';
+export { alterShareOffsets, deleteShareOffsets, shareOffsets, sharePartitions } from './admin/share-groups.ts';
 export {
   allGroupLags,
   groupLags,
-  isInDoubt,
   isNotBegun,
   measureLag,
   totalLag,
   type AllGroupLags,
   type GroupLag,
   type LagOptions,
-  type PartitionLag,
   type TotalLag,
 } from './admin/lag.ts';
 export { diagnoseLag, judgeGroups, type LagDiagnosis } from './admin/lag-diagnosis/diagnose-lag.ts';
@@ -107,15 +82,7 @@ export { durationText } from './admin/lag-diagnosis/lag-causes.ts';
 export { isReset, LagWatch, MIN_WATCH_MS } from './admin/lag-diagnosis/lag-watch.ts';
 export type { Verdict } from './admin/lag-diagnosis/verdict.ts';
 export { spareReplicaWarning } from './admin/moves/move-plan.ts';
-export {
-  deleteRecords,
-  epochEnds,
-  listOffsets,
-  resultsFor,
-  type Isolation,
-  type ListedOffset,
-  type OffsetSpec,
-} from './admin/log-offsets.ts';
+export { deleteRecords, epochEnds, listOffsets, type ListedOffset, type OffsetSpec } from './admin/log-offsets.ts';
 export {
   groupToReset,
   hiddenOffsetsWarning,
@@ -167,7 +134,6 @@ export {
   setPasswords,
   type CredentialChange,
   type ScramMechanism,
-  type UserDescription,
 } from './admin/users.ts';
 export { addVoter, removeVoter, unregisterController } from './admin/voters.ts';
 export {
@@ -184,12 +150,11 @@ export {
   allTransactions,
   describeProducers,
   describeTransaction,
-  describeTransactions,
   fenceProducer,
   listTransactions,
   type TransactionDescription,
 } from './admin/transactions.ts';
-export { Client, type CallOptions, type ClientOptions } from './client.ts';
+export { Client, type ClientOptions } from './client.ts';
 export type { Lane } from './lane.ts';
 export { missingPartition } from './cluster-view.ts';
 export { offsetsText, type Incident } from './incident.ts';
@@ -197,7 +162,6 @@ export {
   allSucceeded,
   asValue,
   checked,
-  errorIn,
   isKafkaError,
   isMissingTopic,
   KafkaError,
@@ -210,20 +174,18 @@ export {
   compareNames,
   comparePartitions,
   partitionName,
-  partitionsIn,
   type PartitionOffset,
   type TopicPartition,
 } from './partitions.ts';
 export { clientProperties, readPropertiesLayer, tidied } from './properties/client-properties.ts';
 export { mergeLayers } from './properties/librdkafka.ts';
 export { connectOf, createClient, parseBootstrapServers, type ClientEnvironment } from './properties/create-client.ts';
-export { ClientPropertiesError, numberIn } from './properties/values.ts';
+export { numberIn } from './properties/values.ts';
 export {
   brokerTransport,
   type BrokerAccess,
   inProcessTransport,
   networkTransport,
-  type BrokerAddress,
   type LocalBroker,
   type Transport,
 } from './transport.ts';
@@ -243,7 +205,7 @@ export { Reader, readRanges, type ReaderOptions } from './consumer/reader.ts';
 export { readAllKeys, Replacements } from './consumer/replacements.ts';
 export { ClassicMember } from './group/classic-member.ts';
 export { PARTITIONERS, partitionOfKey } from './producer/partitioner.ts';
-export { Producer, type ProducerOptions, type ProducerRecord } from './producer/producer.ts';
+export { Producer, type ProducerRecord } from './producer/producer.ts';
 export { Transactions } from './producer/transactions.ts';
 export { ShareConsumer } from './share/share-consumer.ts';
 export { consumerOptions, producerOptions } from './properties/record-options.ts';

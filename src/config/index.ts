@@ -12,21 +12,12 @@ export {
   describeGroup,
   describeTopic,
   type DescribedConfig,
-  type DescribedSynonym,
 } from './admin/describe.ts';
 export { brokerConfigs, type BrokerConfigName } from './definitions/brokers.ts';
 export { consumerAssignors } from './definitions/brokers/groups.ts';
 export { clientMetricsConfigs } from './definitions/client-metrics.ts';
-export type {
-  ConfigDefinition,
-  ConfigProblem,
-  ConfigScope,
-  ConfigType,
-  ConfigValue,
-  ParsedConfig,
-  Properties,
-} from './definitions/definition.ts';
-export { groupConfigs, type GroupConfigName, type GroupConfigValues } from './definitions/groups.ts';
+export type { ConfigDefinition, ConfigProblem, Properties } from './definitions/definition.ts';
+export { groupConfigs } from './definitions/groups.ts';
 export {
   clusterProperties,
   memberProperties,
@@ -44,20 +35,10 @@ export {
 } from './definitions/removed-topic-configs.ts';
 export { HIDDEN, isSecretConfig } from './definitions/secrets.ts';
 export { canonicalDouble, oneFolder, splitList } from './definitions/text.ts';
-export { topicConfigs, topicSynonyms, type TopicConfigName, type TopicConfigValues } from './definitions/topics.ts';
+export { topicConfigs, topicSynonyms, type TopicConfigName } from './definitions/topics.ts';
 export type { BrokerConfigValues } from './effective/broker-config-values.ts';
-export {
-  BrokerConfig,
-  configSource,
-  type ConfigLayer,
-  type ConfigSource,
-  type DynamicLayers,
-} from './effective/broker-config.ts';
-export {
-  clientMetricsConfig,
-  type ClientMetricsConfig,
-  type ClientSelector,
-} from './effective/client-metrics-config.ts';
+export { BrokerConfig, configSource } from './effective/broker-config.ts';
+export { clientMetricsConfig, type ClientMetricsConfig } from './effective/client-metrics-config.ts';
 export { groupConfig, type GroupConfig } from './effective/group-config.ts';
 export {
   endpointText,
@@ -67,7 +48,6 @@ export {
   parseEndpoint,
   readListeners,
   type Listener,
-  type Listeners,
   type SecurityProtocol,
 } from './effective/listeners.ts';
 export { topicConfig, type TopicConfig } from './effective/topic-config.ts';
@@ -80,7 +60,7 @@ export {
   type RemoteStorageSettings,
 } from './remote-storage/read-remote-storage.ts';
 export { resolveVariables } from './sources/config-providers.ts';
-export { ottlaEnvironment, readEnvironment, type EnvironmentConfig } from './sources/environment.ts';
+export { ottlaEnvironment, readEnvironment } from './sources/environment.ts';
 export { clientJaasOfFile, withJaasFile } from './sources/jaas-file.ts';
 export { mergeProperties } from './sources/merging.ts';
 export { readPropertiesFile } from './sources/properties-file.ts';

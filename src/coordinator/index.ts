@@ -1,5 +1,4 @@
 export { inBucketOrder, inHashMapOrder, javaHashCode } from './java-string.ts';
-export type { Log, LogEntry } from './log.ts';
 export type {
   Input,
   LogPosition,
@@ -17,16 +16,8 @@ export {
   NotCoordinatorError,
   type PreconditionError,
 } from './shard-errors.ts';
-export { Shard, type Precondition, type ShardOptions } from './shard.ts';
+export { Shard, type Precondition } from './shard.ts';
 export { partitionFor } from './partition-for.ts';
-export {
-  AppendRefusedError,
-  batchBytes,
-  PartitionedLog,
-  type CoordinatedPartition,
-  type RecordOrigin,
-  type RecordSerializer,
-  type WrittenRecord,
-} from './partitioned-log.ts';
+export { batchBytes, type RecordSerializer, type WrittenRecord } from './partitioned-log.ts';
 export { ShardSet } from './shard-set.ts';
 export { syncCommitted } from './sync-committed.ts';

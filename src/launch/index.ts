@@ -10,8 +10,6 @@ export {
   clusterFolders,
   CONTROLLER_ID,
   dataFoldersIn,
-  logDirsOf,
-  MEMORY_FOLDER,
   newClusterFolders,
   nodeFoldersIn,
   refuseFile,

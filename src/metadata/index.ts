@@ -11,31 +11,29 @@ export {
   OPERATIONS_BY_RESOURCE,
   type Acl,
 } from './acls.ts';
-export type { Broker, Brokers, Endpoint, SupportedFeature } from './brokers.ts';
+export type { Broker, Endpoint } from './brokers.ts';
 export {
   quotaEntityHash,
-  quotaEntityKey,
   type ClientQuota,
   type ClientQuotas,
   type QuotaClient,
   type QuotaEntity,
 } from './client-quotas.ts';
 export type { Cluster, ControllerRequests, Quorum, QuorumReplica } from './cluster.ts';
-export { LocalCluster, type LocalClusterOptions } from './local-cluster.ts';
-export { LocalController, type LocalControllerOptions } from './local-controller.ts';
-export { Configs, ConfigResourceType, type ConfigResource } from './configs.ts';
+export { LocalCluster } from './local-cluster.ts';
+export { LocalController } from './local-controller.ts';
+export { Configs, ConfigResourceType } from './configs.ts';
 export {
   credentialRecord,
   incrementalChanges,
   malformedChanges,
   replacingChanges,
   tokenHmac,
-  type ControllerApi,
   type ControllerApis,
 } from './controller/index.ts';
 export { acceptsReplicas, directoryOf, isOnline, LOST, MIGRATING, UNASSIGNED } from './directories.ts';
 export type { DelegationToken } from './delegation-tokens.ts';
-export { MetadataDelta, type MetadataListener } from './delta.ts';
+export { MetadataDelta } from './delta.ts';
 export {
   GROUP_VERSION,
   missingFeature,
@@ -46,18 +44,17 @@ export {
   SERVED_FEATURES,
   SHARE_VERSION,
   TRANSACTION_VERSION,
-  type Features,
   type ServedFeature,
 } from './features.ts';
-export { emptyImage, type MetadataImage, type MetadataPosition } from './image.ts';
+export { emptyImage, type MetadataImage } from './image.ts';
 export type { LeaderAddress } from './log-server.ts';
 export type { Election, ServedController, ServedLog } from './served-controller.ts';
 export { hasCandidateFolder, refuseCandidateFolder } from './candidate-folder.ts';
 export { METADATA_FOLDER, metadataEndOffset, refuseMissingLog } from './log-files.ts';
 export { MetadataLogError } from './metadata-log-error.ts';
 export { ANONYMOUS, THIS_BROKER, principalText, type Principal } from './principal.ts';
-export { PRODUCER_ID_BLOCK_SIZE, producerIdGap, type ProducerIds } from './producer-ids.ts';
-export { ScramMechanism, type ScramCredential, type ScramCredentials } from './scram-credentials.ts';
+export { PRODUCER_ID_BLOCK_SIZE, producerIdGap } from './producer-ids.ts';
+export { ScramMechanism } from './scram-credentials.ts';
 export {
   MAX_TOPIC_NAME_LENGTH,
   isValidTopicName,
@@ -65,18 +62,9 @@ export {
   METADATA_TOPIC_ID,
   topicNameProblem,
 } from './topic-name.ts';
-export {
-  electableIn,
-  NO_LEADER,
-  RECOVERED,
-  RECOVERING,
-  Topics,
-  type Partition,
-  type Topic,
-  type TopicChange,
-} from './topics.ts';
+export { electableIn, NO_LEADER, RECOVERED, RECOVERING, Topics, type Partition, type Topic } from './topics.ts';
 export { findClusterId, RemoteCluster } from './remote/index.ts';
-export type { ForwardedClient, NotForwarded, RemoteClusterOptions } from './remote/index.ts';
+export type { NotForwarded, RemoteClusterOptions } from './remote/index.ts';
 export { untilKnown } from './until-known.ts';
 export { writeBootstrapFiles } from './bootstrap.ts';
 export { agreedVoters, hasQuorumState, isOfController, refuseForVoter, storeAgreedVoters } from './voter-folder.ts';

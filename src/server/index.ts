@@ -1,5 +1,5 @@
 export { AUTHORIZER_LOGGER, authorizationOf } from './authorization.ts';
-export { autoTopics, type TopicCreation } from './auto-topics.ts';
+export { autoTopics } from './auto-topics.ts';
 export { BufferPool } from './connections/buffer-pool.ts';
 export { ClientWatch, type WatchedConnection } from './client-watch.ts';
 export type { ConnectionLimits } from './connections/connection.ts';
@@ -7,7 +7,7 @@ export { ClientTelemetry, loggingReceiver, TELEMETRY_LOG_REPORTER } from './tele
 export { FetchSessions } from './fetch/fetch-sessions.ts';
 export type { CoordinatorTopicOptions } from './coordinators/coordinator-topic.ts';
 export type { Forward } from './forwarding/forwarded.ts';
-export { groupCoordinator, type GroupCoordinator } from './coordinators/group-coordinator.ts';
+export { groupCoordinator } from './coordinators/group-coordinator.ts';
 export {
   defaultsOf,
   featureLimitsOf,
@@ -19,12 +19,11 @@ export {
   missingApis,
   readImitation,
   RELEASES,
-  type ImitationSettings,
 } from './imitation/index.ts';
 export type { ChangeReply, Interceptor, RunRequest } from './interceptor.ts';
-export type { ListenerSecurity, Requests } from './connections/listener-security.ts';
+export type { ListenerSecurity } from './connections/listener-security.ts';
 export type { AcceptLimits } from './connections/admission.ts';
-export { ListenError, Listeners, type ListenerAddress } from './connections/listener.ts';
+export { ListenError, Listeners } from './connections/listener.ts';
 export { ConnectionContext } from './connections/connection-context.ts';
 export { answerFrame, ownRequests, wholeAnswer, type OwnRequests } from './own-requests.ts';
 export { controllerRoutes } from './controller-routes.ts';
@@ -38,7 +37,7 @@ export { route, type Route } from './route.ts';
 export { RequestQuotas } from './request-quotas.ts';
 export { routes, type Services } from './routes.ts';
 export { configPrefixOf, GROUPS_TOPIC, isInternalTopic, topicToCreate, TRANSACTIONS_TOPIC } from './internal-topics.ts';
-export { transactionCoordinator, type TransactionCoordinator } from './coordinators/transaction-coordinator.ts';
+export { transactionCoordinator } from './coordinators/transaction-coordinator.ts';
 export { localMarkers } from './coordinators/transaction-markers.ts';
 export { transactionMembership, type MembershipConfig } from './coordinators/transaction-membership.ts';
 export { failedAuthentication, SignIn } from './connections/sign-in.ts';

@@ -1,28 +1,16 @@
 export { withChecksum, withoutChecksum } from './segments/blank-checksum.ts';
-export {
-  defaultLogConfig,
-  defaultTiering,
-  type LogCompressionType,
-  type LogConfig,
-  type TieringConfig,
-} from './segments/log-config.ts';
+export { defaultLogConfig, defaultTiering, type LogConfig, type TieringConfig } from './segments/log-config.ts';
 export { lossMarkIn } from './damage/stray-folders.ts';
 export { canMove, parsePartitionDirectoryName, strayDirectoryName } from './segments/file-names.ts';
-export { DuplicateLogError, LogDirectories, type DescribedDirectory } from './directories/log-directories.ts';
-export {
-  LogCleaner,
-  type LogCleanerConfig,
-  type LogCleanerFigures,
-  type LogCleanerOptions,
-} from './compaction/log-cleaner.ts';
+export { LogDirectories, type DescribedDirectory } from './directories/log-directories.ts';
+export { LogCleaner, type LogCleanerConfig, type LogCleanerFigures } from './compaction/log-cleaner.ts';
 export { wasStoppedCleanly } from './directories/clean-shutdown.ts';
 export { asLogDirectoryError } from './directories/directory-claim.ts';
 export { diskNameProblem, diskNameRule, type DiskNameRule } from './directories/folder-names.ts';
 export { hasLogFiles, ownNamesIn } from './directories/own-files.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
 export { checkMetaProperties, identityOf, readMetaFields, writeMetaProperties } from './directories/meta-properties.ts';
-export { LogDirectory, type LogDirectoryOptions } from './directories/log-directory.ts';
-export type { OpenLogOptions } from './directories/log-opener.ts';
+export { LogDirectory } from './directories/log-directory.ts';
 export type {
   AbortedTransaction,
   Appended,
@@ -30,10 +18,7 @@ export type {
   AppendOrigin,
   AppendRefused,
   EpochEnd,
-  MarkerToCheck,
-  PartitionLogOptions,
   ReadRefused,
-  ReadRequest,
   RecordError,
   Refusal,
   Saving,
@@ -44,7 +29,6 @@ export { PartitionLog } from './partition-log.ts';
 export type { PiecewiseRead } from './reading/piecewise-read.ts';
 export { isSameTopicId } from './segments/partition-metadata.ts';
 export { distrustSegments, hasDeletedSegment, isInPageCache, isSameRead, type ReadPlan } from './reading/read-plan.ts';
-export { TopicIdMismatchError } from './recovery/loading.ts';
 export { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 export { decodeEpochs, encodeEpochs } from './recovery/checkpoint-file.ts';
 export type { EpochStart } from './leader-epochs.ts';

@@ -1,5 +1,5 @@
 export { undescribedTransaction } from './describing.ts';
-export { MarkersByLeader, type MarkersByLeaderOptions } from './markers-by-leader.ts';
+export { MarkersByLeader } from './markers-by-leader.ts';
 export { writeMarkers, type MarkerChannel, type MarkerOutcome, type TransactionMarker } from './marker-writer.ts';
 export {
   errorForAll,
@@ -10,16 +10,7 @@ export {
 } from './remote-coordinators.ts';
 export { OpenTransactions, type PartitionProducer } from './open-transactions.ts';
 export { endOpenTransactions } from './recovery.ts';
-export type { TransactionsSoftState } from './step.ts';
-export {
-  raisesEpochs,
-  TRANSACTION_STATUSES,
-  type Partitions,
-  type Position,
-  type Transaction,
-  type TransactionRecord,
-  type Transactions,
-} from './transaction.ts';
+export { raisesEpochs, TRANSACTION_STATUSES, type Partitions, type Position, type Transaction } from './transaction.ts';
 export { transactionRecordSerializer } from './transaction-record-serializer.ts';
 export type {
   FoundTransaction,
@@ -31,5 +22,5 @@ export type {
   TransactionRequest,
   TransactionsConfig,
 } from './transaction-requests.ts';
-export { transactionsMachine, type TransactionsMachine } from './transactions-machine.ts';
+export { transactionsMachine } from './transactions-machine.ts';
 export { GroupedRequests } from './grouped-requests.ts';

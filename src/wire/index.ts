@@ -1,4 +1,4 @@
-export { codec, type Codec } from './codec.ts';
+export { codec } from './codec.ts';
 export { ErrorCode, errorName, isRetriable } from './errors.ts';
 export {
   encodeRequestFrame,
@@ -12,21 +12,15 @@ export { isInMemory, type Chunk, type StreamedBytes } from './later-bytes.ts';
 export { Reader } from './reader.ts';
 export {
   array,
-  bigint64,
   bool,
   bytes,
   Field,
-  float64,
-  int16,
   int32,
   int64,
   int8,
   message,
-  records,
   string,
   struct,
-  uint16,
-  uint32,
   uuid,
   type Infer,
   type Input,

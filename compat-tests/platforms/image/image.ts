@@ -18,7 +18,7 @@ export interface Image {
 
 export const output = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: 'utf8' });
 
-/** Stands in for node:24-alpine with bash: BusyBox, and Node and bash of this machine with their libraries. */
+/** Stands in for node:26-alpine with bash: BusyBox, and Node and bash of this machine with their libraries. */
 export function makeBase(root: string, busybox: string): void {
   for (const folder of [
     'bin',

@@ -29,7 +29,7 @@ const { values: options } = parseArgs({
   options: { only: { type: 'string', default: '' }, long: { type: 'boolean', default: false } },
 });
 
-const NODE_VERSIONS = ['20.10.0', ...(options.long ? ['22'] : []), '24'];
+const NODE_VERSIONS = ['20.10.0', ...(options.long ? ['22', '24'] : []), '26'];
 /** Vite 6 is the newest version for Node 20.10. TypeScript 5 is the newest that supports `moduleResolution: node10` without a warning. */
 const TOOLS = ['jest@30', 'ts-jest@29', '@types/jest@30', 'typescript@5', 'vitest@4', 'vite@6', 'kafkajs@2'];
 /** Samples that run at the same time. */

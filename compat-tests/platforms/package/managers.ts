@@ -18,13 +18,13 @@ const NPM = { installs: ['npm ci', 'npm install'] } as const;
 
 /** A manager without `add` runs the README's line. The others add the tarball that the line has packed. */
 const MANAGERS: readonly { name: string; nodes: readonly string[]; add?: string; installs: readonly string[] }[] = [
-  { name: 'npm@10', nodes: ['20', '24'], ...NPM },
-  { name: 'npm@11', nodes: ['20', '24'], ...NPM },
+  { name: 'npm@10', nodes: ['20', '26'], ...NPM },
+  { name: 'npm@11', nodes: ['20', '26'], ...NPM },
   // npm 12 does not run on Node 20.
-  { name: 'npm@latest', nodes: ['24'], ...NPM },
-  { name: 'pnpm@latest', nodes: ['20', '24'], add: 'pnpm add -D', installs: ['pnpm install --frozen-lockfile'] },
-  { name: 'yarn@1', nodes: ['20', '24'], add: 'yarn add -D', installs: ['yarn install --frozen-lockfile'] },
-  { name: 'bun@latest', nodes: ['20', '24'], add: 'bun add -D', installs: ['bun install --frozen-lockfile'] },
+  { name: 'npm@latest', nodes: ['26'], ...NPM },
+  { name: 'pnpm@latest', nodes: ['20', '26'], add: 'pnpm add -D', installs: ['pnpm install --frozen-lockfile'] },
+  { name: 'yarn@1', nodes: ['20', '26'], add: 'yarn add -D', installs: ['yarn install --frozen-lockfile'] },
+  { name: 'bun@latest', nodes: ['20', '26'], add: 'bun add -D', installs: ['bun install --frozen-lockfile'] },
 ];
 
 /** Uses the registry and a codec, whose libraries the test kit loads on demand. */

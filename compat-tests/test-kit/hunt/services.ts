@@ -115,7 +115,7 @@ function subjectOf(
       const variables = { FORMAT: format, STATE: state, PYTHONDONTWRITEBYTECODE: '1' };
       if (!hasDatabase) return variables;
       const { port } = await (database ??= Postgres.start());
-      const PYTHONPATH = await (psycopg ??= pythonWith('psycopg2', 'psycopg2-binary', '2.9.11').then(packagesOf));
+      const PYTHONPATH = await (psycopg ??= pythonWith('psycopg2', 'psycopg2-binary', '2.9.13').then(packagesOf));
       return { ...variables, DATABASE_URL: `postgres://ottla@127.0.0.1:${port}/${id}`, PYTHONPATH };
     },
   };

@@ -10,7 +10,7 @@
   <artifactId>kitchen</artifactId>
   <version>1</version>
   <properties>
-    <java.version>17</java.version>
+    <java.version>25</java.version>
   </properties>
   <dependencies>
     <dependency>

@@ -8,11 +8,8 @@ export {
   success,
   type ByteSource,
   type FailureKind,
-  type ObjectInfo,
   type ObjectStore,
   type Outcome,
-  type PutCondition,
-  type StoredObject,
   type StoreFailure,
 } from './object-store.ts';
 export { openStore } from './open-store.ts';

@@ -1,12 +1,6 @@
 export type { ControllerApi, ControllerApis, ControllerReply, ControllerRequest } from './apis.ts';
 export { incrementalChanges, malformedChanges, replacingChanges } from './configs.ts';
-export {
-  controllerMachine,
-  type ControllerInput,
-  type ControllerMachine,
-  type ControllerMemory,
-  type ControllerOptions,
-} from './machine.ts';
+export { controllerMachine, type ControllerInput, type ControllerMemory } from './machine.ts';
 export { tokenHmac } from './delegation-tokens.ts';
 export type { ControllerState } from './state.ts';
 export { credentialRecord } from './scram-credentials.ts';

@@ -1,3 +1,3 @@
 export { findClusterId } from './cluster-id.ts';
 export { RemoteCluster, type RemoteClusterOptions } from './remote-cluster.ts';
-export type { ForwardedClient, NotForwarded } from './forwarding.ts';
+export type { NotForwarded } from './forwarding.ts';

@@ -7,5 +7,5 @@ export {
   type NewFolders,
   type NodeFolder,
 } from './new-broker.ts';
-export { configRecord, defaultRecords, metadataRecords, placement, type NewTopic } from './metadata-records.ts';
+export { defaultRecords, metadataRecords, placement, type NewTopic } from './metadata-records.ts';
 export { offsetRecords } from './offset-records.ts';

@@ -3,7 +3,7 @@ export { Coverage, divergesFrom, newestSegments, type Gap, type Span } from './c
 export { continueAfter } from './log-resumption.ts';
 export { hasTransactionIndexes, openAtGap } from './lost-markers.ts';
 export type { MetadataLog } from './metadata/metadata-log.ts';
-export { metadataPartitionOf, metadataTopicOf, type MetadataTopic } from './metadata/metadata-topic.ts';
+export { metadataPartitionOf, metadataTopicOf } from './metadata/metadata-topic.ts';
 export { compareSegments } from './metadata/readable-segments.ts';
 export { decodeEvent, encodeEvent, eventsOfCopy, type SegmentEvent } from './metadata/records.ts';
 export { expiredSpans } from './remote-retention.ts';

@@ -6,7 +6,6 @@ export {
   checkType,
   checkValues,
   checkWholeNumber,
-  isSimilar,
   type PropertyTypes,
 } from './checks.ts';
 export { check, mistakesIn, type Mistake, type Path } from './mistakes.ts';

@@ -1,6 +1,6 @@
 export { COMPATIBILITY_LEVELS } from './compatibility-levels.ts';
 export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './exported-contents.ts';
-export { RegistryServer, type RegistryServerOptions } from './registry-server.ts';
+export { RegistryServer } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
 export { SchemasLog, type SchemasLogOptions } from './schemas-log.ts';
 export { aliased, type RegistryState, type Version } from './state.ts';

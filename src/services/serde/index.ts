@@ -21,7 +21,6 @@ export {
   RegistryClient,
   RegistryRequestError,
   subjectPath,
-  type RegistryAddress,
   type RegistryResponse,
   type RegistryTransport,
 } from './registry-client.ts';
@@ -37,4 +36,4 @@ export {
   type Encoder,
   type SchemaChoice,
 } from './serde.ts';
-export { checkedTime, hasTimeZone } from './times.ts';
+export { checkedTime } from './times.ts';

@@ -1,4 +1,4 @@
-export { dumpFile, type DumpOptions, type Item } from './dump-file.ts';
+export { dumpFile, type Item } from './dump-file.ts';
 export { lossOf, type Finding, type Gap } from './finding.ts';
 export { prepareRepair, repair, type Repair } from './repair.ts';
 export { lossMarksIn } from '../damage/stray-folders.ts';

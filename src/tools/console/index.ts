@@ -1,5 +1,5 @@
 /** The web console. Its server is loaded for the first browser; `page/` is bundled by scripts/console-page.mjs. */
-export type { ControlState, RequestRow } from './api.ts';
-export { openConsole, type ConsoleOptions, type OpenConsole } from './open-console.ts';
-export { needsTls, ownTarget, type OwnCluster } from './own-cluster.ts';
+export type { RequestRow } from './api.ts';
+export { openConsole, type OpenConsole } from './open-console.ts';
+export { needsTls, ownTarget } from './own-cluster.ts';
 export type { ConsoleControl, ConsoleTarget } from './target.ts';

@@ -35,12 +35,7 @@ export {
 export { crc32 } from './crc32.ts';
 export { crc32c } from './crc32c.ts';
 export { readerHash, repeaterHash } from './reader-hash.ts';
-export {
-  CorruptCompressionError,
-  CorruptRecordError,
-  RecordsTooLargeError,
-  UnsupportedCompressionError,
-} from './errors.ts';
+export { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from './errors.ts';
 export type { BatchFilter } from './batch-filter.ts';
 export { filteringBatch } from './filter-batch.ts';
 export { openingRecords, visitingRecords } from './large-batches.ts';
@@ -50,5 +45,5 @@ export { legacyRecordsOf } from './legacy-records.ts';
 export { markerBatch } from './marker-batch.ts';
 export { renumberRecords } from './renumber.ts';
 export { openRecords, RecordCursor, recordsOf, type ReadOptions, type Record } from './record.ts';
-export { batchesOf, frameAt, scanBatches, type BatchFrame, type BatchScan, type ScanProblem } from './scan.ts';
+export { batchesOf, frameAt, scanBatches } from './scan.ts';
 export { surveyRecords } from './survey.ts';

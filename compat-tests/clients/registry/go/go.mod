@@ -1,6 +1,6 @@
 module ottla/compat-tests/clients/registry
 
-go 1.26.0
+go 1.27
 
 require (
 	github.com/confluentinc/confluent-kafka-go/v2 v2.14.1

@@ -1,6 +1,6 @@
 module ottla/compat-tests/durability/share
 
-go 1.26.0
+go 1.27
 
 require github.com/twmb/franz-go v1.22.4
 

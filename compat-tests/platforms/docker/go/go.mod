@@ -1,6 +1,6 @@
 module ottla/compat-tests/platforms/docker
 
-go 1.26.8
+go 1.27
 
 require (
 	github.com/testcontainers/testcontainers-go v0.40.0

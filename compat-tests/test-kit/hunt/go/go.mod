@@ -1,6 +1,6 @@
 module hunt
 
-go 1.26
+go 1.27
 
 require (
 	github.com/IBM/sarama v1.42.1
