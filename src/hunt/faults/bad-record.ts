@@ -1,11 +1,11 @@
 /** A record that cannot be parsed, or a tombstone, between the good records of `--input`. */
 import { partitionOfKey } from '../../client/index.ts';
-import { checkProperties, checkWholeNumber } from '../../services/input/index.ts';
+import { check, closedObject, text, whole } from '../../services/input/index.ts';
 import { hasSchemaId, PREFIX_BYTES } from '../../services/serde/index.ts';
 import type { RecordToAppend } from '../../tools/target/index.ts';
 import { BAD_VALUE } from '../history/history.ts';
 import { NEEDS, readInput, type Aim } from './aim.ts';
-import { TEXT, type FaultKind, type FaultOf, type Stage } from './fault.ts';
+import { type FaultKind, type FaultOf, type Stage } from './fault.ts';
 
 type Form = 'badRecord' | 'tombstone';
 
@@ -86,10 +86,9 @@ export const BAD_RECORD: FaultKind<BadRecord> = {
   read(saved) {
     const form = (['badRecord', 'tombstone'] as const).find((each) => each in saved);
     if (form === undefined) return undefined;
-    checkProperties('a bad record', saved, { topic: TEXT, [form]: ['number'] });
+    check(closedObject({}, { topic: text, [form]: whole }), saved, 'a bad record');
     const rule = saved as Rule;
     if (!('topic' in saved) || !rule[form]) throw new Error(`${form} needs a number from 1, and topic`);
-    checkWholeNumber(form, rule[form]);
     return badRecord(rule);
   },
   scenarios: [

@@ -2,13 +2,13 @@
 import { milliseconds, systemClock } from '../../base/index.ts';
 import { withErrors, type FaultRequest } from '../../test-kit/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
+import { text } from '../../services/input/index.ts';
 import { earlyRequests, NEEDS, ofAnyone, producerOf, type Aim, type Target } from './aim.ts';
 import {
   atRequest,
   checkChoice,
   checkedRequest,
   COMMITS,
-  TEXT,
   type AtRequest,
   type Effect,
   type FaultKind,
@@ -96,7 +96,7 @@ function longest(aim: Aim): BrokerOutage[] {
 export const BROKER_OUTAGE: FaultKind<BrokerOutage> = {
   read(saved) {
     if (!('outage' in saved)) return undefined;
-    const rule = checkedRequest<Rule>('an outage', saved, { outage: TEXT, close: TEXT });
+    const rule = checkedRequest<Rule>('an outage', saved, { outage: text, close: text });
     checkChoice('close in an outage', rule.close ?? 'before', ['before']);
     return outage(rule);
   },

@@ -1,10 +1,10 @@
 /** A `--dependency` refuses connections, stalls, or loses a response. */
 import { milliseconds, systemClock } from '../../base/index.ts';
+import { text } from '../../services/input/index.ts';
 import { earlyCalls } from './aim.ts';
 import {
   checkChoice,
   checkedCall,
-  TEXT,
   type Effect,
   type FaultKind,
   type FaultOf,
@@ -85,8 +85,8 @@ const scenario = (
 export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
   read(saved) {
     if (!('dependency' in saved)) return undefined;
-    const lasting = 'fail' in saved && saved.fail === 'cut' ? {} : { for: TEXT, restart: TEXT };
-    const rule = checkedCall<Rule>('the failure of a dependency', saved, { dependency: TEXT, fail: TEXT, ...lasting });
+    const lasting = 'fail' in saved && saved.fail === 'cut' ? {} : { for: text, restart: text };
+    const rule = checkedCall<Rule>('the failure of a dependency', saved, { dependency: text, fail: text, ...lasting });
     checkChoice('fail', rule.fail, ['refuse', 'cut', 'stall']);
     checkChoice('restart', rule.restart ?? 'SIGKILL', ['SIGKILL', 'SIGTERM']);
     if (rule.fail !== 'cut' && milliseconds(rule.for ?? 0) === 0) throw new Error(`${rule.fail} needs a time in for`);

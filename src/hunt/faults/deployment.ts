@@ -1,12 +1,12 @@
 /** Replaces the application, which gets SIGTERM. */
 import { systemClock } from '../../base/index.ts';
+import { boolean, text } from '../../services/input/index.ts';
 import { atWork, earlyRequests, firstHalfOf, isInGroup, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRequest,
   checkChoice,
   checkedRequest,
   COMMITS,
-  TEXT,
   type AtRequest,
   type Effect,
   type FaultKind,
@@ -81,9 +81,7 @@ export const DEPLOYMENT: FaultKind<Deployment> = {
     if (!('deploy' in rule)) return undefined;
     checkChoice('deploy', rule.deploy, ['restart', 'rolling']);
     const isFetch = 'api' in rule && rule.api === 'Fetch';
-    return deployment(
-      checkedRequest('a deployment', rule, { deploy: TEXT, ...(isFetch && { withRecords: ['boolean'] }) }),
-    );
+    return deployment(checkedRequest('a deployment', rule, { deploy: text, ...(isFetch && { withRecords: boolean }) }));
   },
   scenarios: [
     {

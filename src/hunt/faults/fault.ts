@@ -1,5 +1,5 @@
 /** What each kind of fault in `kinds/` provides. */
-import { checkProperties, checkWholeNumber, type PropertyTypes } from '../../services/input/index.ts';
+import { check, closedObject, text, whole, type Properties } from '../../services/input/index.ts';
 import { apiCalled, fitsName, type FaultDecision, type FaultRequest, type Kit } from '../../test-kit/index.ts';
 import type { Input as Message } from '../../wire/index.ts';
 import type { Fetch } from '../../wire/messages/index.ts';
@@ -90,24 +90,21 @@ export interface AtRequest {
 }
 
 export const COMMITS = ['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'ShareAcknowledge'];
-export const TEXT = ['string'] as const;
 
 /** Checks a saved rule that has a `call`. */
 export function checkedCall<Rule extends { readonly call: number }>(
   name: string,
   rule: object,
-  types: PropertyTypes,
+  types: Properties,
 ): Rule {
-  checkProperties(name, rule, { call: ['number'], ...types });
-  const { call } = rule as Rule;
+  const { call } = check(closedObject({}, { call: whole, ...types }), rule, name);
   if (!call) throw new Error(`${name} needs a call from 1`);
-  checkWholeNumber('call', call);
   return rule as Rule;
 }
 
-export function checkedRequest<Rule extends AtRequest>(name: string, rule: object, effects: PropertyTypes): Rule {
+export function checkedRequest<Rule extends AtRequest>(name: string, rule: object, effects: Properties): Rule {
   if (!('api' in rule)) throw new Error(`${name} needs api, and a call from 1`);
-  const checked = checkedCall<Rule>(name, rule, { api: TEXT, clientId: TEXT, ...effects });
+  const checked = checkedCall<Rule>(name, rule, { api: text, clientId: text, ...effects });
   apiCalled(checked.api);
   return checked;
 }

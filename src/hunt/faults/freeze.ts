@@ -1,4 +1,5 @@
 /** Stops the application until a second instance has done the rest of the work. */
+import { boolean, text } from '../../services/input/index.ts';
 import { earlyCalls, earlyRequests, firstHalfOf, isInGroup, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRecords,
@@ -7,7 +8,6 @@ import {
   checkedCall,
   checkedRequest,
   COMMITS,
-  TEXT,
   type AtRequest,
   type Effect,
   type FaultKind,
@@ -78,10 +78,10 @@ export const FREEZE: FaultKind<Freeze> = {
   read(rule) {
     if (!('freeze' in rule)) return undefined;
     checkChoice('freeze', rule.freeze, [true]);
-    const effect = { freeze: ['boolean'] } as const;
+    const effect = { freeze: boolean };
     return freeze(
       'dependency' in rule
-        ? checkedCall<Rule>('a freeze', rule, { dependency: TEXT, ...effect })
+        ? checkedCall<Rule>('a freeze', rule, { dependency: text, ...effect })
         : checkedRequest<AtRequest & Rule>('a freeze', rule, effect),
     );
   },

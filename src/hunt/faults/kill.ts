@@ -1,11 +1,11 @@
 /** SIGKILL for the application at one of its requests. It then starts again. */
+import { boolean, text } from '../../services/input/index.ts';
 import { at, atWork, early, earlyRequests, firstHalfOf, NEEDS, ofApp, type Aim } from './aim.ts';
 import {
   atRequest,
   checkChoice,
   checkedRequest,
   COMMITS,
-  TEXT,
   type AtRequest,
   type FaultKind,
   type FaultOf,
@@ -71,8 +71,8 @@ export const KILL: FaultKind<Kill> = {
     checkChoice('kill', rule.kill, ['before', 'after']);
     return kill(
       checkedRequest('a kill', rule, {
-        kill: TEXT,
-        ...('api' in rule && rule.api === 'Fetch' && { withRecords: ['boolean'] }),
+        kill: text,
+        ...('api' in rule && rule.api === 'Fetch' && { withRecords: boolean }),
       }),
     );
   },

@@ -1,10 +1,10 @@
 /** The schema registry refuses connections while the application needs it for a schema that it does not know. */
 import { milliseconds, systemClock } from '../../base/index.ts';
-import { checkProperties, checkWholeNumber } from '../../services/input/index.ts';
+import { check, closedObject, text, whole } from '../../services/input/index.ts';
 import { hasSchemaId, subjectPath, type RegistryClient } from '../../services/serde/index.ts';
 import { registryOf } from '../../tools/target/index.ts';
 import { readInput, type Aim } from './aim.ts';
-import { TEXT, type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';
+import { type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';
 
 /** The name of its relay. No variable has a space in its name. */
 export const REGISTRY = 'the schema registry';
@@ -104,10 +104,13 @@ function plan(aim: Aim): RegistryOutage[] {
 export const REGISTRY_OUTAGE: FaultKind<RegistryOutage> = {
   read(saved) {
     if (!('registryOutage' in saved)) return undefined;
-    checkProperties('an outage of the registry', saved, { registryOutage: TEXT, topic: TEXT, newSchema: ['number'] });
+    check(
+      closedObject({}, { registryOutage: text, topic: text, newSchema: whole }),
+      saved,
+      'an outage of the registry',
+    );
     const rule = saved as Rule;
     if ((rule.topic === undefined) !== !rule.newSchema) throw new Error('newSchema needs a number from 1, and topic');
-    checkWholeNumber('newSchema', rule.newSchema ?? 1);
     return outage(rule);
   },
   scenarios: [

@@ -1,5 +1,6 @@
+import * as v from 'valibot';
 import type { Finding, FindingKind, FindingOptions } from '../api/index.ts';
-import { checkProperties } from '../../services/input/index.ts';
+import { check, closedObject } from '../../services/input/index.ts';
 
 export const FINDING_KINDS: readonly FindingKind[] = [
   'key-in-several-partitions',
@@ -26,7 +27,7 @@ export const withoutAllowed = (findings: readonly Finding[], allow: readonly Fin
 
 /** Throws for an unknown option or kind. */
 export function allowedKinds(options: FindingOptions): readonly FindingKind[] {
-  checkProperties('the options of findings', options, { allow: ['array'] });
+  check(closedObject({}, { allow: v.array(v.any()) }), options, 'the options of findings');
   const { allow = [] } = options;
   for (const kind of allow)
     if (!FINDING_KINDS.includes(kind))

@@ -1,13 +1,5 @@
 /** Reads and checks what users give as JSON or as JavaScript values. */
-export {
-  ANY,
-  checkProperties,
-  checkSpelling,
-  checkType,
-  checkValues,
-  checkWholeNumber,
-  type PropertyTypes,
-} from './checks.ts';
+export { jsonSchemaOf } from './json-schema.ts';
 export { check, mistakesIn, type Mistake, type Path } from './mistakes.ts';
 export * from './schema.ts';
 export { propertiesOf } from './properties.ts';

@@ -1,8 +1,5 @@
-/** Checks values against the schemas of `schema.ts`. */
+/** Checks a value against a valibot schema, and words the errors. The own message of a schema completes the sentence "NAME must be". */
 import * as v from 'valibot';
-import { similarNames } from '../../base/index.ts';
-import { isSimilar, typeOf } from './checks.ts';
-import { formsOf, type Schema } from './schema.ts';
 
 export type Path = readonly (string | number)[];
 
@@ -11,97 +8,74 @@ export interface Mistake {
   readonly text: string;
 }
 
-/** In the message of an issue, this stands for the path of the value. */
-const PLACE = '\0';
-
-const validators = new WeakMap<Schema, v.GenericSchema>();
-
-/** @param name the start of each path in a message */
-export function mistakesIn(schema: Schema, value: unknown, name = ''): Mistake[] {
-  const { issues = [] } = v.safeParse(validatorOf(schema), value);
-  return issues.map((issue) => {
-    const path = (issue.path ?? []).map(({ key }) => key as string | number);
-    const place = [name, ...(issue.type === 'raw_check' ? path.slice(0, -1) : path)].filter((step) => step !== '');
-    return { path, text: issue.message.replace(PLACE, () => place.join('.')).replace(/^\./, '') };
-  });
+interface Found {
+  readonly path: Path;
+  /** Several if the value has the type of no alternative. */
+  readonly issues: readonly [v.GenericIssue, ...v.GenericIssue[]];
 }
 
-/** Throws an error with the first mistake. */
-export function check(schema: Schema, value: unknown, name?: string): void {
-  const [mistake] = mistakesIn(schema, value, name);
-  if (mistake !== undefined) throw new Error(mistake.text);
+export const typeOf = (value: unknown): string =>
+  value === null ? 'null' : Array.isArray(value) ? 'array' : Number.isNaN(value) ? 'NaN' : typeof value;
+
+/** @param name of the whole value. Its properties are named by their path, and the items of a list by both */
+export const mistakesIn = (schema: v.GenericSchema, value: unknown, name: string): Mistake[] =>
+  wordsFor(v.safeParse(schema, value, { message: '' }).issues ?? [], name);
+
+/** Returns the output of the schema. Throws an error with the first mistake. */
+export function check<T>(schema: v.GenericSchema<unknown, T>, value: unknown, name: string): T {
+  const result = v.safeParse(schema, value, { message: '' });
+  if (result.success) return result.output;
+  throw new Error(wordsFor(result.issues, name)[0]?.text);
 }
 
-function hasType({ type, format }: Schema, value: unknown): boolean {
-  if (type === 'integer') return Number.isInteger(value);
-  // JavaScript can give bytes where JSON has text.
-  if (format === 'binary' && ArrayBuffer.isView(value)) return true;
-  return type === 'number' ? Number.isFinite(value) : type === undefined || type === typeOf(value);
+function wordsFor(issues: readonly v.GenericIssue[], name: string): Mistake[] {
+  const all = issues.flatMap((issue) => meant(issue, []));
+  // A misspelt name explains a missing one.
+  const isMissing = ({ issues: [first] }: Found): boolean => first.input === undefined;
+  return [...all.filter((each) => !isMissing(each)), ...all.filter(isMissing)].map((found) => ({
+    path: found.path,
+    text: textOf(found, name),
+  }));
 }
 
 /** The type of a value chooses among alternatives, so that a message is about the form that was meant. */
-function validatorOf(schema: Schema): v.GenericSchema {
-  const known = validators.get(schema);
-  if (known !== undefined) return known;
-  const forms = formsOf(schema);
-  const types = [...new Set(forms.map(({ type }) => type))].join(' or ');
-  const wrongType = v.never(({ input }) => `${PLACE} must be of type ${types}, not ${typeOf(input)}`);
-  const ofForms = forms.map(validatorOfForm);
-  const validator = v.lazy((value) => ofForms[forms.findIndex((form) => hasType(form, value))] ?? wrongType);
-  validators.set(schema, validator);
-  return validator;
+function meant(issue: v.GenericIssue, parent: Path): Found[] {
+  const path = [...parent, ...(issue.path ?? []).map(({ key }) => key as string | number)];
+  const inner = (issue.issues ?? []).flatMap((each) => meant(each, path));
+  const ofType = inner.filter((each) => each.path.length > path.length || each.issues[0].kind !== 'schema');
+  if (ofType.length > 0) return ofType;
+  const [first = issue, ...others] = inner.flatMap((each) => each.issues);
+  return [{ path, issues: [first, ...others] }];
 }
 
-/** For a value that has the type of the schema. */
-function validatorOfForm(schema: Schema): v.GenericSchema {
-  const { type, items, minimum = -Infinity, maximum = Infinity, enum: values } = schema;
-  if (type === 'object') return objectValidator(schema);
-  if (items !== undefined) return v.array(validatorOf(items));
-  if (values !== undefined)
-    return v.custom((value) => values.includes(value), `${PLACE} must be ${values.join(' or ')}`);
-  if (type !== 'integer' && type !== 'number') return v.unknown();
-  const range = maximum === Infinity ? `at least ${minimum}` : `from ${minimum} to ${maximum}`;
-  const message = ({ received }: v.GenericIssue): string => `${PLACE} is ${received}: it must be ${range}`;
-  return v.pipe(v.number(), v.minValue(minimum, message), v.maxValue(maximum, message));
+function textOf({ path, issues }: Found, name: string): string {
+  const placeOf = (steps: Path): string => (typeof steps[0] === 'string' ? steps : [name, ...steps]).join('.');
+  const [{ kind, type, input, message, expected, received, requirement }] = issues;
+  const place = placeOf(path);
+  if (type === 'raw_check') return `${expected || placeOf(path.slice(0, -1))} has no ${path.at(-1)}${message}`;
+  if (input === undefined && path.length > 0)
+    return type === 'loose_object' && message !== '' ? `${message} needs ${path.at(-1)}` : `${place} is missing`;
+  if (kind === 'schema') return `${place} must be ${alternativesOf(issues)}`;
+  if (message !== '') return `${place} must be ${message}`;
+  const rules: Readonly<Record<string, string>> = {
+    min_value: `at least ${String(requirement)}`,
+    max_value: `at most ${String(requirement)}`,
+    integer: 'a whole number',
+    finite: 'finite',
+  };
+  return Object.hasOwn(rules, type) ? `${place} is ${received}: it must be ${rules[type]}` : `${place} is not valid`;
 }
 
-function objectValidator(schema: Schema): v.GenericSchema {
-  const { properties = {}, required = [], additionalProperties, patternProperties = {}, noun } = schema;
-  if (typeof additionalProperties === 'object') {
-    // `v.record` would skip names such as `constructor`, which a topic can have.
-    const asMap = v.transform(
-      (input: object) => new Map(Object.entries(input).filter(([, each]) => each !== undefined)),
-    );
-    return v.pipe(v.any(), asMap, v.map(v.string(), validatorOf(additionalProperties)));
-  }
-  const entries = Object.entries(properties).map(([name, each]) => [name, v.optional(validatorOf(each))] as const);
-  const patterns = Object.keys(patternProperties).map((pattern) => new RegExp(pattern));
-  const isKnown = (name: string): boolean =>
-    additionalProperties !== false || Object.hasOwn(properties, name) || patterns.some((each) => each.test(name));
-  return v.pipe(
-    v.looseObject(Object.fromEntries(entries)),
-    v.rawCheck(({ dataset, addIssue }) => {
-      const input = dataset.value as Record<string, unknown>;
-      const report = (key: string, message: string): void =>
-        addIssue({ message, path: [{ type: 'object', origin: 'key', input, key, value: input[key] }] });
-      for (const name of Object.keys(input))
-        if (!isKnown(name) && input[name] !== undefined)
-          report(name, `${noun?.(input) ?? PLACE} has no ${name}${adviceOn(name, schema)}`);
-      for (const name of required) if (input[name] === undefined) report(name, missing(name, noun?.(input)));
-    }),
+/** Such as `before or after`, or `of type string or number, not null`. */
+function alternativesOf(issues: Found['issues']): string {
+  const [{ input, message }] = issues;
+  if (issues.length === 1 && message !== '' && !message.startsWith('of type ')) return message;
+  const all = issues.flatMap(({ message: own, expected }) =>
+    (own === '' ? (expected ?? '') : own).replace(/^of type |^\(|\)$/g, '').split(' | '),
   );
-}
-
-const missing = (name: string, noun: string | undefined): string =>
-  noun === undefined ? `${PLACE}.${name} is missing` : `${noun} needs ${name}`;
-
-/** Two exchanged letters are too many edits for a short name, such as `prot` for `port`. */
-const isReordered = (one: string, other: string): boolean =>
-  Array.from(one).sort().join() === Array.from(other).sort().join();
-
-function adviceOn(name: string, { properties = {}, adviceOn: own }: Schema): string {
-  const names = Object.keys(properties);
-  const similar = names.filter((each) => isSimilar(name.replace(/[_.-]/g, ''), each) || isReordered(name, each));
-  const advice = own?.(name) ?? similarNames(name, similar, () => Infinity)[0];
-  return advice === undefined ? `, only ${names.join(', ')}` : `: write ${advice}`;
+  const typeIn = (each: string): string =>
+    each.startsWith('"') ? 'string' : /^(true|false)$/.test(each) ? 'boolean' : each.toLowerCase();
+  const values = all.filter((each) => typeIn(each) === typeOf(input));
+  if (values.length > 0) return values.map((each) => each.replaceAll('"', '')).join(' or ');
+  return `of type ${[...new Set(all.map(typeIn))].join(' or ')}, not ${typeOf(input)}`;
 }

@@ -1,6 +1,5 @@
 import { silentLogger, type Logger } from '../../base/index.ts';
 import { isPlainObject } from '../serde/index.ts';
-import type { PropertyTypes } from './checks.ts';
 
 /** Warnings that nobody collects must not fill the memory. */
 const MAX_PENDING = 100;
@@ -26,7 +25,7 @@ export function warn(logger: Logger, text: string): void {
 export function warnOfUnknown(
   logger: Logger,
   list: readonly unknown[],
-  known: PropertyTypes,
+  known: object,
   textOf: (name: string) => string,
 ): void {
   const unknown = new Set<string>();

@@ -10,7 +10,7 @@ import {
   type RangeCount,
   type TopicPartition,
 } from '../../client/index.ts';
-import { checkType } from '../../services/input/index.ts';
+import { check, text } from '../../services/input/index.ts';
 import { spreadMetadata, type Target } from '../../tools/target/index.ts';
 
 const COMMITTED = { isolation: 'read_committed' } as const;
@@ -33,7 +33,7 @@ export class TopicReader {
   #positions: readonly number[] = [];
 
   constructor(topic: string, beforeFirstRead: () => Promise<void>) {
-    checkType('topic', topic, ['string']);
+    check(text, topic, 'topic');
     this.#topic = topic;
     this.#beforeFirstRead = beforeFirstRead;
   }

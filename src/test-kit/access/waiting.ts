@@ -1,8 +1,9 @@
+import * as v from 'valibot';
 import { isError, messageOf, systemClock } from '../../base/index.ts';
 import { isKafkaError } from '../../client/index.ts';
 import type { Interceptor } from '../../server/index.ts';
 import { isRetriable } from '../../wire/index.ts';
-import { checkProperties, type PropertyTypes } from '../../services/input/index.ts';
+import { check, closedObject, text, type Properties } from '../../services/input/index.ts';
 import { exactTime, waitTime, type WaitTime } from './wait-time.ts';
 
 /** Maximum time between two checks, because some changes follow from timeouts instead of requests, ms. */
@@ -15,8 +16,12 @@ const MIN_CHECK_MS = 500;
 const WORK_MS = { healthy: 30_000, impaired: 2_000, inOutage: 200 } as const;
 
 /** Refuses unknown options, because a wait without the intended one could pass. */
-export function checkWaitOptions(method: string, options: unknown, others: PropertyTypes = {}): void {
-  checkProperties(`the last argument of ${method}`, options, { ...others, timeout: ['string', 'number'] });
+export function checkWaitOptions(method: string, options: unknown, others: Properties = {}): void {
+  check(
+    closedObject({}, { ...others, timeout: v.union([text, v.number()]) }),
+    options,
+    `the last argument of ${method}`,
+  );
 }
 
 /** The brokers on which a test waits. */

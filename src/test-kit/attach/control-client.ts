@@ -4,7 +4,7 @@ import { exactJson, isPlainObject, parseExactJson } from '../../services/serde/i
 import { waitTime } from '../access/wait-time.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
-import { checkProperties, warn } from '../../services/input/index.ts';
+import { check, closedObject, text, warn } from '../../services/input/index.ts';
 
 /** How long the other process may take for a response, in addition to the time of a wait, ms. */
 const RESPONSE_MS = 120_000;
@@ -24,7 +24,7 @@ export class ControlClient {
   readonly #headers: Readonly<Record<string, string>>;
 
   constructor(options: AttachOptions, env: NodeJS.ProcessEnv) {
-    checkProperties('the argument of attachBroker', options, { url: ['string'], token: ['string'] });
+    check(closedObject({}, { url: text, token: text }), options, 'the argument of attachBroker');
     const { url = env['OTTLA_CONTROL_URL'], token = env['OTTLA_CONTROL_TOKEN'] } = options;
     if (!url) throw new Error(`there is no broker to attach to, because OTTLA_CONTROL_URL is not set: ${HOW_TO_START}`);
     this.#url = (url.includes('://') ? url : `http://${url}`).replace(/\/$/, '');

@@ -1,19 +1,19 @@
 /** Translates the options of `startBroker` and `startCluster` for the planner, which names them in its messages. */
+import * as v from 'valibot';
 import { MAX_PORT, silentLogger } from '../../base/index.ts';
 import { MAX_BROKERS, MAX_CONTROLLERS, readStartPlan, surroundingRun, type LaunchOptions } from '../../launch/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
   anyJson,
+  anyObject,
   between,
   boolean,
   check,
-  closed,
-  either,
+  closedObject,
   listOf,
   mapOf,
   number,
-  object,
   propertiesOf,
   text,
   warn,
@@ -36,31 +36,29 @@ const brokerProperties = {
   ...Object.fromEntries(ofContents),
   as: text,
   strict: boolean,
-  config: mapOf(either(text, number, boolean)),
-  port: either(between(0, MAX_PORT), about('From an environment variable', text)),
+  config: mapOf(v.union([text, number, boolean])),
+  port: v.union([between(0, MAX_PORT), about('From an environment variable', text)]),
   dataDir: text,
   from: text,
-  remoteStorage: either(boolean, text),
+  remoteStorage: v.union([boolean, text]),
   schemaRegistry: boolean,
   proxy: boolean,
   control: boolean,
   security: boolean,
   files: listOf(text),
   stampRecords: boolean,
-  turbulence: object({}),
-  logger: { type: 'object' },
+  turbulence: anyObject,
+  logger: anyObject,
 } satisfies PropertiesOf<Omit<TestBrokerOptions, keyof Contents>>;
 
 /** A parsed contents file can be spread into the options. */
-const NOTES = { patternProperties: { '^(x-|\\$schema$)': {} } };
+const NOTES = /^(x-|\$schema$)/;
 
-const brokerOptions = closed({ ...object({}, brokerProperties), ...NOTES }, 'a test broker');
-const clusterOptions = closed(
-  {
-    ...object({}, { ...brokerProperties, brokers: between(1, MAX_BROKERS), controllers: between(1, MAX_CONTROLLERS) }),
-    ...NOTES,
-  },
-  'a test cluster',
+const brokerOptions = closedObject({}, brokerProperties, { noun: 'a test broker', allows: NOTES });
+const clusterOptions = closedObject(
+  {},
+  { ...brokerProperties, brokers: between(1, MAX_BROKERS), controllers: between(1, MAX_CONTROLLERS) },
+  { noun: 'a test cluster', allows: NOTES },
 );
 
 /** The flags in the planner's messages that no option of the same name stands for. */
@@ -85,7 +83,7 @@ export const clusterSettings = (options: TestClusterOptions): Promise<ReadOption
 
 /** @param defaultBrokers undefined for a single node */
 async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBrokers?: number): Promise<ReadOptions> {
-  check(schema, options, typeof options === 'object' ? '' : 'the options');
+  check(schema, options, 'the options');
   const { files = [], logger = silentLogger, turbulence } = options;
   const stated = Object.entries(options).filter(([name]) => name in contentsProperties);
   const contents = await readAllContents([...files, Object.fromEntries(stated)]);

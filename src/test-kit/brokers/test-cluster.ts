@@ -1,5 +1,5 @@
 import { formatAddress } from '../../adapters/http/index.ts';
-import { checkType } from '../../services/input/index.ts';
+import { check, number, text } from '../../services/input/index.ts';
 import { spreadMetadata } from '../../tools/target/index.ts';
 import type {
   ClusterBroker,
@@ -107,8 +107,8 @@ async function waitForLeader(
   partition: number,
   options: WaitOptions,
 ): Promise<number> {
-  checkType('topic', topic, ['string']);
-  checkType('partition', partition, ['number']);
+  check(text, topic, 'topic');
+  check(number, partition, 'partition');
   checkWaitOptions('leader', options);
   const elected = (): number | undefined => nodes.image().topics.partition(topic, partition)?.leader;
   return activity.until(
@@ -129,7 +129,7 @@ async function waitForReplicas(
   topic: string | undefined,
   options: WaitOptions,
 ): Promise<void> {
-  if (topic !== undefined) checkType('topic', topic, ['string']);
+  if (topic !== undefined) check(text, topic, 'topic');
   checkWaitOptions('waitForReplicas', options);
   await nodes.ready();
   const ends = logEnds(nodes).filter((end) => topic === undefined || end.topic === topic);

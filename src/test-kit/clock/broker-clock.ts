@@ -1,9 +1,10 @@
+import * as v from 'valibot';
 import { milliseconds, systemClock } from '../../base/index.ts';
 import type { Member } from '../../observing/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
 import { ENDING, transactionalIdsIn } from '../access/transactions.ts';
 import type { AdvanceOptions, BrokerClock } from '../api/index.ts';
-import { ANY, checkSpelling } from '../../services/input/index.ts';
+import { check, closedObject } from '../../services/input/index.ts';
 import type { Traffic } from '../traffic/traffic.ts';
 import type { Activity } from '../access/waiting.ts';
 import { scheduleCompaction } from '../nodes/logs.ts';
@@ -23,7 +24,7 @@ export function brokerClock(nodes: Nodes, traffic: Traffic, activity: Activity):
       return nodes.clock.aheadMs;
     },
     async advance(duration: string | number, options: AdvanceOptions = {}): Promise<void> {
-      checkSpelling('advance', options, { expire: ANY });
+      check(closedObject({}, { expire: v.any() }, { allows: 'unlike' }), options, 'advance');
       const { expire = [] } = options;
       if (expire !== true && !Array.isArray(expire)) throw new Error('expire must be true or a list of groups');
       const ms = milliseconds(duration);

@@ -1,4 +1,4 @@
-import { checkValues } from '../../services/input/index.ts';
+import { check, listOf, text } from '../../services/input/index.ts';
 import { describeGroup } from '../../tools/target/index.ts';
 import type { BrokerClock } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
@@ -12,7 +12,7 @@ export function withKnownGroups(clock: BrokerClock, { nodes, traffic }: Kit): Br
     },
     async advance(duration, options) {
       const groups: readonly string[] = Array.isArray(options?.expire) ? options.expire : [];
-      checkValues('expire', groups, ['string']);
+      check(listOf(text), groups, 'expire');
       for (const group of groups.filter((each) => traffic.history.explain(each).length === 0)) {
         await nodes.ready();
         if ((await describeGroup(nodes, group)) === undefined)

@@ -1,4 +1,5 @@
 /** The operations of the control API that need `--brokers`. */
+import * as v from 'valibot';
 import type { ClusterBroker, ClusterController, TestCluster } from '../api/index.ts';
 import { UnknownIdError, type Subject } from './ids.ts';
 import { operation, type Operation, type Operations } from './operation.ts';
@@ -6,20 +7,18 @@ import {
   about,
   boolean,
   duration,
-  either,
   listOf,
   named,
   object,
-  oneOf,
   text,
   whole,
   type ObjectOf,
 } from '../../services/input/index.ts';
 
-const brokerProperties = { nodeId: whole, address: text, state: oneOf('running', 'paused', 'stopped') };
+const brokerProperties = { nodeId: whole, address: text, state: v.picklist(['running', 'paused', 'stopped']) };
 const controllerProperties = { nodeId: whole, state: brokerProperties.state, isActive: boolean };
-const node = named('ClusterNode', either(whole, oneOf('controller', 'store')));
-const side = either(node, listOf(node));
+const node = named('ClusterNode', v.union([whole, v.picklist(['controller', 'store'])]));
+const side = v.union([node, listOf(node)]);
 
 const described = ({ nodeId, address, state }: ClusterBroker): ObjectOf<typeof brokerProperties> => ({
   nodeId,

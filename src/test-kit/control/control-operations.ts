@@ -1,4 +1,5 @@
 /** The operations of the HTTP control API: methods of a test broker with their names, parameters and results. */
+import * as v from 'valibot';
 import { clusterOperations } from './cluster-operations.ts';
 import { findingOperations } from './finding-operations.ts';
 import { MAIN_BROKER, type Subject } from './ids.ts';
@@ -10,14 +11,12 @@ import {
   anyJson,
   boolean,
   duration,
-  either,
   integer,
   listOf,
   mapOf,
   named,
   number,
   object,
-  oneOf,
   orNull,
   text,
   whole,
@@ -59,7 +58,7 @@ export function overviewOf(
 
 const topicToCreate = named(
   'TopicToCreate',
-  either(text, object({ name: text }, { partitions: integer, config: mapOf(either(text, number, boolean)) })),
+  v.union([text, object({ name: text }, { partitions: integer, config: mapOf(v.union([text, number, boolean])) })]),
 );
 
 const state: Operations = {
@@ -111,7 +110,7 @@ const state: Operations = {
     does: 'Moves the time of the broker forward',
     needs: { duration },
     takes: {
-      expire: about('Lets connected members of all groups, or of these, time out', either(boolean, listOf(text))),
+      expire: about('Lets connected members of all groups, or of these, time out', v.union([boolean, listOf(text)])),
     },
     gives: { now: number, ahead: number },
     run: async ({ clock }, { duration: by, expire = false }) => {
@@ -145,7 +144,7 @@ const waits: Operations = {
     does: 'Waits until the transaction has ended',
     needs: { transactionalId: text },
     takes: { timeout: duration },
-    gives: { result: oneOf('committed', 'aborted') },
+    gives: { result: v.picklist(['committed', 'aborted']) },
     run: async (broker, { transactionalId, ...options }) => ({
       result: await broker.waitForTransaction(transactionalId, options),
     }),

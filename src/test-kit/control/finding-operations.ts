@@ -1,8 +1,9 @@
+import * as v from 'valibot';
 import { describeFindings, FINDING_KINDS } from '../../observing/index.ts';
 import { operation, type Operations } from './operation.ts';
-import { about, integer, listOf, named, object, oneOf, orNull, text, whole } from '../../services/input/index.ts';
+import { about, integer, listOf, named, object, orNull, text, whole } from '../../services/input/index.ts';
 
-const kind = named('FindingKind', oneOf(...FINDING_KINDS));
+const kind = named('FindingKind', v.picklist(FINDING_KINDS));
 
 const evidence = object(
   {
@@ -16,7 +17,7 @@ const finding = named(
   'Finding',
   object({
     kind,
-    severity: oneOf('error', 'warning'),
+    severity: v.picklist(['error', 'warning']),
     message: text,
     fix: text,
     count: whole,

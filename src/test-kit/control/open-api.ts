@@ -1,15 +1,16 @@
+import * as v from 'valibot';
 import { API_VERSION, operations, overview } from './control-operations.ts';
 import { FAILURES } from './failures.ts';
 import { forkId, type Operation } from './operation.ts';
-import { about, listOf, named, object, oneOf, text, type Schema } from '../../services/input/index.ts';
+import { about, jsonSchemaOf, listOf, named, object, text, type Schema } from '../../services/input/index.ts';
 
 const code = about(
   'Missing if the request is refused because it comes from a web page',
-  oneOf(...Object.keys(FAILURES)),
+  v.picklist(Object.keys(FAILURES)),
 );
 const warnings = about('Ignored parameters, and the new warnings of the broker about the test', listOf(text));
 const failure = named('Failure', object({ error: text }, { code, warnings }));
-const broker = { name: 'broker', in: 'query', description: forkId.description, schema: text };
+const broker = { name: 'broker', in: 'query', description: v.getDescription(forkId), schema: { type: 'string' } };
 
 /** Moves named schemas to `components`, so that generated clients have one class for each. */
 function withReferences(value: unknown, components: Record<string, unknown>): unknown {
@@ -22,7 +23,7 @@ function withReferences(value: unknown, components: Record<string, unknown>): un
   return { $ref: `#/components/schemas/${title}` };
 }
 
-const json = (schema: Schema): object => ({ content: { 'application/json': { schema } } });
+const json = (schema: Schema): object => ({ content: { 'application/json': { schema: jsonSchemaOf(schema) } } });
 
 function responses(result: Schema): object {
   const all = Object.entries(FAILURES);
@@ -39,7 +40,7 @@ const post = (name: string, { does, request, gives, mayGive }: Operation): objec
   operationId: name.replace(/\W+(\w)/, (_, letter: string) => letter.toUpperCase()),
   summary: does,
   parameters: [broker],
-  requestBody: { required: request.required !== undefined, ...json(request) },
+  requestBody: { required: jsonSchemaOf(request).required !== undefined, ...json(request) },
   responses: responses(object(gives, { ...mayGive, warnings })),
 });
 

@@ -1,10 +1,10 @@
+import * as v from 'valibot';
 import type { Snapshot } from '../api/index.ts';
 import type { Brokers, FaultIds, Ids, Subject } from './ids.ts';
 import type { Continuation } from './predicates.ts';
 import {
   about,
-  either,
-  object,
+  closedObject,
   text,
   whole,
   type ObjectOf,
@@ -42,20 +42,23 @@ type Returned<Result> = unknown extends Result ? void | Promise<void> : ObjectOf
 
 export interface Operation extends Pick<Definition<unknown, unknown, unknown>, 'does' | 'mayGive'> {
   readonly request: Schema;
+  /** The properties of `request`. */
+  readonly properties: Properties;
   readonly gives: Properties;
   readonly run: (broker: Subject, parameters: Parameters, known: KnownObjects) => unknown;
 }
 
 export type Operations = Readonly<Record<string, Operation>>;
 
-export const forkId = about('The id of a fork; by default, the broker of the command', either(text, whole));
+export const forkId = about('The id of a fork; by default, the broker of the command', v.union([text, whole]));
 
 /** The compiler checks `run` against the schemas of the parameters and the response. */
 export function operation<Needed, Optional, Result>(definition: Definition<Needed, Optional, Result>): Operation {
   const { needs, takes, gives, run, ...rest } = definition;
   return {
     ...rest,
-    request: object(needs ?? {}, { ...takes, broker: forkId }),
+    request: closedObject(needs ?? {}, { ...takes, broker: forkId }),
+    properties: { ...needs, ...takes, broker: forkId },
     gives: gives ?? {},
     run: run as Operation['run'],
   };

@@ -1,10 +1,11 @@
 /** Reads the parameters of a request from its body and its query. */
 import { exactJson, isPlainObject, numberText, parseExactJson } from '../../services/serde/index.ts';
-import { check, checkType, closed, formsOf, type Properties, type Schema } from '../../services/input/index.ts';
+import { anyObject, check, type Schema } from '../../services/input/index.ts';
+import { RECORD_PROPERTIES, TOPIC_PROPERTIES } from '../../tools/target/index.ts';
 import type { Operation, Parameters } from './operation.ts';
 
-const objectIn = (list: Schema | undefined): Properties | undefined =>
-  formsOf(list?.items ?? {}).find(({ properties }) => properties !== undefined)?.properties;
+/** The known properties of the items of these parameters. Items may come from other libraries, so others get only a warning. */
+const KNOWN_IN_LISTS = { records: RECORD_PROPERTIES, topics: TOPIC_PROPERTIES };
 
 export interface ReadParameters {
   readonly parameters: Parameters;
@@ -13,12 +14,11 @@ export interface ReadParameters {
 
 export function readParameters(
   name: string,
-  { request }: Operation,
+  { request, properties }: Operation,
   body: unknown,
   query: URLSearchParams,
 ): ReadParameters {
-  checkType('the body', body, ['object']);
-  const { properties = {} } = request;
+  check(anyObject, body, 'the body');
   const all = new Map(Object.entries(body as Parameters));
   const textOf = (value: unknown): string => (typeof value === 'string' ? value : exactJson(value));
   for (const [key, text] of query) {
@@ -31,9 +31,9 @@ export function readParameters(
   const parameters = Object.fromEntries(
     [...all].map(([key, value]) => [key, numberText(value) === undefined ? value : Number(numberText(value))]),
   );
-  check(closed(request, name), parameters);
-  const warnings = Object.entries(properties).flatMap(([key, schema]) =>
-    [...unknownInList(schema, parameters[key])].map((inner) => `${name} ignores ${inner} in ${key}`),
+  check(request, parameters, name);
+  const warnings = Object.entries(KNOWN_IN_LISTS).flatMap(([key, known]) =>
+    [...unknownInList(known, parameters[key])].map((inner) => `${name} ignores ${inner} in ${key}`),
   );
   return { parameters, warnings };
 }
@@ -49,9 +49,8 @@ function queryValue(key: string, text: string, schema: Schema | undefined): unkn
 }
 
 /** The unknown properties of the records or topics in a list. */
-function unknownInList(schema: Schema, list: unknown): ReadonlySet<string> {
-  const properties = objectIn(schema);
-  if (properties === undefined || !Array.isArray(list)) return new Set();
+function unknownInList(properties: object, list: unknown): ReadonlySet<string> {
+  if (!Array.isArray(list)) return new Set();
   return new Set(
     list.filter(isPlainObject).flatMap((each) => Object.keys(each).filter((key) => !Object.hasOwn(properties, key))),
   );

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { mapInSlices, systemClock } from '../../base/index.ts';
 import type { ReceivedRecord, RecordToProduce } from '../api/index.ts';
 import { MAIN_BROKER } from './ids.ts';
@@ -7,15 +8,13 @@ import {
   about,
   anyJson,
   boolean,
-  closed,
+  closedObject,
   duration,
-  either,
   integer,
   listOf,
   mapOf,
   named,
   object,
-  oneOf,
   orNull,
   text,
   whole,
@@ -25,14 +24,14 @@ import { decodedProperties, recordBytes, recordProperties } from '../../tools/ta
 
 const recordToProduce = named(
   'RecordToProduce',
-  either(text, about('Needs `value` or `valueBytes`', object({}, recordProperties))),
+  v.union([text, about('Needs `value` or `valueBytes`', object({}, recordProperties))]),
 );
 const where = about('The text that stands for a predicate of the kind `record`', text);
 const match = named(
   'RecordMatch',
   about(
     'The value, or the properties that a record must have',
-    either(text, closed(object({}, { ...recordProperties, where }))),
+    v.union([text, closedObject({}, { ...recordProperties, where })]),
   ),
 );
 
@@ -69,7 +68,7 @@ const predicates = about(
   mapOf(
     named(
       'Predicate',
-      closed(object({ kind: oneOf('pattern', 'value', 'record', 'zero', 'unset', 'empty'), description: text })),
+      closedObject({ kind: v.picklist(['pattern', 'value', 'record', 'zero', 'unset', 'empty']), description: text }),
     ),
   ),
 );
@@ -139,7 +138,7 @@ export const recordOperations: Operations = {
     ...reading,
     does: 'Waits for matching records, or for one record for each match of a list',
     takes: {
-      match: either(match, listOf(match)),
+      match: v.union([match, listOf(match)]),
       count: whole,
       exact: about('Fails if more than `count` records match; for a list, if the topic has other records', boolean),
       ordered: about('Whether the records must be in the order of the list; the default is true', boolean),

@@ -49,7 +49,7 @@ const APIS_OF = {
 
 /** Throws an error with the reason if a rule is invalid, or can never match. */
 export function checkRule(rule: FaultRule): void {
-  check(ruleSchema, rule, typeof rule === 'object' ? '' : 'a fault');
+  check(ruleSchema, rule, 'a fault');
   if (rule.when !== undefined && typeof rule.when !== 'function') throw new Error('when must be a function');
   checkEffect(rule);
   if (rule.probability === 0) throw new Error('a fault with the probability 0 would change nothing');
@@ -88,7 +88,7 @@ function refuseOthers(what: string, rule: FaultRule, supported: ReadonlySet<stri
 
 /** Checks what the function of a fault has returned for a request. */
 export function checkDecided(effect: FaultRule, api: string): void {
-  check(decisionSchema, effect, typeof effect === 'object' ? '' : 'its result');
+  check(decisionSchema, effect, 'its result');
   checkEffect({ ...effect, api });
 }
 

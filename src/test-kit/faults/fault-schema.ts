@@ -1,19 +1,15 @@
+import * as v from 'valibot';
 import type { FaultRule } from '../api/index.ts';
 import {
   about,
   anyJson,
   between,
-  closed,
+  closedObject,
   duration,
-  either,
   integer,
   listOf,
   mapOf,
   number,
-  object,
-  oneOf,
-  only,
-  positive,
   text,
   whole,
   type PropertiesOf,
@@ -22,23 +18,28 @@ import {
 /** The largest number that the protocol has for a partition. */
 const MAX_PARTITION = 2 ** 31 - 1;
 
+const positive = v.pipe(integer, v.minValue(1));
+
 /** What the function of a fault may return. */
 const effect = {
   topic: text,
   partition: between(0, MAX_PARTITION),
-  error: about('The name or number of an error of Kafka', either(text, integer)),
+  error: about('The name or number of an error of Kafka', v.union([text, integer])),
   delay: duration,
-  close: oneOf('before', 'after'),
+  close: v.picklist(['before', 'after']),
   truncate: about('Sends only this many bytes of the response', whole),
-  answer: either(only(false), mapOf(anyJson('A field of the response'))),
+  answer: v.union([v.literal(false), mapOf(anyJson('A field of the response'))]),
   throttle: duration,
   maxBytes: about('Limits a Fetch response; its first batch is always whole', positive),
-  event: about('Happens just before the request is handled', oneOf('leaderMoves', 'coordinatorMoves', 'memberExpires')),
+  event: about(
+    'Happens just before the request is handled',
+    v.picklist(['leaderMoves', 'coordinatorMoves', 'memberExpires']),
+  ),
 };
 
 /** The properties that JSON can have. */
 export const faultRule = {
-  api: either(text, listOf(text)),
+  api: v.union([text, listOf(text)]),
   version: whole,
   clientId: text,
   group: text,
@@ -46,12 +47,12 @@ export const faultRule = {
   nodeId: whole,
   call: about('Changes only the n-th matching request, from 1', positive),
   times: positive,
-  probability: { ...number, minimum: 0, maximum: 1 },
+  probability: v.pipe(number, v.minValue(0), v.maxValue(1)),
   seed: number,
   ...effect,
-  disk: oneOf('read', 'write', 'sync'),
-  remoteStorage: oneOf('unreachable', 'denied', 'full', 'slow', 'absent', 'damaged'),
+  disk: v.picklist(['read', 'write', 'sync']),
+  remoteStorage: v.picklist(['unreachable', 'denied', 'full', 'slow', 'absent', 'damaged']),
 } satisfies PropertiesOf<Omit<FaultRule, 'when'>>;
 
-export const ruleSchema = closed(object({}, { ...faultRule, when: anyJson('A function') }), 'a fault');
-export const decisionSchema = closed(object({}, effect), 'its result');
+export const ruleSchema = closedObject({}, { ...faultRule, when: v.any() });
+export const decisionSchema = closedObject({}, effect);

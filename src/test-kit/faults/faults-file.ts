@@ -1,18 +1,19 @@
+import * as v from 'valibot';
 import { messageOf } from '../../base/index.ts';
 import type { FaultRule } from '../api/index.ts';
-import { checkType, readFile, readJson } from '../../services/input/index.ts';
+import { check, readFile, readJson } from '../../services/input/index.ts';
 import { ContentsError } from '../../tools/contents/index.ts';
 import { checkRule } from './fault-checks.ts';
 
 /** Reads the JSON list of `--faults`. Throws ContentsError with the path and the reason. */
-export function readFaults(path: string, check = checkRule): readonly FaultRule[] {
+export function readFaults(path: string, checkEach = checkRule): readonly FaultRule[] {
   let place = '';
   try {
     const rules = readJson(path, readFile(path)) as readonly FaultRule[];
-    checkType(path, rules, ['array']);
+    check(v.array(v.any()), rules, path);
     for (const [i, rule] of rules.entries()) {
       place = `${path}, rule ${i + 1}: `;
-      check(rule);
+      checkEach(rule);
     }
     return rules;
   } catch (cause) {

@@ -3,7 +3,7 @@ import type { StoreFault, StoreOperation } from '../../adapters/object-store/ind
 import type { BegunRequest, RunRequest } from '../../server/index.ts';
 import { Fetch } from '../../wire/messages/index.ts';
 import type { Fault, FaultDecision, FaultRequest, FaultRule } from '../api/index.ts';
-import { checkWholeNumber, warn } from '../../services/input/index.ts';
+import { check, warn, whole } from '../../services/input/index.ts';
 import { Exchange, type TopicNames } from '../../observing/index.ts';
 import { postponed } from '../nodes/postponing.ts';
 import { checkWaitOptions, type Activity } from '../access/waiting.ts';
@@ -99,7 +99,7 @@ export class Faults {
         return changed();
       },
       async wait(count = 1, options = {}) {
-        checkWholeNumber('count', count);
+        check(whole, count, 'count');
         checkWaitOptions('wait', options);
         if (count === 0 && milliseconds(options.timeout ?? 0) > 0)
           throw new Error('a wait for 0 changed requests would pass at once, whatever its timeout');

@@ -1,3 +1,4 @@
+import * as v from 'valibot';
 import { silentLogger } from '../../base/index.ts';
 import type {
   AttachedBroker,
@@ -9,7 +10,7 @@ import type {
   WaitOptions,
 } from '../api/index.ts';
 import { describeFindings } from '../../observing/index.ts';
-import { checkType, warn } from '../../services/input/index.ts';
+import { anyObject, check, warn } from '../../services/input/index.ts';
 import { kindOf } from '../../tools/target/index.ts';
 import { describeRecords } from './describing.ts';
 
@@ -100,7 +101,7 @@ async function resultOf(
   wait: (options: WaitOptions) => Promise<string>,
 ): Promise<MatcherResult> {
   checkSubject(subject);
-  checkType('options', options, ['object']);
+  check(anyObject, options, 'options');
   const { during, ...ofWait } = options;
   if (!isNot && during !== undefined) throw new Error('during is for matchers after .not; use timeout');
   if (isNot && (options.timeout ?? 0) !== 0)
@@ -156,7 +157,7 @@ export const matchers = {
     options: ListOptions = {},
   ): Promise<MatcherResult> {
     return resultOf(this, broker, options, async (wait) => {
-      checkType('the matches of toHaveRecords', matches, ['array']);
+      check(v.array(v.any()), matches, 'the matches of toHaveRecords');
       const found = await broker.waitForRecords(topic, matches, {
         ...unwatched(this, wait),
         exact: options.exact ?? true,

@@ -1,8 +1,9 @@
 import { types } from 'node:util';
+import * as v from 'valibot';
 import { forEachInSlices, systemClock } from '../../base/index.ts';
 import { isPlainObject } from '../../services/serde/index.ts';
 import type { ReceivedRecord, RecordMatch, RecordPredicate, RecordProperties, RecordSchema } from '../api/index.ts';
-import { ANY, checkProperties, checkWholeNumber } from '../../services/input/index.ts';
+import { check, closedObject, whole } from '../../services/input/index.ts';
 import {
   bytesOrNull,
   contentOf,
@@ -35,7 +36,7 @@ export type Matcher = (record: ReadRecord) => readonly Difference[] | Promise<re
 type Properties = RecordProperties & Readonly<Partial<Record<keyof ReceivedRecord, unknown>>>;
 type Check = Comparison<ReadRecord>;
 
-const PROPERTIES = { ...RECORD_PROPERTIES, partition: ANY, where: ANY };
+const MATCH = closedObject({}, { ...RECORD_PROPERTIES, partition: v.any(), where: v.any() });
 
 /** The difference of a record that a function has rejected. */
 const REJECTED: readonly Difference[] = [{ path: '', actual: false, wanted: true }];
@@ -60,7 +61,7 @@ export function matcher(match: RecordMatch, topic: string): Matcher {
   }
   if (typeof match === 'string' || types.isRegExp(match) || types.isUint8Array(match))
     return matcher({ value: match }, topic);
-  checkProperties('a match', match, PROPERTIES);
+  check(MATCH, match, 'a match');
   if (!isPlainObject(match) || isWithoutJson(match)) throw new Error(`a match cannot be a ${kindOf(match)}`);
   const wanted = forTopic(match, topic);
   const compare = allOf([
@@ -188,7 +189,7 @@ const NUMBERS = ['partition', 'offset', 'schemaId', 'keySchemaId'] as const;
 
 function propertyChecks(match: Properties): Check[] {
   for (const name of NUMBERS)
-    if (match[name] !== undefined && !isAsymmetric(match[name])) checkWholeNumber(name, match[name]);
+    if (match[name] !== undefined && !isAsymmetric(match[name])) check(whole, match[name], name);
   return ([...NUMBERS, 'timestamp', 'decodedKey', 'decodedValue', 'decodeError'] as const).flatMap((name) => {
     const wanted = match[name];
     if (wanted === undefined) return [];

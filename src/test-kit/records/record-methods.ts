@@ -9,7 +9,16 @@ import {
   refuseUnencoded,
   unencodedParts,
 } from '../../tools/target/index.ts';
-import { checkType, warn, warnOfUnknown, type PropertyTypes } from '../../services/input/index.ts';
+import {
+  boolean,
+  check,
+  duration,
+  text,
+  warn,
+  warnOfUnknown,
+  whole,
+  type PropertiesOf,
+} from '../../services/input/index.ts';
 import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
@@ -21,11 +30,11 @@ import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
 
-const WAIT_OPTIONS: PropertyTypes<Exclude<keyof RecordWaitOptions, 'timeout'>> = {
-  count: ['number'],
-  exact: ['boolean'],
-  ordered: ['boolean'],
-  during: ['string', 'number'],
+const WAIT_OPTIONS: PropertiesOf<Omit<RecordWaitOptions, 'timeout'>> = {
+  count: whole,
+  exact: boolean,
+  ordered: boolean,
+  during: duration,
 };
 
 const UNDECODED = `Some values start with the id of a schema, but ${NO_REGISTRY}`;
@@ -67,7 +76,7 @@ export function recordMethods(kit: Kit): RecordMethods {
   };
   return {
     async produce(topic, ...records) {
-      checkType('topic', topic, ['string']);
+      check(text, topic, 'topic');
       await target.ready();
       const all = records.flat();
       const encoded = await encodeRecords(target, topic, all);

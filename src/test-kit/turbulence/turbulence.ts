@@ -3,7 +3,7 @@ import { MAX_TURBULENCE_SEED } from '../../launch/index.ts';
 import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/index.ts';
 import type { TopicPartition } from '../faults/partitions.ts';
 import { stableName } from '../faults/varying-names.ts';
-import { checkProperties } from '../../services/input/index.ts';
+import { check, closedObject, number } from '../../services/input/index.ts';
 import type { Exchange } from '../../observing/index.ts';
 import { ClientBugs } from './client-bugs.ts';
 import { DISTURBANCES, type Disturbance } from './disturbances.ts';
@@ -35,7 +35,7 @@ interface Counter {
 
 /** Checks the options, and chooses a seed if they have none. */
 export function seedOf(options: TurbulenceOptions): number {
-  checkProperties('turbulence', options, { seed: ['number'] });
+  check(closedObject({}, { seed: number }), options, 'turbulence');
   const { seed = systemRandom.below(MAX_TURBULENCE_SEED + 1) } = options;
   if (!Number.isInteger(seed) || seed < 0 || seed > MAX_TURBULENCE_SEED)
     throw new Error(`seed is ${seed}: it must be a whole number from 0 to ${MAX_TURBULENCE_SEED}`);

@@ -1,6 +1,6 @@
 /** The waits for topics, groups and transactions. */
 import { milliseconds } from '../../base/index.ts';
-import { checkType, checkWholeNumber } from '../../services/input/index.ts';
+import { check, text, whole } from '../../services/input/index.ts';
 import { describeGroup, spreadMetadata } from '../../tools/target/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
 import { lastTransaction } from '../access/transactions.ts';
@@ -21,7 +21,7 @@ export const waitMethods = (kit: Kit): WaitMethods => ({
 });
 
 async function waitForTopic({ nodes, activity }: Kit, topic: string, options: WaitOptions): Promise<void> {
-  checkType('topic', topic, ['string']);
+  check(text, topic, 'topic');
   checkWaitOptions('waitForTopic', options);
   await activity.until(async () => nodes.image().topics.byName(topic), {
     timeout: options.timeout,
@@ -36,11 +36,10 @@ async function waitForGroup(
   groupId: string,
   options: WaitOptions & { readonly members?: number },
 ): Promise<readonly GroupMember[]> {
-  checkType('group', groupId, ['string']);
-  checkWaitOptions('waitForGroup', options, { members: ['number'] });
+  check(text, groupId, 'group');
+  checkWaitOptions('waitForGroup', options, { members: whole });
   const { nodes, activity, traffic } = kit;
   const { members, timeout } = options;
-  if (members !== undefined) checkWholeNumber('members', members);
   const size = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;
   const wanted = members === 0 ? 'Empty' : `Stable with ${size}`;
   let group: GroupDescription | undefined;
@@ -86,7 +85,7 @@ async function waitForTransaction(
   id: string,
   options: WaitOptions,
 ): Promise<'committed' | 'aborted'> {
-  checkType('transactionalId', id, ['string']);
+  check(text, id, 'transactionalId');
   checkWaitOptions('waitForTransaction', options);
   let state = '';
   return activity.until(

@@ -1,5 +1,5 @@
 import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
-import { checkType, checkValues } from '../../services/input/index.ts';
+import { check, listOf, text } from '../../services/input/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import { noteLogEnds, type Unreplicated } from '../access/replicating.ts';
@@ -28,10 +28,9 @@ export async function waitForZeroLag(
   groupId: string,
   options: WaitOptions & { readonly topics?: readonly string[] },
 ): Promise<void> {
-  checkType('group', groupId, ['string']);
-  checkWaitOptions('waitForZeroLag', options, { topics: ['array'] });
+  check(text, groupId, 'group');
+  checkWaitOptions('waitForZeroLag', options, { topics: listOf(text) });
   const { topics, timeout } = options;
-  checkValues('topics', topics ?? [], ['string']);
   if (topics?.length === 0) throw new Error('topics is an empty list');
   let progress: Progress;
   let unreplicated: Unreplicated | undefined;

@@ -4,7 +4,7 @@ import { exactJson, Serde, type Encoder } from '../../services/serde/index.ts';
 import type { RecordToAppend } from './appending.ts';
 import type { Target } from './target.ts';
 import type { RecordProperties, RecordSchema, RecordToProduce } from './api/index.ts';
-import { checkSpelling, checkWholeNumber } from '../../services/input/index.ts';
+import { check, closedObject, whole } from '../../services/input/index.ts';
 import {
   contentOf,
   headerEntries,
@@ -19,6 +19,8 @@ import {
   type Side,
 } from './record-input.ts';
 import { registryOf } from './registry-access.ts';
+
+const RECORD = closedObject({}, RECORD_PROPERTIES, { allows: 'unlike' });
 
 type WholeRecord = Exclude<RecordToProduce, string | Uint8Array>;
 
@@ -41,7 +43,7 @@ export async function encodeRecords(
         encoded.push({ timestampMs: now, key: null, value: bytesOf(record) });
         continue;
       }
-      checkSpelling('a record', record, RECORD_PROPERTIES);
+      check(RECORD, record, 'a record');
       const key = record.keySchema === undefined ? undefined : await encoderOf(record.keySchema, 'key');
       const value = record.schema === undefined ? undefined : await encoderOf(record.schema, 'value');
       encoded.push(encodeRecord(record, now, { key, value }));
@@ -72,7 +74,7 @@ function encodeRecord(
   const { partition, timestamp } = record;
   const value = contentOf(record.value, record.valueBytes);
   if (value === undefined) throw new Error('a record has no value; null is a tombstone');
-  if (partition !== undefined) checkWholeNumber('partition', partition);
+  if (partition !== undefined) check(whole, partition, 'partition');
   return {
     partition,
     timestampMs: timestamp === undefined ? now : timestampOf(timestamp),

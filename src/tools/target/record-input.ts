@@ -1,23 +1,29 @@
 /** Reads the properties that records to produce and matches have in common. */
 import { types } from 'node:util';
+import * as v from 'valibot';
 import { bytesOfBase64, checkedTime, isPlainObject, type SchemaChoice } from '../../services/serde/index.ts';
 import type { RecordProperties, RecordSchema } from './api/index.ts';
-import { ANY, checkProperties, checkType, type PropertyTypes } from '../../services/input/index.ts';
+import { anyObject, boolean, check, closedObject, number, text, type Properties } from '../../services/input/index.ts';
 import { recordProperties } from './record-schema.ts';
 
 export type Side = 'key' | 'value';
 
+const schemaOfSide = v.union([boolean, text, number, anyObject]);
+
 /** The properties of a received record are included, so that it can be produced again or serve as a match. */
-export const RECORD_PROPERTIES: PropertyTypes = {
+export const RECORD_PROPERTIES: Properties = {
   // JavaScript also has bytes and dates.
-  ...Object.fromEntries(Object.keys(recordProperties).map((name) => [name, ANY])),
-  headers: ['object', 'array'],
-  partition: ['number'],
-  timestamp: ['number', 'string', 'object'],
-  headerList: ['array'],
-  schema: ['boolean', 'string', 'number', 'object'],
-  keySchema: ['boolean', 'string', 'number', 'object'],
+  ...Object.fromEntries(Object.keys(recordProperties).map((name) => [name, v.any()])),
+  headers: v.union([anyObject, v.array(v.any())]),
+  partition: number,
+  timestamp: v.union([number, text, anyObject]),
+  headerList: v.array(v.any()),
+  schema: schemaOfSide,
+  keySchema: schemaOfSide,
 };
+
+const HEADER = closedObject({}, { key: v.any(), value: v.any(), valueBytes: v.any() });
+const SCHEMA = closedObject({}, { subject: text, version: number, id: number, message: text });
 
 /** A matcher of `expect`, which is no data. */
 interface AsymmetricMatcher {
@@ -79,9 +85,9 @@ export function headerEntries(headers: NonNullable<RecordProperties['headers']>)
       Array.isArray(header) && header.length === 2
         ? { key: header[0] as unknown, value: header[1] as unknown }
         : header;
-    checkProperties('a header', named, { key: ANY, value: ANY, valueBytes: ANY });
+    check(HEADER, named, 'a header');
     const { key, value, valueBytes } = named as { key: string; value?: unknown; valueBytes?: unknown };
-    checkType('the key of a header', key, ['string']);
+    check(text, key, 'the key of a header');
     const content = contentOf(value, valueBytes);
     if (content === undefined) throw new Error(`the header ${key} has no value`);
     return [key, content];
@@ -110,7 +116,7 @@ export function schemaChoice(schema: RecordSchema, topic: string, side: Side): S
   if (typeof schema === 'number') return { id: schema };
   if (typeof schema === 'string') return { subject: schema };
   const given = schema === true ? {} : schema;
-  checkProperties('a schema', given, { subject: ['string'], version: ['number'], id: ['number'], message: ['string'] });
+  check(SCHEMA, given, 'a schema');
   const { id, subject, version, message } = given;
   if (id === undefined) return { subject: subject ?? `${topic}-${side}`, version, message };
   if (subject !== undefined || version !== undefined) throw new Error('a schema has an id, or a subject and version');

@@ -1,17 +1,14 @@
 /** The JSON form of records, in contents and in the control API. */
+import * as v from 'valibot';
 import type { Content } from './api/index.ts';
 import {
   about,
   anyJson,
-  base64,
-  closed,
-  either,
+  closedObject,
   integer,
   listOf,
   mapOf,
   named,
-  object,
-  only,
   orNull,
   text,
   whole,
@@ -19,15 +16,20 @@ import {
 } from '../../services/input/index.ts';
 
 const content = anyJson<Content>('Text stands for its UTF-8, null for null, and anything else for its JSON');
-export const recordBytes = orNull(base64);
-const header = named('Header', closed(object({ key: text }, { value: content, valueBytes: recordBytes })));
+export const recordBytes = orNull(v.pipe(text, v.metadata({ format: 'byte' })));
+const header = named('Header', closedObject({ key: text }, { value: content, valueBytes: recordBytes }));
 const pair = about('Name and value', listOf(content)) as Schema<readonly [string, Content]>;
 
 export const recordSchema = named(
   'RecordSchema',
   about(
     'A schema in the registry: `true` for the subject of the topic, another subject, or an id',
-    either(only(true), text, whole, closed(object({}, { subject: text, version: whole, id: whole, message: text }))),
+    v.union([
+      v.literal(true),
+      text,
+      whole,
+      closedObject({}, { subject: text, version: whole, id: whole, message: text }),
+    ]),
   ),
 );
 
@@ -47,9 +49,9 @@ export const recordProperties = {
   keyBytes: recordBytes,
   keySchema: recordSchema,
   schema: recordSchema,
-  headers: either(mapOf(content), listOf(either(header, pair))),
+  headers: v.union([mapOf(content), listOf(v.union([header, pair]))]),
   partition: whole,
-  timestamp: about('Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`', either(integer, text)),
+  timestamp: about('Milliseconds since 1970, or a time such as `2026-01-31T12:00:00Z`', v.union([integer, text])),
   headerList: listOf(header),
   topic: text,
   offset: whole,

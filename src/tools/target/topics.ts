@@ -2,7 +2,7 @@ import { Backoff, holdProcess, sleep, systemClock } from '../../base/index.ts';
 import { createTopics as create, type NewTopic } from '../../client/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { TopicToCreate } from './api/index.ts';
-import { checkSpelling, propertiesOf, type PropertyTypes } from '../../services/input/index.ts';
+import { anyObject, check, closedObject, number, propertiesOf, text } from '../../services/input/index.ts';
 import { spreadMetadata } from './settling.ts';
 import type { Target } from './target.ts';
 
@@ -10,7 +10,8 @@ import type { Target } from './target.ts';
 const FIRST_PAUSE_MS = 100;
 const MAX_PAUSE_MS = 2_000;
 
-export const TOPIC_PROPERTIES: PropertyTypes = { name: ['string'], partitions: ['number'], config: ['object'] };
+export const TOPIC_PROPERTIES = { name: text, partitions: number, config: anyObject };
+const TOPIC = closedObject({}, TOPIC_PROPERTIES, { allows: 'unlike' });
 
 /** Resolves when all available brokers know the topics. */
 export async function createTopics(target: Target, topics: readonly TopicToCreate[]): Promise<void> {
@@ -58,7 +59,7 @@ export async function ensureTopic(target: Target, name: string): Promise<void> {
 
 function newTopic(topic: TopicToCreate): NewTopic {
   const given = typeof topic === 'string' ? { name: topic } : topic;
-  checkSpelling('a topic', given, TOPIC_PROPERTIES);
+  check(TOPIC, given, 'a topic');
   const { name, partitions, config } = given;
   if ((name as string | undefined) === undefined) throw new Error('a topic has no name');
   return { name, partitions, configs: Object.fromEntries(propertiesOf(config)) };

@@ -8,7 +8,8 @@ import {
   parseJsonWithNumbersAsText,
 } from '../../../services/serde/index.ts';
 import {
-  checkType,
+  anyObject,
+  check,
   mistakesIn,
   readFile,
   readJson,
@@ -103,7 +104,7 @@ export async function readAllContents(
 
 /** Without a space after the colon, YAML takes a password for a part of the name. */
 const mistakesOf = (contents: unknown): Mistake[] =>
-  mistakesIn(contentsFile, contents).map(({ path, text }) => ({
+  mistakesIn(contentsFile, contents, 'the contents').map(({ path, text }) => ({
     path,
     text: text.replace(/^(users\.[^:]*:).*(?= must be )/s, '$1…'),
   }));
@@ -122,7 +123,7 @@ async function contentsOf(
   document: ContentsDocument,
   variables: Variables,
 ): Promise<Contents> {
-  checkType(path, document.value, ['object']);
+  check(anyObject, document.value, path);
   const given = document.value as Contents;
   const found = mistakesOf(given);
   const users = withPasswords(given.users, variables, (mistake) => found.push(mistake));

@@ -1,18 +1,20 @@
 /** The form of contents. `npm run docs` publishes it for editors. */
+import * as v from 'valibot';
 import { topicConfigs } from '../../../config/index.ts';
 import { AclOperation } from '../../../metadata/index.ts';
 import {
   about,
   anyJson,
+  anyObject,
   boolean,
-  closed,
-  either,
+  closedObject,
   integer,
   listOf,
   mapOf,
-  object,
-  oneOf,
+  number,
+  orNull,
   text,
+  type ObjectRules,
   type Properties,
   type PropertiesOf,
   type Schema,
@@ -47,12 +49,17 @@ const SPELLINGS: Readonly<Record<string, string>> = {
 const plain = (name: string): string => name.toLowerCase().replace(/[_.-]/g, '');
 
 /** An object that has no other properties, except those that begin with `x-`, such as the anchors of YAML. */
-function part(noun: string | undefined, needed: Properties, optional: Properties): Schema {
+function part(
+  noun: ObjectRules['noun'],
+  needed: Properties,
+  optional: Properties,
+  ownAdvice?: ObjectRules['adviceOn'],
+): Schema {
   const adviceOn = (name: string): string | undefined => {
     const meant = Object.keys({ ...needed, ...optional }).find((each) => OTHER_NAMES[each]?.test(plain(name)));
-    return meant && (SPELLINGS[meant] ?? meant);
+    return ownAdvice?.(name) ?? (meant && (SPELLINGS[meant] ?? meant));
   };
-  return { ...closed(object(needed, optional), noun), patternProperties: { '^x-': {} }, adviceOn };
+  return closedObject(needed, optional, { noun, adviceOn, allows: /^x-/ });
 }
 
 function adviceOnConfig(name: string): string | undefined {
@@ -62,25 +69,26 @@ function adviceOnConfig(name: string): string | undefined {
   return name.includes('.') ? `${name} under config` : undefined;
 }
 
-export const configs = mapOf(either(text, { type: 'number' }, boolean));
+/** Editors complete the names of configs. */
+const configs = v.pipe(
+  mapOf(v.union([text, number, boolean])),
+  v.metadata({ properties: Object.fromEntries([...topicConfigs.keys()].map((name) => [name, {}])) }),
+);
+const integerOrUnset = v.pipe(integer, v.minValue(-1));
 
 /** YAML reads a property whose entries are all commented out as null. */
-const orEmpty = (schema: Schema): Schema => either(schema, { type: 'null' });
+const orEmpty = orNull;
 
-const topicPart = part(
-  undefined,
+const topic = part(
+  ({ name }) => (typeof name === 'string' ? `the topic ${name}` : 'a topic'),
   { name: text },
   {
     partitions: about('By default, num.partitions of the broker', integer),
-    replicationFactor: about('A cluster with fewer brokers keeps fewer replicas', { ...integer, minimum: -1 }),
+    replicationFactor: about('A cluster with fewer brokers keeps fewer replicas', integerOrUnset),
     config: about('Topic configs of Apache Kafka', orEmpty(configs)),
   },
+  adviceOnConfig,
 );
-const topic: Schema = {
-  ...topicPart,
-  noun: ({ name }) => (typeof name === 'string' ? `the topic ${name}` : 'a topic'),
-  adviceOn: (name) => adviceOnConfig(name) ?? topicPart.adviceOn?.(name),
-};
 
 const reference = part(
   'a reference',
@@ -91,22 +99,26 @@ const schema = part(
   undefined,
   {},
   {
-    schema: about('The schema as text or JSON', either(text, { type: 'object' }, { type: 'array' })),
+    schema: about('The schema as text or JSON', v.union([text, anyObject, v.array(v.any())])),
     file: about('The path of the schema, relative to this file', text),
-    schemaType: {
-      ...about('The default is PROTOBUF for a .proto file, otherwise AVRO', text),
-      examples: ['AVRO', 'PROTOBUF', 'JSON'],
-    },
+    schemaType: about(
+      'The default is PROTOBUF for a .proto file, otherwise AVRO',
+      v.pipe(text, v.examples(['AVRO', 'PROTOBUF', 'JSON'])),
+    ),
     references: orEmpty(listOf(reference)),
-    compatibility: about('The level of the subject', oneOf(...COMPATIBILITY_LEVELS)),
+    compatibility: about('The level of the subject', v.picklist(COMPATIBILITY_LEVELS)),
   },
 );
 
 /** Their values are checked when they are encoded, because JavaScript also has bytes and dates. */
 const recordNames = Object.entries(recordProperties).map(
-  ([name, { description = name }]) => [name, anyJson(description)] as const,
+  ([name, each]) => [name, anyJson(v.getDescription(each) ?? name)] as const,
 );
 const record = part(undefined, {}, Object.fromEntries(recordNames));
+const textOrBytes = v.pipe(
+  v.custom((value) => typeof value === 'string' || ArrayBuffer.isView(value), 'of type string'),
+  v.metadata({ type: 'string' }),
+);
 const recordFile = part(
   undefined,
   { file: about('The path of the records, relative to this file', text) },
@@ -117,7 +129,7 @@ const acl = part(
   'an ACL',
   {
     principal: about('Such as User:alice, or only alice', text),
-    operations: listOf({ ...text, examples: Object.keys(AclOperation) }),
+    operations: listOf(v.pipe(text, v.examples(Object.keys(AclOperation)))),
   },
   {
     topic: text,
@@ -130,18 +142,18 @@ const acl = part(
   } satisfies PropertiesOf<Omit<AclToCreate, 'principal' | 'operations'>>,
 );
 
-const offset = about('-1 stands for no offset', { ...integer, minimum: -1 });
+const offset = about('-1 stands for no offset', integerOrUnset);
 
 export const contentsProperties = {
-  topics: about('Names, or names with partitions and configs', orEmpty(listOf(either(text, topic)))),
-  schemas: about('By subject: a schema, or a list of its versions', orEmpty(mapOf(either(schema, listOf(schema))))),
+  topics: about('Names, or names with partitions and configs', orEmpty(listOf(v.union([text, topic])))),
+  schemas: about('By subject: a schema, or a list of its versions', orEmpty(mapOf(v.union([schema, listOf(schema)])))),
   records: about(
     'By topic: records, or a file of them',
-    orEmpty(mapOf(either(listOf(either({ ...text, format: 'binary' }, record)), recordFile))),
+    orEmpty(mapOf(v.union([listOf(v.union([textOrBytes, record])), recordFile]))),
   ),
   groups: about(
     'By group and topic: one committed offset, or one for each partition',
-    orEmpty(mapOf(mapOf(either(offset, listOf(offset))))),
+    orEmpty(mapOf(mapOf(v.union([offset, listOf(offset)])))),
   ),
   users: about('Passwords by name; ${NAME} stands for an environment variable', orEmpty(mapOf(text))),
   acls: orEmpty(listOf(acl)),
