@@ -1,4 +1,5 @@
 /** Trust stores, PEM as people save it, and the certificates of outgoing connections. */
+import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { connect as connectPlain, type AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
@@ -12,7 +13,7 @@ import {
   SecuritySettingsError,
   type Identity,
 } from '../../src/security/authentication/index.ts';
-import { objectId, sequence } from '../../src/security/authentication/certificates/der-writer.ts';
+import { sequence } from '../../src/security/authentication/certificates/der-writer.ts';
 import { DerValue } from '../../src/security/authentication/stores/der.ts';
 import { readPemCertificates, toPem } from '../../src/security/authentication/stores/pem.ts';
 import { MemoryFileSystem, RecordingLogger, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
@@ -58,25 +59,29 @@ async function connects(ofBroker: Settings, ofClient: Settings): Promise<boolean
   return version !== undefined;
 }
 
-test('a key store whose certificate is signed with SHA-1 is refused with the remedy, except by a broker for tests', async () => {
+test('a key store with a short key is refused with the remedy, except by a broker for tests', async () => {
   const certificate = DerValue.read(readPemCertificates(server.certificatePem)[0] as Buffer);
-  const sha1 = sequence(objectId('1.2.840.10045.4.1'));
+  const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 768 });
+  const keyInfo = publicKey.export({ type: 'spki', format: 'der' });
   const fields = certificate.child(0).children();
-  const body = sequence(...fields.map(({ whole }, at) => (at === 2 ? sha1 : whole)));
-  const certificatePem = toPem('CERTIFICATE', sequence(body, sha1, certificate.child(2).whole));
-  expect(() => read(keysOf({ ...server, certificatePem }))).toThrow('signed with SHA-1 or MD5; issue it again');
+  const body = sequence(...fields.map(({ whole }, at) => (at === 6 ? keyInfo : whole)));
+  const certificatePem = toPem('CERTIFICATE', sequence(body, certificate.child(1).whole, certificate.child(2).whole));
+  const weak = keysOf({
+    ...server,
+    certificatePem,
+    keyPem: String(privateKey.export({ type: 'pkcs8', format: 'pem' })),
+  });
+  expect(() => read(weak)).toThrow('the key is too short; issue the certificate again');
   const warnings: string[] = [];
   const logger = { ...silentLogger, warn: (text: string) => void warnings.push(text) };
-  const { config, listeners } = readNodeSettings(
-    new Map(Object.entries({ ...LISTENER, ...keysOf({ ...server, certificatePem }) })),
-    { wildcardHost: 'localhost' },
-  );
+  const { config, listeners } = readNodeSettings(new Map(Object.entries({ ...LISTENER, ...weak })), {
+    wildcardHost: 'localhost',
+  });
   const services = { ...environment, logger, image: () => emptyImage('') };
-  await expect(openSecurity(config, listeners, services)).rejects.toThrow('signed with SHA-1');
+  await expect(openSecurity(config, listeners, services)).rejects.toThrow('the key is too short');
   await openSecurity(config, listeners, { ...services, isForTests: true });
-  expect(warnings).toEqual([expect.stringMatching(/only a broker for tests accepts .* SHA-1/)]);
-  const ofBroker = { 'ssl.keystore.certificate.chain': certificatePem };
-  const { port } = await broker({ config: { ...LISTENER, ...ofBroker } });
+  expect(warnings).toEqual([expect.stringMatching(/only a broker for tests accepts .* too short/)]);
+  const { port } = await broker({ config: { ...LISTENER, ...weak } });
   const socket = connectTls({ port, host: '127.0.0.1', rejectUnauthorized: false });
   await once(socket, 'secureConnect');
   socket.destroy();
