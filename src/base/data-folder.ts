@@ -8,7 +8,7 @@ export const GIT_IGNORE = { name: '.gitignore', text: '# The data of Ottla.\n*\n
 /** The only way to create a folder for records or metadata: private, ignored by git, and durable. Throws FileError. */
 export function makeDataFolder(fs: FileSystem, folder: string): void {
   const isNew = fs.info(folder) === undefined;
-  if (isNew) makeDurableDirectory(fs, dirname(folder));
+  if (fs.info(dirname(folder)) === undefined) makeDurableDirectory(fs, dirname(folder));
   fs.makeDataDirectory(folder);
   if (isNew) fs.syncDirectory(dirname(folder));
 }
