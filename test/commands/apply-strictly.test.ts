@@ -85,7 +85,7 @@ test.each(['', '---\n# topics: [a]\n'])(
 );
 
 test.each([
-  ['topics:\n  - name: a\n    partitions: "3"', 'line 3: topics.0.partitions must be of type integer'],
+  ['topics:\n  - name: a\n    partitions: "3"', 'line 3: topics.0.partitions must be of type number'],
   ['acls:\n  - principal: a\n    topic: [a, b]', 'line 3: acls.0.topic must be of type string'],
   ['schemas:\n  s:\n    file: 1', 'line 3: schemas.s.file must be of type string'],
 ])('the wrong type in %j has its file and line', async (text, reason) => {

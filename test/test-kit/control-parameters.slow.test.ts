@@ -57,7 +57,7 @@ test.each<[string, unknown, string]>([
   ['/reset', { fork: '1' }, 'reset has no fork'],
   ['/reset?brokre=1', {}, 'reset has no brokre'],
   ['/reset', { topic: 'o' }, 'reset has no topic'],
-  ['/reset', { broker: null }, 'broker must be of type string or integer, not null'],
+  ['/reset', { broker: null }, 'broker must be of type string or number, not null'],
   ['/reset?broker=0', { broker: '1' }, 'broker is given twice'],
   ['/reset', '[]', 'the body must be of type object'],
   ['/createTopics', { topics: ['a'], config: {} }, 'createTopics has no config'],

@@ -168,7 +168,7 @@ test('a mistake in a rule is refused', async () => {
 
 test.each([
   [{ partition: -1 }, 'partition is -1'],
-  [{ partition: 1.5 }, 'partition must be of type integer'],
+  [{ partition: 1.5 }, 'partition is 1.5: it must be a whole number'],
   [{ topic: 'orders', partition: 3 }, 'selects partition 3 of orders, which has 3 partitions'],
   [{ api: 'Produce', version: 99 }, 'of Produce, not 99'],
   [{ version: 99 }, 'no API has all that the fault selects by'],

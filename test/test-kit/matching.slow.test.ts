@@ -26,10 +26,10 @@ describe('after .not', () => {
     [{ value: new Map() }, {}, 'cannot be a Map'],
     [{ headers: new Map() }, {}, 'not a Map'],
     [Promise.resolve('tea'), {}, 'cannot be a Promise'],
-    [null, {}, 'must be an object'],
+    [null, {}, 'a match must be of type object, not null'],
     [() => Promise.reject(new Error('broken')), {}, 'broken'],
     ['tea', { cuont: 2 }, 'no cuont'],
-    ['tea', { count: NaN }, 'count is NaN'],
+    ['tea', { count: NaN }, 'count must be of type number, not NaN'],
   ])('the mistake in %p with %j fails the test', async (match, options, message) => {
     const started = await broker({ records: { o: ['coffee'] } });
     await expect(expectOf(started).not.toHaveRecord('o', match as RecordMatch, options)).rejects.toThrow(message);

@@ -174,7 +174,7 @@ describe('contents at the start', () => {
       [{ groups: { kitchen: 5 } }, 'groups.kitchen must be of type object, not number'],
       [
         { topics: ['orders'], groups: { kitchen: { orders: ['5'] } } },
-        'groups.kitchen.orders.0 must be of type integer',
+        'groups.kitchen.orders.0 must be of type number',
       ],
     ] as const)
       await expect(given(wrong)).rejects.toThrow(message);

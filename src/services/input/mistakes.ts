@@ -53,17 +53,20 @@ function textOf({ path, issues }: Found, name: string): string {
   const [{ kind, type, input, message, expected, received, requirement }] = issues;
   const place = placeOf(path);
   if (type === 'raw_check') return `${expected || placeOf(path.slice(0, -1))} has no ${path.at(-1)}${message}`;
-  if (input === undefined && path.length > 0)
-    return type === 'loose_object' && message !== '' ? `${message} needs ${path.at(-1)}` : `${place} is missing`;
+  if (input === undefined && path.length > 0) {
+    const noun = (type === 'loose_object' && message) || (path.length === 1 ? name : '');
+    return noun === '' ? `${place} is missing` : `${noun} needs ${path.at(-1)}`;
+  }
   if (kind === 'schema') return `${place} must be ${alternativesOf(issues)}`;
-  if (message !== '') return `${place} must be ${message}`;
   const rules: Readonly<Record<string, string>> = {
     min_value: `at least ${String(requirement)}`,
     max_value: `at most ${String(requirement)}`,
     integer: 'a whole number',
     finite: 'finite',
   };
-  return Object.hasOwn(rules, type) ? `${place} is ${received}: it must be ${rules[type]}` : `${place} is not valid`;
+  const rule = message || (rules[type] ?? 'valid');
+  // Text may be a password.
+  return typeof input === 'number' ? `${place} is ${received}: it must be ${rule}` : `${place} must be ${rule}`;
 }
 
 /** Such as `before or after`, or `of type string or number, not null`. */

@@ -18,7 +18,8 @@ export const boolean = v.boolean();
 export const number = v.pipe(v.number(), v.finite());
 export const integer = v.pipe(v.number(), v.integer(), v.metadata({ format: 'int64' }));
 export const whole = v.pipe(integer, v.minValue(0));
-export const between = (min: number, max: number): Schema<number> => v.pipe(integer, v.minValue(min), v.maxValue(max));
+export const between = (min: number, max: number): Schema<number> =>
+  v.pipe(integer, v.minValue(min, `from ${min} to ${max}`), v.maxValue(max, `from ${min} to ${max}`));
 
 export const about = <T>(description: string, schema: Schema<T>): Schema<T> =>
   v.pipe(schema, v.description(description));
@@ -85,7 +86,8 @@ export function closedObject<Needed extends Properties, Optional = unknown>(
     object(needed, optional, noun),
     v.rawCheck(({ dataset, addIssue }) => {
       const input = dataset.value as Record<string, unknown>;
-      for (const key of Object.keys(input)) {
+      // It runs also after the check of the type has failed.
+      for (const key of typeOf(input) === 'object' ? Object.keys(input) : []) {
         if (input[key] === undefined || isAllowed(key)) continue;
         const advice = adviceOn?.(key) ?? similarNames(key, similarTo(key), () => Infinity)[0];
         addIssue({

@@ -47,7 +47,7 @@ export const faultRule = {
   nodeId: whole,
   call: about('Changes only the n-th matching request, from 1', positive),
   times: positive,
-  probability: v.pipe(number, v.minValue(0), v.maxValue(1)),
+  probability: v.pipe(number, v.minValue(0), v.maxValue(1, 'from 0 to 1')),
   seed: number,
   ...effect,
   disk: v.picklist(['read', 'write', 'sync']),
