@@ -75,7 +75,10 @@ export function refuseFile(fs: FileSystem, folder: string): void {
     throw new LogDirectoryError(folder, `${what} is a file, not a folder: choose another path with --data-dir`);
   };
   try {
-    if (fs.info(folder)?.isDirectory === false) refuse(folder);
+    // Below a file, newer versions of Node find nothing, and older ones fail with ENOTDIR.
+    let nearest = folder;
+    while (fs.info(nearest) === undefined && dirname(nearest) !== nearest) nearest = dirname(nearest);
+    if (fs.info(nearest)?.isDirectory === false) refuse(nearest === folder ? folder : `a part of ${folder}`);
   } catch (error) {
     if (!isFileError(error)) throw error;
     // Other problems are reported when the broker opens the folder.
