@@ -18,7 +18,7 @@ import { delimiter, join } from 'node:path';
 import { platform, version } from '../../scripts/artifacts/checkout.ts';
 import { repository } from './brokers.ts';
 import { killAtExit } from './children.ts';
-import { cache } from './toolchain.ts';
+import { cache, nodeLicence } from './toolchain.ts';
 
 /** Ends a step that hangs. Beside other suites on two cores, a step takes four times as long as alone. */
 export const LIMIT_MS = 900_000;
@@ -92,7 +92,16 @@ async function buildAndInstall(): Promise<void> {
   linkPrograms(join(home, 'programs'));
   const pip = [join(installed.pythonBin, 'pip'), 'install', '-q', '--no-compile', '--only-binary', ':all:'];
   const tools = run(['python3', '-m', 'venv', 'python'], home).then(() => run([...pip, '-r', PYTHON_TOOLS], home));
-  const build = [process.execPath, '--import', 'tsx', 'scripts/artifacts/main.ts', '--out', artifacts];
+  const build = [
+    process.execPath,
+    '--import',
+    'tsx',
+    'scripts/artifacts/main.ts',
+    '--out',
+    artifacts,
+    '--node-licence',
+    await nodeLicence(),
+  ];
   await Promise.all([run(build, repository, { MAVEN_OPTS: withoutNode()['MAVEN_OPTS'] }), tools]);
   await run([...pip, join(artifacts, `ottla-${version}-py3-none-any.whl`)], home, withoutNode());
   await run(['tar', '-xzf', join(artifacts, `ottla-go-${version}.tar.gz`)], home);

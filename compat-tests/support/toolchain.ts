@@ -243,6 +243,12 @@ export function nodeBinary(version: string): Promise<string> {
   });
 }
 
+/** The licence of the running Node, which some installations leave out. */
+export async function nodeLicence(): Promise<string> {
+  const node = await nodeBinary(process.versions.node.replace(/\..*/, ''));
+  return join(node, `../../node_modules/node-${process.platform}-${process.arch}/LICENSE`);
+}
+
 /** Compiled here with Debian's libraries, because the package's install script downloads binaries from other hosts. */
 export const confluentJavascript = once(() =>
   orMissing(

@@ -15,13 +15,15 @@ import { runtimeFiles } from './runtime.ts';
 const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /** The executable contains Node, so it must carry Node's licence. */
-function nodeLicence(): Buffer {
+function nodeLicence(given: string | undefined): Buffer {
+  if (given !== undefined) return readFileSync(given);
   const folder = dirname(process.execPath);
   // On Windows, in the archives for other systems, and in packages for Linux.
   const path = ['LICENSE', '../LICENSE', '../share/doc/nodejs/copyright']
     .map((each) => join(folder, each))
     .find(existsSync);
-  if (path === undefined) throw new Error(`${process.execPath} has no LICENSE: use a Node from nodejs.org`);
+  if (path === undefined)
+    throw new Error(`${process.execPath} has no LICENSE beside it: name that file with --node-licence`);
   return readFileSync(path);
 }
 
@@ -40,12 +42,12 @@ async function makeCodeCaches(): Promise<void> {
 }
 
 /** @param work an empty folder */
-export async function buildExecutable(path: string, work: string): Promise<void> {
+export async function buildExecutable(path: string, work: string, licence: string | undefined): Promise<void> {
   await makeCodeCaches();
   const files = new Map<string, Buffer>(
     runtimeFiles('this machine').map((file) => [file, readFileSync(join(root, file))]),
   );
-  const archive = pack(files.set('LICENSE-NODE', nodeLicence()));
+  const archive = pack(files.set('LICENSE-NODE', nodeLicence(licence)));
   const name = `${version}-${createHash('sha256').update(archive).digest('hex').slice(0, 16)}`;
   writeFileSync(join(work, 'runtime'), archive);
   await build({

@@ -1,4 +1,4 @@
-/** `npm run artifacts -- [--out FOLDER] [npm executable python java go]`: see docs/design/releasing.md. */
+/** `npm run artifacts -- [--out FOLDER] [--node-licence FILE] [npm executable python java go]`: see docs/design/releasing.md. */
 import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
@@ -8,7 +8,7 @@ import { buildExecutable } from './executable.ts';
 import { buildJar, buildPlatformJar } from './jars.ts';
 
 const { values, positionals } = parseArgs({
-  options: { out: { type: 'string', default: join(root, 'artifacts') } },
+  options: { out: { type: 'string', default: join(root, 'artifacts') }, 'node-licence': { type: 'string' } },
   allowPositionals: true,
 });
 const out = resolve(values.out);
@@ -17,7 +17,8 @@ const emptyFolder = (): string => mkdtempSync(join(work, 'step-'));
 
 const executablePath = join(out, `ottla-${version}-${platform}${executableSuffix}`);
 let building: Promise<void> | undefined;
-const executable = (): Promise<void> => (building ??= buildExecutable(executablePath, emptyFolder()));
+const executable = (): Promise<void> =>
+  (building ??= buildExecutable(executablePath, emptyFolder(), values['node-licence']));
 
 /** Waits for all steps also if one fails, because they write to the folder that is deleted at the end. */
 async function all(steps: readonly Promise<void>[]): Promise<void> {
