@@ -393,11 +393,8 @@ describe('malformed HTTP requests', () => {
 
   test('with headers that are too large are refused', async () => {
     const { metricsPort } = await shown();
-    const answer = await sendRaw(
-      metricsPort,
-      'GET /metrics HTTP/1.1\r\nHost: a\r\n',
-      `X: ${'x'.repeat(100_000)}\r\n\r\n`,
-    );
+    // The listener reads this at once. A connection that is closed with unread bytes is reset, and its response may be lost.
+    const answer = await sendRaw(metricsPort, `GET /metrics HTTP/1.1\r\nHost: a\r\nX: ${'x'.repeat(40_000)}\r\n\r\n`);
     expect(answer).toMatch(/^HTTP\/1.1 431 /);
   });
 

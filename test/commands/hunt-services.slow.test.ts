@@ -24,6 +24,8 @@ function saved(name: string, content: string | Buffer): string {
 const program = saved(
   'billing.cjs',
   `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+  // kafkajs sets a negative timeout, of which Node warns.
+  process.removeAllListeners('warning');
   const fs = require('node:fs');
   const { setTimeout: sleep } = require('node:timers/promises');
   const [mode, table, address = process.env.KAFKA_BROKERS, registry] = process.argv.slice(2);

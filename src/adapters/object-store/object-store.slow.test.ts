@@ -44,7 +44,7 @@ describe('a folder on disk', () => {
     60_000,
   );
 
-  test('only a write with a condition makes calls that block the event loop', async () => {
+  test('only the creation of its folder and a write with a condition make calls that block the event loop', async () => {
     const blocking: string[] = [];
     const watched = <T extends object>(target: T): T =>
       new Proxy(target, {
@@ -65,7 +65,7 @@ describe('a folder on disk', () => {
     expect(await keysOf(store)).toEqual(['t/0/a']);
     valueOf(await store.abortUploads('t/0/a'));
     valueOf(await store.delete('t/0/a'));
-    expect(blocking).toEqual([]);
+    expect(blocking.splice(0)).toEqual(['info', 'info', 'makeDataDirectory', 'syncDirectory']);
     valueOf(await store.put('claim', Buffer.from('x'), 'absent'));
     expect(blocking).toEqual(['lock', 'readFile', 'rename']);
   });
