@@ -46,7 +46,10 @@ export interface ClientRequests {
 
 /** @param services the dependencies of the handlers, except those that this function creates */
 export async function clientRequests(
-  services: Omit<Services, 'isStrict' | 'maxEmptyWaitMs' | 'autoTopics' | 'sessions' | 'telemetry' | 'authorization'>,
+  services: Omit<
+    Services,
+    'dates' | 'isStrict' | 'maxEmptyWaitMs' | 'autoTopics' | 'sessions' | 'telemetry' | 'authorization'
+  >,
   { staticConfig, clock, random, metrics, interceptor }: ClientRequestsOptions,
 ): Promise<ClientRequests> {
   const { cluster, forward, config, levels, clock: networkClock } = services;
@@ -83,6 +86,7 @@ export async function clientRequests(
   const pipeline = new Pipeline(
     routes({
       ...services,
+      dates: clock,
       autoTopics: autoTopics({
         cluster,
         forward,

@@ -29,7 +29,7 @@ export {
 } from './admin/configs.ts';
 export { missingCoordinators } from './admin/coordinators.ts';
 export { originOf, reasonOf } from './admin/dead-letters/headers.ts';
-export { SAME_ORIGINAL, sendBack } from './admin/dead-letters/send-back.ts';
+export { NO_ORIGIN, SAME_ORIGINAL, sendBack } from './admin/dead-letters/send-back.ts';
 export { SENT_BACK_TOPIC } from './admin/dead-letters/sent-back.ts';
 export type { Change, Preview } from './admin/plans/change.ts';
 export { canDeleteRecords, configLosses, planConfigChange, type ConfigPreview } from './admin/plans/config-change.ts';
@@ -71,6 +71,7 @@ export {
   groupLags,
   isNotBegun,
   measureLag,
+  topicsOfGroup,
   totalLag,
   type AllGroupLags,
   type GroupLag,

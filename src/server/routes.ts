@@ -128,6 +128,8 @@ export interface Services {
   readonly checkOf: PreparationServices['checkOf'];
   readonly telemetry: ClientTelemetry;
   readonly clock: Clock;
+  /** The clock of retention, which a test can advance. DescribeQuorum tells its time. */
+  readonly dates: Pick<Clock, 'now'>;
   readonly levels: LogLevels;
   /** Returns the current config, including dynamic changes. */
   readonly config: () => BrokerConfig;
@@ -214,7 +216,7 @@ export function routes(services: Services): Route[] {
     electLeaders({ cluster }),
     alterPartitionReassignments({ cluster }),
     listPartitionReassignments({ image }),
-    describeQuorum({ nodeId, quorum, clock, config }),
+    describeQuorum({ nodeId, quorum, clock: services.dates, config }),
     addRaftVoter({ image, config }),
     removeRaftVoter({ image }),
     updateFeatures({ cluster }),

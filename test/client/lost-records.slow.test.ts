@@ -1,7 +1,7 @@
 /** `produce` ends with 0 only if the logs still have the records that they have acknowledged. */
 import { PassThrough } from 'node:stream';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { systemClock } from '../../src/base/index.ts';
+import { nextTurn, systemClock } from '../../src/base/index.ts';
 import { Client, networkTransport, parseBootstrapServers, readRanges, ReadSamples } from '../../src/client/index.ts';
 import { clientProgram } from '../../src/tools/commands/index.ts';
 import { connectTcp } from '../../src/adapters/network/index.ts';
@@ -9,6 +9,7 @@ import { startCluster, type ClusterBroker, type TestBroker, type TestCluster } f
 import { ApiVersions, Metadata } from '../../src/wire/messages/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor, onTerminal } from '../support/client-command.ts';
+import { until } from '../support/until.ts';
 
 const LOST = /^ottla: o-0: acknowledged records are lost, .* those at offsets? \d.* are missing$/m;
 
@@ -194,8 +195,9 @@ describe('in a cluster', () => {
     const { producer, leader, follower } = await start();
     await follower?.stop();
     await producer.send('second');
-    // The producer sends this one only after it has the acknowledgement of the last.
-    await producer.send('next');
+    // A record can be read before its response is sent. Without the response, the producer would send it again.
+    await until(() => cluster.requests().every(({ api, answer }) => api !== 'Produce' || answer !== undefined));
+    await nextTurn(systemClock);
     await leader.kill();
     await follower?.restart();
     await cluster.leader('o');
@@ -204,6 +206,22 @@ describe('in a cluster', () => {
       await producer.send('third');
     }
     expect(await producer.end()).toMatchObject({ code: 1, err: expect.stringMatching(LOST) });
+  });
+
+  test('produce notices an unclean election by the offset of a record that it sends again', async () => {
+    const { producer, leader, follower } = await start();
+    await follower?.stop();
+    await producer.send('second');
+    // The producer sends the next record only after it has the acknowledgement of the last.
+    const unanswered = cluster.addFault({ api: 'Produce', answer: false, times: 1 });
+    const ended = producer.end('next');
+    await unanswered.wait();
+    await leader.kill();
+    await follower?.restart();
+    expect(await ended).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/acknowledged records are lost.*ended at offset 2, and continued at 1/),
+    });
   });
 
   /** The producer's bootstrap server is the leader. */

@@ -1,7 +1,7 @@
 /** The commands that show what is unread, and what a change loses. */
 import { describe, expect, test } from '@jest/globals';
 import { Kafka, logLevel } from 'kafkajs';
-import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
+import { startCluster, type TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';
 import { callsTo } from '../support/console.ts';
@@ -32,6 +32,9 @@ describe('a partition without a commit', () => {
       /Lag +20\n.*no members[^]*orders +1 +not begun +10 +10 /,
     );
     expect(await json('groups')).toMatchObject([{ lag: 20, isExact: true, verdict: 'no members' }]);
+    expect((await run('groups describe billing')).out).toContain(
+      'auto.offset.reset=latest, the default of most clients, skip these',
+    );
     const { call } = callsTo(await own.openConsole());
     expect((await call('topicActivity', { topic: 'orders' })).groups).toMatchObject([
       { lag: 20, verdict: 'no members' },
@@ -123,7 +126,10 @@ describe('a change of configs', () => {
 
   test.each([
     ['set -t orders retention.ms=3600000', /deletes none of the records of orders\. They expire by 20.*Changed/s],
-    ['set -t orders retention.bytes=1000000', /deletes none.*as their partition grows beyond 1000000 bytes.*Changed/s],
+    [
+      'set -t orders retention.bytes=1000000',
+      /deletes none.*newer segments of their partition hold 1000000 bytes.*Changed/s,
+    ],
     ['set -t orders retention.ms=-1', /^Changed/],
     ['set -t orders cleanup.policy=compact', /^Changed/],
     ['set -t empty retention.ms=1', /^Changed/],
@@ -166,6 +172,73 @@ test('groups skip copies a record and passes it once, and topics send-back retur
     'poison',
     'poison',
   ]);
+});
+
+describe('after the clock of the broker was advanced', () => {
+  test('a shorter retention is reckoned with that clock', async () => {
+    const { own, run } = await started({ records: { orders: ['a'] } });
+    await own.clock.advance('2 days');
+    expect(await run(`configs set -t orders retention.ms=${DAY_MS}`)).toMatchObject({
+      code: 3,
+      out: expect.stringContaining('deletes 1 record of orders'),
+    });
+  });
+
+  test('also in a cluster', async () => {
+    const cluster = await startCluster({ brokers: 2, records: { orders: ['a'] } });
+    try {
+      await cluster.clock.advance('2 days');
+      expect(
+        await commandsFor(cluster.bootstrapServers).run(`configs set -t orders retention.ms=${DAY_MS}`),
+      ).toMatchObject({ code: 3 });
+    } finally {
+      await cluster.stop();
+    }
+  });
+
+  test('retention keeps the records that were skipped and sent back', async () => {
+    const { own, json } = await started({ topics: ['orders'] });
+    await own.clock.advance('30 days');
+    await own.produce('orders', 'poison');
+    await json('groups reset billing -t orders --to earliest --execute');
+    await json('groups skip billing --execute');
+    await json('topics empty orders');
+    await own.clock.advance('1 h');
+    await json('topics send-back orders.DLT --execute');
+    await own.clock.advance('1 h');
+    expect(await own.records('orders')).toMatchObject([{ value: 'poison' }]);
+  });
+});
+
+test('groups skip shows a record by its schema, and says afterwards what else it has skipped', async () => {
+  const schema = { type: 'record', name: 'Order', fields: [{ name: 'total', type: 'int' }] };
+  const { own, run, json } = await started({ topics: ['orders'], schemas: { 'orders-value': { schema } } });
+  await own.produce(
+    'orders',
+    [1, 2].map((total) => ({ value: { total }, schema: true })),
+  );
+  await json('groups reset billing -t orders --to earliest --execute');
+  const { out } = await run(`groups skip billing -o 1 --execute --schema-registry ${own.schemaRegistryUrl}`);
+  expect(out).toMatch(/\{"total":2\}\n\nAlso skipped 1 record before offset 1\. Copied 2 records/);
+});
+
+test('groups skip makes no copy of an aborted record', async () => {
+  const { own, run } = await started({ topics: ['orders'], groups: { billing: { orders: 0 } } });
+  const producer = new Kafka({ brokers: [own.bootstrapServers], logLevel: logLevel.NOTHING }).producer({
+    transactionalId: 'pay',
+  });
+  await producer.connect();
+  const transaction = await producer.transaction();
+  await transaction.send({ topic: 'orders', messages: [{ value: 'a' }] });
+  await transaction.abort();
+  await producer.disconnect();
+  await own.records('orders');
+  expect((await run('groups skip billing -o 0')).out).toMatch(/is aborted.*\nNo copy is made/);
+});
+
+test('topics send-back names --to, and offers no --execute if it would send nothing', async () => {
+  const { run } = await started({ records: { dead: ['a'] } });
+  expect((await run('topics send-back dead')).out).toMatch(/Name it with --to\.\n\nNo record would be sent back\.\n$/);
 });
 
 test('groups skip names the flags for what it cannot know', async () => {

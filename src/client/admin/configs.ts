@@ -7,7 +7,7 @@ import {
   type DescribeConfigsResponse,
 } from '../../wire/messages/index.ts';
 import type { CallOptions, Client, GuardOptions } from '../client.ts';
-import { checked, errorIn, type Outcome } from '../kafka-error.ts';
+import { asValue, checked, errorIn, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { compareNames } from '../partitions.ts';
 import { changeSameTopics, currentTopicId, type WithTopicId } from './same-topics.ts';
 import type { ChangeOptions } from './topics.ts';
@@ -151,4 +151,10 @@ function toOwners<T extends ConfigResource, Q extends Message, P extends Message
         : client.toBroker(owner, api, bodyOf(share), options),
     ),
   );
+}
+
+/** Undefined if the config has no value, or cannot be read. */
+export async function configValue(client: Client, resource: ConfigResource, name: string): Promise<string | undefined> {
+  const described = await describeConfigs(client, [resource], { names: [name] }).catch(asValue);
+  return isKafkaError(described) ? undefined : (described[0]?.configs[0]?.value ?? undefined);
 }

@@ -8,8 +8,11 @@ import { describeTopics } from './topics.ts';
 
 /** As the offset of DeleteRecords. */
 const HIGH_WATERMARK = -1;
-/** Kafka's error does not name the policy. */
-const POLICY = 'records can be deleted only if cleanup.policy of the topic includes delete';
+/** Kafka's errors do not name them. */
+const CAUSES = new Map<number, string>([
+  [ErrorCode.POLICY_VIOLATION, 'records can be deleted only if cleanup.policy of the topic includes delete'],
+  [ErrorCode.OFFSET_OUT_OF_RANGE, 'the offset is after the end of the partition, so nothing was deleted'],
+]);
 
 interface Extent extends WithTopicId {
   /** By default all. */
@@ -40,9 +43,8 @@ export async function emptyTopic(
     .filter(({ error }) => error === undefined)
     .map((each) => ({ ...each, topicId: knownId ?? client.knownLog(each).topicId }));
   await checkChangedTopics(client, emptied, ', so the new topic may have lost records');
-  return results.map((each) =>
-    each.error?.code === ErrorCode.POLICY_VIOLATION
-      ? { ...each, error: new KafkaError(each.error.code, partitionName(each), POLICY) }
-      : each,
-  );
+  return results.map((each) => {
+    const code = each.error?.code ?? ErrorCode.NONE;
+    return CAUSES.has(code) ? { ...each, error: new KafkaError(code, partitionName(each), CAUSES.get(code)) } : each;
+  });
 }

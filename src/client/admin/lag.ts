@@ -169,7 +169,10 @@ export async function groupLags(
 
 /** The topics in which a group has offsets, and those that its members subscribe to or are assigned. */
 export function topicsOfGroup(members: readonly MemberDescription[], offsets: readonly TopicPartition[]): string[] {
-  const known = [...offsets, ...members.flatMap(({ assignment }) => assignment)];
+  const known = [
+    ...offsets,
+    ...members.flatMap(({ assignment, targetAssignment = [] }) => [...assignment, ...targetAssignment]),
+  ];
   return [...new Set([...known.map(({ topic }) => topic), ...members.flatMap(({ topics }) => topics)])];
 }
 
@@ -207,20 +210,15 @@ function partitionLag(
 export const firstUnreadOffset = ({ committed, start = 0, end = 0, uncommitted }: PartitionLag): number =>
   Math.max(start, committed?.offset ?? end - uncommitted);
 
+export function unreadRange(each: PartitionLag): OffsetRange {
+  const { topic, partition, end = 0 } = each;
+  return { topic, partition, offset: firstUnreadOffset(each), end };
+}
+
 /** Replaces the offsets in `unread` by records, as far as the limits of the counter allow. */
 async function withCounts(counter: RecordCounter, groups: readonly PartitionLag[][]): Promise<PartitionLag[][]> {
-  const rangeOf = (each: PartitionLag): OffsetRange => {
-    const { topic, partition, end = 0 } = each;
-    return { topic, partition, offset: firstUnreadOffset(each), end };
-  };
-  const counts = (
-    await counter.count(
-      groups
-        .flat()
-        .filter(({ unread }) => !unread.isExact)
-        .map(rangeOf),
-    )
-  ).values();
+  const uncounted = groups.flat().filter(({ unread }) => !unread.isExact);
+  const counts = (await counter.count(uncounted.map(unreadRange))).values();
   return groups.map((partitions) =>
     partitions.map((each) => {
       if (each.unread.isExact) return each;

@@ -1,6 +1,7 @@
 /** Which voters of the controllers work, and what the stop of others means. */
 import type { Client } from '../client.ts';
 import { asValue, isKafkaError } from '../kafka-error.ts';
+import { timeOfQuorum } from './cluster-time.ts';
 import { describeQuorum, type QuorumDescription } from './cluster.ts';
 
 const ANSWER_MS = 5_000;
@@ -8,9 +9,9 @@ const ANSWER_MS = 5_000;
 const MAX_VOTER_LAG_MS = 10_000;
 
 /** Compares times of the leader's clock. All are -1 before version 1 of DescribeQuorum. */
-export function laggingVoterIds({ leaderId, currentVoters }: QuorumDescription): number[] {
-  const nowMs = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.lastCaughtUpTimestamp ?? -1;
-  return currentVoters
+export function laggingVoterIds(quorum: QuorumDescription): number[] {
+  const nowMs = timeOfQuorum(quorum);
+  return quorum.currentVoters
     .filter(({ lastCaughtUpTimestamp }) => lastCaughtUpTimestamp < nowMs - MAX_VOTER_LAG_MS)
     .map(({ replicaId }) => replicaId);
 }

@@ -19,7 +19,7 @@ const FIRST_WITH_NODES = 2;
 export function describeQuorum(services: {
   readonly nodeId: number;
   readonly quorum: () => Quorum;
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'now'>;
   readonly config: () => BrokerConfig;
   readonly election?: Election | undefined;
 }): Route {

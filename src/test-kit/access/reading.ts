@@ -70,14 +70,7 @@ export async function unreadRecords(
   positions: readonly PartitionOffset[],
   isAnyEnough = false,
 ): Promise<(TopicPartition & RangeCount)[]> {
-  await spreadMetadata(target);
-  const starts = allSucceeded(await listOffsets(target.client, positions, 'earliest'));
-  const ends = allSucceeded(await listOffsets(target.client, positions, 'latest'));
-  const ranges = positions.map((each, at) => ({
-    ...each,
-    offset: Math.max(each.offset, starts[at]?.offset ?? 0),
-    end: ends[at]?.offset ?? 0,
-  }));
+  const ranges = await rangesFrom(target, positions, {});
   const limits = {
     partitions: Infinity,
     offsets: Infinity,
@@ -88,11 +81,19 @@ export async function unreadRecords(
   return ranges.map((range, at) => ({ ...range, ...(counts[at] as RangeCount) })).filter(({ records }) => records > 0);
 }
 
-/** From each position, or the log start offset if that is higher, to the last stable offset. */
-export async function stableRanges(target: Target, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> {
+/** They end at the last stable offset. */
+export const stableRanges = (target: Target, positions: readonly PartitionOffset[]): Promise<OffsetRange[]> =>
+  rangesFrom(target, positions, COMMITTED);
+
+/** From each position, or the log start offset if that is higher, to the end. */
+async function rangesFrom(
+  target: Target,
+  positions: readonly PartitionOffset[],
+  options: Partial<typeof COMMITTED>,
+): Promise<OffsetRange[]> {
   await spreadMetadata(target);
   const starts = allSucceeded(await listOffsets(target.client, positions, 'earliest'));
-  const ends = allSucceeded(await listOffsets(target.client, positions, 'latest', COMMITTED));
+  const ends = allSucceeded(await listOffsets(target.client, positions, 'latest', options));
   return positions.map((each, at) => ({
     ...each,
     offset: Math.max(each.offset, starts[at]?.offset ?? 0),

@@ -1,4 +1,4 @@
-import { byPartition, partitionName, shareOffsets, type GroupDescription } from '../../client/index.ts';
+import { byPartition, partitionName, shareOffsets, topicsOfGroup, type GroupDescription } from '../../client/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
 import type { Unreplicated } from '../access/replicating.ts';
 import type { Kit } from '../assembly/kit.ts';
@@ -15,8 +15,7 @@ export async function shareLag(
   // The lag counts only what is readable when it is asked for.
   const wasReplicated = unreplicated() === undefined;
   let stored = await shareOffsets(nodes.client, groupId);
-  const subscribed = [...members.flatMap(({ topics }) => topics), ...traffic.account.members.topicsOf(groupId)];
-  const topics = new Set(given ?? [...stored.map(({ topic }) => topic), ...subscribed]);
+  const topics = new Set(given ?? [...topicsOfGroup(members, stored), ...traffic.account.members.topicsOf(groupId)]);
   const partitions = [...topics].flatMap((topic) => partitionsOfTopic(nodes, topic));
   if (partitions.length === 0) return `group ${groupId} subscribes to no existing topic`;
   const problem = unreplicated(topics);

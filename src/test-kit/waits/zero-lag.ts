@@ -1,4 +1,10 @@
-import { byPartition, partitionName, type GroupDescription, type PartitionOffset } from '../../client/index.ts';
+import {
+  byPartition,
+  partitionName,
+  topicsOfGroup,
+  type GroupDescription,
+  type PartitionOffset,
+} from '../../client/index.ts';
 import { check, listOf, text } from '../../services/input/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
 import { partitionsOfTopic, unreadRecords } from '../access/reading.ts';
@@ -68,7 +74,7 @@ async function progressOf(
   if (group?.type === 'share')
     return { group, positions: [], problem: await shareLag(kit, group, given, unreplicated) };
   const committed = await offsetsOfGroup(nodes, groupId);
-  const topics = new Set(given ?? [...committed.map(({ topic }) => topic), ...subscriptionOf(kit, group)]);
+  const topics = new Set(given ?? [...topicsOfGroup(group?.members ?? [], committed), ...observedTopics(kit, group)]);
   const committedOf = byPartition(committed);
   const positions = [...topics]
     .flatMap((topic) => partitionsOfTopic(nodes, topic))
@@ -84,11 +90,10 @@ async function progressOf(
 }
 
 /** The coordinator names no topics during a rebalance, after a consumer has crashed and left, or if consumers use `assign()`. */
-function subscriptionOf(kit: Kit, group: GroupDescription | undefined): readonly string[] {
+function observedTopics(kit: Kit, group: GroupDescription | undefined): readonly string[] {
   if (group === undefined) return [];
   const { members, offsets } = kit.traffic.account;
-  const targets = group.members.flatMap(({ targetAssignment = [] }) => targetAssignment.map(({ topic }) => topic));
-  const current = [...subscribedBy(kit, group), ...targets];
+  const current = subscribedBy(kit, group);
   if (group.state === 'Stable') return current;
   const earlier = members.topicsOf(group.groupId);
   return [...current, ...(earlier.size > 0 ? earlier : offsets.askedTopicsOf(group.groupId))];

@@ -1,7 +1,6 @@
 import type { Client } from '../../client.ts';
-import { asValue, isKafkaError } from '../../kafka-error.ts';
 import type { ProducerRecord } from '../../producer/producer.ts';
-import { describeConfigs } from '../configs.ts';
+import { configValue } from '../configs.ts';
 
 export const SIZE_LIMIT = 'max.message.bytes';
 /** The header of a batch, and the smallest fields of a record. */
@@ -16,6 +15,5 @@ export const bytesOf = ({ key, value, headers = [] }: ProducerRecord): number =>
 
 /** Infinity if the configs of the topic cannot be read. */
 export async function sizeLimitOf(client: Client, name: string): Promise<number> {
-  const described = await describeConfigs(client, [{ type: 'topic', name }], { names: [SIZE_LIMIT] }).catch(asValue);
-  return Number((isKafkaError(described) ? undefined : described[0]?.configs[0]?.value) ?? Infinity);
+  return Number((await configValue(client, { type: 'topic', name }, SIZE_LIMIT)) ?? Infinity);
 }

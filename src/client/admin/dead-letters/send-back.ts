@@ -3,6 +3,7 @@ import { asError, counted, isError, messageOf, nodeCrypto, occurrences } from '.
 import type { Client } from '../../client.ts';
 import type { ConsumedRecord } from '../../consumer/fetched-records.ts';
 import { isCausedByRecord, Producer, type ProducerRecord } from '../../producer/producer.ts';
+import { clusterTime } from '../cluster-time.ts';
 import { topicRights } from '../rights.ts';
 import { describeTopics } from '../topics.ts';
 import { originOf, revived } from './headers.ts';
@@ -45,6 +46,7 @@ const MAX_TOPICS = 100;
 
 /** The only reason to leave out a dead letter whose record is not missing afterwards. */
 export const SAME_ORIGINAL = 'another of these dead letters stands for the same record';
+export const NO_ORIGIN = 'no header names the original topic';
 const REPEATS = {
   done: 'sent back before',
   begun: 'an earlier sending has failed or still runs, and may have sent them',
@@ -110,7 +112,7 @@ export async function sendBack(
 
   async function recordFor(letter: ConsumedRecord): Promise<ProducerRecord | string> {
     const origin = originOf(letter) ?? fallback;
-    if (origin === undefined) return 'no header names the original topic';
+    if (origin === undefined) return NO_ORIGIN;
     const { topic } = origin;
     if (topic === letter.topic) return origin === fallback ? 'they are in that topic' : 'the header names this topic';
     let found = destinations.get(topic);
@@ -128,6 +130,8 @@ export async function sendBack(
   const sentBack = await SentBack.read(client, source).catch(asError);
   const notes = isError(sentBack) ? undefined : sentBack;
   const doubt = isError(sentBack) ? `whether they were sent back before is unknown: ${sentBack.message}` : undefined;
+
+  const aheadMs = sends ? (await clusterTime(client)) - client.clock.now() : 0;
 
   const take: Take = async (letters, objection) => {
     const noted = notes?.statesOf(letters);
@@ -158,7 +162,9 @@ export async function sendBack(
     await notes?.note('begun', [...records.keys()]);
     for (const [letter, record] of records) {
       if (problems[0] !== undefined) throw new Error(problems[0]);
-      if (!producer.write(record, written.push({ ...letter, topic: record.topic }) - 1)) await producer.drained();
+      const timestampMs = client.clock.now() + aheadMs;
+      if (!producer.write({ ...record, timestampMs }, written.push({ ...letter, topic: record.topic }) - 1))
+        await producer.drained();
     }
   };
 

@@ -3,11 +3,19 @@ import type { Client } from '../../client.ts';
 import { asValue, isKafkaError } from '../../kafka-error.ts';
 import { byPartition, partitionName, type TopicPartition } from '../../partitions.ts';
 import { offsetsInTransactions } from '../group-offsets.ts';
-import { firstUnreadOffset, isInDoubt, isNotBegun, type GroupLag, type PartitionLag } from '../lag.ts';
+import { firstUnreadOffset, isInDoubt, isNotBegun, unreadRange, type GroupLag, type PartitionLag } from '../lag.ts';
 import { listOffsets } from '../log-offsets.ts';
 import { recordsText, sumOfCounts } from '../record-counter.ts';
 import { offsetHolder, transactionsAt } from '../transaction-names.ts';
-import { causesOf, durationText, isBehind, stuckMsOf, type ExaminedPartition, type LagCause } from './lag-causes.ts';
+import {
+  causesOf,
+  durationText,
+  isBehind,
+  LATEST_SKIPS,
+  stuckMsOf,
+  type ExaminedPartition,
+  type LagCause,
+} from './lag-causes.ts';
 import type { LagWatch } from './lag-watch.ts';
 import { nextRecords } from './next-records.ts';
 import { verdictOf, type Verdict } from './verdict.ts';
@@ -69,7 +77,7 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
   const verdict = verdictOf(group, examined, causes, watch);
   const hasAge = behindMs !== null && group.total.lag !== undefined && examined.some(isBehind);
   const age = hasAge ? [`The oldest unread record is ${durationText(behindMs)} old.`] : [];
-  const summary = [...age, ...unreadTexts(examined), verdict.summary].join(' ');
+  const summary = [...age, ...unreadTexts(group, examined), verdict.summary].join(' ');
   return { ...verdict, behindMs, summary, causes, unchecked, partitions };
 }
 
@@ -107,7 +115,8 @@ export async function judgeGroups(
 }
 
 /** Sentences about the records that a lag of committed partitions does not show. */
-function unreadTexts(partitions: readonly ExaminedPartition[]): string[] {
+function unreadTexts({ type }: GroupLag, partitions: readonly ExaminedPartition[]): string[] {
+  const skips = type === 'share' ? '' : ` ${LATEST_SKIPS}`;
   const about = (some: readonly ExaminedPartition[], text: (place: string, records: string) => string): string[] => {
     if (some[0] === undefined) return [];
     const place = some.length === 1 ? partitionName(some[0]) : counted(some.length, 'partition');
@@ -116,7 +125,10 @@ function unreadTexts(partitions: readonly ExaminedPartition[]): string[] {
   const uncommitted = partitions.filter((each) => isInDoubt(each) && isBehind(each));
   const { aborted } = sumOfCounts(partitions.map(({ unread }) => unread));
   return [
-    ...about(partitions.filter(isNotBegun), (place, records) => `The group has not begun ${place}, with ${records}.`),
+    ...about(
+      partitions.filter(isNotBegun),
+      (place, records) => `The group has not begun ${place}, with ${records}.${skips}`,
+    ),
     ...about(uncommitted, (place, records) => `Nothing is committed in ${place}, with ${records}.`),
     ...(aborted > 0 ? [`A consumer with read_uncommitted also gets ${counted(aborted, 'aborted record')}.`] : []),
   ];
@@ -142,11 +154,7 @@ async function readNext(
   timeoutMs: number,
 ): Promise<string[]> {
   const deadline = client.deadline(timeoutMs);
-  const ranges = partitions.map((each) => {
-    const { topic, partition, end = 0 } = each;
-    return { topic, partition, offset: firstUnreadOffset(each), end };
-  });
-  const { found, problems } = await nextRecords(client, ranges, timeoutMs);
+  const { found, problems } = await nextRecords(client, partitions.map(unreadRange), timeoutMs);
   // A list repeats a read that was late, but none that was refused: brokers log each denial.
   for (const each of partitions)
     if (found.has(partitionName(each)) || deadline.leftMs > 0) watch.noteReading(each, found.get(partitionName(each)));

@@ -88,7 +88,7 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
     ...rebalanceLoop(watch).map(atOnly),
     ...waiting,
     ...hot,
-    ...partitions.flatMap(deletedRecords),
+    ...partitions.flatMap((each) => deletedRecords(group, each)),
     ...partitions.flatMap(beyondTheEnd),
   ];
 }
@@ -167,9 +167,14 @@ function hotCause(
   return { kind: 'hot partition', text };
 }
 
-function deletedRecords({ start = 0, committed, ...each }: ExaminedPartition): LagCause[] {
+/** For records that a group has no valid offset for. */
+export const LATEST_SKIPS =
+  "Consumers with auto.offset.reset=latest, the default of most clients, skip these records unless the group's offset is reset first.";
+
+function deletedRecords({ type }: GroupLag, { start = 0, committed, unread, ...each }: ExaminedPartition): LagCause[] {
   if (committed === undefined || committed.offset >= start) return [];
-  const text = `${partitionName(each)} starts at offset ${start}, so ${counted(start - committed.offset, 'offset')} that the group has not read are deleted.`;
+  const rest = type !== 'share' && unread.records > 0 ? ` Later records remain. ${LATEST_SKIPS}` : '';
+  const text = `${partitionName(each)} starts at offset ${start}, so ${counted(start - committed.offset, 'offset')} that the group has not read are deleted.${rest}`;
   return [{ kind: 'deleted records', text }];
 }
 

@@ -3,7 +3,15 @@ import { counted } from '../../../base/index.ts';
 import { configSource, deletesRecords, isDeletingConfig, topicSynonyms } from '../../../config/index.ts';
 import type { Client } from '../../client.ts';
 import { allSucceeded, asValue, isKafkaError } from '../../kafka-error.ts';
-import { alterConfigs, describeConfigs, type ConfigChange, type ConfigEntry, type ConfigResource } from '../configs.ts';
+import { clusterTime } from '../cluster-time.ts';
+import {
+  alterConfigs,
+  configValue,
+  describeConfigs,
+  type ConfigChange,
+  type ConfigEntry,
+  type ConfigResource,
+} from '../configs.ts';
 import { canBeHidden } from '../rights.ts';
 import type { WithTopicId } from '../same-topics.ts';
 import { describeTopics } from '../topics.ts';
@@ -44,11 +52,9 @@ function inMs({ name, value }: Pick<ConfigEntry, 'name' | 'value'>): string | un
 
 /** The synonyms of a retention lack the broker's default, which is in hours. */
 async function defaultRetentionMs(client: Client, nodeId: number | undefined): Promise<string | undefined> {
-  const names = ['log.retention.minutes', 'log.retention.hours'];
-  const [described] = await describeConfigs(client, [{ type: 'broker', name: String(nodeId) }], { names });
-  return names.flatMap(
-    (name) => described?.configs.filter((each) => each.name === name).flatMap((each) => inMs(each) ?? []) ?? [],
-  )[0];
+  const read = async (name: string): Promise<string | undefined> =>
+    inMs({ name, value: (await configValue(client, { type: 'broker', name: String(nodeId) }, name)) ?? null });
+  return (await read('log.retention.minutes')) ?? read('log.retention.hours');
 }
 
 /**
@@ -121,17 +127,13 @@ async function changedTopics(client: Client, request: ConfigRequest): Promise<Ch
   });
 }
 
-/** What the change would delete, if it is valid. @param nowMs the brokers' time */
-export async function configLosses(
-  client: Client,
-  request: ConfigRequest,
-  nowMs = client.clock.now(),
-): Promise<Losses> {
+/** What the change would delete, if it is valid. @param atMs by default the brokers' current time */
+export async function configLosses(client: Client, request: ConfigRequest, atMs?: number): Promise<Losses> {
   if (!canDeleteRecords(request)) return NO_LOSSES;
   const examine = async (): Promise<Losses> => {
     const topics = await changedTopics(client, request);
     if (topics === undefined) return NO_LOSSES;
-    const losses = await lossesOf(client, topics, nowMs);
+    const losses = await lossesOf(client, topics, atMs ?? (await clusterTime(client)));
     if (request.type === 'topic' || !(await canBeHidden(client, 'Topic'))) return losses;
     const sentence = 'Topics that no ACL lets you describe can lose records too.';
     return { ...losses, sentences: [sentence, ...losses.sentences], losing: [...losses.losing, ''] };
@@ -151,8 +153,9 @@ export async function planConfigChange(
   request: ConfigRequest,
   earlier?: ConfigPreview,
 ): Promise<Change<ConfigPreview>> {
-  if (canDeleteRecords(request)) allSucceeded(await alterConfigs(client, [request], { validateOnly: true }));
-  const atMs = client.clock.now();
+  const canDelete = canDeleteRecords(request);
+  if (canDelete) allSucceeded(await alterConfigs(client, [request], { validateOnly: true }));
+  const atMs = canDelete ? await clusterTime(client) : client.clock.now();
   const { sentences, losing, expired } = await configLosses(client, request, atMs);
   const more = sentences.length - MAX_SENTENCES;
   const effects = [

@@ -1,5 +1,5 @@
 /** The records that topics lose by new configs. No API tells where a segment ends, so the loss of a part of a log is an upper limit. */
-import { groupBy, isoTime } from '../../../base/index.ts';
+import { counted, groupBy, isoTime } from '../../../base/index.ts';
 import { batchesOf } from '../../../wire/records/index.ts';
 import type { Client } from '../../client.ts';
 import { fetchRanges } from '../../consumer/fetch-request.ts';
@@ -8,7 +8,7 @@ import { offsetsAt } from '../../consumer/positions.ts';
 import { allSucceeded, asValue, isKafkaError, type Outcome } from '../../kafka-error.ts';
 import { byPartition, partitionName } from '../../partitions.ts';
 import { describeLogDirs } from '../cluster.ts';
-import { describeConfigs } from '../configs.ts';
+import { configValue } from '../configs.ts';
 import { durationText } from '../lag-diagnosis/lag-causes.ts';
 import { listOffsets } from '../log-offsets.ts';
 import { RecordCounter, recordsText, sumOfCounts, THOROUGH_COUNT, type RecordCount } from '../record-counter.ts';
@@ -102,8 +102,7 @@ export async function lossesOf(client: Client, topics: readonly ChangedTopic[], 
 /** Undefined if the user may not describe the configs of a broker. */
 async function checkIntervalMs(client: Client): Promise<number | undefined> {
   const name = String((await client.metadata([])).brokers[0]?.nodeId);
-  const [described] = await describeConfigs(client, [{ type: 'broker', name }], { names: [CHECK_INTERVAL] });
-  return Number(described?.configs[0]?.value) || undefined;
+  return Number(await configValue(client, { type: 'broker', name }, CHECK_INTERVAL)) || undefined;
 }
 
 const hasRecords = ({ records, aborted }: RecordCount): boolean => records + aborted > 0;
@@ -135,7 +134,7 @@ async function retention(examination: Examination, nowMs: number, checkMs: numbe
   const lastMs = newestMs.reduce((most, { timestamp }) => Math.max(most, timestamp), -1);
   const limits = [
     lastMs >= 0 && lastMs + retentionMs < MAX_TIME_MS ? `by ${isoTime(lastMs + retentionMs)}` : [],
-    retentionBytes >= 0 ? `as their partition grows beyond ${retentionBytes} bytes` : [],
+    retentionBytes >= 0 ? `once newer segments of their partition hold ${counted(retentionBytes, 'byte')}` : [],
   ].flat();
   const later =
     rest.length > 0 && limits.length > 0 ? ` ${isLoss ? 'The others' : 'They'} expire ${limits.join(', or ')}.` : '';

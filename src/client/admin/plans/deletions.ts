@@ -1,9 +1,9 @@
 /** The plans that delete records, topics and groups. */
 import { counted, groupBy } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
-import { allSucceeded, asValue, isKafkaError, KafkaError } from '../../kafka-error.ts';
+import { allSucceeded, KafkaError } from '../../kafka-error.ts';
 import { partitionName } from '../../partitions.ts';
-import { describeConfigs } from '../configs.ts';
+import { configValue } from '../configs.ts';
 import { emptyTopic } from '../emptying.ts';
 import { deleteGroups } from '../groups.ts';
 import { groupLags, type GroupLag } from '../lag.ts';
@@ -29,10 +29,7 @@ async function measured(
 
 /** Whether brokers refuse to delete records of the topic. False if its configs cannot be read. */
 export async function isOnlyCompacted(client: Client, name: string): Promise<boolean> {
-  const described = await describeConfigs(client, [{ type: 'topic', name }], { names: ['cleanup.policy'] }).catch(
-    asValue,
-  );
-  return !isKafkaError(described) && described[0]?.configs[0]?.value?.trim() === 'compact';
+  return (await configValue(client, { type: 'topic', name }, 'cleanup.policy'))?.trim() === 'compact';
 }
 
 export async function planEmptying(client: Client, seen: SeenTopic): Promise<Change> {

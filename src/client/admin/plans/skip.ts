@@ -119,7 +119,9 @@ export async function planSkip(client: Client, request: SkipRequest): Promise<Sk
   if (record === undefined)
     return blocked(
       known,
-      `The group has no uncommitted record ${request.offset === undefined ? `in ${partitionName(place)}` : `at offset ${request.offset}`}.`,
+      request.offset === undefined
+        ? `The group has no uncommitted record in ${partitionName(place)}.`
+        : `The group has no uncommitted record at offset ${request.offset} of ${partitionName(place)}. It is at offset ${first}, and the partition ends at ${end}.`,
     );
   const { offset } = record;
   const range = { ...place, offset: first, end: offset + 1 };
@@ -153,7 +155,8 @@ export async function planSkip(client: Client, request: SkipRequest): Promise<Sk
         if (copied === undefined) throw cause;
         throw new Error(`${copied} The skip then failed: ${messageOf(cause)}`, { cause });
       }
-      return `${copied === undefined ? '' : `${copied} `}${continues} Start its consumers.`;
+      const also = before.records > 0 && `Also skipped ${recordsText(before)} before offset ${offset}.`;
+      return [also, copied, continues, 'Start its consumers.'].filter(Boolean).join(' ');
     },
   };
 }

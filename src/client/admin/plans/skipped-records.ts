@@ -5,8 +5,10 @@ import { offsetsAt } from '../../consumer/positions.ts';
 import { readRanges } from '../../consumer/reader.ts';
 import { allSucceeded, isMissingTopic } from '../../kafka-error.ts';
 import { Producer } from '../../producer/producer.ts';
+import { clusterTime } from '../cluster-time.ts';
 import { deadLetterOf } from '../dead-letters/headers.ts';
 import { bytesOf, SIZE_LIMIT, sizeLimitOf } from '../dead-letters/record-size.ts';
+import { topicRights } from '../rights.ts';
 import { createTopics, describeTopics } from '../topics.ts';
 import { invalid } from './change.ts';
 
@@ -22,8 +24,13 @@ interface Copy {
   readonly run: () => Promise<string>;
 }
 
-/** Plans the copy of the committed records of a range to a dead-letter topic. */
-export async function planCopy(client: Client, group: string, range: OffsetRange, to: string): Promise<Copy> {
+/** Plans the copy of the committed records of a range to a dead-letter topic; undefined if all its records are aborted. */
+export async function planCopy(
+  client: Client,
+  group: string,
+  range: OffsetRange,
+  to: string,
+): Promise<Copy | undefined> {
   if (to === range.topic) throw invalid('the dead-letter topic must be another topic');
   const [target] = await describeTopics(client, [to]);
   const isNew = isMissingTopic(target?.error?.code);
@@ -41,21 +48,26 @@ export async function planCopy(client: Client, group: string, range: OffsetRange
     count += records.length;
     largest = records.reduce((most, record) => Math.max(most, bytesOf(deadLetterOf(record, to, reason))), largest);
   }
+  if (count === 0 && stableEnd >= range.end) return undefined;
   const limit = isNew ? Infinity : await sizeLimitOf(client, to);
   const configs = largest + ADDED_BYTES > DEFAULT_LIMIT_BYTES ? { [SIZE_LIMIT]: String(largest + ADDED_BYTES) } : {};
   const obstacle =
     stableEnd < range.end
       ? 'An open transaction hides the records from a copy. End it first.'
-      : largest > limit
-        ? `A record has ${largest} bytes, and ${to} takes ${limit}. Raise its ${SIZE_LIMIT}, or choose another topic.`
-        : undefined;
+      : !isNew && !(await topicRights(client, to))('Write')
+        ? `No ACL lets you write to ${to}. Choose another topic, or make no copy.`
+        : largest > limit
+          ? `A record has ${largest} bytes, and ${to} takes ${limit}. Raise its ${SIZE_LIMIT}, or choose another topic.`
+          : undefined;
   return {
     effect: `First, ${counted(count, 'record')} will be copied to ${to}${isNew ? ', which will be created' : ''}.`,
     obstacle,
     async run() {
       if (isNew) allSucceeded(await createTopics(client, [{ name: to, configs }]));
       const producer = new Producer(client, { onIncident });
-      for await (const records of read()) await producer.send(records.map((each) => deadLetterOf(each, to, reason)));
+      const timestampMs = await clusterTime(client);
+      for await (const records of read())
+        await producer.send(records.map((each) => ({ ...deadLetterOf(each, to, reason), timestampMs })));
       await producer.confirm();
       if (incidents[0] !== undefined || producer.delivered !== count)
         throw new Error(

@@ -3,6 +3,7 @@ import type { Command } from 'commander';
 import {
   allSucceeded,
   describeTopics,
+  NO_ORIGIN,
   offsetsAt,
   partitionName,
   readRanges,
@@ -91,13 +92,20 @@ async function sendLettersBack(session: Session, topic: string, options: SendBac
     { executed: execute, sent: rows, leftOut: reasons(skipped), repeats: reasons(repeats) },
     rows,
     [
-      ...skipped.map(([reason, count]) => `Leaves out ${counted(count, 'record')}: ${reason}.`),
+      ...skipped.map(
+        ([reason, count]) =>
+          `Leaves out ${counted(count, 'record')}: ${reason}.${reason === NO_ORIGIN ? ' Name it with --to.' : ''}`,
+      ),
       ...repeats.map(
         ([reason, count]) =>
           `${again ? 'Includes' : 'Without --again, leaves out'} ${counted(count, 'record')}: ${reason}.`,
       ),
     ].join('\n'),
-    execute ? `Sent ${total} back.` : `${total} would be sent back.\n${PREVIEW}`,
+    execute
+      ? `Sent ${total} back.`
+      : sent.length === 0
+        ? 'No record would be sent back.'
+        : `${total} would be sent back.\n${PREVIEW}`,
   );
   if (failure !== undefined) output.fail(failure);
   else if (execute && skipped.some(([reason]) => reason !== SAME_ORIGINAL))

@@ -1,6 +1,7 @@
 /** `ottla groups skip` */
 import { Option, type Command } from 'commander';
 import { partitionName, planSkip, type SkipPreview } from '../../../client/index.ts';
+import { contentOf, Schemas, selection } from '../../readable-records/index.ts';
 import type { Define } from '../session/action.ts';
 import { wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
@@ -56,14 +57,20 @@ async function skip(
   if (record === undefined || (execute && obstacle !== undefined)) throw new Error(`${obstacle}${adviceFor(shown)}`);
   if (obstacle !== undefined) session.output.note(obstacle);
   const { topic, partition, offset } = record;
-  const [key, value] = [record.key, record.value].map((bytes) => bytes?.toString('utf8', 0, SHOWN_BYTES) ?? null);
+  // A record that cannot be decoded is often the one that fails.
+  const schemas = new Schemas(
+    () => session.registry(),
+    ({ message }) => session.output.note(message),
+  );
+  const [decoded] = await selection({}, schemas)([record]);
+  const [key, value] = [contentOf(record.key, decoded?.decodedKey), contentOf(record.value, decoded?.decodedValue)].map(
+    (bytes) => bytes?.toString('utf8', 0, SHOWN_BYTES) ?? null,
+  );
   // With its offset, a repeated command skips no second record.
   const flags = `--topic ${topic} --partition ${partition} --offset ${offset} --execute`;
   await session.output.result(
     { group, executed: execute, topic, partition, first, offset, effects },
     [{ topic, partition, offset, key, value }],
-    execute
-      ? [...effects.slice(0, -2), await run()].join('\n')
-      : `${effects.join('\n')}\n\nThis is a preview. To skip this record, add: ${flags}`,
+    execute ? await run() : `${effects.join('\n')}\n\nThis is a preview. To skip this record, add: ${flags}`,
   );
 }

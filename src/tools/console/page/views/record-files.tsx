@@ -23,10 +23,9 @@ export const Selection = ({
   readonly query: RecordQuery;
 }): JSX.Element => (
   <>
-    {search === undefined ? (
-      'without a search'
-    ) : (
+    {search !== undefined && (
       <>
+        {' '}
         that match <code>{search}</code>
       </>
     )}
@@ -82,7 +81,8 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
   return (
     <Form action="Export" run={run}>
       <p>
-        Saves all committed records of <code>{query.topic}</code> <Selection query={query} />.
+        Saves all committed records of <code>{query.topic}</code>
+        <Selection query={query} />.
       </p>
       <Field
         label="Format"

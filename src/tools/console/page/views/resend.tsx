@@ -142,7 +142,8 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
   const chosen =
     query.places === undefined ? (
       <>
-        All dead letters <Selection query={query} />
+        All dead letters
+        <Selection query={query} />
       </>
     ) : (
       'The selected dead letters'
