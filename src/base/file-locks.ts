@@ -86,8 +86,9 @@ export function sqliteFileLocks(): FileLocks | undefined {
   if (sqlite === undefined) return undefined;
   return {
     tryLock(path) {
-      // Throws the reason if the file cannot be written, because SQLite does not report it.
-      accessSync(existsSync(path) ? path : dirname(path), constants.W_OK);
+      // SQLite would create a file that all can read, and does not report why one cannot be written.
+      if (existsSync(path)) accessSync(path, constants.W_OK);
+      else closeSync(openOrCreate(path));
       let outcome = lockBySqlite(sqlite, path);
       if (outcome === 'not a database') {
         // No process has locked the file, so closing a descriptor of it releases no lock.
