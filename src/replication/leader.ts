@@ -37,6 +37,7 @@ export class PartitionLeader implements Replica {
   #leaderEpoch: number;
   /** The log end offset at the start of the leader epoch. */
   #epochStartOffset: number;
+  #confirmedEndOffset: number;
   readonly #context: LeaderContext;
   readonly #traffic: LeaderTraffic;
   /** Undefined if this broker has the only replica. */
@@ -65,6 +66,7 @@ export class PartitionLeader implements Replica {
     this.#log = log;
     this.#leaderEpoch = partition.leaderEpoch;
     this.#epochStartOffset = log.logEndOffset;
+    this.#confirmedEndOffset = log.logEndOffset;
     this.#notifiedStartOffset = log.logStartOffset;
     this.#context = context;
     this.#traffic = traffic;
@@ -244,6 +246,16 @@ export class PartitionLeader implements Replica {
       recordErrors: [],
       logStartOffset: this.logStartOffset,
     });
+  }
+
+  /** Below this offset, a producer may take records for stored that are not yet committed. */
+  get confirmedEndOffset(): number {
+    return this.#confirmedEndOffset;
+  }
+
+  /** Call it after an append whose producer does not wait for the followers. */
+  confirmEarly(): void {
+    this.#confirmedEndOffset = this.#log.logEndOffset;
   }
 
   #counted(refusal: AppendRefused): AppendRefused {

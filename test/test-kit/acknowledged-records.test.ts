@@ -1,5 +1,5 @@
 /** On a cluster, a wait covers the records that were acknowledged before their followers had them. */
-import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { Kafka, logLevel, type Producer } from 'kafkajs';
 import { RecordingLogger } from '../../src/base/index.ts';
 import { startCluster, type TestCluster } from '../../src/test-kit/index.ts';
@@ -38,4 +38,35 @@ test('a group has lag while such a record of its topics is not replicated', asyn
   await send();
   await expect(cluster.waitForZeroLag('kitchen', { timeout: 0 })).rejects.toThrow('orders-0 are not replicated');
   await cluster.waitForZeroLag('billing', { timeout: 0 });
+});
+
+describe('while a follower is cut off', () => {
+  beforeEach(async () => {
+    await cluster.produce('orders', 'coffee');
+    const leader = await cluster.leader('orders');
+    cluster.cut(leader, cluster.brokers.filter((each) => each !== leader).slice(0, 1));
+  });
+
+  test('no wait has a verdict that such a record could change', async () => {
+    await send();
+    const all = cluster.records('orders');
+    const waits = [
+      cluster.waitForRecords('orders', {}, { count: 1, exact: true, timeout: 0 }),
+      cluster.waitForRecords('orders', { value: 'tea' }, { count: 0, timeout: 0 }),
+      cluster.waitForRecords('orders', { value: 'tea' }, { timeout: 0 }),
+    ].map((wait) => wait.catch((error: unknown) => error));
+    expect(await cluster.waitForRecords('orders', { value: 'coffee' })).toHaveLength(1);
+    for (const error of await Promise.all(waits))
+      expect(error).toMatchObject({ name: 'Error', message: expect.stringContaining('orders-0 are not replicated') });
+    cluster.heal();
+    expect(await all).toHaveLength(2);
+  });
+
+  test('a record whose producer still waits for all replicas does not count', async () => {
+    const sent = producer.send({ topic: 'orders', messages: [{ value: 'tea' }] });
+    await cluster.waitForRecords('orders', {}, { count: 1, during: 200 });
+    expect(await cluster.records('orders')).toHaveLength(1);
+    cluster.heal();
+    await sent;
+  });
 });

@@ -43,6 +43,12 @@ test('the wait lasts until a slow consumer has found the end of its partitions',
   await expectFirstRecords(values);
 });
 
+test('the wait fails if a consumer has not found that end in the time of the test', async () => {
+  broker.addFault({ api: 'ListOffsets', delay: 6_000, times: 1 });
+  await consume('kitchen');
+  await expect(broker.waitForGroup('kitchen')).rejects.toThrow('no member has fetched orders-0, orders-1');
+}, 6_000);
+
 test('the fetches of another group with the same client id do not end the wait', async () => {
   await consume('billing');
   await broker.waitForGroup('billing', PATIENT);

@@ -82,6 +82,8 @@ function append(services: Services, leader: PartitionLeader, marker: Transaction
     timestampMs,
   });
   const outcome = leader.appendForAll(batch, 'coordinator', { transactionVersion });
+  // The coordinator has answered the producer already.
+  if (isCommit && outcome.kind !== 'refused') leader.confirmEarly();
   return outcome.kind === 'refused' ? outcome.errorCode : committed(services, leader, outcome.lastOffset + 1);
 }
 

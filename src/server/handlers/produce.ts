@@ -131,6 +131,7 @@ function append(
   const options = { verification: permit?.verification(topic, index), refusal: ofSchemas };
   const outcome =
     acks === -1 ? leader.appendForAll(records, 'client', options) : leader.append(records, 'client', options);
+  if (acks !== -1 && outcome.kind === 'appended') leader.confirmEarly();
   // Most clients show only their own text for the error code.
   if (outcome.kind === 'refused' && outcome.errorMessage === ofSchemas?.errorMessage)
     levels

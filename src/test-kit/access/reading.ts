@@ -27,22 +27,18 @@ export const partitionsOfTopic = (target: Target, topic: string): TopicPartition
 /** Reads the records of a topic like a consumer with `read_committed`. Each call returns the records after the previous call. */
 export class TopicReader {
   readonly #topic: string;
-  #beforeFirstRead: (() => Promise<void>) | undefined;
   #topicId: string | undefined;
   /** The next offset by partition. */
   #positions: readonly number[] = [];
 
-  constructor(topic: string, beforeFirstRead: () => Promise<void>) {
+  constructor(topic: string) {
     check(text, topic, 'topic');
     this.#topic = topic;
-    this.#beforeFirstRead = beforeFirstRead;
   }
 
   /** Sorted by partition and offset. Empty if the topic does not exist yet. */
   async next(target: Target & { readonly readTopicIds: Set<string> }): Promise<StoredRecord[]> {
     await target.ready();
-    await this.#beforeFirstRead?.();
-    this.#beforeFirstRead = undefined;
     const topicId = target.image().topics.byName(this.#topic)?.id;
     if (topicId !== undefined) target.readTopicIds.add(topicId);
     if (topicId !== this.#topicId) [this.#topicId, this.#positions] = [topicId, []];

@@ -6,24 +6,24 @@ import { partitionsOfTopic } from './reading.ts';
 export type Unreplicated = (among?: ReadonlySet<string>) => string | undefined;
 
 /**
- * A leader confirms a record with `acks=1` before its followers have it, and until then no reader sees it. Notes the ends of these logs,
- * and returns a function that names those which are not yet readable up to there, if asked only among some topics.
+ * A leader confirms a record with `acks=1` before its followers have it, and until then no reader sees it. Notes the ends of such records,
+ * and returns a function that names the partitions which are not yet readable up to there, if asked only among some topics.
  */
 export function noteLogEnds(target: Target, topics: readonly string[]): Unreplicated {
-  const logOf = ({ topic, partition }: TopicPartition): PartitionLeader['log'] | undefined => {
+  const leaderOf = ({ topic, partition }: TopicPartition): PartitionLeader | undefined => {
     const elected = target.image().topics.partition(topic, partition)?.leader;
     const broker = target.brokers().find(({ nodeId }) => nodeId === elected);
     const leader = broker?.replicas.leader(topic, partition);
-    return typeof leader === 'object' ? leader.log : undefined;
+    return typeof leader === 'object' ? leader : undefined;
   };
   let open = topics
     .flatMap((topic) => partitionsOfTopic(target, topic))
-    .map((each) => ({ ...each, end: logOf(each)?.logEndOffset ?? Infinity }));
+    .map((each) => ({ ...each, end: leaderOf(each)?.confirmedEndOffset ?? Infinity }));
   return (among) => {
     open = open.filter((each) => {
-      const log = logOf(each);
+      const leader = leaderOf(each);
       // A new leader may lack the records for good. Without a leader, the read itself waits or fails.
-      return log !== undefined && log.highWatermark < Math.min(each.end, log.logEndOffset);
+      return leader !== undefined && leader.highWatermark < Math.min(each.end, leader.confirmedEndOffset);
     });
     const names = open
       .filter(({ topic }) => among?.has(topic) ?? true)
@@ -31,6 +31,6 @@ export function noteLogEnds(target: Target, topics: readonly string[]): Unreplic
       .join(', ');
     return names === ''
       ? undefined
-      : `the last records of ${names} are not replicated, so no consumer can read them yet`;
+      : `acknowledged records of ${names} are not replicated, so no consumer can read them yet`;
   };
 }

@@ -1,4 +1,4 @@
-import { isError, mapInSlices, milliseconds, systemClock } from '../../base/index.ts';
+import { isError, mapInSlices, messageOf, milliseconds, systemClock } from '../../base/index.ts';
 import { hasSchemaId, isPlainObject } from '../../services/serde/index.ts';
 import {
   appendRecords,
@@ -23,7 +23,7 @@ import { TopicReader } from '../access/reading.ts';
 import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
-import { noteLogEnds } from '../access/replicating.ts';
+import { noteLogEnds, type Unreplicated } from '../access/replicating.ts';
 import { checkWaitOptions } from '../access/waiting.ts';
 import { missingOutput, obstacles } from '../waits/obstacles.ts';
 import { describeMatch } from './describing.ts';
@@ -53,15 +53,13 @@ const hasOnlyUndefined = (match: unknown): boolean =>
 export function recordMethods(kit: Kit): RecordMethods {
   const { nodes: target, activity, traffic, earlierTransactions } = kit;
   const [{ emptyReads }, { logger }] = [traffic, target.settings];
-  const readerOf = (topic: string): TopicReader =>
-    new TopicReader(topic, async () => {
-      const unreplicated = noteLogEnds(target, [topic]);
-      if (unreplicated() !== undefined) await activity.untilDone(async () => unreplicated());
-      await untilMarkersAreWritten(target, activity, topic);
-      // The test has cut off a follower, and may want to see what a consumer sees then.
-      const problem = unreplicated();
-      if (problem !== undefined) warn(logger, problem);
-    });
+  /** Precedes the first read. It waits only briefly for replication that a fault of the test may block, and tells what remains. */
+  const settle = async (topic: string): Promise<Unreplicated> => {
+    await untilMarkersAreWritten(target, activity, topic);
+    const unreplicated = noteLogEnds(target, [topic]);
+    if (unreplicated() !== undefined) await activity.untilDone(async () => unreplicated());
+    return unreplicated;
+  };
   /**
    * A cancelled read can end in the next test, whose mistakes it must neither excuse nor add to.
    * @param needsAll whether further records could change the verdict of the test
@@ -86,7 +84,15 @@ export function recordMethods(kit: Kit): RecordMethods {
     },
     async records(topic) {
       const isSameTest = activity.currentTest();
-      const records = await decodeRecords(target, await readerOf(topic).next(target));
+      const reader = new TopicReader(topic);
+      await target.ready();
+      const unreplicated = await settle(topic);
+      // Not a WaitTimeoutError, which a test could take for the absence of records.
+      if (unreplicated() !== undefined)
+        await activity
+          .until(async () => unreplicated() === undefined || undefined, { missing: () => unreplicated() ?? '' })
+          .catch((cause: unknown) => Promise.reject(new Error(messageOf(cause), { cause })));
+      const records = await decodeRecords(target, await reader.next(target));
       noteRead(topic, isSameTest(), true);
       return mapInSlices(systemClock, records, received);
     },
@@ -96,7 +102,7 @@ export function recordMethods(kit: Kit): RecordMethods {
       const { timeout, during = expectsNone(match, options) ? timeout : 0 } = options;
       const watchMs = milliseconds(during ?? 0);
       if (watchMs > 0 && options.exact === false) throw new Error('during watches for more records, so it needs exact');
-      const reader = readerOf(topic);
+      const reader = new TopicReader(topic);
       const isSameTest = activity.currentTest();
       const expected = expectation(topic, match, watchMs > 0 ? { ...options, exact: true } : options, (text) =>
         warn(logger, text),
@@ -104,13 +110,19 @@ export function recordMethods(kit: Kit): RecordMethods {
       if ([match].flat().some(hasOnlyUndefined))
         warn(logger, `all properties of a match for ${topic} are undefined, so every record matches`);
       const needsFields = [match].flat().some((each: unknown) => isPlainObject(each) && isPlainObject(each['value']));
+      const isExact = options.exact === true || expectsNone(match, options) || watchMs > 0;
       const seen = { encoded: false };
+      let unreplicated: Unreplicated | undefined;
+      let unreadable: string | undefined;
       const check = async (): ReturnType<typeof expected.add> => {
+        unreplicated ??= await settle(topic);
+        unreadable = unreplicated();
         const records = await reader.next(target);
         seen.encoded ||= needsFields && records.some(({ value }) => value !== null && hasSchemaId(value));
         const decoded = await decodeRecords(target, records);
         await options[BEFORE_MATCHING]?.(decoded);
-        return expected.add(decoded);
+        const found = await expected.add(decoded);
+        return isExact && unreadable !== undefined ? undefined : found;
       };
       // Records that cannot be decoded may match, so neither `.not` nor a wait for none must pass.
       const isUndecided = (): boolean => seen.encoded && !hasRegistry(target);
@@ -134,7 +146,7 @@ export function recordMethods(kit: Kit): RecordMethods {
         if (!isError(cause, 'WaitTimeoutError')) throw cause;
         noteRead(topic, isSameTest(), true);
         // Not a WaitTimeoutError, which a test could take for the absence of records.
-        const doubt = isUndecided() ? UNDECODED : await expected.doubt();
+        const doubt = isUndecided() ? UNDECODED : (unreadable ?? (await expected.doubt()));
         throw doubt === undefined ? cause : new Error(`${cause.message}\n${doubt}`, { cause });
       }
     },

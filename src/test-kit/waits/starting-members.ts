@@ -1,4 +1,4 @@
-import { isError, systemClock } from '../../base/index.ts';
+import { systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
 import { warn } from '../../services/input/index.ts';
@@ -25,7 +25,7 @@ export const ownsAllPartitions = (kit: Kit, group: GroupDescription): boolean =>
 
 /**
  * Resolves when no member is still looking for its first offsets. With `auto.offset.reset=latest`, such a member would miss a record that
- * is produced now. It only warns of a member that takes no step, because a paused one looks the same.
+ * is produced now. It only warns of a member that has asked for its offsets and takes no further step, as a paused one does.
  */
 export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeoutMs: number): Promise<void> {
   let unknown: readonly TopicPartition[] = [];
@@ -46,15 +46,10 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeout
     warn(logger, `the group ${groupId} may miss the next records, because ${what}`);
   const problem = (): string =>
     unknown.length === 0 ? 'it is rebalancing again' : `no member has fetched ${listedPartitions(unknown)}`;
-  try {
-    await kit.activity.until(check, {
-      timeout: Math.max(timeoutMs, MAX_WAIT_MS),
-      missing: () => `group ${groupId} is not ready: ${problem()}`,
-    });
-  } catch (error) {
-    if (!isError(error, 'WaitTimeoutError')) throw error;
-    return mayMiss(problem());
-  }
+  await kit.activity.until(check, {
+    timeout: Math.max(timeoutMs, MAX_WAIT_MS),
+    missing: () => `group ${groupId} is not ready: ${problem()}`,
+  });
   if (unknown.length > 0) mayMiss(problem());
   if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
 }
