@@ -15,7 +15,7 @@ export {
   refuseFile,
   voterFolder,
 } from './plan/folders.ts';
-export { firstFolderOnDisk, MAX_BROKERS, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
+export { foldersOnDisk, MAX_BROKERS, withPorts, withPortsOf, type Plan } from './plan/plan.ts';
 export { refuseRemoteStorage } from './plan/remote-storage.ts';
 export { DEFAULT_SECURE_FOLDER } from './plan/secure-folder.ts';
 export * from './plan/start-options.ts';

@@ -120,8 +120,8 @@ export interface ContentsTarget extends Pick<Broker, 'schemaRegistry'> {
 export interface InitialContents {
   /** Those of `--contents` and `--topics`. */
   readonly sources: readonly Contents[];
-  /** A data folder on the disk, in which a load that is killed leaves a mark. */
-  readonly folder?: string | undefined;
+  /** The data folders on the disk, in which a load that is killed leaves a mark. */
+  readonly folders?: readonly string[];
   /** Those of a container's variables. */
   readonly topics: readonly NewTopic[];
   readonly users: readonly ScramUser[];

@@ -12,7 +12,7 @@ import { warnOfLowerMinIsr } from '../runners/cluster-controller.ts';
 import type { Supervisor } from '../runners/supervisor.ts';
 import type { Host, InitialContents, Running, RunningBrokers } from '../running.ts';
 import type { StartPlan } from '../start-plan.ts';
-import { firstFolderOnDisk } from '../plan/plan.ts';
+import { foldersOnDisk } from '../plan/plan.ts';
 import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-message.ts';
 import { startConsole, type StartedConsole } from './start-console.ts';
@@ -112,7 +112,8 @@ async function loadContents(
   { testKit, stopping, logger }: Host,
 ): Promise<void> {
   const { topics = [], users = [], isOfCluster = false } = plan.container?.contents ?? {};
-  const folder = firstFolderOnDisk(plan);
+  const folders = foldersOnDisk(plan);
+  const [folder] = folders;
   // With contents or the test kit, the load itself reads the mark.
   const mark =
     folder && sources.length === 0 && plan.options.control === undefined && join(folder, UNFINISHED_CONTENTS);
@@ -124,7 +125,7 @@ async function loadContents(
       await untilKnown(systemClock, hasEnded, CRASHED_LEADER_WAIT_MS);
       if (stopping.isRequested) return;
     }
-    await testKit.loadContents(target, { sources, folder, topics, users, isOfCluster }, logger);
+    await testKit.loadContents(target, { sources, folders, topics, users, isOfCluster }, logger);
   });
   // The next start would take half of a file's contents for complete.
   if (sources.length > 0) stopping.waitFor(loading);

@@ -29,8 +29,7 @@ export interface Plan extends PlannedNodes {
   readonly newClusterId?: string | undefined;
 }
 
-export const firstFolderOnDisk = ({ isInMemory, folders }: Plan): string | undefined =>
-  isInMemory ? undefined : folders[0];
+export const foldersOnDisk = ({ isInMemory, folders }: Plan): readonly string[] => (isInMemory ? [] : folders);
 
 /** The listener of a cluster's controller. Without a port, it takes a free one, which the runner gives to the brokers. */
 export interface ControllerAddress {

@@ -1,6 +1,6 @@
 import { messageOf } from '../../base/index.ts';
 import type { OpenConsole } from '../../tools/console/index.ts';
-import { firstFolderOnDisk, startProxy } from '../../launch/index.ts';
+import { foldersOnDisk, startProxy } from '../../launch/index.ts';
 import { isApplicationTopic } from '../../observing/index.ts';
 import type { OpenProxy } from '../../tools/proxy/index.ts';
 import { missingApis } from '../../server/index.ts';
@@ -87,7 +87,7 @@ export class Kit {
       if (saved === undefined) await nodes.prepare();
       if (saved === undefined) await nodes.settings.addContents?.(nodes.current);
       const onWarning = this.#hunter?.onContentsWarning ?? ((text: string) => warn(nodes.settings.logger, text));
-      for (const warning of await fill(nodes, contents, firstFolderOnDisk(nodes.settings))) onWarning(warning);
+      for (const warning of await fill(nodes, contents, foldersOnDisk(nodes.settings))) onWarning(warning);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();

@@ -41,10 +41,14 @@ import { withTargetOf } from './running-target.ts';
 /**
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed, unless a killed
  * start has left them incomplete. If a step fails, the earlier ones are taken back. Resolves to warnings.
- * @param folder a data folder on the disk, in which a load that is killed leaves a mark
+ * @param folders the data folders on the disk, in which a load that is killed leaves a mark
  */
-export async function fill(target: Target, all: readonly Contents[], folder?: string): Promise<string[]> {
-  const mark = folder === undefined ? undefined : new LoadMark(diskFileSystem, folder);
+export async function fill(
+  target: Target,
+  all: readonly Contents[],
+  folders: readonly string[] = [],
+): Promise<string[]> {
+  const mark = folders.length === 0 ? undefined : new LoadMark(diskFileSystem, folders);
   const undo: Undo = [];
   try {
     const wanted = wantedBy(all);
@@ -89,11 +93,11 @@ export { readAllContents };
 
 export const fillRunning = (
   running: ContentsTarget,
-  { sources, folder }: InitialContents,
+  { sources, folders }: InitialContents,
   logger: Logger,
 ): Promise<void> =>
   withTargetOf(running, async (target) => {
-    for (const warning of await fill(target, sources, folder)) logger.warn(warning);
+    for (const warning of await fill(target, sources, folders)) logger.warn(warning);
   });
 
 async function addTopics(

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
-import { readFileIfThere, type FileSystem } from '../../../base/index.ts';
-import { UNFINISHED_CONTENTS } from '../../../storage/index.ts';
+import { isFileError, readFileIfThere, type FileSystem } from '../../../base/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC } from '../../../services/serde/index.ts';
+import { identityOf, parsePartitionDirectoryName, UNFINISHED_CONTENTS } from '../../../storage/index.ts';
 
 /**
  * A file in the data folder for the time of a load. It names what a later start would otherwise take for complete: topics with records,
@@ -13,12 +14,15 @@ export class LoadMark {
   readonly isLeftOver: boolean;
   readonly path: string;
   readonly #fs: FileSystem;
+  readonly #folders: readonly string[];
   readonly #lines: Set<string>;
   #exists: boolean;
 
-  constructor(fs: FileSystem, folder: string) {
+  /** @param folders the log directories of a node, or the folder of a cluster. The first one gets the mark */
+  constructor(fs: FileSystem, folders: readonly string[]) {
     this.#fs = fs;
-    this.path = join(folder, UNFINISHED_CONTENTS);
+    this.#folders = folders;
+    this.path = join(folders[0] ?? '', UNFINISHED_CONTENTS);
     const text = readFileIfThere(fs, this.path)?.toString();
     const lines = text?.split('\n').filter((line) => line !== '') ?? [];
     this.#lines = new Set(lines);
@@ -34,7 +38,44 @@ export class LoadMark {
     this.#exists = true;
   }
 
+  /** Syncs the logs first, because a power loss could otherwise keep the removal of the mark and lose the records. */
   end(): void {
-    if (this.#exists) this.#fs.remove(this.path);
+    if (!this.#exists) return;
+    for (const folder of this.#folders) unlessDeleted(() => this.#syncLogsIn(folder));
+    this.#fs.remove(this.path);
+  }
+
+  /** Works on the files, because the brokers of a local cluster are other processes. */
+  #syncLogsIn(folder: string): void {
+    const fs = this.#fs;
+    for (const name of fs.list(folder)) {
+      const [path, topic] = [join(folder, name), parsePartitionDirectoryName(name)?.topic];
+      if (topic !== undefined && (this.#lines.has(topic) || topic === DEFAULT_SCHEMAS_TOPIC))
+        unlessDeleted(() => syncLog(fs, path));
+      else if (identityOf(fs, path) !== undefined) this.#syncLogsIn(path);
+    }
+    fs.syncDirectory(folder);
+  }
+}
+
+function syncLog(fs: FileSystem, path: string): void {
+  for (const name of fs.list(path).filter((each) => each.endsWith('.log')))
+    unlessDeleted(() => {
+      const file = fs.open(join(path, name));
+      try {
+        file.sync();
+      } finally {
+        file.close();
+      }
+    });
+  fs.syncDirectory(path);
+}
+
+/** The brokers delete segments and topics meanwhile. */
+function unlessDeleted(step: () => void): void {
+  try {
+    step();
+  } catch (error) {
+    if (!isFileError(error) || error.code !== 'ENOENT') throw error;
   }
 }
