@@ -1,6 +1,6 @@
 /** Refuses a start that would serve a data folder with fewer guards than it has had, because a flag or config is forgotten. */
 import { join } from 'node:path';
-import { counted, type FileSystem } from '../base/index.ts';
+import { counted, readFileIfThere, type FileSystem } from '../base/index.ts';
 import { configSource, listenerProtocol, NODE_LISTENER, type BrokerConfig } from '../config/index.ts';
 import { readBrokerCopy, type MetadataImage } from '../metadata/index.ts';
 import { identityOf } from '../storage/index.ts';
@@ -14,28 +14,59 @@ const GUARDS_FILE = 'ottla-guards';
 const NAMES = { 'sign-in': 'sign-in', sasl: 'sign-in', tls: 'TLS', acls: 'ACLs' } as const;
 type Guard = keyof typeof NAMES;
 
+/** The first line of the file in a clone or a restore that has not been started. */
+const COPY = 'copy';
+
 /** By Kafka's number of the security protocol. */
 const GUARD_OF_PROTOCOL = [undefined, 'tls', 'sasl', 'sasl'] as const;
 
-const textOf = (guards: readonly Guard[]): string => guards.map((guard) => `${guard}\n`).join('');
+const textOf = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join('');
+const guardsOf = (protocols: readonly number[]): Guard[] => protocols.flatMap((each) => GUARD_OF_PROTOCOL[each] ?? []);
+const storedIn = (fs: FileSystem, folder: string): string | undefined =>
+  readFileIfThere(fs, join(folder, GUARDS_FILE))?.toString('utf8');
+const isCopy = (stored: string | undefined): boolean => stored?.startsWith(COPY) ?? true;
+
+type LastStart = ReturnType<typeof readBrokerCopy>;
+
+/** Undefined if that start had no guard that the metadata shows. */
+function formerGuards(last: LastStart): string | undefined {
+  const endpoints = last?.image.brokers.get(last.nodeId)?.endpoints ?? [];
+  const guards = guardsOf(
+    endpoints.filter(({ listener }) => listener !== NODE_LISTENER).map(({ securityProtocol }) => securityProtocol),
+  );
+  return guards.length === 0 ? undefined : textOf(last?.image.acls.size ? [...guards, 'acls'] : guards);
+}
 
 /**
  * Stores the guards of a folder of Apache Kafka or of a release before 0.6.0. Call it before the broker registers, which replaces
  * its listeners in the metadata. Returns whether it has read the metadata. Throws FileError.
  */
 export function storeFormerGuards(fs: FileSystem, folder: string): boolean {
-  const path = join(folder, GUARDS_FILE);
-  const last = fs.info(path) === undefined ? lastStartIn(fs, folder) : undefined;
-  if (last === undefined) return false;
-  const endpoints = last.image.brokers.get(last.nodeId)?.endpoints ?? [];
-  const guards: Guard[] = endpoints
-    .filter(({ listener }) => listener !== NODE_LISTENER)
-    .flatMap(({ securityProtocol }) => GUARD_OF_PROTOCOL[securityProtocol] ?? []);
-  if (guards.length > 0) fs.replaceFile(path, textOf(last.image.acls.size > 0 ? [...guards, 'acls'] : guards));
-  return true;
+  const last = storedIn(fs, folder) === undefined ? lastStartIn(fs, folder) : undefined;
+  const text = formerGuards(last);
+  if (text !== undefined) fs.replaceFile(join(folder, GUARDS_FILE), text);
+  return last !== undefined;
 }
 
-function lastStartIn(fs: FileSystem, path: string): ReturnType<typeof readBrokerCopy> {
+/**
+ * Gives the folders of a clone or a restore the guards of their source, unless a start has decided about them. Throws FileError.
+ * @param protocols Kafka's numbers of the source's security protocols
+ */
+export function guardCopy(
+  fs: FileSystem,
+  brokers: readonly { readonly folder: string }[],
+  protocols: readonly number[],
+): void {
+  const guards = guardsOf(protocols);
+  for (const { folder } of guards.length === 0 ? [] : brokers)
+    if (isCopy(storedIn(fs, folder))) fs.replaceFile(join(folder, GUARDS_FILE), textOf([COPY, ...guards]));
+}
+
+/** What the start of a copy needs, with a space before each flag. */
+export const flagsForCopy = (protocols: readonly number[], hasAcls: boolean): string =>
+  hasAcls ? ' --secure --acls' : guardsOf(protocols).length > 0 ? ' --secure' : '';
+
+function lastStartIn(fs: FileSystem, path: string): LastStart {
   try {
     const identity = identityOf(fs, path);
     return identity && readBrokerCopy({ fs, path }, identity.nodeId, identity.clusterId ?? '');
@@ -43,6 +74,18 @@ function lastStartIn(fs: FileSystem, path: string): ReturnType<typeof readBroker
     // Opening the metadata log reports the damage.
     return undefined;
   }
+}
+
+interface Start {
+  readonly config: BrokerConfig;
+  readonly listeners: readonly ListenerPlan[];
+}
+
+/** Like `keepGuards`, for a node that does not run. It changes nothing. */
+export function checkGuards(fs: FileSystem, folder: string, start: Start): void {
+  const stored = storedIn(fs, folder);
+  const last = isCopy(stored) ? lastStartIn(fs, folder) : undefined;
+  refuseMissing(folder, stored ?? formerGuards(last), last?.image.acls.size ?? 0, start);
 }
 
 /**
@@ -53,37 +96,46 @@ function lastStartIn(fs: FileSystem, path: string): ReturnType<typeof readBroker
 export function keepGuards(
   fs: FileSystem,
   folder: string,
-  { config, listeners }: { readonly config: BrokerConfig; readonly listeners: readonly ListenerPlan[] },
+  start: Start,
   { acls }: MetadataImage,
   hasReadMetadata: boolean,
 ): void {
+  const stored = storedIn(fs, folder);
+  refuseMissing(folder, stored, acls.size, start);
+  const applies = guardsOfStart(start);
+  const text = textOf((['sign-in', 'acls'] as const).filter((guard) => applies[guard]));
+  const needsEmptyFile = hasReadMetadata || applies.sasl || applies.tls || acls.size > 0;
+  if (text !== stored && (text !== '' || stored !== undefined || needsEmptyFile))
+    fs.replaceFile(join(folder, GUARDS_FILE), text);
+}
+
+function guardsOfStart({ config, listeners }: Start): Record<Guard, boolean> {
   const names = listeners.map(({ name }) => name).filter((name) => name !== NODE_LISTENER);
   const hasSignIn = names.some((name) => requiresSignIn(config, name));
   const has = (part: string): boolean =>
     hasSignIn || names.some((name) => listenerProtocol(config, name)?.includes(part));
-  const applies: Record<Guard, boolean> = {
+  return {
     'sign-in': hasSignIn,
     sasl: has('SASL'),
     tls: has('SSL'),
     acls: Boolean(config.get('authorizer.class.name')),
   };
-  const path = join(folder, GUARDS_FILE);
-  const stored = fs.info(path) && fs.readFile(path).toString('utf8');
-  // A clone and a restore have no such file.
-  const before = stored?.split(/\s+/) ?? (acls.size > 0 ? ['acls'] : []);
+}
+
+function refuseMissing(folder: string, stored: string | undefined, aclCount: number, start: Start): void {
+  const applies = guardsOfStart(start);
+  const hasSignIn = applies['sign-in'];
+  const before = [...(stored?.split(/\s+/) ?? []), ...(isCopy(stored) && aclCount > 0 ? ['acls'] : [])];
   const missing = (Object.keys(NAMES) as Guard[]).filter((guard) => before.includes(guard) && !applies[guard]);
-  if (missing.length > 0 && config.layer(configSource.staticBroker).get(UNGUARDED)?.trim() !== 'true') {
-    const named = missing.map((guard) => NAMES[guard]).join(' and ');
-    const had = stored === undefined ? `has ${counted(acls.size, 'ACL')}` : `was last served with ${named}`;
-    const flags = [...(hasSignIn ? [] : ['--secure']), ...(missing.includes('acls') ? ['--acls'] : [])];
-    const message =
-      `${folder} ${had}, and this start would ${hasSignIn ? 'let every user do' : 'let clients without a password do'} ` +
-      `${applies.acls ? 'what the ACLs allow to anonymous users' : 'everything'}. ` +
-      `Add ${flags.join(' ')}, or your own configs for ${named}. ` +
-      `To open the folder on purpose, start it once with --config ${UNGUARDED}=true`;
-    throw new UnusableConfigError([{ name: UNGUARDED, message }]);
-  }
-  const text = textOf((['sign-in', 'acls'] as const).filter((guard) => applies[guard]));
-  const needsEmptyFile = hasReadMetadata || applies.sasl || applies.tls || missing.length > 0;
-  if (text !== stored && (text !== '' || stored !== undefined || needsEmptyFile)) fs.replaceFile(path, text);
+  if (missing.length === 0 || start.config.layer(configSource.staticBroker).get(UNGUARDED)?.trim() === 'true') return;
+  const named = missing.map((guard) => NAMES[guard]).join(' and ');
+  const origin = isCopy(stored) ? 'is a copy of a cluster' : 'was last served';
+  const had = stored === undefined ? `has ${counted(aclCount, 'ACL')}` : `${origin} with ${named}`;
+  const flags = [...(hasSignIn ? [] : ['--secure']), ...(missing.includes('acls') ? ['--acls'] : [])];
+  const message =
+    `${folder} ${had}, and this start would ${hasSignIn ? 'let every user do' : 'let clients without a password do'} ` +
+    `${applies.acls ? 'what the ACLs allow to anonymous users' : 'everything'}. ` +
+    `Add ${flags.join(' ')}, or your own configs for ${named}. ` +
+    `To open the folder on purpose, start it once with --config ${UNGUARDED}=true`;
+  throw new UnusableConfigError([{ name: UNGUARDED, message }]);
 }

@@ -47,6 +47,7 @@ export {
   moveListener,
   parseEndpoint,
   readListeners,
+  securityProtocols,
   type Listener,
   type SecurityProtocol,
 } from './effective/listeners.ts';

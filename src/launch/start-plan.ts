@@ -153,6 +153,7 @@ async function planCluster(
     path === undefined
       ? newClusterFolders(undefined, options.brokers)
       : openClusterFolder(fs, path, {
+          settings,
           count: options.brokers,
           metadataFolder: given.get('metadata.log.dir'),
           logger,

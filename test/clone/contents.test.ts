@@ -392,5 +392,7 @@ test('the clone signs in with TLS and a password', async () => {
     failure(/SASL_AUTHENTICATION_FAILED/),
   );
   expect(await clone.run(`--execute -X sasl.password=${password}`, { env })).toMatchObject({ code: 0 });
-  expect(JSON.stringify(await contentOf(await broker({ from: clone.folder }), 'orders'))).toBe('["0:v0"]');
+  await expect(broker({ from: clone.folder })).rejects.toThrow('is a copy of a cluster with sign-in');
+  const copy = await broker({ from: clone.folder, config: { 'ottla.unguarded': true } });
+  expect(JSON.stringify(await contentOf(copy, 'orders'))).toBe('["0:v0"]');
 });

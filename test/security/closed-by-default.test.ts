@@ -87,6 +87,33 @@ test('a clone with ACLs starts only with an authorizer', async () => {
   await serveOnce(...secure(), '--acls');
 });
 
+test.each([[[]], [['--brokers', '2']]])(
+  'a clone %j of a cluster with sign-in starts only with sign-in, until it is opened on purpose',
+  async (layout) => {
+    const source = ottla([...START, '--memory', ...secure()]);
+    const [address] = /localhost:\d+/.exec(await printed(source, /Ottla is ready.*/).then(() => source.output())) ?? [];
+    const connection = ['-b', `${address}`, '-F', join(folder, 'keys', 'client.properties')];
+    const clone = async (): Promise<string> => {
+      const run = ottla(['clone', ...connection, '-d', data(), ...layout, '--execute']);
+      expect(await run.ended).toBe(0);
+      return run.output();
+    };
+    expect(await clone()).toMatch(/ottla start .* --secure(?! --acls)/);
+    expect(await refusalOf(...layout)).toContain('is a copy of a cluster with sign-in');
+    await serveOnce(...layout, '--config', 'ottla.unguarded=true');
+    await clone();
+    await serveOnce(...layout);
+  },
+  60_000,
+);
+
+test('a refused start with --brokers leaves a single node as it is', async () => {
+  await serveOnce(...secure());
+  const before = readdirSync(data());
+  expect(await refusalOf('--brokers', '2')).toContain('Add --secure');
+  expect(readdirSync(data())).toEqual(before);
+}, 60_000);
+
 test.each([
   [[], []],
   [[], ['--brokers', '2']],

@@ -100,6 +100,17 @@ test.each(['start', 'clone', 'startCluster'])(
   60_000,
 );
 
+test('a restore of a cluster with sign-in starts only with sign-in', async () => {
+  const [store, data] = [newFolder(), newFolder()];
+  const source = await start(store, { security: true, topics: [{ name: 'orders', config: TIERED }] });
+  await append(source, 'orders', [0, 1]);
+  await until(() => objectsOf(store, 'orders').length > 0);
+  await source.stop();
+  expect((await restore(store, data, '--read-only', '--execute')).output).toMatch(/ottla start .* --secure$/m);
+  await expect(start(store, { dataDir: data })).rejects.toThrow('is a copy of a cluster with sign-in');
+  await start(store, { dataDir: data, security: true });
+}, 60_000);
+
 test('a folder that an earlier release has created becomes private', async () => {
   const data = newFolder();
   await WAYS['startBroker']?.(data);

@@ -1,5 +1,7 @@
 import { join, resolve } from 'node:path';
 import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
+import { flagsForCopy } from '../../broker/index.ts';
+import { securityProtocols, type Properties } from '../../config/index.ts';
 import {
   CloneFolder,
   executeClone,
@@ -81,10 +83,16 @@ export async function runClone(
       keepsRecords: options.keepRecords ?? folder.earlier?.selection.keepsRecords ?? false,
       skipsDenied: options.skipDenied ?? false,
     };
-    const hasRegistry = (await session.properties()).has('schema.registry.url');
+    const properties = await session.properties();
+    const hasRegistry = properties.has('schema.registry.url');
     const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;
     const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
-    const source = { client: await session.client(), registry, onThrottled: quotaNotes(session) };
+    const source = {
+      client: await session.client(),
+      signInProtocols: signInProtocols(properties),
+      registry,
+      onThrottled: quotaNotes(session),
+    };
     const run = { session, commands, options, source, folder, selection };
     if (options.verify === true || options.verifyAll === true) return await verify(run);
     let earlier = await copy(run, undefined);
@@ -96,6 +104,14 @@ export async function runClone(
   } finally {
     folder.close();
   }
+}
+
+/** TLS counts only with a certificate of the client. */
+function signInProtocols(properties: Properties): number[] {
+  const protocol = properties.get('security.protocol')?.toUpperCase();
+  const hasCertificate = properties.has('ssl.keystore.location') || properties.has('ssl.keystore.key');
+  const signsIn = protocol?.startsWith('SASL_') === true || (protocol === 'SSL' && hasCertificate);
+  return signsIn ? [securityProtocols.findIndex((each) => each === protocol)] : [];
 }
 
 function recordsOf({ last, since, records }: CloneOptions, timeOf: (text: string) => number): Selection['records'] {
@@ -192,7 +208,7 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
 }
 
 async function reportCopy(
-  { session: { output, environment }, commands: { bytesText }, options, folder }: Run,
+  { session: { output, environment }, commands: { bytesText }, options, folder, source }: Run,
   summary: ReturnType<typeof summarize>,
   { unconfirmed, overtaken }: Cloned,
   { bytes, startedMs }: Passes,
@@ -201,7 +217,7 @@ async function reportCopy(
   const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
   const start =
     folder.layout.voters === undefined
-      ? `start the cluster:\n  ottla start --data-dir ${name}${summary.acls > 0 ? ' --secure --acls' : ''} ${layoutFlag(folder.layout)}`.trimEnd()
+      ? `start the cluster:\n  ottla start --data-dir ${name}${flagsForCopy(source.signInProtocols, summary.acls > 0)} ${layoutFlag(folder.layout)}`.trimEnd()
       : `give each node its folder in ${name} (docs/operating/moving.md).`;
   await output.result(
     { ...summary, copiedBytes: bytes, unconfirmed, overtaken },

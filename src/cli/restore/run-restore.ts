@@ -7,7 +7,7 @@ import {
   systemRandom as random,
   shellWord,
 } from '../../base/index.ts';
-import { UnusableConfigError } from '../../broker/index.ts';
+import { flagsForCopy, guardCopy, UnusableConfigError } from '../../broker/index.ts';
 import { readRemoteStorage, resolveVariables, type Properties } from '../../config/index.ts';
 import { openStore, withRetries } from '../../adapters/object-store/index.ts';
 import { RemoteSegments } from '../../remote/remote-segments/index.ts';
@@ -114,11 +114,14 @@ async function restore(remote: RemoteSegments, options: RestoreOptions, target: 
   refuseUsedFolder(target.folder);
   const nodes = nodesOf(target, brokers);
   const hasAcls = plan.snapshot?.metadata.some(({ type }) => type === 'AccessControlEntryRecord') === true;
-  // A file or --config may have the authorizer.
-  const guards = hasAcls && (options.properties ?? options.config) === undefined ? ' --secure --acls' : '';
-  const clusterId = await fillFolder(target.folder, () =>
-    executeRestore(plan, { fs, clock, random, takeOver, ...nodes }),
-  );
+  const protocols = plan.snapshot?.securityProtocols ?? [];
+  // A file or --config may have the listeners and the authorizer.
+  const guards = (options.properties ?? options.config) === undefined ? flagsForCopy(protocols, hasAcls) : '';
+  const clusterId = await fillFolder(target.folder, async () => {
+    const id = await executeRestore(plan, { fs, clock, random, takeOver, ...nodes });
+    guardCopy(fs, nodes.brokers, protocols);
+    return id;
+  });
   print([
     `Restored cluster ${clusterId} in ${target.folder}. It ${readOnly === true ? 'only reads' : 'now owns'} ${store.name}. Start it with`,
     `  ${startCommandLine(options, target)}${guards}${options.config === undefined ? '' : ', and the same --config'}`,

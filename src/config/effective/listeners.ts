@@ -4,7 +4,7 @@ import { NODE_LISTENER } from '../definitions/node-defaults.ts';
 import { splitList } from '../definitions/text.ts';
 import type { BrokerConfigReader } from './broker-config-values.ts';
 
-const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
+export const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 export type SecurityProtocol = (typeof securityProtocols)[number];
 
 /** A listener of `listeners` or `advertised.listeners`. */

@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import type { FileSystem, Logger } from '../../base/index.ts';
+import { checkGuards, type NodeSettings } from '../../broker/index.ts';
 import { metadataEndOffset, MetadataLogError, refuseMissingLog } from '../../metadata/index.ts';
 import { refuseUnfinished } from '../../storage/index.ts';
 import {
@@ -13,7 +14,8 @@ import {
 } from './folders.ts';
 
 /**
- * Prepares the data folder for a start of `count` brokers. Throws LogDirectoryError, MetadataLogError or FileError.
+ * Prepares the data folder for a start of `count` brokers. Throws UnusableConfigError, LogDirectoryError, MetadataLogError or FileError.
+ * @param settings those of the first broker
  * @param metadataFolder `metadata.log.dir`
  * @param flag the words for `--brokers`
  */
@@ -25,13 +27,16 @@ export function openClusterFolder(
     metadataFolder,
     logger,
     flag,
-  }: { count: number; metadataFolder: string | undefined; logger: Logger; flag: string },
+    settings,
+  }: { settings: NodeSettings; count: number; metadataFolder: string | undefined; logger: Logger; flag: string },
 ): ClusterFolders {
   refuseFile(fs, path);
   refuseUnfinished(fs, path);
   const folder = resolve(path);
   const adopts = isSingleNode(fs, folder);
   if (adopts) refuseSeparateMetadata(fs, folder, metadataFolder);
+  // Before a single node becomes a cluster, and before a new broker, whose folder has no guards, accepts clients.
+  for (const each of adopts ? [folder] : nodeFoldersIn(fs, folder).brokers) checkGuards(fs, each, settings);
   const folders = clusterFolders(fs, folder, count);
   if (adopts)
     logger.warn(

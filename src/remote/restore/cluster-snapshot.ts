@@ -74,6 +74,8 @@ export interface ClusterState {
   /** Only names, so that a restore can say what is missing. */
   readonly users: readonly string[];
   readonly shareGroups: readonly string[];
+  /** Kafka's numbers of the security protocols of the listeners. Absent in what releases up to 0.6.0 wrote. */
+  readonly securityProtocols?: readonly number[];
   /** The parts that could not be read whole, and have earlier values. Absent in what release 0.1.0 wrote. */
   readonly unavailable?: readonly SnapshotPart[];
 }

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { isError, randomUuid, Slots } from '../../base/index.ts';
+import { guardCopy } from '../../broker/index.ts';
 import { describeTopics, partitionName, type Client, type OffsetRange } from '../../client/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from '../../metadata/index.ts';
 import { markAsController, SKIPPED, writeFirstLog } from '../../metadata/rebuild/index.ts';
@@ -266,6 +267,7 @@ class CloneWriter {
       logEnds: this.#logEnds,
       refused: [...this.#plan.omissions.refused],
     };
+    guardCopy(fs, brokers, this.#plan.signInProtocols);
     folder.markFinished({ ...this.#progress, finished });
     return result;
   }

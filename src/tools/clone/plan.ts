@@ -25,6 +25,8 @@ const DEFAULT_REPLICAS = 3;
 
 export interface CloneSource {
   readonly client: Client;
+  /** Kafka's number of the security protocol, if the client signs in. */
+  readonly signInProtocols: readonly number[];
   /** Its schemas replace the source's `_schemas`, or with `isFallback` are read only if there is no such topic. */
   readonly registry: { readonly client: RegistryClient; readonly isFallback: boolean } | undefined;
   /** Called with each pause that a quota of the source demands. */
@@ -57,7 +59,7 @@ export interface PlannedTopic {
   readonly partitions: readonly PlannedPartition[];
 }
 
-export interface ClonePlan extends Settings {
+export interface ClonePlan extends Settings, Pick<CloneSource, 'signInProtocols'> {
   readonly sourceClusterId: string;
   /** When the source was first asked, ms since the epoch. */
   readonly askedAt: number;
@@ -110,6 +112,7 @@ export async function planClone(
     groups: fitted(groups, topics, omissions),
     schemas,
     omissions,
+    signInProtocols: source.signInProtocols,
   };
 }
 

@@ -11,7 +11,7 @@ import {
   type Client,
   type TopicPartition,
 } from '../../../client/index.ts';
-import { isSecretConfig } from '../../../config/index.ts';
+import { isSecretConfig, NODE_LISTENER } from '../../../config/index.ts';
 import { ConfigResourceType, NO_LEADER, type MetadataImage, type MetadataRecord } from '../../../metadata/index.ts';
 import { recordsOfImage } from '../../../metadata/rebuild/index.ts';
 import { SCHEMAS_TOPIC } from '../../../services/registry/index.ts';
@@ -33,6 +33,9 @@ export async function readClusterState(
   const groups = await readGroups(client, image, before, unavailable);
   const topics = await readTopics(client, image, before, unavailable);
   const schemas = unavailable.has('schemas') ? (before?.schemas ?? []) : await readSchemas(client, topics, before);
+  const protocols = [...image.brokers.values()]
+    .flatMap(({ endpoints }) => endpoints.filter(({ listener }) => listener !== NODE_LISTENER))
+    .map(({ securityProtocol }) => securityProtocol);
   return {
     topics,
     brokerRetention: await readRetention(client, image, before),
@@ -41,6 +44,7 @@ export async function readClusterState(
     schemas,
     ...groups,
     users: image.scramCredentials.users().sort(),
+    securityProtocols: [...new Set(protocols)],
     unavailable: [...unavailable],
   };
 }
