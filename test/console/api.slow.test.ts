@@ -110,11 +110,11 @@ describe('records', () => {
 test('bad input is refused by the name of its field, and creates no topic', async () => {
   await start({});
   await expect(post('topic', '{')).rejects.toThrow(/^invalid/);
-  await expect(post('topic', '{"topic":1}')).rejects.toThrow('invalid: topic must be text');
+  await expect(post('topic', '{"topic":1}')).rejects.toThrow('invalid: topic must be of type string, not number');
   await expect(post('constructor', '{}')).rejects.toThrow(/^missing/);
   await expect(post('signIn', ' '.repeat(70_000))).rejects.toThrow('at most 64 KiB');
   await expect(call('createTopic', { topic: 'a', partitions: 1.5, configs: {} })).rejects.toThrow(
-    'partitions must be a whole number',
+    'partitions is 1.5: it must be a whole number',
   );
   await expect(call('createTopic', { topic: 'a b', configs: {} })).rejects.toThrow('INVALID_TOPIC_EXCEPTION');
   await expect(call('produce', { topic: 'typo', key: null, value: null, headers: [] })).rejects.toThrow(/^missing/);

@@ -1,5 +1,6 @@
 import type { Logger } from '../../../base/index.ts';
 import { readBody, type HttpClient, type RequestHandler } from '../../../adapters/http/index.ts';
+import { check, type Schema } from '../../../services/input/index.ts';
 import type { Calls, Status } from '../api.ts';
 import type { ConsoleTarget } from '../target.ts';
 import type { Handlers } from './call.ts';
@@ -18,10 +19,11 @@ import { rightsCalls } from './calls/rights.ts';
 import { schemaCalls } from './calls/schemas.ts';
 import { topicCalls } from './calls/topics.ts';
 import { transactionCalls } from './calls/transactions.ts';
-import { Fields } from './fields.ts';
+import { IMPORT, INPUTS, SIGN_IN, type Input } from './inputs.ts';
 import { PageFiles, SAFETY_HEADERS } from './page-files.ts';
 import { checkReadOnly } from './read-only.ts';
 import { checking, failureOf, Refusal, STATUS } from './refusal.ts';
+import type { Session } from './session.ts';
 import { Sessions } from './sessions.ts';
 
 const HANDLERS: Handlers<keyof Calls> = {
@@ -86,8 +88,8 @@ export class ConsoleApp {
     // Not a cookie, which a browser would also send to the other ports of this machine.
     const token = request.headers.get('x-ottla-session') ?? '';
     if (name === 'signIn') {
-      const input = await inputOf(request, MAX_SIGN_IN_BYTES);
-      return { token: await this.#sessions.signIn(input.text('user'), input.text('password'), client.address) };
+      const { user, password } = await inputOf(SIGN_IN, request, MAX_SIGN_IN_BYTES);
+      return { token: await this.#sessions.signIn(user, password, client.address) };
     }
     if (name === 'signOut') return this.#sessions.signOut(token);
     const session = await this.#sessions.find(token, client);
@@ -99,11 +101,11 @@ export class ConsoleApp {
     if (name === 'importRecords')
       return importRecords(
         session,
-        new Fields(Object.fromEntries(searchParams)),
+        await checking(() => check(IMPORT, Object.fromEntries(searchParams), 'the request')),
         await bodyOf(request, MAX_FILE_BYTES),
       );
     if (Object.hasOwn(controlCalls, name)) checkControl(this.#target.control, request, client, this.#hasProxy);
-    return HANDLERS[name as keyof Calls](session, await inputOf(request, MAX_CALL_BYTES));
+    return handle(name as keyof Calls, session, request);
   }
 
   #status(needsSignIn: boolean, user: string | undefined): Status {
@@ -130,7 +132,11 @@ async function bodyOf(request: Request, maxBytes: number): Promise<Buffer> {
   throw new Refusal('invalid', `the console takes at most ${limit} at once`);
 }
 
-async function inputOf(request: Request, maxBytes: number): Promise<Fields> {
+async function handle<Name extends keyof Calls>(name: Name, session: Session, request: Request): Promise<unknown> {
+  return HANDLERS[name](session, await inputOf(INPUTS[name] as Schema<Input<Name>>, request, MAX_CALL_BYTES));
+}
+
+async function inputOf<T>(schema: Schema<T>, request: Request, maxBytes: number): Promise<T> {
   const body = await bodyOf(request, maxBytes);
-  return checking(() => new Fields(JSON.parse(body.toString() || '{}')));
+  return checking(() => check(schema, JSON.parse(body.toString() || '{}'), 'the request'));
 }

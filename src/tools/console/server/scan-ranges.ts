@@ -13,7 +13,7 @@ import {
   type Position,
 } from '../../../client/index.ts';
 import type { Range } from '../api.ts';
-import { INT32_MAX, type Fields } from './fields.ts';
+import type { Query } from './inputs.ts';
 
 interface StepRanges {
   readonly ranges: readonly OffsetRange[];
@@ -21,18 +21,10 @@ interface StepRanges {
   readonly forPage: (ranges: readonly OffsetRange[]) => Range[];
 }
 
-const rangesIn = (input: Fields, name: string): Map<number, Range> =>
-  new Map(
-    input.list(name).map((each) => {
-      const [partition, epoch] = [each.whole('partition'), each.optionalWhole('epoch', -1, INT32_MAX)];
-      return [partition, { partition, offset: each.whole('offset'), end: each.whole('end'), epoch }];
-    }),
-  );
-
 export async function rangesOf(
   client: Client,
   wanted: readonly PartitionDescription[],
-  input: Fields,
+  query: Query,
   gaps: Set<string>,
 ): Promise<StepRanges> {
   const partitions = wanted.filter(({ leader }) => leader >= 0).map(({ topic, partition }) => ({ topic, partition }));
@@ -40,7 +32,7 @@ export async function rangesOf(
   if (offline.length > 0) gaps.add(`Partitions without a leader are left out: ${offline.join(', ')}`);
   // In a later step, the first record with that time would hide those that are gone meanwhile.
   const from: Position =
-    input.has('timeMs') && !input.has('rest') ? { timestampMs: input.whole('timeMs') } : 'earliest';
+    query.timeMs !== undefined && query.rest === undefined ? { timestampMs: query.timeMs } : 'earliest';
   const [starts, ends] = await Promise.all([
     offsetsAt(client, partitions, from, undefined),
     listOffsets(client, partitions, 'latest').then(allSucceeded),
@@ -48,9 +40,11 @@ export async function rangesOf(
   // After the ends, so that a record that arrives meanwhile does not count as pending.
   const stableEnds = await offsetsAt(client, partitions, 'latest', 'read_committed');
   const stable = new Map(partitions.map(({ partition }, at) => [partition, stableEnds[at] ?? 0]));
-  const [rest, after] = ['rest', 'after'].map((name) => (input.has(name) ? rangesIn(input, name) : undefined));
+  const [rest, after] = [query.rest, query.after].map(
+    (some) => some && new Map(some.map((each) => [each.partition, each])),
+  );
   const kept = await keptEnds(client, ends, rest ?? after ?? new Map(), gaps);
-  const lowest = input.optionalWhole('offset') ?? 0;
+  const lowest = query.offset ?? 0;
   const ranges = ends.map(({ topic, partition, offset: logEnd }, at): OffsetRange => {
     const start = starts[at] ?? 0;
     const end = rest === undefined ? logEnd : (kept.get(partition) ?? 0);

@@ -12,7 +12,6 @@ import {
   type ReaderOptions,
 } from '../../../client/index.ts';
 import {
-  KEY_HASHES,
   keyPartitionNote,
   parseFilter,
   partitionsOfKeys,
@@ -24,7 +23,7 @@ import {
   type ShownRecord,
 } from '../../readable-records/index.ts';
 import type { RecordStep } from '../api.ts';
-import { INT32_MAX, type Fields } from './fields.ts';
+import type { Query } from './inputs.ts';
 import { hasDecoder, withInternalDecoded } from './internal-records.ts';
 import { pacing } from './pacing.ts';
 import { rangesOf } from './scan-ranges.ts';
@@ -49,16 +48,14 @@ export interface Scan extends Pick<RecordSource, 'read' | 'select'> {
   readonly step: (rest: readonly OffsetRange[]) => RecordStep;
 }
 
-export const searchIn = (input: Fields): string => (input.has('search') ? input.text('search').trim() : '');
+export const searchIn = ({ search = '' }: Query): string => search.trim();
 
-export async function scanOf(session: Session, input: Fields, client = session.client): Promise<Scan> {
-  const topic = input.text('topic');
+export async function scanOf(session: Session, input: Query, client = session.client): Promise<Scan> {
+  const { topic, keyHash: hash, partition: only } = input;
   const filter = parseFilter(searchIn(input));
-  const hash = input.has('keyHash') ? input.oneOf('keyHash', KEY_HASHES) : undefined;
   const resets = session.target.control?.resets() ?? 0;
   const [described] = allSucceeded(await describeTopics(client, [topic]));
   const all = described?.partitions ?? [];
-  const only = input.optionalWhole('partition', 0, INT32_MAX);
   if (only !== undefined && only >= all.length) throw missingPartition({ topic, partition: only }, all.length);
   const ofKeys = hash && partitionsOfKeys(filter.keys, hash, all.length);
   const wanted = all.filter(
@@ -72,7 +69,7 @@ export async function scanOf(session: Session, input: Fields, client = session.c
   const pace = pacing();
   // A regular expression can take long for a small record.
   const paceBytes = searchIn(input).includes('~') ? 0 : PACE_BYTES;
-  const looksInside = searchIn(input) !== '' || input.has('columns');
+  const looksInside = searchIn(input) !== '' || input.columns !== undefined;
   const unread = new Set<string>();
   const replacements = new Replacements();
   const reading = {

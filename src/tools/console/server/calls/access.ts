@@ -12,7 +12,6 @@ import {
   describeUsers,
   isKafkaError,
   quotaWarnings,
-  SCRAM_MECHANISMS,
   setPasswords,
   HOW_TO_ENABLE_ACLS,
   unlimitedRightsWarning,
@@ -20,7 +19,7 @@ import {
 import { AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../../metadata/index.ts';
 import { ErrorCode } from '../../../../wire/index.ts';
 import type { Handlers } from '../call.ts';
-import type { Fields } from '../fields.ts';
+import type { Input } from '../inputs.ts';
 import { Refusal } from '../refusal.ts';
 
 /** SCRAM takes only ASCII in Apache Kafka, clients trim spaces, and a colon ends the name in HTTP. */
@@ -28,24 +27,16 @@ const USER_NAME = /^[!-9;-~]+$/;
 
 type Codes = Readonly<Record<string, number>>;
 
-/** Without the patterns of filters, so that a deletion matches one ACL. */
-const PATTERNS: Codes = { literal: AclPattern.literal, prefixed: AclPattern.prefixed };
-
 const nameOf = (codes: Codes, code: number): string =>
   Object.keys(codes).find((name) => codes[name] === code) ?? String(code);
 
-function aclIn(input: Fields): Acl {
-  const code = (name: string, codes: Codes): number => codes[input.oneOf(name, Object.keys(codes))] as number;
-  return {
-    principal: input.text('principal'),
-    host: input.text('host'),
-    resourceName: input.text('resourceName'),
-    resourceType: code('resourceType', AclResource),
-    patternType: code('pattern', PATTERNS),
-    operation: code('operation', AclOperation),
-    permissionType: code('permission', AclPermission),
-  };
-}
+const aclOf = ({ resourceType, pattern, operation, permission, ...names }: Input<'deleteAcl'>): Acl => ({
+  ...names,
+  resourceType: AclResource[resourceType],
+  patternType: AclPattern[pattern],
+  operation: AclOperation[operation],
+  permissionType: AclPermission[permission],
+});
 
 function withAdvice(error: Error): never {
   if (!isKafkaError(error) || error.code !== ErrorCode.SECURITY_DISABLED) throw error;
@@ -61,20 +52,18 @@ export const accessCalls: Handlers<
       mechanisms: credentials.map(({ mechanism }) => mechanism),
     })),
 
-  async setUser({ actionClient: client }, input) {
-    const mechanism = input.oneOf('mechanism', SCRAM_MECHANISMS);
-    const [user, password] = [input.text('name'), input.text('password')];
+  async setUser({ actionClient: client }, { name: user, password, mechanism, isNew }) {
     if (password === '') throw new Refusal('invalid', 'the password is empty');
-    if (input.isSet('isNew') && !USER_NAME.test(user))
+    if (isNew && !USER_NAME.test(user))
       throw new Refusal('invalid', 'a name can have only ASCII letters, digits and signs, and no space or colon');
-    if (input.isSet('isNew') && (await describeUsers(client)).some((each) => each.user === user))
+    if (isNew && (await describeUsers(client)).some((each) => each.user === user))
       throw new Refusal('invalid', `the user ${user} exists already; its row has a button that changes the password`);
     await setPasswords(client, { [user]: password }, systemRandom, { mechanisms: [mechanism] });
     return { warning: (await unlimitedRightsWarning(client, user)) ?? null };
   },
 
   async deleteUser({ actionClient: client }, input) {
-    await deleteUser(client, input.text('name'));
+    await deleteUser(client, input.name);
     return null;
   },
 
@@ -82,16 +71,16 @@ export const accessCalls: Handlers<
     (await describeAcls(client).catch(withAdvice)).map(({ principal, host, resourceName, ...acl }) => ({
       ...{ principal, host, resourceName },
       resourceType: nameOf(AclResource, acl.resourceType),
-      pattern: nameOf(PATTERNS, acl.patternType),
+      pattern: nameOf(AclPattern, acl.patternType),
       operation: nameOf(AclOperation, acl.operation),
       permission: nameOf(AclPermission, acl.permissionType),
     })),
 
-  aclWarnings: async (_, input) => aclWarnings(input.list('acls').map(aclIn)),
+  aclWarnings: async (_, input) => aclWarnings(input.acls.map(aclOf)),
 
   async createAcls({ actionClient: client, sight }, input) {
     allSucceeded(
-      await createAcls(client, input.list('acls').map(aclIn))
+      await createAcls(client, input.acls.map(aclOf))
         .catch(withAdvice)
         .finally(() => sight.outdate()),
     );
@@ -99,7 +88,7 @@ export const accessCalls: Handlers<
   },
 
   async deleteAcl({ actionClient: client, sight }, input) {
-    allSucceeded(await deleteAcls(client, [aclIn(input)]).finally(() => sight.outdate()));
+    allSucceeded(await deleteAcls(client, [aclOf(input)]).finally(() => sight.outdate()));
     return null;
   },
 
@@ -108,19 +97,17 @@ export const accessCalls: Handlers<
       Object.entries(values).map(([name, value]) => ({ entity, name, value })),
     ),
 
-  async setQuota({ actionClient: client }, input) {
-    const entity = input.map('entity', (names, type) => (names.has(type) ? names.text(type) : null));
-    const values = { [input.text('name')]: input.has('value') ? input.number('value') : null };
-    if (input.isSet('isNew')) {
+  async setQuota({ actionClient: client }, { entity, name, value, isNew }) {
+    if (isNew) {
       const same = (await describeQuotas(client)).find((each) => isDeepStrictEqual({ ...each.entity }, entity));
-      const limit = new Map(Object.entries(same?.values ?? {})).get(input.text('name'));
+      const limit = new Map(Object.entries(same?.values ?? {})).get(name);
       if (limit !== undefined)
         throw new Refusal(
           'invalid',
           `this quota exists already, with the limit ${limit}; its row has a button that changes it`,
         );
     }
-    allSucceeded(await alterQuotas(client, [{ entity, values }]));
+    allSucceeded(await alterQuotas(client, [{ entity, values: { [name]: value } }]));
     return { warnings: quotaWarnings(entity) };
   },
 };

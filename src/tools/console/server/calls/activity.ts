@@ -17,7 +17,7 @@ const latest = <T>(items: readonly T[], timeOf: (item: T) => number | null | und
 
 export const activityCalls: Handlers<'rebalances' | 'clients' | 'clientsGap'> = {
   async rebalances(session, input) {
-    const { groupId: id, coordinator } = await readGroup(session.client, input.text('group'));
+    const { groupId: id, coordinator } = await readGroup(session.client, input.group);
     const activity = await activityOf(session);
     if (!activity.some(({ nodeId }) => nodeId === coordinator?.nodeId))
       throw new Refusal(

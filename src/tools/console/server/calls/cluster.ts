@@ -2,9 +2,8 @@ import { isError, occurrences } from '../../../../base/index.ts';
 import { allSucceeded, describeConfigs, NO_CONTROLLER } from '../../../../client/index.ts';
 import { configSource, isDeletingConfig } from '../../../../config/index.ts';
 import { ApiVersions } from '../../../../wire/messages/index.ts';
-import type { BrokerRow, ConfigOwner } from '../../api.ts';
+import type { BrokerRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import type { Fields } from '../fields.ts';
 import { isInternal } from '../internal-topics.ts';
 import { groupsGapIn, groupsIn } from '../sample.ts';
 import { isUntraced } from '../sampler.ts';
@@ -22,11 +21,6 @@ const SOURCES: Readonly<Record<number, string>> = {
   [configSource.staticBroker]: 'start-up',
   [configSource.group]: 'group',
 };
-
-export const ownerIn = (input: Fields): ConfigOwner => ({
-  type: input.oneOf('type', ['topic', 'broker', 'group']),
-  name: input.text('name'),
-});
 
 export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
   /** Asks all brokers, because the one that a client chooses may be frozen. */
@@ -99,8 +93,7 @@ export const clusterCalls: Handlers<'ping' | 'overview' | 'configs'> = {
     };
   },
 
-  async configs({ client, sight }, input) {
-    const owner = ownerIn(input);
+  async configs({ client, sight }, owner) {
     const isProtected = owner.type === 'topic' && (await sight.stateOf(owner.name)).contents !== undefined;
     const described = allSucceeded(await describeConfigs(client, [owner], { includeDocumentation: true }));
     return described

@@ -7,7 +7,7 @@ import type { Handlers } from '../call.ts';
 import { validate, type Validation } from '../connect/declared-secrets.ts';
 import { Secrets, type Config } from '../connect/secrets.ts';
 import { askWorker, pathPart, type Ask } from '../connect/worker.ts';
-import { INT32_MAX, type Fields } from '../fields.ts';
+import type { Input } from '../inputs.ts';
 import { checking, Refusal } from '../refusal.ts';
 import type { Session } from '../session.ts';
 
@@ -52,20 +52,17 @@ async function workerOf(
   return { ask, secretsIn, secretsAt: async (path) => secretsIn(await ask<Config>('GET', `${path}/config`)) };
 }
 
-const pathIn = (input: Fields): string => `/connectors/${pathPart(input.text('name'))}`;
-
-const configIn = (input: Fields, field: string): Config =>
-  input.map(field, (all, name) => (all.has(name) ? all.content(name) : null));
+const pathIn = ({ name }: Input<'connector'>): string => `/connectors/${pathPart(name)}`;
 
 /** Without the entries that the user has left alone, because their offsets can have advanced since the page read them. */
-function editedOffsets(input: Fields): unknown[] {
-  const listIn = (field: string): unknown[] => {
-    const list = input.has(field) ? parseExactJson(input.content(field)) : [];
+function editedOffsets(json: string, shownJson: string): unknown[] {
+  const listIn = (text: string): unknown[] => {
+    const list = parseExactJson(text);
     if (!Array.isArray(list)) throw new Refusal('invalid', 'the offsets must be a list');
     return list;
   };
-  const shown = new Set(listIn('shown').map((each) => exactJson(each)));
-  const edited = listIn('json').filter((each) => !shown.has(exactJson(each)));
+  const shown = new Set(listIn(shownJson).map((each) => exactJson(each)));
+  const edited = listIn(json).filter((each) => !shown.has(exactJson(each)));
   if (edited.length === 0) throw new Refusal('invalid', 'no offset was changed');
   return edited;
 }
@@ -100,16 +97,16 @@ function rowOf(name: string, config: Config, status: Status | undefined, secrets
 /** The config of the input with its secrets, and what the worker says about it. */
 async function validated(
   { ask, secretsIn, secretsAt }: Worker,
-  input: Fields,
+  input: Input<'checkConnector'>,
 ): Promise<{ config: Config; secrets: Secrets; check: ConnectorCheck }> {
-  const edited = configIn(input, 'config');
-  if (input.isSet('isNew') ? 'initial_state' in edited : input.has('initialState'))
+  const { config: edited, shown } = input;
+  if (input.isNew ? 'initial_state' in edited : input.initialState !== null)
     throw new Refusal('invalid', 'initial_state works only for a new connector, in JSON beside "config"');
-  const before = input.isSet('isNew') ? new Secrets({}, []) : await secretsAt(pathIn(input));
-  const changed = input.has('shown') ? before.changedSince(configIn(input, 'shown')) : [];
+  const before = input.isNew ? new Secrets({}, []) : await secretsAt(pathIn(input));
+  const changed = shown === undefined ? [] : before.changedSince(shown);
   if (changed.length > 0)
     throw new Refusal('invalid', `the config has changed meanwhile (${changed.join(', ')}): open this dialog again`);
-  const config = { ...before.restoredIn(edited), name: input.text('name') } as Config;
+  const config = { ...before.restoredIn(edited), name: input.name } as Config;
   if (typeof config['connector.class'] !== 'string') throw new Refusal('invalid', 'the config needs connector.class');
   const validation = await scrubbing(before, validate(ask, config));
   const secrets = await secretsIn(config, validation);
@@ -152,7 +149,7 @@ export const connectCalls: Handlers<
     const { ask, secretsAt } = await workerOf(session, 'Describe');
     const secrets = await secretsAt(pathIn(input));
     const status = await ask<Status>('GET', `${pathIn(input)}/status`).catch(unlessMissing);
-    return { ...rowOf(input.text('name'), secrets.masked, status, secrets), config: secrets.masked };
+    return { ...rowOf(input.name, secrets.masked, status, secrets), config: secrets.masked };
   },
 
   async connectorClasses(session) {
@@ -178,10 +175,10 @@ export const connectCalls: Handlers<
     const path = pathIn(input);
     const { config, secrets, check } = await validated(worker, input);
     if (check.errors.length > 0) return check;
-    const state = input.has('initialState') && { initial_state: input.text('initialState') };
+    const state = input.initialState !== null && { initial_state: input.initialState };
     // Unlike PUT, POST refuses a name that exists.
-    const saving = input.isSet('isNew')
-      ? worker.ask('POST', '/connectors', { name: input.text('name'), config, ...state })
+    const saving = input.isNew
+      ? worker.ask('POST', '/connectors', { name: input.name, config, ...state })
       : worker.ask('PUT', `${path}/config`, config);
     await scrubbing(secrets, saving);
     return check;
@@ -189,8 +186,8 @@ export const connectCalls: Handlers<
 
   async controlConnector(session, input) {
     const { ask, secretsAt } = await workerOf(session, 'Alter');
-    const action = input.oneOf('action', Object.keys(ACTIONS) as (keyof typeof ACTIONS)[]);
-    const task = action === 'restart' ? input.optionalWhole('task', 0, INT32_MAX) : undefined;
+    const { action } = input;
+    const task = action === 'restart' ? input.task : undefined;
     const [method, ending] = task === undefined ? ACTIONS[action] : ['POST', `tasks/${task}/restart`];
     await scrubbing(await secretsAt(pathIn(input)), ask(method, `${pathIn(input)}/${ending}`));
     return null;
@@ -199,9 +196,10 @@ export const connectCalls: Handlers<
   async setConnectorOffsets(session, input) {
     const { ask, secretsAt } = await workerOf(session, 'Alter');
     const path = `${pathIn(input)}/offsets`;
-    const offsets = input.has('json') ? await checking(() => editedOffsets(input)) : undefined;
+    const { json, shown } = input;
+    const offsets = json === null ? undefined : await checking(() => editedOffsets(json, shown));
     const secrets = await secretsAt(pathIn(input));
-    if (offsets !== undefined) new Secrets({}, []).restoredIn({ 'the offsets': input.content('json') });
+    if (offsets !== undefined) new Secrets({}, []).restoredIn({ 'the offsets': json });
     await scrubbing(secrets, offsets === undefined ? ask('DELETE', path) : ask('PATCH', path, { offsets }));
     return null;
   },

@@ -34,28 +34,27 @@ export const controlCalls: Handlers<'control' | 'findings' | 'request' | 'addFau
     findings: (session) => controlOf(session).findings(),
 
     async request(session, input) {
-      const found = controlOf(session).request(input.whole('id'));
+      const found = controlOf(session).request(input.id);
       if (found === undefined) throw new Refusal('missing', 'the request is no longer recorded');
       return { request: JSON.stringify(found.request ?? null), answer: JSON.stringify(found.answer ?? null) };
     },
 
     async addFault(session, input) {
-      await checking(() => controlOf(session).addFault(input.object('rule').all));
+      await checking(() => controlOf(session).addFault(input.rule));
       return null;
     },
 
     async removeFault(session, input) {
-      controlOf(session).removeFault(input.whole('id'));
+      controlOf(session).removeFault(input.id);
       return null;
     },
 
-    async advanceClock(session, input) {
-      const duration = input.text('duration');
+    async advanceClock(session, { duration, changeId }) {
       const advance = async (): Promise<string> => {
         await checking(() => controlOf(session).advance(duration));
         session.sampler.outdate();
         return `Advanced the clock by ${duration}.`;
       };
-      return input.has('changeId') ? session.plans.once(`${input.text('changeId')} ${duration}`, advance) : advance();
+      return changeId === undefined ? advance() : session.plans.once(`${changeId} ${duration}`, advance);
     },
   };

@@ -23,7 +23,7 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'diagnosis'
   async group({ client, sampler }, input) {
     // Only the plot needs the sample, which other groups can delay.
     const sampling = within(client.clock, FIGURE_MS, sampler.current().catch(leftOut), undefined);
-    const [group] = await Promise.all([readGroup(client, input.text('group'), sampler.counter), sampling]);
+    const [group] = await Promise.all([readGroup(client, input.group, sampler.counter), sampling]);
     return {
       ...groupOf(group),
       history: sampler.lagHistory(group.groupId),
@@ -33,7 +33,7 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'diagnosis'
 
   async diagnosis({ client, sampler }, input) {
     const atMs = client.clock.elapsed();
-    const group = await readGroup(client, input.text('group'), sampler.counter);
+    const group = await readGroup(client, input.group, sampler.counter);
     return diagnoseLag(client, group, sampler.watch(group, atMs));
   },
 };

@@ -9,26 +9,10 @@ import {
   previewMoves,
   retiredVotersNote,
   type Client,
-  type MoveGoal,
   type MovePlan,
 } from '../../../../client/index.ts';
 import type { Handlers } from '../call.ts';
-import { INT32_MAX, type Fields } from '../fields.ts';
 import { checking, leftOut, Refusal } from '../refusal.ts';
-
-const INT16_MAX = 2 ** 15 - 1;
-const MIN_THROTTLE = 1024;
-
-function goalIn(input: Fields): MoveGoal {
-  const goal = input.object('goal');
-  const kind = goal.oneOf('kind', ['balance', 'drain', 'move', 'replicate']);
-  if (kind === 'balance') return { kind };
-  if (kind === 'drain') return { kind, brokers: goal.ids('brokers') };
-  const seen = { topic: goal.text('topic'), topicId: goal.topicId() };
-  return kind === 'move'
-    ? { kind, ...seen, partition: goal.whole('partition', 0, INT32_MAX), to: goal.ids('to') }
-    : { kind, ...seen, factor: goal.whole('factor', 1, INT16_MAX) };
-}
 
 /** Plans with the same digest do the same. Sizes change all the time. */
 const digestOf = ({ moves }: MovePlan): string =>
@@ -62,19 +46,16 @@ export const moveCalls: Handlers<
     return { run: moveRun.progress, reassignments };
   },
 
-  async planMoves({ actionClient: client }, input) {
-    const goal = goalIn(input);
+  async planMoves({ actionClient: client }, { goal }) {
     const plan = await checking(() => previewMoves(client, goal));
     const note = goal.kind === 'drain' ? await retiredVotersNote(client, goal.brokers) : plan.warning;
     return { moves: plan.moves, elections: plan.elections.length, digest: digestOf(plan), note };
   },
 
-  async startMoves(session, input) {
-    const goal = goalIn(input);
-    const throttle = input.optionalWhole('throttle', MIN_THROTTLE);
+  async startMoves(session, { goal, digest, throttle }) {
     await checkAlter(session.actionClient);
     const plan = await checking(() => previewMoves(session.actionClient, goal));
-    if (digestOf(plan) !== input.text('digest'))
+    if (digestOf(plan) !== digest)
       throw new Refusal('invalid', 'the cluster has changed since the preview: look at the new plan');
     session.moveRun.start(session.newActionClient(), goal, plan, throttle);
     return null;
@@ -82,7 +63,7 @@ export const moveCalls: Handlers<
 
   async stopMoves({ actionClient, moveRun }, input) {
     await checkAlter(actionClient);
-    if (moveRun.progress?.id !== input.text('id') || moveRun.progress.state !== 'running')
+    if (moveRun.progress?.id !== input.id || moveRun.progress.state !== 'running')
       throw new Refusal('invalid', 'this move has ended already, so nothing was stopped');
     moveRun.stop();
     return null;

@@ -18,43 +18,42 @@ import {
 } from '../../../../client/index.ts';
 import type { PlanCalls } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import { Fields, INT32_MAX } from '../fields.ts';
+import type { Input } from '../inputs.ts';
 import { unprotected } from '../internal-topics.ts';
 import { Refusal } from '../refusal.ts';
-import { ownerIn } from './cluster.ts';
 import { recordCalls } from './records.ts';
 import { pathOf } from './schemas.ts';
 
 /** The default of `max.poll.records`. */
 const POLL_RECORDS = 500;
 
-function strategyIn(input: Fields): ResetStrategy {
-  const to = input.oneOf('to', ['earliest', 'latest', 'offset', 'time', 'shift']);
-  if (to === 'offset') return { to, offset: input.whole('value') };
-  if (to === 'time') return { to, timestampMs: input.whole('value') };
-  return to === 'shift' ? { to, by: input.whole('value', -Number.MAX_SAFE_INTEGER) } : { to };
+function strategyIn(input: Input<'planReset'>): ResetStrategy {
+  if (!('value' in input)) return { to: input.to };
+  const { to, value } = input;
+  return to === 'offset' ? { to, offset: value } : to === 'time' ? { to, timestampMs: value } : { to, by: value };
 }
 
-async function partitionsIn(client: Client, input: Fields): Promise<TopicPartition[] | undefined> {
-  if (input.has('partitions') && !input.has('topic')) throw new Refusal('invalid', 'single partitions need a topic');
-  if (!input.has('topic')) return undefined;
-  const topic = input.text('topic');
-  return input.has('partitions')
-    ? input.ids('partitions').map((partition) => ({ topic, partition }))
-    : partitionsOf(client, [topic]);
+async function partitionsIn(
+  client: Client,
+  { topic, partitions }: Input<'planReset'>,
+): Promise<TopicPartition[] | undefined> {
+  if (topic !== undefined)
+    return partitions?.map((partition) => ({ topic, partition })) ?? partitionsOf(client, [topic]);
+  if (partitions !== undefined) throw new Refusal('invalid', 'single partitions need a topic');
+  return undefined;
 }
 
 /** Rejects if the topic is internal. */
-const topicIn = async (client: Client, input: Fields): Promise<{ topic: string; topicId: string | undefined }> => ({
-  topic: await unprotected(client, input.text('topic'), { deletes: true }),
-  topicId: input.topicId(),
+const topicIn = async (client: Client, input: Input<'planEmptyTopic'>): Promise<typeof input> => ({
+  ...input,
+  topic: await unprotected(client, input.topic, { deletes: true }),
 });
 
 export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
   planReset: ({ plans, actionClient: client }, input) =>
     plans.plan<ResetPreview>(async (earlier) => {
       const request = {
-        group: input.text('group'),
+        group: input.group,
         strategy: strategyIn(input),
         partitions: await partitionsIn(client, input),
       };
@@ -65,18 +64,12 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
 
   planSkip: (session, input) =>
     session.plans.plan(async () => {
-      const copyTo = input.has('copyTo') ? input.text('copyTo') : undefined;
-      const change = await planSkip(session.actionClient, {
-        group: input.text('group'),
-        topic: input.has('topic') ? input.text('topic') : undefined,
-        partition: input.optionalWhole('partition', 0, INT32_MAX),
-        first: input.optionalWhole('first'),
-        offset: input.optionalWhole('offset'),
-        copyTo: copyTo && (await unprotected(session.actionClient, copyTo)),
-      });
+      const copyTo = input.copyTo && (await unprotected(session.actionClient, input.copyTo));
+      const change = await planSkip(session.actionClient, { ...input, copyTo });
       const { place, first: offset } = change.shown;
-      const query = { ...place, offset, order: 'oldest', limit: POLL_RECORDS };
-      const rows = offset === undefined ? [] : (await recordCalls.records(session, new Fields(query))).rows;
+      const query = { offset, order: 'oldest', limit: POLL_RECORDS } as const;
+      const rows =
+        place && offset !== undefined ? (await recordCalls.records(session, { ...place, ...query })).rows : [];
       return { ...change, shown: { ...change.shown, rows } };
     }),
 
@@ -89,12 +82,11 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
       return planTopicDeletion(client, { ...seen, hasProducers: (sampler.rateOf(seen.topic) ?? 0) > 0 }, earlier);
     }),
 
-  planDeleteGroup: ({ plans, actionClient }, input) =>
-    plans.plan(() => planGroupDeletion(actionClient, input.text('group'))),
+  planDeleteGroup: ({ plans, actionClient }, input) => plans.plan(() => planGroupDeletion(actionClient, input.group)),
 
   planDeleteSubject: (session, input) =>
     session.plans.plan(async () => {
-      const [registry, subject] = [await session.registry(), input.text('subject')];
+      const [registry, subject] = [await session.registry(), input.subject];
       const versions = await registry.request<number[]>('GET', `${pathOf(subject)}/versions`);
       const effects = [`This deletes ${counted(versions.length, 'version')}. Records with their ids stay readable.`];
       return {
@@ -104,17 +96,15 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
       };
     }),
 
-  planConfig: ({ plans, actionClient: client }, input) =>
+  planConfig: ({ plans, actionClient: client }, { config: name, value, ...owner }) =>
     plans.plan<ConfigPreview>(async (earlier) => {
-      const name = input.text('config');
-      const change = input.has('value')
-        ? ({ operation: 'set', name, value: input.text('value') } as const)
-        : ({ operation: 'delete', name } as const);
-      const request = { ...ownerIn(input), topicId: input.topicId(), changes: [change] };
+      const change =
+        value === null ? ({ operation: 'delete', name } as const) : ({ operation: 'set', name, value } as const);
+      const request = { ...owner, changes: [change] };
       if (request.type === 'topic' && canDeleteRecords(request))
         await unprotected(client, request.name, { deletes: true });
       return planConfigChange(client, request, earlier);
     }),
 
-  confirm: ({ plans, sampler }, input) => plans.confirm(input.text('planId')).finally(() => sampler.outdate()),
+  confirm: ({ plans, sampler }, input) => plans.confirm(input.planId).finally(() => sampler.outdate()),
 };

@@ -3,7 +3,6 @@ import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/
 import {
   chunksOf,
   cleanText,
-  ENCODINGS,
   expiryCheckOf,
   jsonIn,
   JsonSplitter,
@@ -14,9 +13,9 @@ import {
   type Schemas,
 } from '../../../readable-records/index.ts';
 import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../../services/serde/index.ts';
-import type { CheckedImport, ImportStep, RecordPlace } from '../../api.ts';
+import type { CheckedImport, ImportStep, NewContent, RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import { INT32_MAX, type Fields } from '../fields.ts';
+import type { Import } from '../inputs.ts';
 import { unprotected } from '../internal-topics.ts';
 import { pacing } from '../pacing.ts';
 import { checking, Refusal } from '../refusal.ts';
@@ -27,18 +26,16 @@ import { hasSubject } from './schemas.ts';
 const STEP_MS = 300;
 const AS_IN_RECORD = { encode: undefined, message: undefined };
 
-/** Reads a NewContent. */
-async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<Buffer | null> {
-  if (!record.has(name)) return null;
-  const content = record.object(name);
-  if (content.has('text')) return Buffer.from(content.content('text'));
+/** @param name of the content, for errors */
+async function bytesOf(content: NewContent, name: string, schemas: Schemas): Promise<Buffer | null> {
+  if (content === null) return null;
+  if ('text' in content) return Buffer.from(content.text);
   return checking(
     async () => {
-      if (content.has('base64')) return bytesOfBase64(content.content('base64').replace(/\s/g, ''));
-      const message = content.has('message') ? content.text('message') : undefined;
-      const isId = typeof content.all['schema'] === 'number';
-      const choice = isId ? { id: content.whole('schema') } : { subject: content.text('schema') };
-      const json = Buffer.from(content.content('json'));
+      if ('base64' in content) return bytesOfBase64(content.base64.replace(/\s/g, ''));
+      const { schema, message } = content;
+      const choice = typeof schema === 'number' ? { id: schema } : { subject: schema };
+      const json = Buffer.from(content.json);
       return (await schemas.encoder({ ...choice, message }))(jsonIn(json), json);
     },
     () => `${name}: `,
@@ -46,8 +43,7 @@ async function bytesOf(record: Fields, name: string, schemas: Schemas): Promise<
 }
 
 export const producingCalls: Handlers<'produce' | 'importStep'> = {
-  async importStep({ imports }, input) {
-    const importId = input.text('importId');
+  async importStep({ imports }, { importId }) {
     const next = imports.take(importId);
     const step = await next();
     if (!step.isDone) imports.keep(next, importId);
@@ -56,15 +52,14 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
 
   async produce(session, input) {
     const client = session.actionClient;
-    const [topic, schemas] = [await unprotected(client, input.text('topic')), session.schemas(new Set())];
+    const [topic, schemas] = [await unprotected(client, input.topic), session.schemas(new Set())];
     const headers = [];
-    for (const header of input.list('headers'))
-      headers.push({ key: header.text('key'), value: await bytesOf(header, 'value', schemas) });
-    const [key, value] = [await bytesOf(input, 'key', schemas), await bytesOf(input, 'value', schemas)];
-    const partition = input.optionalWhole('partition', 0, INT32_MAX);
+    for (const header of input.headers)
+      headers.push({ key: header.key, value: await bytesOf(header.value, 'value', schemas) });
+    const [key, value] = [await bytesOf(input.key, 'key', schemas), await bytesOf(input.value, 'value', schemas)];
     // A producer would create a missing topic.
     await partitionsOf(client, [topic]);
-    const [place] = await new Producer(client).send([{ topic, partition, key, value, headers }]);
+    const [place] = await new Producer(client).send([{ topic, partition: input.partition, key, value, headers }]);
     return place as RecordPlace;
   },
 };
@@ -94,15 +89,13 @@ async function followingSchemas(
 }
 
 /** Checks a file in the format of `consume --json`, and keeps it for `importStep`. */
-export async function importRecords(session: Session, options: Fields, file: Buffer): Promise<CheckedImport> {
-  const topic = await unprotected(session.actionClient, options.text('topic'));
-  const encoding = options.all['encoding'] ? options.oneOf('encoding', ENCODINGS) : undefined;
-  const keeps = (name: string): boolean => options.oneOf(name, ['keep', 'new']) === 'keep';
-  const [keepsPartitions, keepsTimes] = [keeps('partitions'), keeps('timestamps')];
+export async function importRecords(session: Session, options: Import, file: Buffer): Promise<CheckedImport> {
+  const topic = await unprotected(session.actionClient, options.topic);
+  const encoding = options.encoding || undefined;
+  const [keepsPartitions, keepsTimes] = [options.partitions === 'keep', options.timestamps === 'keep'];
   const partitions = (await partitionsOf(session.actionClient, [topic])).length;
   const [schemas, pace] = [session.schemas(new Set()), pacing()];
-  const follows = options.all['schemas'] !== undefined && options.oneOf('schemas', ['follow', 'ignore']) === 'follow';
-  const withSchemas = follows ? await followingSchemas(session, topic, schemas) : undefined;
+  const withSchemas = options.schemas === 'follow' ? await followingSchemas(session, topic, schemas) : undefined;
   const expiry = keepsTimes ? await expiryCheckOf(session.actionClient, topic) : undefined;
   let line = 1;
   async function* items(): AsyncGenerator<Item> {

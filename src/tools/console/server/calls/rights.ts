@@ -75,10 +75,9 @@ const SCOPES = {
 } satisfies Record<Calls['allowed']['input']['scope'], (session: Session, name: string) => Promise<Allowed>>;
 
 export const rightsCalls: Handlers<'allowed'> = {
-  async allowed(session, input) {
-    const scope = input.oneOf('scope', Object.keys(SCOPES) as (keyof typeof SCOPES)[]);
+  async allowed(session, { scope, name }) {
     if (session.target.isReadOnly === true) return [];
-    const allowed: Allowed = await SCOPES[scope](session, input.has('name') ? input.text('name') : '');
+    const allowed: Allowed = await SCOPES[scope](session, name);
     return (Object.keys(allowed) as (keyof Calls)[]).filter((call) => allowed[call]);
   },
 };

@@ -8,7 +8,6 @@ import {
 } from '../../../../services/serde/index.ts';
 import type { SchemaVersion, SubjectRow } from '../../api.ts';
 import type { Handlers } from '../call.ts';
-import type { Fields } from '../fields.ts';
 import { failureOf, Refusal } from '../refusal.ts';
 import { avroSample, jsonSample } from '../samples.ts';
 import type { Session } from '../session.ts';
@@ -32,8 +31,7 @@ const rowOf = ({ subject: name, version, id, schemaType: type = 'AVRO' }: Regist
 const refusal = (message: string): Error => new Refusal('invalid', message);
 export const pathOf = (subject: string): string => subjectPath(subject, { refusal });
 
-const configPathIn = (input: Fields): string => subjectPath(input.text('subject'), { below: 'config', refusal });
-const pathIn = (input: Fields): string => pathOf(input.text('subject'));
+const configPathOf = (subject: string): string => subjectPath(subject, { below: 'config', refusal });
 
 /** Rejects if that is unknown. */
 export async function hasSubject(session: Session, subject: string): Promise<boolean> {
@@ -80,8 +78,7 @@ async function sampleOf(session: Session, subject: string): Promise<string | nul
 export const schemaCalls: Handlers<
   'samples' | 'subjects' | 'subject' | 'schema' | 'registerSchema' | 'setCompatibility'
 > = {
-  async samples(session, input) {
-    const topic = input.text('topic');
+  async samples(session, { topic }) {
     return { key: await sampleOf(session, `${topic}-key`), value: await sampleOf(session, `${topic}-value`) };
   },
 
@@ -91,10 +88,10 @@ export const schemaCalls: Handlers<
   },
 
   async subject(session, input) {
-    const [registry, path] = [await session.registry(), pathIn(input)];
+    const [registry, path] = [await session.registry(), pathOf(input.subject)];
     const versions = await registry.request<number[]>('GET', `${path}/versions`);
     const config = await registry
-      .request<{ readonly compatibilityLevel?: string }>('GET', `${configPathIn(input)}?defaultToGlobal=true`)
+      .request<{ readonly compatibilityLevel?: string }>('GET', `${configPathOf(input.subject)}?defaultToGlobal=true`)
       .catch((error: unknown) => {
         if (!isError(error, 'RegistryRequestError')) throw error;
       });
@@ -102,32 +99,28 @@ export const schemaCalls: Handlers<
   },
 
   async schema(session, input) {
-    const path = `${pathIn(input)}/versions/${input.whole('version', 1)}`;
+    const path = `${pathOf(input.subject)}/versions/${input.version}`;
     const registered = await (await session.registry()).request<Registered>('GET', path);
     return { ...rowOf(registered), text: registered.schema, references: registered.references ?? [] };
   },
 
   async registerSchema(session, input) {
     const registry = await session.registry();
-    const versions = (): Promise<number[]> => registry.request('GET', `${pathIn(input)}/versions`);
-    const before = (await hasSubject(session, input.text('subject'))) ? await versions() : [];
-    if (input.isSet('isNew') && before.length > 0)
+    const versions = (): Promise<number[]> => registry.request('GET', `${pathOf(input.subject)}/versions`);
+    const before = (await hasSubject(session, input.subject)) ? await versions() : [];
+    if (input.isNew && before.length > 0)
       throw new Refusal(
         'invalid',
-        `the subject ${input.text('subject')} exists already; its page has a button for a new version`,
+        `the subject ${input.subject} exists already; its page has a button for a new version`,
       );
-    const schema = {
-      schemaType: input.oneOf('type', ['AVRO', 'PROTOBUF', 'JSON']),
-      schema: input.content('text'),
-      references: input.list('references').map(({ all }) => all),
-    };
+    const schema = { schemaType: input.type, schema: input.text, references: input.references };
     const { id } = await registry
-      .request<Registered>('POST', `${pathIn(input)}/versions`, schema)
+      .request<Registered>('POST', `${pathOf(input.subject)}/versions`, schema)
       .catch(async (error: Error) => {
         if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 409) throw error;
         // With FULL, a registry names the version only if the new schema cannot read its data.
         for (const version of error.message.includes('{oldSchemaVersion:') ? [] : before.toReversed()) {
-          const path = `/compatibility${pathIn(input)}/versions/${version}`;
+          const path = `/compatibility${pathOf(input.subject)}/versions/${version}`;
           if (!(await registry.request<{ readonly is_compatible: boolean }>('POST', path, schema)).is_compatible)
             throw new Refusal('invalid', `${error.message} {oldSchemaVersion: ${version}}`);
         }
@@ -139,8 +132,8 @@ export const schemaCalls: Handlers<
   async setCompatibility(session, input) {
     await (
       await session.registry()
-    ).request('PUT', configPathIn(input), {
-      compatibility: input.text('level'),
+    ).request('PUT', configPathOf(input.subject), {
+      compatibility: input.level,
     });
     return null;
   },

@@ -13,7 +13,6 @@ import {
 import type { ShownLag, TopicFigures } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import { changed } from '../changed.ts';
-import { INT32_MAX } from '../fields.ts';
 import { shownLag } from '../group-kinds.ts';
 import { isInternal, unprotected } from '../internal-topics.ts';
 import { leftOut } from '../refusal.ts';
@@ -22,7 +21,6 @@ import type { Sampler } from '../sampler.ts';
 import { sumOf } from '../sums.ts';
 import { withTiers } from '../tiers.ts';
 
-const INT16_MAX = 2 ** 15 - 1;
 /** A leader that does not answer delays the page of its topic by this time. */
 const SIZES_MS = 2 * FIGURE_MS;
 
@@ -65,12 +63,12 @@ export const topicCalls: Handlers<
   topicFigures: async ({ sampler }) => figuresOf(await sampler.current(), sampler),
 
   async topic({ client, sight, sampler }, input) {
-    const described = allSucceeded(await describeTopics(client, [input.text('topic')]));
+    const described = allSucceeded(await describeTopics(client, [input.topic]));
     const partitions = described.flatMap((each) => each.partitions).filter(({ leader }) => leader >= 0);
     const sizing = describeLogDirs(client, partitions, [...new Set(partitions.map(({ leader }) => leader))]);
     const directories = await within(client.clock, SIZES_MS, sizing.catch(leftOut), undefined);
     const [topic] = await measureTopics(client, described, directories);
-    const { contents, doubt = null } = await sight.stateOf(input.text('topic'));
+    const { contents, doubt = null } = await sight.stateOf(input.topic);
     const ranges = (topic?.partitions ?? []).flatMap(({ topic, partition, start, end }) =>
       start === null || end === null ? [] : { topic, partition, offset: start, end },
     );
@@ -83,8 +81,7 @@ export const topicCalls: Handlers<
     };
   },
 
-  async topicActivity({ sampler }, input) {
-    const name = input.text('topic');
+  async topicActivity({ sampler }, { topic: name }) {
     const sample = await sampler.current();
     if (isError(sample.groups)) throw sample.groups;
     const rows = await sampler.groupRows(sample, name);
@@ -93,13 +90,8 @@ export const topicCalls: Handlers<
     return { produced: sampler.history((point) => sampler.rateOf(name, point)), groups };
   },
 
-  async createTopic(session, input) {
-    const topic = {
-      name: input.text('topic'),
-      partitions: input.optionalWhole('partitions', 1, INT32_MAX),
-      replicationFactor: input.optionalWhole('replicas', 1, INT16_MAX),
-      configs: input.map('configs', (configs, name) => configs.text(name)),
-    };
+  async createTopic(session, { topic: name, partitions, replicas, configs }) {
+    const topic = { name, partitions, replicationFactor: replicas, configs };
     const created = await createTopics(session.actionClient, [topic]);
     changed(session, created);
     const warning = await spareReplicaWarning(session.actionClient, topic.name, created[0]?.replicationFactor ?? 0);
@@ -108,9 +100,9 @@ export const topicCalls: Handlers<
 
   async growTopic(session, input) {
     const topic = {
-      name: await unprotected(session.actionClient, input.text('topic')),
-      topicId: input.topicId(),
-      count: input.whole('partitions', 1, INT32_MAX),
+      name: await unprotected(session.actionClient, input.topic),
+      topicId: input.topicId,
+      count: input.partitions,
     };
     return changed(session, await createPartitions(session.actionClient, [topic]));
   },

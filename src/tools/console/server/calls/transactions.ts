@@ -48,7 +48,7 @@ export const transactionCalls: Handlers<'transactions' | 'transactionsGap' | 'ab
   transactionsGap: ({ sight }) => sight.transactionsGap(),
 
   async abortTransaction({ actionClient: client }, input) {
-    await abortTransaction(client, input.text('id'), { startTimeMs: input.optionalWhole('startMs') });
+    await abortTransaction(client, input.id, { startTimeMs: input.startMs });
     return null;
   },
 };
