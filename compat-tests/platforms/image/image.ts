@@ -41,6 +41,8 @@ export function makeBase(root: string, busybox: string): void {
     for (const library of spawnSync('ldd', [source], { encoding: 'utf8' }).stdout.match(/\/\S+/g) ?? [])
       cpSync(library, join(root, library), { dereference: true });
   }
+  // Without it, the loader misses libraries outside of its default folders, such as those of a newer GCC.
+  if (existsSync('/etc/ld.so.cache')) cpSync('/etc/ld.so.cache', join(root, 'etc/ld.so.cache'));
   for (const path of output(busybox, '--list-full').trim().split('\n'))
     if (!existsSync(join(root, path))) symlinkSync('/bin/busybox', join(root, path));
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0::/root:/bin/sh\nnode:x:1000:1000::/home/node:/bin/sh\n');
