@@ -2,7 +2,7 @@
 import { isLoopback } from '../../base/index.ts';
 import { refuse } from '../container/variables.ts';
 import type { ContentsTarget, ScriptResult } from '../running.ts';
-import { hostsIn, knownAnswer, runCommand, valuesOf } from './programs.ts';
+import { hostsIn, knownAnswer, OTHER_PRODUCER, runCommand, valuesOf } from './programs.ts';
 import { translateRpk } from './rpk.ts';
 import { UNKNOWN, type Answer, type Call } from './scripts/calls.ts';
 import { fileWith, type Service } from './service.ts';
@@ -64,6 +64,7 @@ export async function runInitCommand(
   /** By the command, so that a later success takes a failure back. */
   const failures = new Map<string, string>();
   let lastFailure = '';
+  let otherProducer: string | undefined;
 
   async function run(
     cluster: InitCluster,
@@ -112,6 +113,7 @@ export async function runInitCommand(
   async function answer(call: Call): Promise<Answer | undefined> {
     const { name, args } = call;
     const known = knownAnswer(call);
+    otherProducer ??= OTHER_PRODUCER.exec([name, ...args].join(' '))?.[0];
     if (known !== undefined || args.some((word) => word.includes(UNKNOWN))) return known;
     if (name === 'rpk') return runRpk(call);
     if (/^(kcat|kafkacat)$/.test(name) && args.includes('-L'))
@@ -141,10 +143,18 @@ export async function runInitCommand(
     const problem = `the line \`${shortened(refusal.line)}\` ${refusal.reason}, so the later calls of Kafka's scripts are unknown`;
     refuse(`${service.name}:`, [problem, ...notes, ADVICE].join('. '));
   }
+  if (otherProducer !== undefined && isAwaited)
+    refuse(
+      `${service.name}:`,
+      `another service waits for the records that it writes with ${otherProducer}, which Ottla cannot run. ${ADVICE}`,
+    );
   const lines = [
     ...[...failures].map(([line, reason]) => `Failed: a line of ${service.name}: ${shortened(line)}: ${reason}`),
     ...skippedLines(service, skipped),
     ...notes,
+    ...(otherProducer === undefined
+      ? []
+      : [`Not written: the records of ${otherProducer} in ${service.name}. ${ADVICE}`]),
   ];
   const more = lines.length - MAX_LINES_OF_COMMAND;
   const shown = [

@@ -13,6 +13,8 @@ const PREPARATION = /\/docker\/(configure|ensure)$|\/scripts\/kafka\/setup\.sh$|
 /** These wait for other containers, or prepare their own. */
 const SUCCEEDING =
   /^(ping|nslookup|getent|pg_isready|chmod|chown|chgrp|umask|ulimit|kill|sync|apk|apt|apt-get|yum|dnf|microdnf)$/;
+/** Programs that write records, and that Ottla does not have. */
+export const OTHER_PRODUCER = /\b(kafka-(avro|protobuf|json-schema)-console-producer|(kcat|kafkacat)(?= .*-P\b))/;
 const RANDOM_UUID = 'b3R0bGEtY29tcG9zZS1pZA';
 const NO_TRACE: Trace = {
   server: undefined,
@@ -97,7 +99,9 @@ export async function traceOf(service: Service, words: readonly string[]): Promi
     hasAdminProgram:
       calls.some(({ name }) => ADMIN_PROGRAM.test(name)) ||
       mentions(/^[^#\n]*\b(kafka-(topics|configs|acls)(\.sh)?[\s"']|rpk\s)/m),
-    hasRecords: status !== 'endless' && mentions(/^[^#\n]*\bkafka-console-producer\b/m),
+    hasRecords:
+      status !== 'endless' &&
+      mentions(new RegExp(`^[^#\\n]*(\\bkafka-console-producer\\b|${OTHER_PRODUCER.source})`, 'm')),
     hasSchemas: mentions(/^[^#\n]*\bcurl\s/m) && mentions(/\/subjects\/|^curl PUT \S+\/config$/m),
   };
 }

@@ -1,5 +1,6 @@
 /** Runs the clusters of a compose file in the test kit, so that they need none of the file's links between containers. */
 import { isError } from '../../base/index.ts';
+import type { InitTarget } from '../compose/init-containers.ts';
 import type { ComposeCluster } from '../compose/read-compose.ts';
 import { refuse } from '../container/variables.ts';
 import type { ContentsTarget, Host, RunningBrokers } from '../running.ts';
@@ -36,12 +37,15 @@ async function startClusters(
   async function fill(target: ContentsTarget, { topics, users, compatibility }: ComposeCluster): Promise<void> {
     await testKit.loadContents(target, { sources: [], topics, users, compatibility, isOfCluster: false }, logger);
     if (targets.unshift(target) < composition.clusters.length) return;
-    result = await composition.initialize(
-      targets.map((each) => ({
+    // A stop leaves the script at its next call. The next start runs it again.
+    result = await new Promise((resolve, reject) => {
+      const running = targets.map((each): InitTarget => ({
         schemaRegistry: each.schemaRegistry,
-        runScript: (...call) => testKit.runScript(each, ...call),
-      })),
-    );
+        runScript: (...call) =>
+          host.stopping.isRequested ? new Promise(() => resolve(undefined)) : testKit.runScript(each, ...call),
+      }));
+      composition.initialize(running).then(resolve, reject);
+    });
   }
 
   for (const [at, cluster] of [...composition.clusters.entries()].reverse())

@@ -1,13 +1,9 @@
 /** Makes each command of a script pass through one function, and notes what the script does with its result. */
-import type { Bash } from 'just-bash/browser';
+import { guardArithmetic } from './arithmetic.ts';
 import { programName, SHELL, WRAPPER } from './calls.ts';
-
-type Script = ReturnType<Bash['transform']>['ast'];
-type Statement = Script['statements'][number];
-type Pipeline = Statement['pipelines'][number];
-type Command = Pipeline['commands'][number];
-type Simple = Extract<Command, { type: 'SimpleCommand' }>;
-type Word = Simple['args'][number];
+import { alone, encoded, group, listOf, literal, nameOf, simple, statement, subshell, textOf } from './syntax.ts';
+import type { Command, Part, Pipeline, Script, Simple, Statement, Word } from './syntax.ts';
+import { associativeArraysOf, dependsOnOrder, listsOneOf } from './unordered.ts';
 
 interface Use {
   /** `caller`: it is the status of the function or script. */
@@ -21,6 +17,21 @@ interface Use {
   readonly mayRepeat?: boolean;
   /** The innermost loop that sleeps. */
   readonly wait?: Wait | undefined;
+  /** The nearest pipe or redirection that gives standard input. Undefined if that comes from the caller. */
+  readonly input?: Input | undefined;
+  /** Whether a later `read`, or the next round of a loop, has the same input. */
+  sharesInput?: boolean;
+  /** Whether it is in a loop over an associative array. */
+  readonly isUnordered?: boolean;
+  /** Whether it is in a substitution within arithmetic, which is a script of its own. What follows that is not known. */
+  readonly isInArithmetic?: boolean;
+  /** Whether `sort` reads its output. */
+  readonly isSorted?: boolean;
+}
+
+export interface Input {
+  /** The sites that have led to the program that has read it. */
+  reader?: readonly Site[];
 }
 
 interface Wait {
@@ -49,31 +60,12 @@ const OF_KAFKA = /^(kafka-(?!server-|storage|broker-api|cluster|metadata-)|rpk$)
 const READING = /\s--(list|describe)\b|\b(cluster (info|health)|topic (list|ls|describe))\b/;
 const OF_REGISTRY = /subjects|\/config|schema|registry/i;
 
-const literal = (value: string): Word => ({ type: 'Word', parts: [{ type: 'Literal', value }] });
-const simple = (name: string, ...args: Word[]): Simple => ({
-  type: 'SimpleCommand',
-  name: literal(name),
-  args,
-  assignments: [],
-  redirections: [],
-});
-const alone = (command: Command): Pipeline => ({ type: 'Pipeline', commands: [command], negated: false });
-const listOf = (...pipelines: Pipeline[]): Statement => ({
-  type: 'Statement',
-  pipelines,
-  operators: pipelines.slice(1).map(() => '&&'),
-  background: false,
-});
-const statement = (...commands: Command[]): Statement => listOf(...commands.map(alone));
-
-const group = (...body: Statement[]): Command => ({ type: 'Group', body, redirections: [] });
-const subshell = (...body: Statement[]): Command => ({ type: 'Subshell', body, redirections: [] });
 const STATUS: Word = { type: 'Word', parts: [{ type: 'ParameterExpansion', parameter: '?', operation: null }] };
 
 /** In just-bash, `read` leaves UTF-8 undecoded, and a compound command in a pipe is no subshell, and may get no input. */
 function corrected(command: Command, _: number, all: readonly Command[]): Command {
   if (command.type !== 'SimpleCommand') return all.length > 1 ? subshell(statement(command)) : command;
-  if (command.name === null || textOf(command.name) !== 'read') return command;
+  if (nameOf(command) !== 'read') return command;
   return group(
     statement(command, simple(':')),
     statement(simple('/bin/__decode', STATUS, literal('REPLY'), ...command.args)),
@@ -99,15 +91,9 @@ const outputOf = (command: Simple): Word => {
   };
 };
 
-/** An expansion becomes `$` and the name of its variable. */
-const textOf = ({ parts }: Pick<Word, 'parts'>): string =>
-  parts
-    .map((part) => {
-      if (part.type === 'DoubleQuoted') return textOf(part);
-      if (part.type === 'Glob') return part.pattern;
-      return 'value' in part ? part.value : `$${'parameter' in part ? part.parameter : ''}`;
-    })
-    .join('');
+const byOrder = (line: string): Word => outputOf(simple('/bin/__by_order', literal(encoded(line))));
+
+const withOwnInput = (use: Use): Use => ({ ...use, input: {}, sharesInput: false });
 
 /** The sites of all scripts of one container. */
 export class CallSites {
@@ -116,6 +102,8 @@ export class CallSites {
   readonly functions = new Map<string, Site[]>();
   readonly #exported: string[] = [];
   readonly #definitions = new Map<string, Statement>();
+  readonly #arrays = new Set<string>();
+  #script: Script = { type: 'Script', statements: [] };
   #lines: readonly string[] = [];
   #line = 1;
   #file = '';
@@ -126,11 +114,14 @@ export class CallSites {
   }
 
   /** Changes the script. @param file the value of BASH_SOURCE */
-  rewrite(script: Script, text: string, file: string): Site[] {
+  rewrite(script: Script, text: string, file: string, isInArithmetic = false): Site[] {
     const body: Site[] = [];
     this.#lines = text.split('\n');
     this.#file = file;
-    this.#list(script.statements, { status: 'caller', output: false, body });
+    this.#script = structuredClone(script);
+    for (const name of associativeArraysOf(script)) this.#arrays.add(name);
+    this.#list(script.statements, { status: 'caller', output: isInArithmetic, isInArithmetic, body });
+    guardArithmetic(script, text);
     return body;
   }
 
@@ -156,8 +147,14 @@ export class CallSites {
       for (const [index, pipeline] of pipelines.entries()) {
         const { commands } = pipeline;
         const status = index < operators.length && !isHarmless(pipelines.slice(index + 1)) ? true : ofLast;
-        for (const each of commands)
-          this.#command(each, { ...use, status, output: use.output || each !== commands.at(-1) });
+        for (const [place, each] of commands.entries()) {
+          const reader = commands[place + 1];
+          const own = { ...use, status, output: use.output || reader !== undefined };
+          this.#command(each, {
+            ...(place === 0 ? own : withOwnInput(own)),
+            ...(reader !== undefined && { isSorted: nameOf(reader) === 'sort' }),
+          });
+        }
         pipeline.commands = commands.map(corrected);
         if (pipeline.negated || index < operators.length) pipelines[index] = withoutErrexit(pipeline);
         else if (index > 0) pipelines[index] = alone(group(listOf(pipeline)));
@@ -176,9 +173,11 @@ export class CallSites {
     const targets = command.redirections
       .filter(({ fd, operator }) => (fd ?? 1) === 1 && operator.includes('>'))
       .map(({ target }) => (target.type === 'Word' ? textOf(target) : ''));
-    const use = { ...outer, output: targets.length === 0 ? outer.output : !/^(\/dev\/\w+|2)$/.test(targets[0] ?? '') };
+    const hasInput = command.redirections.some(({ fd, operator }) => (fd ?? 0) === 0 && operator.startsWith('<'));
+    const output = targets.length === 0 ? outer.output : !/^(\/dev\/\w+|2)$/.test(targets[0] ?? '');
+    const use = { ...(hasInput ? withOwnInput(outer) : outer), output };
     const asCondition = { ...use, status: true };
-    this.#substitutions(command.redirections, { ...use, output: true });
+    this.#substitutions(command.redirections, { ...outer, output: true });
     if (command.type === 'SimpleCommand') this.#simple(command, use);
     else if (command.type === 'FunctionDef') {
       const body: Site[] = [];
@@ -202,6 +201,10 @@ export class CallSites {
   #loop(loop: Extract<Command, { type: 'For' | 'CStyleFor' | 'While' | 'Until' }>, outer: Use): void {
     if (loop.type === 'For') this.#substitutions(loop.words, { ...outer, output: true });
     const start = outer.body.length;
+    const isUnordered = loop.type === 'For' && listsOneOf(this.#arrays, loop.words);
+    const isPassedOn = outer.output && outer.isSorted !== true;
+    if (isUnordered && (isPassedOn || dependsOnOrder(loop, this.#script)))
+      loop.words?.push(byOrder(this.#lineAt(this.#line)));
     const condition = 'condition' in loop && Array.isArray(loop.condition) ? loop.condition : [];
     const sleeps = JSON.stringify(loop.body).includes('"value":"sleep"');
     // A value that the loop assigns, other than a count, may be used after it.
@@ -209,7 +212,14 @@ export class CallSites {
     const wait: Wait = { id: this.waits.length, sites: [], canSkip, isOver: false };
     this.waits.push(wait);
     const mayRepeat = outer.mayRepeat === true || (loop.type !== 'For' && !assignmentsIn(condition).includes('"read"'));
-    const use = { ...outer, mayRepeat, loop: outer.loop ?? start, wait: sleeps ? wait : outer.wait };
+    const use = {
+      ...outer,
+      mayRepeat,
+      loop: outer.loop ?? start,
+      wait: sleeps ? wait : outer.wait,
+      sharesInput: true,
+      ...(isUnordered && { isUnordered }),
+    };
     this.#list(condition, { ...use, status: true });
     this.#list(loop.body, { ...use, wait: sleeps ? { ...wait, canSkip: false } : outer.wait });
     wait.sites.push(...outer.body.slice(start));
@@ -219,7 +229,7 @@ export class CallSites {
 
   #simple(command: Simple, use: Use): void {
     const line = this.#lineAt(this.#line);
-    const first = command.name === null ? '' : textOf(command.name);
+    const first = nameOf(command);
     this.#substitutions(command.assignments, { ...use, output: true });
     const onlyPrints = /^(echo|printf)$/.test(first) && !command.args.some((word) => textOf(word) === '-v');
     this.#substitutions([command.name, command.args], { ...use, status: false, output: use.output || !onlyPrints });
@@ -227,9 +237,11 @@ export class CallSites {
       this.#exported.push(...command.args.map(textOf));
       command.name = literal(':');
     }
-    // just-bash closes such an input at once, so that form is refused.
-    if (first === 'exec' && JSON.stringify(command.redirections).includes('"direction":"input"'))
-      command.args = [literal('/bin/__unsupported')];
+    if (/^(read|mapfile|readarray)$/.test(first) && !command.args.some((word) => /^-\w*u/.test(textOf(word))))
+      for (const each of use.body) if (each.input === use.input) each.sharesInput = true;
+    const isOrderHidden = onlyPrints && (!use.output || use.isSorted === true);
+    if (!isOrderHidden && listsOneOf(this.#arrays, [command.assignments, command.args]))
+      command.assignments.unshift({ type: 'Assignment', name: '_', value: byOrder(line), append: false, array: null });
     if (command.name === null || BUILT_IN.has(first) || (first === 'exec' && command.args.length === 0)) return;
     const words = [command.name, ...command.args];
     const site = { ...use, line, name: first.includes('$') ? undefined : first, text: words.map(textOf).join(' ') };
@@ -244,12 +256,12 @@ export class CallSites {
 
   #substitutions(node: unknown, use: Use): void {
     if (typeof node !== 'object' || node === null) return;
-    const part = node as Word['parts'][number];
+    const part = node as Part;
     if (part.type === 'CommandSubstitution' || part.type === 'ProcessSubstitution') {
       // The lines of a substitution are counted from its own start.
       const [lines, line] = [this.#lines, this.#line];
       this.#lines = [this.#lineAt(line)];
-      this.#list(part.body.statements, use);
+      this.#list(part.body.statements, { ...use, isSorted: false });
       [this.#lines, this.#line] = [lines, line];
       // Bash turns `set -e` off in there. `$(<file)` must stay as it is.
       if (part.type === 'CommandSubstitution' && JSON.stringify(part.body).includes('"name":{'))
@@ -280,12 +292,7 @@ function endsInTest(body: readonly Statement[]): boolean {
 const isHarmless = (pipelines: Statement['pipelines']): boolean =>
   pipelines
     .flatMap(({ commands }) => commands)
-    .every(
-      (each) =>
-        each.type === 'SimpleCommand' &&
-        each.redirections.length === 0 &&
-        /^(true|:)$/.test(textOf(each.name ?? literal(''))),
-    );
+    .every((each) => each.redirections.length === 0 && /^(true|:)$/.test(nameOf(each)));
 
 function assignmentsIn(node: object): string {
   const found: unknown[] = [];

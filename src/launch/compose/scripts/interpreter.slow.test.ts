@@ -161,7 +161,7 @@ retry() { local i; for i in 1 2; do "$@" && return; done; return 1; }`;
 const CORRECTED = [
   'set -e; check || create no; ! check; check && create yes; n=2; check; create never',
   'set -e; x=$(false; echo a); create $x; kafka-topics fail || false; create never',
-  'export -f create; echo a b | xargs -n1 -P2 bash -euo pipefail -c \'create "$0"\'',
+  'export -f create; echo a b | xargs -n1 -P1 bash -euo pipefail -c \'create "$0"\'',
   `printf '"a b" c\\n d e\\n' | xargs -I{} kafka-topics {}; echo "'x y' z" | xargs -L 1 kafka-topics; : | xargs kafka-topics none`,
   'while read -r t <&3; do echo "$t ö" | kafka-console-producer; done 3< topics.txt',
   'file=$(mktemp); seq 2 > "$file"; [ -x /bin/cat ] && kafka-console-producer < "$file"; rm "$file"',
@@ -169,6 +169,15 @@ const CORRECTED = [
   'set -e; while read -r t rest; do [ "$t" = orders ] && create $t; done < topics.txt; create last',
   'seq 2 | if true; then kafka-console-producer; fi',
   'status() { create $?; }; false; status; false; create $(echo $?); exec kafka-topics a; create never',
+  'exec 3< <(seq 2); while read -u 3 t; do create $t; done',
+  "kafka-topics $(printf '%s\\n' b A a_b a.b B a-b | sort) $(printf '%s\\n' b A b | sort -ru) $(seq 8 11 | sort -rn)",
+  'kafka-topics $((10 << 30)) $((2 ** 40 / n)) $((-7 % 4 | 8)) $((n > 0 ? n++ : 0)) $(($n * 2)) $((n *= 3)) $((~n >> 1))',
+  "x=1+2; kafka-topics $(($x * 3)); for ((i = 0; i < 2; i++)); do create $i; done; eval 'create $((-n - 1))'",
+  'set -u; s=08; kafka-topics $((10#$s + ${#A[@]})) $(($(seq 3 | wc -l) * ${X:-7})) $(($(date +%s%N) / 1000000 > 0))',
+  'kafka-topics 9223372036854775807; let n=n*2; create $n',
+  'while read -r t rest; do bash -c \'kafka-topics "$@"\' sh "$t" $(grep -c a topics.txt) $(jq -n 1) <<< x; done < topics.txt',
+  'send() { kafka-console-producer; }; for t in a b; do echo $t | send; done; { read -r t; cat | send; } < topics.txt',
+  'declare -A m=([b]=1 [a]=2); echo "${!m[@]}" >&2; for t in $(printf "%s\\n" "${!m[@]}" | sort); do create $t ${#m[@]}; done',
 ];
 
 (process.platform === 'linux' ? describe : describe.skip)('the calls are those of bash', () => {
@@ -235,6 +244,36 @@ test.each([
   'until [ -f /tmp/flag ]; do sleep 1; done; kafka-topics a',
   'for x in; kafka-topics a',
   'f() { f; }; f; kafka-topics a',
+  ...[
+    '2 ** 53 + 1',
+    '9223372036854775807',
+    '(2 ** 60 + 1) % 10',
+    '1 << 62',
+    '5000000000 | 1',
+    '$max - 1',
+    '2 ** 64',
+  ].map((term) => `max=9223372036854775807; kafka-topics $((${term}))`),
+  '((n = 1024 ** 6)) 2>/dev/null; kafka-topics $n',
+  'kafka-topics $(($(nproc) * 2))',
+  'let n=2**60+1; kafka-topics $n',
+  'n=9223372036854775807; let n=n-1; kafka-topics $n',
+  'kafka-topics $(expr 9223372036854775807 - 1)',
+  'printf "%d\\n" 9223372036854775807 | kafka-console-producer',
+  'while read t; do kafka-console-producer; done < topics.txt',
+  'seq 3 | while read t; do kafka-topics "$(cat)"; done',
+  'rest() { grep -q x; }; seq 3 | while read t; do rest; kafka-topics $t; done',
+  '{ cat >/dev/null; read t; kafka-topics $t; } < topics.txt',
+  '{ cat >/dev/null; kafka-console-producer; } < topics.txt',
+  'kafka-topics $(printf "1 b\\n2 A\\n3 a\\n" | sort -k2)',
+  `kafka-topics $(echo '["a","B"]' | jq -r 'sort[]')`,
+  ...[
+    'kafka-topics "${!m[@]}"',
+    'all=("${m[@]}"); kafka-topics ${all[0]}',
+    'for t in "${!m[@]}"; do kafka-topics $t; break; done',
+    'for t in "${!m[@]}"; do ((i++)); kafka-topics $t $i; done',
+    'for t in "${!m[@]}"; do all+=",$t"; done; kafka-topics $all',
+    'for t in "${!m[@]}"; do echo $t; done | kafka-console-producer',
+  ].map((script) => `declare -A m=([b]=1 [a]=2); ${script}`),
 ])('a script is refused before it acts on what is unknown: %s', async (script) => {
   expect(await inOttla(script)).toMatchObject({ calls: '', refusal: { line: expect.any(String) } });
 });
@@ -246,6 +285,14 @@ test.each([
   'until python3 ready.py; do sleep 1; done; kafka-topics a',
 ])('a result that changes no later call is only named: %s', async (script) => {
   expect(await inOttla(script)).toMatchObject({ calls: 'a\n', skipped: [script] });
+});
+
+test('a loop over an associative array runs if each round stands alone', async () => {
+  const loop = (body: string): ReturnType<typeof inOttla> =>
+    inOttla(`declare -A m; m[b]=1; m[a]=2; for t in "\${!m[@]}"; do ${body}; n=$((n + 1)); done; echo $n`);
+  expect(await loop('kafka-topics $t ${m[$t]}')).toMatchObject({ calls: 'a|2\nb|1\n', status: 0 });
+  expect(await loop('echo x | kafka-console-producer --topic $t')).toMatchObject({ calls: 'x\nx\n', status: 0 });
+  expect((await loop('echo $t | kafka-console-producer --topic one')).refusal?.reason).toContain('associative array');
 });
 
 test('a script changes no file of the host', async () => {

@@ -4,10 +4,13 @@ import { posix } from 'node:path';
 import { Bash, defineCommand, type ExecResult, type InMemoryFs, type ResolvedCommandContext } from 'just-bash/browser';
 import { shellWord } from '../../../base/index.ts';
 import { workingFolderOf, type Service } from '../service.ts';
-import { BUILT_IN, CallSites, type Site } from './call-sites.ts';
+import { hasRoundedNumber } from './arithmetic.ts';
+import { BUILT_IN, CallSites, type Input, type Site } from './call-sites.ts';
 import { programName, SHELL, UNKNOWN, WRAPPER, type Outcome, type Programs } from './calls.ts';
 import { containerFiles } from './container-files.ts';
-import { correctedOutput, respelled, UNSUPPORTED, UTILITIES, xargsCommands } from './utilities.ts';
+import { decoded } from './syntax.ts';
+import { BY_ORDER } from './unordered.ts';
+import { correctedOutput, readsInput, respelled, UNSUPPORTED, UTILITIES, xargsCommands } from './utilities.ts';
 
 /** What a program gets from its caller. */
 interface Process {
@@ -27,6 +30,7 @@ const WRAPPER_ARGUMENT = /^(-|\d+(\.\d+)?[smh]?$|(KILL|TERM)$|\w+:\/\/|\w+=)/;
 const HEALTH_PAGE = /^\/?$|health|ready|live|status|ping/i;
 /** UTF-8 that was read as Latin-1, as just-bash does when it fills an array. */
 const UNDECODED = /[\xc2-\xc5\xce-\xd1][\x80-\xbf]|[\xe0-\xf4][\x80-\xbf]{2}/;
+const TOO_LARGE = 'calculates with a number that is too large for the interpreter';
 const SUCCESS: ExecResult = { stdout: '', stderr: '', exitCode: 0 };
 
 /**
@@ -51,6 +55,9 @@ class Container {
   readonly #end = new AbortController();
   readonly #skipped = new Set<string>();
   readonly #scripts = new Set<string>();
+  readonly #input: Input = {};
+  /** The calls that have written records in a loop over an associative array. */
+  readonly #unordered = new Set<string>();
   /** The site of the latest call, after those that have led to it. */
   #stack: readonly Site[] = [];
   #isStrict = false;
@@ -78,8 +85,7 @@ class Container {
     return { status: exitCode, ...this.#outcome, skipped: [...this.#skipped], scripts: [...this.#scripts] };
   }
 
-  #stop(status: Outcome['status'], reason?: string): ExecResult {
-    const line = this.#stack.at(-1)?.line ?? this.#line;
+  #stop(status: Outcome['status'], reason?: string, line = this.#stack.at(-1)?.line ?? this.#line): ExecResult {
     this.#outcome ??= { status, refusal: reason === undefined ? undefined : { line, reason } };
     this.#end.abort();
     return SUCCESS;
@@ -105,9 +111,26 @@ class Container {
     if (isUsed && wait?.isOver !== true && !this.#programs.isRehearsal) {
       // A redirection has no site of its own, and can feed the latest one.
       const hasChange = what === 'file' && (site === undefined || this.#sites.mayChange(site));
-      this.#stop(undefined, hasChange || this.#hasChangeAhead(true) ? reason : undefined);
+      const isInArithmetic = this.#stack.some((each) => each.isInArithmetic);
+      this.#stop(undefined, hasChange || isInArithmetic || this.#hasChangeAhead(true) ? reason : undefined);
     }
     return { ...SUCCESS, stdout: UNKNOWN };
+  }
+
+  /** A program of just-bash does not use up its input, so the script stops where another would read the same again. */
+  #take(bytes: string): Buffer {
+    const sites = this.#stack.slice(
+      Math.max(
+        this.#stack.findLastIndex(({ input }) => input !== undefined),
+        0,
+      ),
+    );
+    const input = sites[0]?.input ?? this.#input;
+    if (bytes !== '') input.reader ??= sites;
+    const isShared = sites.some((site, at) => site.sharesInput === true || site !== input.reader?.[at]);
+    if (bytes !== '' && isShared && !this.#programs.isRehearsal)
+      this.#stop(undefined, 'shares its standard input with `read`, a loop or another program, which Ottla cannot run');
+    return Buffer.from(bytes, 'latin1');
   }
 
   async #read(path: string, cwd: string): Promise<string | undefined> {
@@ -138,10 +161,18 @@ class Container {
       if (!text.startsWith('#!') && file.includes('/docker/') && !this.#service.mounts.has(file)) continue;
       return this.#startShell([...(/^#!.*sh\b(.*)/.exec(text)?.[1]?.match(/\S+/g) ?? []), file, ...args], process);
     }
-    const input = (): Buffer => Buffer.from(process.stdin(), 'latin1');
-    const passed = [...args, /^(kafka-console-producer|rpk)$/.test(name) ? input().toString() : ''].join();
-    if (!this.#programs.isRehearsal && UNDECODED.test(passed))
-      return this.#stop(undefined, 'has garbled letters outside ASCII');
+    const writesRecords = /^(kafka-console-producer|rpk .*\bproduce)\b/.test([name, ...args].join(' '));
+    const input = (): Buffer => this.#take(process.stdin());
+    const passed = [...args, writesRecords ? input().toString() : ''].join();
+    if (!this.#programs.isRehearsal) {
+      if (UNDECODED.test(passed)) this.#stop(undefined, 'has garbled letters outside ASCII');
+      if (hasRoundedNumber(args.join(' '))) this.#stop(undefined, TOO_LARGE);
+      if (writesRecords && this.#stack.some(({ isUnordered }) => isUnordered)) {
+        if (this.#unordered.has(args.join())) this.#stop(undefined, BY_ORDER);
+        this.#unordered.add(args.join());
+      }
+    }
+    if (this.#end.signal.aborted) return SUCCESS;
     const answer = await this.#programs.run({
       ...{ name, path, args, environment: process.env },
       input,
@@ -184,7 +215,8 @@ class Container {
       .filter((word) => word.length > 1);
     const start = options.length === 0 ? '' : `set ${options.join(' ')}; `;
     if (flags.some((word) => /^-\w*c/.test(word))) return this.#shell(start + first, rest, process);
-    if (count < 0) return this.#shell(start + Buffer.from(process.stdin(), 'latin1').toString(), [], process);
+    if (count < 0)
+      return this.#shell(start + this.#take(process.stdin()).toString(), [], { ...process, stdin: () => '' });
     const text = await this.#read(first, process.cwd);
     return text === undefined || text.includes(UNKNOWN)
       ? this.#start([first, ...rest], process)
@@ -203,7 +235,7 @@ class Container {
   }
 
   async #xargs(args: readonly string[], process: Process): Promise<ExecResult> {
-    const commands = xargsCommands(args, Buffer.from(process.stdin(), 'latin1').toString());
+    const commands = xargsCommands(args, this.#take(process.stdin()).toString());
     if (commands === undefined) return this.#unknown('file', 'has a form of xargs that Ottla lacks');
     const all = { ...SUCCESS };
     const stack = this.#stack;
@@ -259,11 +291,15 @@ class Container {
     const bash = this.#newBash(process, this.#stack);
     const prelude = bash.transform(PRELUDE).ast.statements;
     const { exported } = this.#sites;
+    let hasBegun = false;
     this.#scripts.add(text);
     bash.registerTransformPlugin({
       name: 'sites',
       transform: ({ ast }) => {
-        if (hasSites) this.#sites.rewrite(ast, text, file);
+        const inner = ast.statements.map(({ sourceText }) => sourceText).join('\n');
+        if (hasBegun) this.#sites.rewrite(ast, inner, file, true);
+        else if (hasSites) this.#sites.rewrite(ast, text, file);
+        hasBegun = true;
         return { ast: { ...ast, statements: [...prelude, ...exported, ...ast.statements] } };
       },
     });
@@ -326,7 +362,8 @@ class Container {
         }
         return { ...SUCCESS, exitCode: Number(status) };
       },
-      __unsupported: () => this.#stop(undefined, 'has a form that Ottla cannot run'),
+      __too_large: ([line = '']) => this.#stop(undefined, TOO_LARGE, decoded(line)),
+      __by_order: ([line = '']) => this.#stop(undefined, BY_ORDER, decoded(line)),
       __has_waited: ([id]) => {
         const wait = this.#sites.waits[Number(id)];
         const exitCode = Number(wait?.isOver !== true);
@@ -366,6 +403,7 @@ class Container {
   async #utility(name: string, args: readonly string[], context: ResolvedCommandContext): Promise<ExecResult> {
     // That keeps a container running.
     if (name === 'tail' && args.some((word) => /^-[fF]/.test(word))) return this.#stop(0);
+    if (bytesOf(context) !== '' && (await readsInput(name, args))) this.#take(bytesOf(context));
     this.#ignoresFiles =
       /^(rm|mkdir|touch)$/.test(name) || (name === 'sed' && args.some((word) => word.startsWith('-i')));
     const result = (await context.origCommand?.(respelled(name, args))) ?? SUCCESS;
@@ -409,4 +447,4 @@ class Container {
 const bytesOf = ({ stdin }: ResolvedCommandContext): string => stdin as unknown as string;
 
 const isUtility = (path: string): boolean =>
-  [...UTILITIES, 'curl', '__unsupported'].includes(path.replace(/^(\/usr)?\/bin\//, ''));
+  [...UTILITIES, 'curl', '__too_large'].includes(path.replace(/^(\/usr)?\/bin\//, ''));

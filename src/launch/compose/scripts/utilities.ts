@@ -1,6 +1,8 @@
 /** The programs that just-bash has, and the forms of them in which it differs from bash and the GNU tools. */
 import { parseArgs } from 'node:util';
-import type { CommandName } from 'just-bash/browser';
+import { Bash, type CommandName } from 'just-bash/browser';
+import { shellWord } from '../../../base/index.ts';
+import { BUILT_IN } from './call-sites.ts';
 
 export const UTILITIES =
   `echo printf cat ls mkdir mktemp rmdir touch rm cp mv ln pwd readlink head tail wc grep fgrep egrep sed awk
@@ -36,6 +38,35 @@ export function respelled(name: string, args: readonly string[]): string[] {
   });
 }
 
+const answers = new Map<string, boolean>();
+
+/** Whether the program reads standard input. just-bash tells that only of a descriptor, so it runs once more, without any files. */
+export async function readsInput(name: string, args: readonly string[]): Promise<boolean> {
+  if (name === 'curl') return args.some((word) => /@(-|\/dev\/stdin)$/.test(word));
+  if (BUILT_IN.has(name)) return false;
+  const script = `{ ${[name, ...args].map(shellWord).join(' ')} <&3; read -u 3; } 3<<<x`;
+  if (!answers.has(script))
+    answers.set(script, (await new Bash({ commands: [name as CommandName] }).exec(script)).exitCode !== 0);
+  return answers.get(script) === true;
+}
+
+/** just-bash sorts as a dictionary does, and the images by bytes. */
+function sortsAsBytes(text: string): boolean {
+  const characters = [...new Set(text)].sort();
+  return characters.every((each, at) => at === 0 || each.localeCompare(characters[at - 1] ?? '') > 0);
+}
+
+function sorted(args: readonly string[], output: string): string | undefined {
+  const flags = args.filter((word) => /^-./.test(word)).join(' ');
+  if (/^(-[ru]+ ?)*$/.test(flags)) {
+    const lines = output.split('\n').slice(0, -1);
+    lines.sort((a, b) => Buffer.compare(Buffer.from(a), Buffer.from(b)));
+    return (flags.includes('r') ? lines.reverse() : lines).map((line) => `${line}\n`).join('');
+  }
+  const separator = /(?:^| )-\w*?t ?(.)/.exec(args.join(' '))?.[1] ?? '\n';
+  return !/-\w*o/.test(flags) && sortsAsBytes(output.replaceAll(separator, '').replace(/\s/g, '')) ? output : undefined;
+}
+
 /** The output of the GNU tool, from that of just-bash. Undefined for a form that just-bash misreads. */
 export async function correctedOutput(
   name: string,
@@ -44,6 +75,11 @@ export async function correctedOutput(
   inputOf: (files: readonly string[]) => Promise<string>,
 ): Promise<string | undefined> {
   if (name === 'sed' && args.some((word) => /\\[ULul]/.test(word))) return undefined;
+  if (name === 'sort') return sorted(args, output);
+  if (name === 'jq' && /\b(sort|unique|group_by)/.test(args.join()) && !sortsAsBytes(output.replace(/[^\w.-]/g, '')))
+    return undefined;
+  if (name === 'expr' && /\d{16}/.test([...args, output].join())) return undefined;
+  if (name === 'printf' && args.some((word) => /^-?\d{16,}$/.test(word) && !output.includes(word))) return undefined;
   if (name === 'printf' && args.some((word) => word.includes('%q'))) return output.replaceAll('\\=', '=');
   if (name !== 'cut') return output;
   const text = { type: 'string' } as const;
