@@ -4,7 +4,7 @@ import { readComposePlan } from './compose-plan.ts';
 import { openImage } from './container/image-start.ts';
 import { finishStart } from './ending/finish-start.ts';
 import type { LaunchOptions } from './plan/start-options.ts';
-import { readStartPlan, type StartPlan } from './start-plan.ts';
+import { prepareStart, readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
 import { exitWith, isUserError } from './process/print-error.ts';
 import { Stopping } from './process/stopping.ts';
@@ -46,6 +46,7 @@ export async function launch(
       ? readStartPlan(options, input)
       : readComposePlan(compose, options, input));
     if (options.check === true) return;
+    prepareStart(plan, logger);
     const environment = {
       fs: plan.fs,
       clock: systemClock,

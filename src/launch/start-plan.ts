@@ -1,7 +1,14 @@
 /** The planner of every start. A front end only translates its spelling into `StartOptions`. */
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { copyTree, diskFileSystem, MemoryFileSystem, systemClock, type FileSystem } from '../base/index.ts';
+import {
+  copyTree,
+  diskFileSystem,
+  MemoryFileSystem,
+  systemClock,
+  type FileSystem,
+  type Logger,
+} from '../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../broker/index.ts';
 import { mergeProperties } from '../config/index.ts';
 import { canonicalHostName } from '../adapters/network/index.ts';
@@ -10,7 +17,7 @@ import { clusterFolderNotes, type ImageStart } from './container/image-start.ts'
 import { readClusterConfigs, type ClusterConfigs } from './plan/cluster-configs.ts';
 import { refuseDynamicQuorum } from './plan/dynamic-quorum.ts';
 import { isAccessible, newClusterFolders, refuseUnusableFolders } from './plan/folders.ts';
-import { openClusterFolder } from './plan/open-cluster-folder.ts';
+import { prepareClusterFolder, readClusterFolder } from './plan/cluster-folder.ts';
 import { clusterNodes, singleNode, type Plan } from './plan/plan.ts';
 import { checkPreloadedFolder } from './plan/preloaded-folder.ts';
 import { refuseBusyPorts, refuseControllers } from './plan/refusals.ts';
@@ -56,9 +63,17 @@ export interface StartInput extends PlanInput {
 export const completeOptions = (given: LaunchOptions, input: PlanInput): LaunchOptions =>
   withImpliedOptions(withOptionsOfRun(given), input);
 
-/** Logs the warnings, and prepares the folders. Rejects with an error whose message is meant for the user. */
+/** Logs the warnings, and changes nothing. Rejects with an error whose message is meant for the user. */
 export async function readStartPlan(given: LaunchOptions, input: StartInput): Promise<StartPlan> {
   return { ...(await planNodes(completeOptions(given, input), input)), contents: input.contents };
+}
+
+/** Writes what the nodes need before they start: the keys of `--secure`, and the folder of `--brokers`. Throws as the planner does. */
+export function prepareStart({ secure, options, folders: [folder], fs, isInMemory }: StartPlan, logger: Logger): void {
+  secure?.write();
+  const { brokers: count } = options;
+  if (count !== undefined && folder !== undefined && !isInMemory)
+    prepareClusterFolder(fs, folder, { count, logger, flag: wordsOf(options)('--brokers') });
 }
 
 async function planNodes(options: LaunchOptions, input: StartInput): Promise<StartPlan> {
@@ -101,7 +116,7 @@ async function planNode(options: LaunchOptions, input: StartInput, fs: FileSyste
   const ofSecurity = (secure ?? input.security)?.properties;
   const ofTest = options.isTest !== true ? new Map() : testDefaults(options);
   const defaults = mergeProperties(ofTest, ofSecurity ?? new Map());
-  await container?.chooseStore(defaults);
+  await container?.chooseStore(defaults, () => secure?.write());
   const read = (machine: string): StartSettings =>
     container?.readSettings(defaults, machine) ?? readStartSettings(options, variables, defaults, machine);
   let settings = read(hostname());
@@ -152,13 +167,13 @@ async function planCluster(
   const folders =
     path === undefined
       ? newClusterFolders(undefined, options.brokers)
-      : openClusterFolder(fs, path, {
+      : readClusterFolder(
+          fs,
+          path,
+          { count: options.brokers, logger, flag: wordsOf(options)('--brokers') },
           settings,
-          count: options.brokers,
-          metadataFolder: given.get('metadata.log.dir'),
-          logger,
-          flag: wordsOf(options)('--brokers'),
-        });
+          given.get('metadata.log.dir'),
+        );
   return {
     ...(options.isTest !== true
       ? clusterNodes(common, folders, layout.controller)

@@ -5,7 +5,7 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { openSecureFolder } from '../../src/launch/plan/secure-folder.ts';
+import { readSecureFolder } from '../../src/launch/plan/secure-folder.ts';
 import { broker } from '../support/broker.ts';
 
 let folder: string;
@@ -20,7 +20,8 @@ interface RegistrySettings {
 }
 
 test('reach the schema registry with TLS and a password', async () => {
-  const secure = await openSecureFolder(folder, undefined);
+  const secure = await readSecureFolder(folder, undefined);
+  secure.write();
   const config = { ...Object.fromEntries(secure.properties), listeners: 'SASL_SSL://127.0.0.1:0' };
   const { bootstrapServers, schemaRegistryUrl } = await broker({ config, schemaRegistry: true });
   expect(secure.describe(bootstrapServers, schemaRegistryUrl)).toContain(`-u admin ${schemaRegistryUrl}/subjects`);
@@ -42,7 +43,8 @@ test('reach the schema registry with TLS and a password', async () => {
 });
 
 test('leave out the schema registry if there is none', async () => {
-  const secure = await openSecureFolder(folder, undefined);
+  const secure = await readSecureFolder(folder, undefined);
+  secure.write();
   expect(secure.describe('localhost:9092', undefined)).not.toContain('registry');
   for (const name of ['client.properties', 'client.py'])
     expect(readFileSync(join(folder, name), 'utf8')).not.toContain('registry');

@@ -422,6 +422,7 @@ describe('init commands', () => {
     ],
     ['if [ $$(uname) = 1 ]; then exit; fi', 'Not run: a line of init: if [ $(uname) = 1 ]'],
     ['until [ -f /flag ]; do sleep 1; done', 'Stopped: the command of init'],
+    ['echo a | kcat -b kafka:9092 -t a -P', 'Not written: the records of kcat in init. Put its'],
     ['exit 3', 'Failed: the command of init ended with code 3'],
   ])('name the line %s', async (line, expected) => {
     const services = { kafka: kafka(), init: init(`${CREATE} --bootstrap-server kafka:9092\n${line}`) };
@@ -439,6 +440,10 @@ describe('init commands', () => {
     [
       'kafka-topics --list --bootstrap-server kafka:9092; exit 3',
       /init: another service waits for its success, .* code 3/,
+    ],
+    [
+      'echo 1 | kafka-avro-console-producer --bootstrap-server kafka:9092 --topic a',
+      /init: another service waits for the records that it writes with kafka-avro-console-producer.*--contents/,
     ],
   ])('fail the start: %s', async (script, message) => {
     const app = { depends_on: { init: { condition: 'service_completed_successfully' } } };

@@ -142,14 +142,17 @@ export class ImageStart {
   /**
    * Lets later calls of `readSettings` return a voter with its own etcd, if that is its default. A voter with a new folder waits here
    * for the others. Rejects with an error whose message is meant for the user.
+   * @param writeKeys runs before that, because the voters may talk over TLS
    */
-  async chooseStore(defaults: Properties): Promise<void> {
+  async chooseStore(defaults: Properties, writeKeys: () => void): Promise<void> {
     const { store } = controllerStoreConfigs;
     if (!this.contents.isOfCluster) return;
     if (this.#given.get(store)?.trim() || this.#options.memory === true || !this.#container.hasFile(ETCD)) return;
     const { voter } = this.readSettings(defaults);
     const environment = { fs: diskFileSystem, clock: systemClock, random: systemRandom, logger: this.#logger };
-    if (voter !== undefined && (await managesEtcdByDefault(voter, environment))) this.#chosen.set(store, 'managed');
+    if (voter === undefined) return;
+    writeKeys();
+    if (await managesEtcdByDefault(voter, environment)) this.#chosen.set(store, 'managed');
   }
 
   /** Throws UnusableConfigError. */

@@ -5,7 +5,7 @@ import { openLog } from '../process/open-log.ts';
 import { errorLines, isUserError } from '../process/print-error.ts';
 import { runControlled } from '../runners/controlled.ts';
 import type { Host, TestKit } from '../running.ts';
-import { readStartPlan, type StartPlan } from '../start-plan.ts';
+import { prepareStart, readStartPlan, type StartPlan } from '../start-plan.ts';
 
 export interface Requested {
   readonly flags: readonly string[];
@@ -111,6 +111,7 @@ export async function runRequested(requested: Requested): Promise<boolean> {
       contents: await testKit.readContents(options),
     });
     if (!planCanShare(plan)) return true;
+    prepareStart(plan, logger);
     const host: Host = {
       environment: { fs: plan.fs, clock: systemClock, random: systemRandom, ...forBroker },
       logger,

@@ -33,21 +33,33 @@ const SERVICE_FOLDER = /\.data$/;
 const META_PROPERTIES = 'meta.properties';
 
 /**
+ * Finds the folders of a cluster in `folder`, and changes nothing. The data of a single node count as those of the first broker.
+ * @throws FileError or LogDirectoryError
+ */
+export function findClusterFolders(fs: FileSystem, folder: string, count: number): ClusterFolders {
+  refuseParentOfVoters(fs, folder);
+  for (const path of pathsOf(newClusterFolders(folder, count))) refuseFile(fs, path);
+  const adopts = isSingleNode(fs, folder);
+  if (adopts && agreedVoters(fs, folder).length > 0)
+    throw new LogDirectoryError(folder, `${folder} belongs to one of several voters: start it without --brokers`);
+  // Any broker shows the ids, also if the folder of the first one was lost.
+  const [known = join(folder, brokerFolder(1))] = adopts ? [] : nodeFoldersIn(fs, folder).brokers;
+  const identity = identityOf(fs, adopts ? folder : known);
+  const firstId = identity === undefined ? 1 : identity.nodeId - Number(/\d+$/.exec(known)?.[0]) + 1;
+  const clusterId = identity?.clusterId ?? identityOf(fs, join(folder, CONTROLLER))?.clusterId;
+  return { ...newClusterFolders(folder, count, firstId), clusterId };
+}
+
+/**
  * Finds or creates the folders of a cluster in `folder`. If it contains the data of a single node, they become those of the first
  * broker, and the metadata log becomes that of the controller.
  * @throws FileError, or LogDirectoryError if a broker uses the folder
  */
 export function clusterFolders(fs: FileSystem, folder: string, count: number): ClusterFolders {
-  refuseParentOfVoters(fs, folder);
+  const folders = findClusterFolders(fs, folder, count);
   makeDataFolder(fs, folder);
   if (isSingleNode(fs, folder)) adoptSingleNode(fs, folder);
-  for (const path of pathsOf(newClusterFolders(folder, count))) refuseFile(fs, path);
-  // Any broker shows the ids, also if the folder of the first one was lost.
-  const [known = join(folder, brokerFolder(1))] = nodeFoldersIn(fs, folder).brokers;
-  const identity = identityOf(fs, known);
-  const firstId = identity === undefined ? 1 : identity.nodeId - Number(/\d+$/.exec(known)?.[0]) + 1;
-  const clusterId = identity?.clusterId ?? identityOf(fs, join(folder, CONTROLLER))?.clusterId;
-  return { ...newClusterFolders(folder, count, firstId), clusterId };
+  return folders;
 }
 
 /** Only names the folders. @param folder undefined for data in memory */
@@ -213,8 +225,6 @@ export function refuseSeparateMetadata(fs: FileSystem, folder: string, metadataF
 
 /** Uses only renames, and moves `meta.properties` last. After a crash in between, the next start completes the move. */
 function adoptSingleNode(fs: FileSystem, folder: string): void {
-  if (agreedVoters(fs, folder).length > 0)
-    throw new LogDirectoryError(folder, `${folder} belongs to one of several voters: start it without --brokers`);
   const lock = lockFolder(fs, folder);
   try {
     const [controller, first] = [join(folder, CONTROLLER), join(folder, brokerFolder(1))];

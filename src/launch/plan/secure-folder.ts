@@ -27,6 +27,8 @@ const PLAIN = 'listener.name.sasl_ssl.plain.sasl.jaas.config';
 export interface SecureFolder {
   /** Configs of the broker. */
   readonly properties: Properties;
+  /** Stores new keys, which only the owner can read. Throws UnusableConfigError or FileError. */
+  write(): void;
   /**
    * Writes the settings of clients, and returns lines that explain them.
    * @param registryUrl undefined without a schema registry
@@ -47,7 +49,7 @@ export async function secureFolder({ secure, acls, host }: StartOptions): Promis
     const message = '--acls needs --secure, because clients without a password are all the same user';
     throw new UnusableConfigError([{ name: '--acls', message }]);
   }
-  const folder = await openSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
+  const folder = await readSecureFolder(secure === true ? DEFAULT_SECURE_FOLDER : secure, host);
   if (acls !== true) return folder;
   // The super users of the folder's own file stay.
   return { ...folder, properties: new Map([...WITH_ACLS, ...folder.properties]) };
@@ -74,13 +76,12 @@ export function refuseUndoneSecurity(settings: NodeSettings, options: StartOptio
   throw new UnusableConfigError([{ name: 'listeners', message }]);
 }
 
-/** Opens the folder, or creates it with new keys and a new password. Only the owner can read its files. */
-export async function openSecureFolder(path: string, host: string | undefined): Promise<SecureFolder> {
+/** Reads the folder, or makes new keys and a new password in memory. */
+export async function readSecureFolder(path: string, host: string | undefined): Promise<SecureFolder> {
   const folder = resolve(path);
   const file = `${folder}/${BROKER_FILE}`;
-  if (diskFileSystem.info(file) === undefined) await create(folder, host);
-  ignoreInGit(folder);
-  const read = readPropertiesFile(diskFileSystem.readFile(file));
+  let unwritten = diskFileSystem.info(file) === undefined ? await newFiles(folder, host) : undefined;
+  const read = readPropertiesFile(unwritten ? Buffer.from(unwritten[BROKER_FILE]) : diskFileSystem.readFile(file));
   if (read === undefined) throw new UnusableConfigError([{ name: '--secure', message: `${file} is not a text file` }]);
   const properties = new Map(read.properties);
   const { readJaas } = await import('../../security/authentication/index.ts');
@@ -88,6 +89,15 @@ export async function openSecureFolder(path: string, host: string | undefined): 
   const password = typeof jaas === 'string' ? undefined : jaas.options.get(`user_${USER}`);
   return {
     properties,
+    write() {
+      if (unwritten !== undefined) {
+        // Another start may have been faster.
+        refuseUsedFolder(folder);
+        writePrivateFiles(folder, unwritten);
+        unwritten = undefined;
+      }
+      ignoreInGit(folder);
+    },
     describe: (bootstrapServers, registryUrl, clients = 'Clients') => {
       if (password === undefined) return `${clients} need TLS and a password`;
       const options = { folder, bootstrapServers, registryUrl, password };
@@ -119,12 +129,19 @@ function ignoreInGit(folder: string): void {
   if (missing.length > 0) writePrivateFiles(folder, { '.gitignore': [before.trimEnd(), ...missing, ''].join('\n') });
 }
 
-async function create(folder: string, host: string | undefined): Promise<void> {
+function refuseUsedFolder(folder: string): void {
   const existing = FILES.find((name) => diskFileSystem.info(`${folder}/${name}`) !== undefined);
   if (existing !== undefined) {
     const message = `--secure would overwrite ${folder}/${existing}: name another folder, or remove the file`;
     throw new UnusableConfigError([{ name: '--secure', message }]);
   }
+}
+
+async function newFiles(
+  folder: string,
+  host: string | undefined,
+): Promise<Record<'ca.pem' | 'broker.pem' | typeof BROKER_FILE, string>> {
+  refuseUsedFolder(folder);
   const { newSecurity } = await import('../../security/authentication/index.ts');
   const password = systemRandom.bytes(18).toString('base64url');
   const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);
@@ -139,11 +156,11 @@ async function create(folder: string, host: string | undefined): Promise<void> {
     ['ssl.keystore.location', `${folder}/broker.pem`],
     ['ssl.truststore.location', `${folder}/ca.pem`],
   ];
-  writePrivateFiles(folder, {
+  return {
     'ca.pem': authority.certificatePem,
     'broker.pem': server.keyPem + server.certificatePem,
     [BROKER_FILE]: propertiesText(settings),
-  });
+  };
 }
 
 interface ClientOptions {

@@ -1,7 +1,14 @@
 /** Translates the options of `startBroker` and `startCluster` for the planner, which names them in its messages. */
 import * as v from 'valibot';
 import { MAX_PORT, silentLogger } from '../../base/index.ts';
-import { MAX_BROKERS, MAX_CONTROLLERS, readStartPlan, surroundingRun, type LaunchOptions } from '../../launch/index.ts';
+import {
+  MAX_BROKERS,
+  MAX_CONTROLLERS,
+  prepareStart,
+  readStartPlan,
+  surroundingRun,
+  type LaunchOptions,
+} from '../../launch/index.ts';
 import { imitationConfigs } from '../../server/index.ts';
 import {
   about,
@@ -89,12 +96,14 @@ async function settingsOf(options: TestClusterOptions, schema: Schema, defaultBr
   const contents = await readAllContents([...files, Object.fromEntries(stated)]);
   const { properties, credentials } = options.security === true ? await secure(usersOf(contents)) : {};
   if (credentials !== undefined) contents.push({ users: { [credentials.username]: credentials.password } });
+  const warnings = { ...silentLogger, warn: (message: string) => warn(logger, message) };
   const plan = await readStartPlan(startOptionsOf(options, defaultBrokers), {
-    logger: { ...silentLogger, warn: (message) => warn(logger, message) },
+    logger: warnings,
     variables: {},
     contents,
     security: properties && credentials && { properties, user: credentials.username },
   });
+  prepareStart(plan, warnings);
   const turbulenceSeed = turbulence === undefined ? plan.options.turbulence : seedOf(turbulence);
   // Jest and Vitest do not tell a broker that a test has failed, and without the seed nobody could repeat it.
   if (turbulence !== undefined && turbulenceSeed !== turbulence.seed)

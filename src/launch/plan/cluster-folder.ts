@@ -6,6 +6,7 @@ import { refuseUnfinished } from '../../storage/index.ts';
 import {
   brokersIn,
   clusterFolders,
+  findClusterFolders,
   isSingleNode,
   nodeFoldersIn,
   refuseFile,
@@ -13,22 +14,24 @@ import {
   type ClusterFolders,
 } from './folders.ts';
 
+interface ClusterStart {
+  readonly count: number;
+  readonly logger: Logger;
+  /** The words for `--brokers`. */
+  readonly flag: string;
+}
+
 /**
- * Prepares the data folder for a start of `count` brokers. Throws UnusableConfigError, LogDirectoryError, MetadataLogError or FileError.
+ * Checks the data folder for a start, and changes nothing. Throws UnusableConfigError, LogDirectoryError, MetadataLogError or FileError.
  * @param settings those of the first broker
  * @param metadataFolder `metadata.log.dir`
- * @param flag the words for `--brokers`
  */
-export function openClusterFolder(
+export function readClusterFolder(
   fs: FileSystem,
   path: string,
-  {
-    count,
-    metadataFolder,
-    logger,
-    flag,
-    settings,
-  }: { settings: NodeSettings; count: number; metadataFolder: string | undefined; logger: Logger; flag: string },
+  { count, logger, flag }: ClusterStart,
+  settings: NodeSettings,
+  metadataFolder: string | undefined,
 ): ClusterFolders {
   refuseFile(fs, path);
   refuseUnfinished(fs, path);
@@ -37,18 +40,25 @@ export function openClusterFolder(
   if (adopts) refuseSeparateMetadata(fs, folder, metadataFolder);
   // Before a single node becomes a cluster, and before a new broker, whose folder has no guards, accepts clients.
   for (const each of adopts ? [folder] : nodeFoldersIn(fs, folder).brokers) checkGuards(fs, each, settings);
-  const folders = clusterFolders(fs, folder, count);
-  if (adopts)
-    logger.warn(
-      `${folder} held the data of a single node; they now belong to the first broker of the cluster, so later starts need ${flag}`,
-    );
-  refuseLostMetadata(fs, folder);
+  const folders = findClusterFolders(fs, folder, count);
+  if (!adopts) refuseLostMetadata(fs, folder);
   const existing = brokersIn(fs, folder);
   if (existing > count)
     logger.warn(
       `${folder} has the data of ${existing} brokers, but only ${count} will start: use ${flag} ${existing} to start all`,
     );
   return folders;
+}
+
+/** Creates a checked folder, or gives the data of a single node to the first broker. Throws as `readClusterFolder` does. */
+export function prepareClusterFolder(fs: FileSystem, folder: string, { count, logger, flag }: ClusterStart): void {
+  const adopts = isSingleNode(fs, folder);
+  clusterFolders(fs, folder, count);
+  if (!adopts) return;
+  logger.warn(
+    `${folder} held the data of a single node; they now belong to the first broker of the cluster, so later starts need ${flag}`,
+  );
+  refuseLostMetadata(fs, folder);
 }
 
 /**
