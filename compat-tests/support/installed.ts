@@ -125,6 +125,9 @@ export async function install(): Promise<void> {
 
 /** Puts the jars into Maven's local repository. Returns the options with which the examples select them. */
 export function installJars(): string[] {
-  cpSync(join(artifacts, 'maven'), join(homedir(), '.m2/repository'), { recursive: true });
+  // Another suite's JVM may be reading a jar that is there already.
+  const isChanged = (from: string, to: string): boolean =>
+    !existsSync(to) || statSync(from).isDirectory() || !readFileSync(from).equals(readFileSync(to));
+  cpSync(join(artifacts, 'maven'), join(homedir(), '.m2/repository'), { recursive: true, filter: isChanged });
   return [`-Dottla.version=${version}`, `-Dottla.artifact=ottla-${platform}`];
 }

@@ -26,15 +26,15 @@ const HUNTS_AT_ONCE = options.long ? 9 : 4;
 const RUNS_OF_ROUND = { dependency: 16, service: 16, command: 6 };
 const LIMIT_MS = 2 * 3_600_000;
 
-/** One bug for each family of faults, and its twin. The kinds of fault to try, by the start of the name; none means a whole search. */
+/**
+ * The kinds of fault to try, by the start of a subject's name; none means a whole search. Kills, deployments and formats are tested in
+ * test/commands/hunt*.
+ */
 const SHORT: Readonly<Record<string, readonly string[]>> = {
   'kafkajs 2.2.4, several partitions': [],
   'kafkajs 2.2.4, one partition': ['moving-leaders'],
-  'a commit before the worker has finished': ['kill-after-commit'],
-  'a commit after the worker has finished': ['kill-after-commit'],
   'accounts.py, logging': ['dependency-outage'],
   'bills.py, skipping': ['registry'],
-  'format AVRO, summing': [],
 };
 const isShort = !options.all && !options.long && positionals.length === 0;
 const kindsOf = (name: string): readonly string[] | undefined =>
