@@ -42,7 +42,7 @@ async function makeCodeCaches(): Promise<void> {
 }
 
 /** @param work an empty folder */
-export async function buildExecutable(path: string, work: string, licence: string | undefined): Promise<void> {
+export async function buildExecutable(path: string, work: string, licence?: string): Promise<void> {
   await makeCodeCaches();
   const files = new Map<string, Buffer>(
     runtimeFiles('this machine').map((file) => [file, readFileSync(join(root, file))]),
