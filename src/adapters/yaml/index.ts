@@ -117,6 +117,7 @@ const TOO_DEEP = `it has more than ${MAX_DEPTH} levels`;
 
 function reasonOf({ reason }: YAMLException): string {
   if (reason.includes('maxDepth')) return TOO_DEEP;
+  if (reason === 'expected valid JSON character') return 'a text has a control character that is not escaped';
   if (reason.startsWith('unidentified alias')) return 'a * has no anchor before it';
   return reason === 'duplicated mapping key' ? 'Map keys must be unique' : reason.replace(/(: | \S*["!]).*/s, '');
 }

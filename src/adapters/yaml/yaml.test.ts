@@ -69,6 +69,7 @@ test.each([
   ['dashes', '- '.repeat(1_000_000), 'more than 500 levels at line 1'],
   ['an alias inside its anchor', 'a: &a [*a]', 'more than 500 levels'],
   ['aliases that double', `a0: &a0 ${'x'.repeat(1_000)}\n${doubling}`, 'aliases expand to more than 64 MiB'],
+  ['a control character', 'a: "\u001b"', 'a control character that is not escaped at line 1'],
   ['a template', 'a: 1\nb: {{ name }}', 'a key is a map'],
 ])('refuses %s', (_, text, reason) => {
   expect(() => valuesOf(text)).toThrow(reason);
