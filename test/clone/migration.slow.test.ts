@@ -154,10 +154,17 @@ describe('a later run', () => {
     const services = { fs, clock: systemClock, random: systemRandom };
     const node = { nodeId: 1, folder: clone.folder };
     const folder = new CloneFolder(services, clone.folder, {}, () => ({ brokers: [node], controller: node }));
-    const from = { client: clientOf(source), signInProtocols: [], registry: undefined, onThrottled: () => {} };
+    const from = { client: clientOf(source), registry: undefined, onThrottled: () => {} };
     const plan = await planClone(from, folder, folder.earlier?.selection as Selection, services, 'copy');
     const { signal } = new AbortController();
-    const pass = { ...from, signal, bytesPerSecond: Infinity, onProgress: () => {}, isLastPass: true };
+    const pass = {
+      ...from,
+      signal,
+      bytesPerSecond: Infinity,
+      onProgress: () => {},
+      onComplete: () => {},
+      isLastPass: true,
+    };
     await expect(executeClone(from.client, plan, folder, services, pass)).rejects.toThrow(/the disk has 8192 free/);
     folder.close();
     expect(filesIn(clone.folder)).toEqual(files);

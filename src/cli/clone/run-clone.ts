@@ -1,6 +1,6 @@
 import { join, resolve } from 'node:path';
 import { counted, isError, messageOf, shellWord } from '../../base/index.ts';
-import { flagsForCopy } from '../../broker/index.ts';
+import { flagsForCopy, guardCopy } from '../../broker/index.ts';
 import { securityProtocols, type Properties } from '../../config/index.ts';
 import {
   CloneFolder,
@@ -54,6 +54,8 @@ interface Run {
   readonly commands: typeof Commands;
   readonly options: CloneOptions;
   readonly source: CloneSource;
+  /** Kafka's number of the security protocol, if the client signs in. */
+  readonly protocols: readonly number[];
   readonly folder: CloneFolder;
   readonly selection: Selection;
 }
@@ -87,13 +89,8 @@ export async function runClone(
     const hasRegistry = properties.has('schema.registry.url');
     const isFallback = options.schemaRegistry === undefined && folder.earlier?.usesRegistry !== true;
     const registry = hasRegistry ? { client: await session.registry(), isFallback } : undefined;
-    const source = {
-      client: await session.client(),
-      signInProtocols: signInProtocols(properties),
-      registry,
-      onThrottled: quotaNotes(session),
-    };
-    const run = { session, commands, options, source, folder, selection };
+    const source = { client: await session.client(), registry, onThrottled: quotaNotes(session) };
+    const run = { session, commands, options, source, folder, selection, protocols: signInProtocols(properties) };
     if (options.verify === true || options.verifyAll === true) return await verify(run);
     let earlier = await copy(run, undefined);
     while (earlier !== undefined) {
@@ -186,7 +183,8 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
   if (neededBytes > freeBytes) output.note(`Warning: ${lack}.`);
   const startedMs = earlier?.startedMs ?? environment.clock.elapsed();
   const count = (earlier?.count ?? 0) + 1;
-  const pass = { ...transferOptions(run, 'Copied'), isLastPass: count === MAX_PASSES };
+  const onComplete = (): void => guardCopy(environment.fs, folder.nodes.brokers, run.protocols);
+  const pass = { ...transferOptions(run, 'Copied'), isLastPass: count === MAX_PASSES, onComplete };
   let cloned: Cloned;
   try {
     cloned = await executeClone(source.client, plan, folder, environment, pass);
@@ -208,7 +206,7 @@ async function copy(run: Run, earlier: Passes | undefined): Promise<Passes | und
 }
 
 async function reportCopy(
-  { session: { output, environment }, commands: { bytesText }, options, folder, source }: Run,
+  { session: { output, environment }, commands: { bytesText }, options, folder, protocols }: Run,
   summary: ReturnType<typeof summarize>,
   { unconfirmed, overtaken }: Cloned,
   { bytes, startedMs }: Passes,
@@ -217,7 +215,7 @@ async function reportCopy(
   const seconds = ((environment.clock.elapsed() - startedMs) / 1000).toFixed(1);
   const start =
     folder.layout.voters === undefined
-      ? `start the cluster:\n  ottla start --data-dir ${name}${flagsForCopy(source.signInProtocols, summary.acls > 0)} ${layoutFlag(folder.layout)}`.trimEnd()
+      ? `start the cluster:\n  ottla start --data-dir ${name}${flagsForCopy(protocols, summary.acls > 0)} ${layoutFlag(folder.layout)}`.trimEnd()
       : `give each node its folder in ${name} (docs/operating/moving.md).`;
   await output.result(
     { ...summary, copiedBytes: bytes, unconfirmed, overtaken },

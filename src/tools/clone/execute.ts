@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { isError, randomUuid, Slots } from '../../base/index.ts';
-import { guardCopy } from '../../broker/index.ts';
 import { describeTopics, partitionName, type Client, type OffsetRange } from '../../client/index.ts';
 import { METADATA_FOLDER, metadataEndOffset } from '../../metadata/index.ts';
 import { markAsController, SKIPPED, writeFirstLog } from '../../metadata/rebuild/index.ts';
@@ -66,6 +65,8 @@ interface StagedWork extends Work {
 
 interface PassOptions extends TransferOptions {
   readonly isLastPass: boolean;
+  /** Called before a broker can start from the folder. */
+  readonly onComplete: () => void;
 }
 
 /**
@@ -207,7 +208,11 @@ class CloneWriter {
   }
 
   /** @param mayWait whether the folder stays incomplete if it needs another pass */
-  async #change({ isLastPass }: PassOptions, mayWait: boolean, writeRecords: () => Promise<Received>): Promise<Cloned> {
+  async #change(
+    { isLastPass, onComplete }: PassOptions,
+    mayWait: boolean,
+    writeRecords: () => Promise<Received>,
+  ): Promise<Cloned> {
     const { fs, clock, random } = this.#services;
     const folder = this.#folder;
     const { brokers, controller } = folder.nodes;
@@ -267,7 +272,7 @@ class CloneWriter {
       logEnds: this.#logEnds,
       refused: [...this.#plan.omissions.refused],
     };
-    guardCopy(fs, brokers, this.#plan.signInProtocols);
+    onComplete();
     folder.markFinished({ ...this.#progress, finished });
     return result;
   }

@@ -25,8 +25,6 @@ const DEFAULT_REPLICAS = 3;
 
 export interface CloneSource {
   readonly client: Client;
-  /** Kafka's number of the security protocol, if the client signs in. */
-  readonly signInProtocols: readonly number[];
   /** Its schemas replace the source's `_schemas`, or with `isFallback` are read only if there is no such topic. */
   readonly registry: { readonly client: RegistryClient; readonly isFallback: boolean } | undefined;
   /** Called with each pause that a quota of the source demands. */
@@ -59,7 +57,7 @@ export interface PlannedTopic {
   readonly partitions: readonly PlannedPartition[];
 }
 
-export interface ClonePlan extends Settings, Pick<CloneSource, 'signInProtocols'> {
+export interface ClonePlan extends Settings {
   readonly sourceClusterId: string;
   /** When the source was first asked, ms since the epoch. */
   readonly askedAt: number;
@@ -112,7 +110,6 @@ export async function planClone(
     groups: fitted(groups, topics, omissions),
     schemas,
     omissions,
-    signInProtocols: source.signInProtocols,
   };
 }
 
