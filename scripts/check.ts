@@ -25,7 +25,7 @@ console.log(`${changed.length} files differ from ${base}; ${tests.length} test f
 const lanes: readonly (readonly Step[])[] = [
   [['lint', 'oxlint/bin/oxlint --no-error-on-unmatched-pattern', code]],
   [
-    ['format', 'prettier/bin/prettier.cjs --check --ignore-unknown', changed],
+    ['format', 'oxfmt/bin/oxfmt --check --no-error-on-unmatched-pattern', changed],
     ['types', 'typescript-native/bin/tsc -p tsconfig.json'],
     ['types of the console', 'typescript-native/bin/tsc -p src/tools/console/page'],
     ['tests', 'jest/bin/jest.js --runTestsByPath', tests],

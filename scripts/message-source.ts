@@ -36,10 +36,12 @@ export async function sourceOf(file: MessageFile): Promise<string> {
 }
 
 export async function tidy(text: string): Promise<string> {
-  // `npm ci` does not install prettier.
+  // `npm ci` does not install oxfmt.
   await import(new URL('tools/install.mjs', import.meta.url).href);
-  const { format } = await import('prettier');
-  return format(text, { parser: 'typescript', singleQuote: true, printWidth: 120, trailingComma: 'all' });
+  const { format } = await import('oxfmt');
+  const { code, errors } = await format('source.ts', text, { singleQuote: true, printWidth: 120 });
+  if (errors[0] !== undefined) throw new Error(errors[0].message);
+  return code;
 }
 
 /** Returns a doc comment, wrapped at the line width. */

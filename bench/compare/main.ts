@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism, loadavg } from 'node:os';
 import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { format } from 'prettier';
+import { format } from 'oxfmt';
 import { Broker, FOLDER } from '../../compat-tests/support/brokers.ts';
 import { hideExtraCertificates } from '../../compat-tests/support/extra-certificates.ts';
 import { compiledGo, nodeBinary, releasedOttla } from '../../compat-tests/support/toolchain.ts';
@@ -80,7 +80,7 @@ console.log(
 const delays = results.filter(({ metric }) => metric.startsWith('loop delay'));
 if (delays.length > 0) console.log(`\nUpper bounds of the event loop's delay:\n\n${figuresTable(delays, [WATCHED])}`);
 if (!options.smoke) console.log(`\n${comparisonWithBaseline()}`);
-if (options.save) writeFileSync(BASELINE, await format(JSON.stringify(table), { parser: 'json', printWidth: 120 }));
+if (options.save) writeFileSync(BASELINE, (await format(BASELINE, JSON.stringify(table), { printWidth: 120 })).code);
 process.exit();
 
 function comparisonWithBaseline(): string {

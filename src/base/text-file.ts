@@ -2,7 +2,7 @@ import { FileError } from './file-system.ts';
 
 /** The encoding that a byte-order mark names. Nothing is guessed: text without a mark is UTF-8. */
 export const encodingOf = (bytes: Buffer): 'utf-8' | 'utf-16le' | 'utf-16be' =>
-  (({ fffe: 'utf-16le', feff: 'utf-16be' }) as const)[bytes.toString('hex', 0, 2)] ?? 'utf-8';
+  ({ fffe: 'utf-16le', feff: 'utf-16be' } as const)[bytes.toString('hex', 0, 2)] ?? 'utf-8';
 
 export const NOT_TEXT = 'its encoding is not UTF-8, or UTF-16 with a byte-order mark; save it as UTF-8';
 

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { format, resolveConfig } from 'prettier';
+import { format } from 'oxfmt';
 import { Broker, repository, type BrokerKind } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
 import { compiledJava } from '../../support/toolchain.ts';
@@ -80,10 +80,9 @@ async function answersOf(kind: BrokerKind): Promise<Record<string, Scenario>> {
 
 const answersByBroker = await Promise.all(kinds.map(async (kind) => ({ kind, answers: await answersOf(kind) })));
 if (isWriting) {
-  const options = await resolveConfig(referenceFile);
   writeFileSync(
     referenceFile,
-    await format(JSON.stringify(answersByBroker[0]?.answers), { ...options, parser: 'json' }),
+    (await format(referenceFile, JSON.stringify(answersByBroker[0]?.answers), { printWidth: 120 })).code,
   );
 }
 for (const { kind, answers } of answersByBroker) {

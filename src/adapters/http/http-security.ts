@@ -13,7 +13,8 @@ export interface HttpClient {
 export interface HttpSecurity {
   /** Performs the TLS handshake. Rejects with an error whose message is the reason. Undefined without TLS. */
   readonly secure:
-    ((socket: Socket) => Promise<{ readonly socket: Socket; readonly user: string | undefined }>) | undefined;
+    | ((socket: Socket) => Promise<{ readonly socket: Socket; readonly user: string | undefined }>)
+    | undefined;
   /** Whether the port also serves plain HTTP, for health probes and for programs on this machine. */
   readonly isTlsOptional?: boolean;
   /**

@@ -13,7 +13,8 @@ export interface S3Location {
   /** Whether the bucket is in the path instead of the host name. By default it is, with an endpoint. */
   readonly isPathStyle?: boolean | undefined;
   readonly credentials?:
-    { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string } | undefined;
+    | { readonly accessKeyId: string; readonly secretAccessKey: string; readonly sessionToken?: string }
+    | undefined;
   readonly checksCertificate?: boolean | undefined;
   /** Of the objects of `upload`. */
   readonly storageClass?: string | undefined;

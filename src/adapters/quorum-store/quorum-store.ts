@@ -47,7 +47,8 @@ export interface Unavailable {
 export type KeyResult = { readonly kind: 'read'; readonly entry: Entry | undefined } | Unavailable;
 
 export type RangeResult =
-  { readonly kind: 'read'; readonly entries: readonly Entry[]; readonly hasMore: boolean } | Unavailable;
+  | { readonly kind: 'read'; readonly entries: readonly Entry[]; readonly hasMore: boolean }
+  | Unavailable;
 
 export type WriteResult =
   | { readonly kind: 'written'; readonly revision: number }

@@ -23,7 +23,14 @@ export interface StrayFolder {
 interface ReplicaState {
   readonly broker: number;
   readonly state:
-    'in sync' | 'out of sync' | 'down' | 'damaged' | 'unreadable' | 'disk offline' | 'held back' | 'marks a loss';
+    | 'in sync'
+    | 'out of sync'
+    | 'down'
+    | 'damaged'
+    | 'unreadable'
+    | 'disk offline'
+    | 'held back'
+    | 'marks a loss';
   /** Null if the replica does not tell it. */
   readonly endOffset: number | null;
   /** The folders with the file `loss`. */

@@ -41,7 +41,8 @@ export type MemberTimeout = 'session' | 'rebalance' | 'join' | 'sync';
 
 /** Names a timer of a member, or the one timer that a group has for its own work. */
 export type TimerKey = { readonly type: ModernGroupType; readonly groupId: string } & (
-  { readonly timer: MemberTimeout; readonly memberId: string } | { readonly timer: 'group' }
+  | { readonly timer: MemberTimeout; readonly memberId: string }
+  | { readonly timer: 'group' }
 );
 
 /** `memberEpoch` is the one with which the timer was last started. */

@@ -10,7 +10,14 @@ import { REGISTRY_OUTAGE, type RegistryOutage } from './registry-outage.ts';
 import { REQUEST_FAULT, type RequestFault } from './request-fault.ts';
 
 export type Fault =
-  BadRecord | RegistryOutage | Freeze | DependencyFailure | Kill | Deployment | BrokerOutage | RequestFault;
+  | BadRecord
+  | RegistryOutage
+  | Freeze
+  | DependencyFailure
+  | Kill
+  | Deployment
+  | BrokerOutage
+  | RequestFault;
 
 /** A saved rule belongs to the first kind that reads it. The last one reads all. */
 const KINDS: readonly FaultKind<Fault>[] = [

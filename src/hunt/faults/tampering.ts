@@ -66,8 +66,8 @@ export class Tampering {
     });
     if (!isTarget.includes(true)) return batch.bytes;
     this.hasTampered = true;
-    const records = recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' }).flatMap(
-      (each, at) => (isTarget[at] !== true ? each : value === undefined ? [] : { ...each, value }),
+    const records = recordsOf(batch, { maxBytes: MAX_DECOMPRESSED_BYTES, offsets: 'any offsets' }).flatMap((each, at) =>
+      isTarget[at] !== true ? each : value === undefined ? [] : { ...each, value },
     );
     return records[0] === undefined ? Buffer.alloc(0) : buildBatch({ baseOffset: records[0].offset, records });
   }

@@ -277,7 +277,8 @@ export const MISTAKES = {
 } as const satisfies Record<string, Mistake>;
 
 export type Explanation =
-  { readonly cause: keyof typeof CAUSES } | { readonly possibilities: readonly (keyof typeof MISTAKES)[] };
+  | { readonly cause: keyof typeof CAUSES }
+  | { readonly possibilities: readonly (keyof typeof MISTAKES)[] };
 
 export function explanationOf(facts: Facts): Explanation {
   const fitting = <Name extends string>(table: Record<Name, Mistake>): Name[] =>

@@ -18,7 +18,8 @@ type Request = Parameters<LocalBroker['request']>;
 /** What the console asks of a broker. */
 type Call = 'activity' | { readonly apiKey: number; readonly body: Request[1]; readonly options: Request[2] };
 type ResultMessage = { readonly id: number } & (
-  { readonly result: unknown } | { readonly error: Pick<Error, 'name' | 'message'> }
+  | { readonly result: unknown }
+  | { readonly error: Pick<Error, 'name' | 'message'> }
 );
 
 export interface ChildBroker extends LocalBroker {

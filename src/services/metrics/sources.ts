@@ -50,7 +50,8 @@ export interface MetricsSources {
   readonly health: () => Health;
   /** Where the active controller runs. Its id is unknown during an election. */
   readonly controller: () =>
-    { readonly kind: 'this node' | 'none' } | { readonly kind: 'other node'; readonly id: number | undefined };
+    | { readonly kind: 'this node' | 'none' }
+    | { readonly kind: 'other node'; readonly id: number | undefined };
   /** Undefined unless this node is a voter whose etcd responds. */
   readonly controllerStore: () => StoreFigures | undefined;
   readonly events: ReplicationEvents;

@@ -11,7 +11,8 @@ const MAX_CACHED_IDS = 10_000;
 
 /** A registered schema. `message` names a Protobuf message; the default is the first of the schema. */
 export type SchemaChoice = (
-  { readonly subject: string; readonly version?: number | 'latest' | undefined } | { readonly id: number }
+  | { readonly subject: string; readonly version?: number | 'latest' | undefined }
+  | { readonly id: number }
 ) & { readonly message?: string | undefined };
 
 /**

@@ -24,7 +24,8 @@ type Question = { readonly predicate: string } & ({ readonly value: unknown } | 
 
 /** The result of a wait, or what it must know to continue. */
 export type Step =
-  { readonly records: readonly ReceivedRecord[] } | { readonly wait: string; readonly questions: readonly Question[] };
+  | { readonly records: readonly ReceivedRecord[] }
+  | { readonly wait: string; readonly questions: readonly Question[] };
 
 export type Continuation = (answers: readonly boolean[]) => Promise<Step>;
 

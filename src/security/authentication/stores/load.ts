@@ -12,7 +12,10 @@ type KeyStoreConfig =
   | 'ssl.keystore.certificate.chain'
   | 'ssl.key.password';
 type TrustStoreConfig =
-  'ssl.truststore.type' | 'ssl.truststore.location' | 'ssl.truststore.password' | 'ssl.truststore.certificates';
+  | 'ssl.truststore.type'
+  | 'ssl.truststore.location'
+  | 'ssl.truststore.password'
+  | 'ssl.truststore.certificates';
 
 /** Returns the value of a config; null if it is not set. */
 type Get<Name> = (name: Name) => string | null;

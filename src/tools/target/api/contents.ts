@@ -15,7 +15,9 @@ export type CompatibilityLevel = 'NONE' | `${'BACKWARD' | 'FORWARD' | 'FULL'}${'
  * relative to that file.
  */
 export type SchemaToRegister = (
-  { readonly schema: string | object } | { readonly file: string } | { readonly compatibility: CompatibilityLevel }
+  | { readonly schema: string | object }
+  | { readonly file: string }
+  | { readonly compatibility: CompatibilityLevel }
 ) & {
   /** The level of the subject, which is set before its versions are registered. By default, the registry's level applies. */
   readonly compatibility?: CompatibilityLevel;
