@@ -36,6 +36,7 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeout
     if (group === undefined || group.members.length === 0) return true;
     if (group.state !== 'Stable' || !ownsAllPartitions(kit, group)) return undefined;
     if (!consumes(group)) return true;
+    if (hasUnsentAssignment(kit, group)) return undefined;
     const starting = await startingMembers(kit, group);
     unknown = starting.flatMap((member) => member.unknown);
     missing = missingSubscriptions(kit, group);
@@ -53,6 +54,14 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeout
   if (unknown.length > 0) mayMiss(problem());
   if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
 }
+
+/** With the consumer protocol, the description of a group can have an assignment before the response that carries it is sent. */
+const hasUnsentAssignment = ({ traffic }: Kit, { groupId, type, members }: GroupDescription): boolean =>
+  type === 'consumer' &&
+  members.some(({ memberId, assignment }) => {
+    const { firstAssignedMs, joined, isWaiting = true } = traffic.account.members.get(groupId, memberId) ?? {};
+    return assignment.length > 0 && firstAssignedMs === undefined && (joined !== undefined || isWaiting);
+  });
 
 function isIdle(
   { traffic }: Kit,
