@@ -130,4 +130,7 @@ test.each([
   writeFileSync(file, records.map((each) => `\n${JSON.stringify(each)}`).join(''));
   await expect(broker({ topics, records: { orders: { file } } })).rejects.toThrow('bad.jsonl, line 3: ');
   await expect(broker({ topics, records: { orders: records } })).rejects.toThrow('records.orders, record 2: ');
+  const yaml = join(folder, 'bad.yaml');
+  writeFileSync(yaml, `records:\n  orders:${records.map((each) => `\n    - ${JSON.stringify(each)}`).join('')}`);
+  await expect(broker({ topics, files: [yaml] })).rejects.toThrow('bad.yaml, line 4: records.orders, record 2: ');
 });

@@ -20,6 +20,7 @@ import {
 import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
 import type { Contents, RecordFile } from '../../target/index.ts';
+import { keepSource } from './record-places.ts';
 import { wantedBy } from './wanted.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
@@ -130,13 +131,17 @@ async function contentsOf(
   const isSmallJson = document.lineOf === undefined && bytes.length <= MAX_EXAMINED_JSON_BYTES;
   const needsLines = found.length > 0 && isSmallJson;
   const { lineOf } = (needsLines ? (await yamlOf(path, bytes).catch(() => []))[0] : undefined) ?? document;
-  const textOf = ({ path: place, text }: Mistake): string =>
-    `${path}${lineOf ? `, line ${lineOf(place)}` : ''}: ${text}`;
+  const sourceOf = (place: Path): string => `${path}${lineOf ? `, line ${lineOf(place)}` : ''}`;
+  const textOf = ({ path: place, text }: Mistake): string => `${sourceOf(place)}: ${text}`;
   const repeated = isSmallJson ? repeatedProperty(path, decodeTextFile(bytes, path)) : [];
   const contents = checked(given, [...found.map(textOf), ...repeated]);
   try {
     const { records = {}, schemas = {} } = contents;
-    for (const [topic, list] of Object.entries(records)) if (!isRecordFile(list)) checkTimes(topic, list);
+    for (const [topic, list] of Object.entries(records)) {
+      if (isRecordFile(list)) continue;
+      checkTimes(topic, list);
+      keepSource(list, (index) => sourceOf(['records', topic, index]));
+    }
     keepWrittenNumbers(records, document);
     for (const part of [...Object.values<unknown>(schemas).flat(), ...Object.values(records)])
       if (isPlainObject(part) && typeof part['file'] === 'string')

@@ -16,11 +16,11 @@ export class CheckedRecords {
     readonly partitions: readonly (number | undefined)[] | undefined;
   }[] = [];
 
-  /** What stands before the place of a record in a message. */
-  readonly source: string;
+  /** Names the place of a record in a message. */
+  readonly nameOf: (place: number) => string;
 
-  constructor(source: string) {
-    this.source = source;
+  constructor(nameOf: (place: number) => string) {
+    this.nameOf = nameOf;
   }
 
   add(records: readonly PlacedRecord[]): void {

@@ -33,6 +33,7 @@ import { ContentsError, isRecordFile, readAllContents } from '../files/contents-
 import { recordsInSteps } from '../files/record-file.ts';
 import { addSubject, existingSubjects, type Undo } from '../files/schemas.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
+import { placeInList } from '../files/record-places.ts';
 import { CheckedRecords } from './checked-records.ts';
 import { LoadMark } from './load-mark.ts';
 import { missingRecordsOf } from './loaded-records.ts';
@@ -120,7 +121,9 @@ async function addTopics(
     if (exists(topic) && mark?.topics.has(topic) !== true) continue;
     if (mark !== undefined && exists(topic) && !begun.has(topic))
       begun.set(topic, await missingRecordsOf(target, topic, () => refuseOtherRecords(topic, mark)));
-    const records = new CheckedRecords(isRecordFile(given) ? `${given.file}, line` : `records.${topic}, record`);
+    const records = new CheckedRecords((place) =>
+      isRecordFile(given) ? `${given.file}, line ${place}` : placeInList(topic, given, place),
+    );
     for await (const some of recordsInSteps(target, topic, given, onWarning))
       records.add(begun.has(topic) ? some.filter((record) => begun.get(topic)?.(record)) : some);
     const parts = isRecordFile(given) ? [...records.partsWithoutSchemaId].sort() : unencodedParts(given);
@@ -140,7 +143,7 @@ async function addTopics(
   }
   for (const { topic, records } of encoded)
     for (const some of records.take())
-      await appendRecords(target, topic, some, (at) => `${records.source} ${some[at]?.place}`);
+      await appendRecords(target, topic, some, (at) => records.nameOf(some[at]?.place ?? 0));
 }
 
 function refuseOtherRecords(topic: string, { path }: LoadMark): never {

@@ -1,0 +1,16 @@
+/** Says in a message where a record of the contents was written. */
+
+/** Registered, because another bundle than the one that has read a file may load its records. */
+const SOURCE = Symbol.for('ottla.sourceOfRecords');
+
+type Source = (index: number) => string;
+
+/** Keeps with a list of records the file, and maybe the line, of each. */
+export const keepSource = (records: object, source: Source): void =>
+  void Object.defineProperty(records, SOURCE, { value: source });
+
+/** @param place the number of the record in the list, from 1 */
+export function placeInList(topic: string, records: object, place: number): string {
+  const source = Reflect.get(records, SOURCE) as Source | undefined;
+  return `${source === undefined ? '' : `${source(place - 1)}: `}records.${topic}, record ${place}`;
+}
