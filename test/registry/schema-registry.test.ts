@@ -40,6 +40,18 @@ describe('registering', () => {
     expect((await register('strict', order(total))).status).toBe(200);
   });
 
+  test.each([
+    ['BACKWARD', 200],
+    ['BACKWARD_TRANSITIVE', 409],
+    ['FULL', 200],
+    ['FULL_TRANSITIVE', 409],
+  ])('under %s, a schema that fits only the latest version gets %d', async (compatibility, status) => {
+    await send('PUT', `/config/${compatibility}`, { compatibility });
+    await register(compatibility, order());
+    await register(compatibility, order(note));
+    expect((await register(compatibility, order({ name: 'note', type: 'string' }))).status).toBe(status);
+  });
+
   test('a reference is resolved, and keeps the version that it refers to from being deleted', async () => {
     await register('customer', { schema: '{"type":"record","name":"Customer","fields":[]}' });
     const references = [{ name: 'Customer', subject: 'customer', version: -1 }];
@@ -67,6 +79,18 @@ describe('registering', () => {
   ])('%s is refused', async (_what, body, status, error_code) => {
     expect(await send('POST', '/subjects/refused/versions', body)).toMatchObject({ status, body: { error_code } });
   });
+});
+
+test.each([
+  ['a version', '/subjects/kept-version', '/versions/1', 40407],
+  ['a subject', '/subjects/kept-subject', '', 40405],
+])('%s is deleted permanently only after a soft deletion', async (_, subject, version, error_code) => {
+  await send('POST', `${subject}/versions`, order());
+  const deletePermanently = (): Promise<Answer> => send('DELETE', `${subject}${version}?permanent=true`);
+  expect(await deletePermanently()).toMatchObject({ status: 404, body: { error_code } });
+  expect((await send('GET', `${subject}/versions`)).body).toEqual([1]);
+  await send('DELETE', subject + version);
+  expect((await deletePermanently()).status).toBe(200);
 });
 
 test('registering a schema again succeeds in any mode', async () => {

@@ -199,6 +199,15 @@ describe('reconciliation', () => {
     expect(groups.beat({ epoch: 1, owns: {} }).errorCode).toBe(110);
   });
 
+  test('the previous epoch is fenced if the member still owns a partition that it has given up', () => {
+    const groups = withOrders();
+    groups.beat();
+    groups.beat({ memberId: 'b' });
+    const kept = groups.assigned(groups.beat({ epoch: 2 }))?.['orders'] ?? [];
+    expect(groups.beat({ epoch: 2, owns: { orders: kept } }).memberEpoch).toBe(3);
+    expect(groups.beat({ epoch: 2, owns: { orders: [0, 1, 2, 3] } }).errorCode).toBe(110);
+  });
+
   test.each([0, 1000])('with an assignment interval of %d ms, a clock that is set back delays nothing', (ms) => {
     const { consumer } = new SimulatedGroups().config;
     const groups = withOrders(4, { consumer: { ...consumer, assignmentIntervalMs: () => ms } });
