@@ -1,7 +1,19 @@
 /** Makes each command of a script pass through one function, and notes what the script does with its result. */
 import { guardArithmetic } from './arithmetic.ts';
 import { programName, SHELL, WRAPPER } from './calls.ts';
-import { alone, encoded, group, listOf, literal, nameOf, simple, statement, subshell, textOf } from './syntax.ts';
+import {
+  alone,
+  encoded,
+  group,
+  listOf,
+  literal,
+  nameOf,
+  outputOf,
+  simple,
+  statement,
+  subshell,
+  textOf,
+} from './syntax.ts';
 import type { Command, Part, Pipeline, Script, Simple, Statement, Word } from './syntax.ts';
 import { associativeArraysOf, dependsOnOrder, listsOneOf } from './unordered.ts';
 
@@ -82,14 +94,6 @@ function withoutErrexit(pipeline: Pipeline): Pipeline {
     redirections: [],
   });
 }
-
-const outputOf = (command: Simple): Word => {
-  const body: Script = { type: 'Script', statements: [statement(command)] };
-  return {
-    type: 'Word',
-    parts: [{ type: 'DoubleQuoted', parts: [{ type: 'CommandSubstitution', body, legacy: false }] }],
-  };
-};
 
 const byOrder = (line: string): Word => outputOf(simple('/bin/__by_order', literal(encoded(line))));
 
@@ -237,11 +241,14 @@ export class CallSites {
       this.#exported.push(...command.args.map(textOf));
       command.name = literal(':');
     }
-    if (/^(read|mapfile|readarray)$/.test(first) && !command.args.some((word) => /^-\w*u/.test(textOf(word))))
+    const runFirst = (value: Word): unknown =>
+      command.assignments.unshift({ type: 'Assignment', name: '_', value, append: false, array: null });
+    if (/^(read|mapfile|readarray)$/.test(first) && !command.args.some((word) => /^-\w*u/.test(textOf(word)))) {
       for (const each of use.body) if (each.input === use.input) each.sharesInput = true;
+      if (use.input === undefined) runFirst(outputOf(simple('/bin/__reads')));
+    }
     const isOrderHidden = onlyPrints && (!use.output || use.isSorted === true);
-    if (!isOrderHidden && listsOneOf(this.#arrays, [command.assignments, command.args]))
-      command.assignments.unshift({ type: 'Assignment', name: '_', value: byOrder(line), append: false, array: null });
+    if (!isOrderHidden && listsOneOf(this.#arrays, [command.assignments, command.args])) runFirst(byOrder(line));
     if (command.name === null || BUILT_IN.has(first) || (first === 'exec' && command.args.length === 0)) return;
     const words = [command.name, ...command.args];
     const site = { ...use, line, name: first.includes('$') ? undefined : first, text: words.map(textOf).join(' ') };

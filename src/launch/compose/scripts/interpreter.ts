@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { Bash, defineCommand, type ExecResult, type InMemoryFs, type ResolvedCommandContext } from 'just-bash/browser';
 import { shellWord } from '../../../base/index.ts';
 import { workingFolderOf, type Service } from '../service.ts';
-import { hasRoundedNumber } from './arithmetic.ts';
+import { hasRoundedNumber, isTooLarge, testArguments } from './arithmetic.ts';
 import { BUILT_IN, CallSites, type Input, type Site } from './call-sites.ts';
 import { programName, SHELL, UNKNOWN, WRAPPER, type Outcome, type Programs } from './calls.ts';
 import { containerFiles } from './container-files.ts';
@@ -30,7 +30,7 @@ const WRAPPER_ARGUMENT = /^(-|\d+(\.\d+)?[smh]?$|(KILL|TERM)$|\w+:\/\/|\w+=)/;
 const HEALTH_PAGE = /^\/?$|health|ready|live|status|ping/i;
 /** UTF-8 that was read as Latin-1, as just-bash does when it fills an array. */
 const UNDECODED = /[\xc2-\xc5\xce-\xd1][\x80-\xbf]|[\xe0-\xf4][\x80-\xbf]{2}/;
-const TOO_LARGE = 'calculates with a number that is too large for the interpreter';
+const TOO_LARGE = 'calculates with a number that is invalid, or too large for the interpreter';
 const SUCCESS: ExecResult = { stdout: '', stderr: '', exitCode: 0 };
 
 /**
@@ -42,6 +42,8 @@ const PRELUDE = `__call() { local __status=$? __sites="\${__sites-} $1"; shift
   return; }
 __return() { return "$1"; }
 __without_errexit() { local __status=$?; set +e; return "$__status"; }
+__let() { eval "$(/bin/__as_arithmetic "$@")" && :; return; }
+__test() { eval "$(/bin/__as_test "$@")" && :; return; }
 __exec() { __call "$@"; exit; }`;
 
 export const interpret = (service: Service, words: readonly string[], programs: Programs): Promise<Outcome> =>
@@ -288,7 +290,8 @@ class Container {
     hasSites = true,
   ): Promise<ExecResult> {
     if (this.#shells >= MAX_SHELLS) return this.#stop('endless', 'starts too many shells');
-    const bash = this.#newBash(process, this.#stack);
+    let hasRead = false;
+    const bash = this.#newBash(process, this.#stack, () => (hasRead = true));
     const prelude = bash.transform(PRELUDE).ast.statements;
     const { exported } = this.#sites;
     let hasBegun = false;
@@ -324,16 +327,20 @@ class Container {
     if (exitCode === 126 && /executionLimits|limit exceeded/.test(stderr))
       this.#stop('endless', 'does not end, or grows too large');
     this.#stack = stack;
+    if (hasRead) this.#take(process.stdin());
     if (problem !== undefined) this.#stop(undefined, `has a form that Ottla cannot run: ${problem}`);
     return { stdout, stderr, exitCode };
   }
 
-  /** @param outer the sites that have led to this shell */
-  #newBash({ cwd, env }: Process, outer: readonly Site[]): Bash {
+  /**
+   * @param outer the sites that have led to this shell
+   * @param onRead is called when `read` takes from the input that the shell has inherited
+   */
+  #newBash({ cwd, env }: Process, outer: readonly Site[], onRead: () => void): Bash {
     type Run = (args: string[], context: ResolvedCommandContext) => ExecResult | Promise<ExecResult>;
+    const sitesOf = (ids = ''): Site[] => (ids.match(/\d+/g) ?? []).flatMap((id) => this.#sites.all[Number(id)] ?? []);
     const enter = ({ env: variables }: ResolvedCommandContext, last = ''): void => {
-      const ids = `${variables.get('__sites') ?? ''} ${last}`.match(/\d+/g) ?? [];
-      this.#stack = [...outer, ...ids.flatMap((id) => this.#sites.all[Number(id)] ?? [])];
+      this.#stack = [...outer, ...sitesOf(variables.get('__sites')), ...sitesOf(last)];
       this.#isStrict = variables.get('SHELLOPTS')?.includes('errexit') === true;
       if (++this.#calls > MAX_CALLS) this.#stop('endless', `comes after more than ${MAX_CALLS} calls`);
     };
@@ -362,6 +369,18 @@ class Container {
         }
         return { ...SUCCESS, exitCode: Number(status) };
       },
+      __reads: (_, { env: variables }) => {
+        if (sitesOf(variables.get('__sites')).every(({ input }) => input === undefined)) onRead();
+        return SUCCESS;
+      },
+      __as_arithmetic: (terms) => ({ ...SUCCESS, stdout: this.#rewritten(`(( ${terms.join(', ')} ))`, '').script }),
+      __as_test: (args) => {
+        const words = testArguments(args);
+        if (words === undefined) return this.#stop(undefined, TOO_LARGE, `[ ${args.join(' ')} ]`);
+        return { ...SUCCESS, stdout: ['test', ...words].map(shellWord).join(' ') };
+      },
+      __operand: ([line = '', word = ''], { env: variables }) =>
+        isTooLarge(variables.get(word) ?? word) ? this.#stop(undefined, TOO_LARGE, decoded(line)) : SUCCESS,
       __too_large: ([line = '']) => this.#stop(undefined, TOO_LARGE, decoded(line)),
       __by_order: ([line = '']) => this.#stop(undefined, BY_ORDER, decoded(line)),
       __has_waited: ([id]) => {

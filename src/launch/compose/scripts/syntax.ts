@@ -28,6 +28,14 @@ export const statement = (...commands: Command[]): Statement => listOf(...comman
 export const group = (...body: Statement[]): Command => ({ type: 'Group', body, redirections: [] });
 export const subshell = (...body: Statement[]): Command => ({ type: 'Subshell', body, redirections: [] });
 
+export const outputOf = (command: Simple): Word => {
+  const body: Script = { type: 'Script', statements: [statement(command)] };
+  return {
+    type: 'Word',
+    parts: [{ type: 'DoubleQuoted', parts: [{ type: 'CommandSubstitution', body, legacy: false }] }],
+  };
+};
+
 /** A text as one word that needs no quotes. */
 export const encoded = (text: string): string => `x${Buffer.from(text).toString('hex')}`;
 export const decoded = (word: string): string => Buffer.from(word.slice(1), 'hex').toString();
