@@ -24,7 +24,7 @@ export default {
   // A worker that holds much memory needs longer than the default of 500 ms to end when the machine is busy.
   workerGracefulExitTimeout: 10_000,
   // A worker with a larger heap is replaced after its test file: Node returns freed memory to the system late.
-  workerIdleMemoryLimit: '1200MB',
+  workerIdleMemoryLimit: '500MB',
   transform: {
     '\\.[jt]s$': [
       '@swc/jest',
