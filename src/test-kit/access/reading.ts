@@ -36,9 +36,11 @@ export class TopicReader {
     this.#topic = topic;
   }
 
-  /** Sorted by partition and offset. Empty if the topic does not exist yet. */
+  /**
+   * Sorted by partition and offset. Empty if the topic does not exist yet. The caller awaits `target.ready()` first: a second wait
+   * here would let a later `advance` or `clear` overtake the read.
+   */
   async next(target: Target & { readonly readTopicIds: Set<string> }): Promise<StoredRecord[]> {
-    await target.ready();
     const topicId = target.image().topics.byName(this.#topic)?.id;
     if (topicId !== undefined) target.readTopicIds.add(topicId);
     if (topicId !== this.#topicId) [this.#topicId, this.#positions] = [topicId, []];

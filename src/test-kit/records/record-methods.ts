@@ -115,6 +115,7 @@ export function recordMethods(kit: Kit): RecordMethods {
       let unreplicated: Unreplicated | undefined;
       let unreadable: string | undefined;
       const check = async (): ReturnType<typeof expected.add> => {
+        await target.ready();
         unreplicated ??= await settle(topic);
         unreadable = unreplicated();
         const records = await reader.next(target);
