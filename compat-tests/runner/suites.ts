@@ -5,23 +5,35 @@ import type { Suite } from './run-suites.ts';
 
 const GROUPS = ['protocol', 'clients', 'durability', 'tools', 'test-kit', 'platforms', 'manual'];
 
-/** These start first, so that no long suite runs alone at the end. Suites that mostly wait alternate with those that compute. */
+/** These take over a minute, and start first, so that none runs alone at the end. */
 const LONGEST = [
-  ...['cluster', 'operations', 'behaviours', 'kafka-scripts', 'answers', 'streams'],
-  ...['failover', 'apache-tests', 'exactly-once', 'examples', 'apache-tools', 'artifacts', 'share', 'console'],
-  ...[
-    'interchange',
-    'tiered',
-    'package',
-    'first-test',
-    'registry',
-    'robustness',
-    'clone',
-    'mirror-maker',
-    'debezium',
-    'connect',
-  ],
-  ...['security', 'kubernetes', 'monitoring', 'compaction', 'storage', 'between-tests', 'image', 'controller', 'crash'],
+  'artifacts',
+  'answers',
+  'console',
+  'cluster',
+  'exactly-once',
+  'interchange',
+  'apache-tools',
+  'examples',
+  'operations',
+  'kafka-scripts',
+  'hunt',
+  'behaviours',
+  'failover',
+  'streams',
+  'first-test',
+  'mirror-maker',
+  'package',
+  'robustness',
+  'clone',
+  'tiered',
+  'share',
+  'security',
+  'turbulence',
+  'monitoring',
+  'connect',
+  'kubernetes',
+  'debezium',
 ];
 
 /** The options of the long forms. */
