@@ -128,6 +128,16 @@ describe('v2', () => {
     expect(await http.produce('refused', body, format)).toMatchObject(refusal(code));
   });
 
+  test.each([
+    [{ records: [{ value: 1 }, { vaule: 1 }] }, 'records.1 has no vaule'],
+    [{ records: [{ partition: 'first' }] }, 'records.0.partition must be a whole number'],
+    [{ records: [{ partition: -1 }] }, 'records.0.partition is -1: it must be at least 0'],
+    [{ records: [{ headers: [{ value: '' }] }] }, 'records.0.headers.0.key is missing'],
+    [{ records: [{ value: 1 }], schema: 1 }, 'the request has no schema'],
+  ])('names the wrong field of %j', async (body, message) => {
+    expect(await http.produce('refused', body)).toMatchObject({ status: 422, body: { message } });
+  });
+
   test('refuses a body above its limit', async () => {
     expect(await http.produceValues('large', 'x'.repeat(9 << 20))).toMatchObject(refusal(413));
   });

@@ -170,7 +170,7 @@ class Reader {
     if (!Object.hasOwn(document.services, name)) refuse(file, `has no service ${name}`);
     const scope = scopeOf(variables);
     const problems: string[] = [];
-    const written = checked(SERVICE, document.services[name] ?? {}, file, `the service ${name}`);
+    const written = checked(SERVICE, document.services[name] ?? {}, file, ['services', name]);
     const service = JSON.parse(JSON.stringify(written), (_, value: unknown) =>
       typeof value === 'string' ? attempt(problems, () => interpolate(value, scope, file), '') : value,
     ) as typeof written;
@@ -204,7 +204,7 @@ function documentsIn(file: string, text: string): Document[] {
     const value = each.value((source) =>
       /[.e]/i.test(source) && Number.isFinite(Number(source)) ? `${Number(source)}` : source.toLowerCase(),
     );
-    const document = checked(FILE, withoutTags(value, cleared), file, 'the file');
+    const document = checked(FILE, withoutTags(value, cleared), file);
     // Files of the first format have their services at the top.
     const atTop = Object.entries(document).filter(
       ([name, service]) =>

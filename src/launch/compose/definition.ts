@@ -2,6 +2,7 @@
 import { homedir } from 'node:os';
 import { posix, resolve } from 'node:path';
 import * as v from 'valibot';
+import { check, type Schema } from '../../services/input/index.ts';
 import { refuse } from '../container/variables.ts';
 
 export const TAGS = ['!reset', '!override'];
@@ -61,20 +62,9 @@ export const FILE = v.looseObject({
   configs: sources,
 });
 
-export function checked<S extends v.GenericSchema>(
-  schema: S,
-  value: unknown,
-  file: string,
-  what: string,
-): v.InferOutput<S> {
-  const result = v.safeParse(schema, value);
-  if (result.success) return result.output;
-  const key = v.getDotPath(result.issues[0]);
-  return refuse(
-    file,
-    `cannot be read as a compose file: ${key === null ? what : `${key} of ${what}`} has a form that Ottla does not know`,
-  );
-}
+/** @param at the path of the value in the file */
+export const checked = <T>(schema: Schema<T>, value: unknown, file: string, at: Path = []): T =>
+  check(schema, value, 'the file', { at, fail: (text) => refuse(file, `cannot be read as a compose file: ${text}`) });
 
 /** A path on this machine, the name of a volume, or the text of a config or secret. */
 export type Mount = { readonly path: string } | { readonly volume: string } | { readonly content: string };

@@ -194,13 +194,15 @@ services:
   test.each<[string, string | object]>([
     ['it has no services', ''],
     ['is not YAML', 'services: ['],
-    ['ports of the service kafka has a form', { kafka: kafka({}, { ports: 9092 }) }],
+    ['services.kafka.ports must be of type array, not string', { kafka: kafka({}, { ports: 9092 }) }],
     ['is not YAML', 'services: { kafka: { ports: !other [] } }'],
     [
       'publishes more than 65535 ports',
       { kafka: kafka(), a: { ports: ['1-65535:1-65535'] }, b: { ports: ['1-65535'] } },
     ],
     ['includes itself', 'include: [compose.yaml]'],
+    ['services.kafka.ports.0.target is missing', { kafka: kafka({}, { ports: [{ published: 9092 }] }) }],
+    ['services.kafka.command must be of type string or array, not object', { kafka: kafka({}, { command: {} }) }],
     ['extends itself', { kafka: kafka({}, { extends: 'kafka' }) }],
     ['needs the variable HOST: set it', { kafka: kafka({ KAFKA_BROKER_RACK: '${HOST:?set it}' }) }],
     ['has the invalid port "99999:9092"', { kafka: kafka({}, { ports: ['99999:9092'] }) }],

@@ -21,15 +21,30 @@ export const typeOf = (value: unknown): string =>
 export const mistakesIn = (schema: v.GenericSchema, value: unknown, name: string): Mistake[] =>
   wordsFor(v.safeParse(schema, value, { message: '' }).issues ?? [], name);
 
-/** Returns the output of the schema. Throws an error with the first mistake. */
-export function check<T>(schema: v.GenericSchema<unknown, T>, value: unknown, name: string): T {
-  const result = v.safeParse(schema, value, { message: '' });
-  if (result.success) return result.output;
-  throw new Error(wordsFor(result.issues, name)[0]?.text);
+export interface CheckOptions {
+  /** The path of the value in the whole that has the name. */
+  readonly at?: Path;
+  /** Stops at the first mistake. A list of all can need far more memory than a large value. */
+  readonly abortEarly?: boolean;
+  readonly fail?: (text: string) => never;
 }
 
-function wordsFor(issues: readonly v.GenericIssue[], name: string): Mistake[] {
-  const all = issues.flatMap((issue) => meant(issue, []));
+/** Returns the output of the schema. Throws an error with the first mistake. */
+export function check<T>(
+  schema: v.GenericSchema<unknown, T>,
+  value: unknown,
+  name: string,
+  { at = [], abortEarly, fail }: CheckOptions = {},
+): T {
+  const result = v.safeParse(schema, value, { message: '', abortEarly });
+  if (result.success) return result.output;
+  const text = wordsFor(result.issues, name, at)[0]?.text ?? '';
+  fail?.(text);
+  throw new Error(text);
+}
+
+function wordsFor(issues: readonly v.GenericIssue[], name: string, at: Path = []): Mistake[] {
+  const all = issues.flatMap((issue) => meant(issue, at));
   // A misspelt name explains a missing one.
   const isMissing = ({ issues: [first] }: Found): boolean => first.input === undefined;
   return [...all.filter((each) => !isMissing(each)), ...all.filter(isMissing)].map((found) => ({
@@ -53,6 +68,7 @@ function textOf({ path, issues }: Found, name: string): string {
   const [{ kind, type, input, message, expected, received, requirement }] = issues;
   const place = placeOf(path);
   if (type === 'raw_check') return `${expected || placeOf(path.slice(0, -1))} has no ${path.at(-1)}${message}`;
+  if (expected === 'never') return `${placeOf(path.slice(0, -1))} has no ${path.at(-1)}`;
   if (input === undefined && path.length > 0) {
     const noun = (type === 'loose_object' && message) || (path.length === 1 ? name : '');
     return noun === '' ? `${place} is missing` : `${noun} needs ${path.at(-1)}`;
@@ -63,6 +79,8 @@ function textOf({ path, issues }: Found, name: string): string {
     max_value: `at most ${String(requirement)}`,
     integer: 'a whole number',
     finite: 'finite',
+    non_empty: 'at least one character long',
+    max_bytes: `at most ${String(requirement)} bytes long`,
   };
   const rule = message || (rules[type] ?? 'valid');
   // Text may be a password.

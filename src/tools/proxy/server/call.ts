@@ -1,14 +1,24 @@
 /** A request as the routes see it, and their answers. */
 import { isUtf8 } from 'node:buffer';
 import * as v from 'valibot';
-import { decodeTextFile, NOT_TEXT, pauseIfDue, systemClock, withoutByteOrderMark } from '../../../base/index.ts';
+import {
+  decodeTextFile,
+  NOT_TEXT,
+  parseTime,
+  pauseIfDue,
+  systemClock,
+  withoutByteOrderMark,
+} from '../../../base/index.ts';
 import type { PlainRequest, PlainResponse } from '../../../adapters/http/index.ts';
+import { check, type Schema } from '../../../services/input/index.ts';
 import type { Caller } from './caller.ts';
 import { checking, CODE, ProxyError } from './errors.ts';
 import { BODY_COPIES, busy, MAX_BODY_BYTES, tooLarge, type HeldBytes } from './limits.ts';
 
 export const V2 = 'application/vnd.kafka.v2+json';
 export const JSON_TYPE = 'application/json';
+/** A message can quote the name of a field, which has no limit. */
+const MAX_MESSAGE_CHARACTERS = 300;
 
 export interface Call {
   readonly request: PlainRequest;
@@ -63,35 +73,36 @@ export async function answerPieces(
   return answerText(text, type, status);
 }
 
-/** Jackson, which Confluent's proxy uses, also takes a number or a boolean in quotes. */
-export const integer = (min = 0, max = Number.MAX_SAFE_INTEGER) =>
+/** Jackson, which Confluent's proxy uses, also takes a number or a boolean in quotes. @param read gets any other text */
+const wholeNumber = (min: number, max: number, what: string, read?: (text: string) => unknown): Schema<number> =>
   v.pipe(
-    v.union([v.number(), v.pipe(v.string(), v.regex(/^-?\d+$/), v.transform(Number))], 'expected an integer'),
+    v.unknown(),
+    v.transform((given) => {
+      if (typeof given !== 'string') return given;
+      return /^-?\d+$/.test(given) ? Number(given) : (read?.(given) ?? given);
+    }),
+    v.number(what),
     v.integer(),
     v.minValue(min),
     v.maxValue(max),
   );
-export const int32 = (min = 0) => integer(min, 2 ** 31 - 1);
+export const integer = (min = 0, max = Number.MAX_SAFE_INTEGER): Schema<number> =>
+  wholeNumber(min, max, 'a whole number');
+export const int32 = (min = 0): Schema<number> => integer(min, 2 ** 31 - 1);
+export const time = (maxMs = Number.MAX_SAFE_INTEGER): Schema<number> =>
+  wholeNumber(0, maxMs, 'milliseconds since 1970, or an ISO time', parseTime);
 /** A name in Kafka's protocol has a length of 16 bits. */
 export const name = v.pipe(v.string(), v.nonEmpty(), v.maxBytes(32_767));
 
 /** Throws ProxyError with the path of the first wrong field. @param path that of the value in the request */
-export function shaped<S extends v.GenericSchema>(
-  schema: S,
-  value: unknown,
-  code: number = CODE.badField,
-  path?: string,
-): v.InferOutput<S> {
-  const result = v.safeParse(schema, value, { abortEarly: true });
-  if (result.success) return result.output;
-  const [issue] = result.issues;
-  const isMissing = issue.received === 'undefined';
-  const problem = issue.expected === 'never' ? 'there is no such field' : isMissing ? 'it is missing' : issue.message;
-  throw new ProxyError(
-    code,
-    `${[path, v.getDotPath(issue)].filter(Boolean).join('.') || 'the request'}: ${problem.slice(0, 200)}`,
-  );
-}
+export const shaped = <T>(schema: Schema<T>, value: unknown, code: number = CODE.badField, path?: string): T =>
+  check(schema, value, 'the request', {
+    at: path?.split('.') ?? [],
+    abortEarly: true,
+    fail: (text) => {
+      throw new ProxyError(code, text.slice(0, MAX_MESSAGE_CHARACTERS));
+    },
+  });
 
 export const queryOf = ({ request }: Call): unknown => Object.fromEntries(new URLSearchParams(request.query));
 

@@ -1,6 +1,6 @@
 /** The consumer instances of v2. */
 import * as v from 'valibot';
-import { parseTime, randomUuid, systemRandom } from '../../../base/index.ts';
+import { randomUuid, systemRandom } from '../../../base/index.ts';
 import {
   allSucceeded,
   byPartition,
@@ -23,6 +23,7 @@ import {
   shaped,
   type Call,
   type Routes,
+  time,
 } from './call.ts';
 import { CODE, ProxyError } from './errors.ts';
 import { FORMATS, formatsIn, mediaTypeOf } from './formats.ts';
@@ -61,14 +62,13 @@ const OFFSETS = v.nullish(v.array(v.strictObject({ ...PARTITION, offset: integer
 /** Redpanda names the list `partitions`, and takes an empty one for all positions. */
 const COMMIT = v.pipe(
   v.strictObject({ offsets: OFFSETS, partitions: OFFSETS }),
-  v.check(({ offsets, partitions }) => !offsets || !partitions, 'send either offsets or partitions'),
+  v.check(({ offsets, partitions }) => !offsets || !partitions, 'one with either offsets or partitions'),
 );
 const PARTITIONS = v.strictObject({ partitions: v.array(v.strictObject(PARTITION)) });
 const SUBSCRIPTION = v.strictObject({ topics: v.nullish(v.array(name)), topic_pattern: v.nullish(name) });
-const TIME = v.union([integer(), v.pipe(v.string(), v.transform(parseTime), v.number())], 'expected an ISO time');
 const POSITIONS = v.strictObject({
   offsets: OFFSETS,
-  timestamps: v.nullish(v.array(v.strictObject({ ...PARTITION, timestamp: TIME, metadata }))),
+  timestamps: v.nullish(v.array(v.strictObject({ ...PARTITION, timestamp: time(), metadata }))),
 });
 
 async function settingsOf(call: Call, group: string): Promise<InstanceSettings> {
@@ -76,7 +76,7 @@ async function settingsOf(call: Call, group: string): Promise<InstanceSettings> 
   const present = Object.fromEntries(Object.entries(others).filter(([, value]) => value !== null));
   const configs = shaped(v.partial(v.object(CONFIGS)), present, CODE.badConsumerConfig);
   const chosen = Object.entries({
-    'group.id': shaped(name, group),
+    'group.id': shaped(name, group, CODE.badField, 'group'),
     'auto.offset.reset': configs['auto.offset.reset'],
     'enable.auto.commit': configs['auto.commit.enable'] ?? configs['enable.auto.commit'],
     'isolation.level': configs['isolation.level'],

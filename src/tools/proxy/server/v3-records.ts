@@ -1,9 +1,9 @@
 /** Turns the records of v3 into those of Kafka. */
 import * as v from 'valibot';
-import { isoTime, mapInSlices, parseTime, pauseIfDue, systemClock } from '../../../base/index.ts';
+import { isoTime, mapInSlices, pauseIfDue, systemClock } from '../../../base/index.ts';
 import type { ProducerRecord } from '../../../client/index.ts';
 import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
-import { int32, integer, parsed, shaped, type Call } from './call.ts';
+import { int32, parsed, shaped, time, type Call } from './call.ts';
 import type { Caller } from './caller.ts';
 import { encodeAll } from './encoding.ts';
 import { checking, CODE, errorBody, ProxyError, type ErrorBody } from './errors.ts';
@@ -41,9 +41,7 @@ const RECORD = v.strictObject({
   headers: absent(v.array(v.strictObject({ name: v.string(), value: v.nullish(v.string()) }))),
   key: absent(DATA),
   value: absent(DATA),
-  timestamp: absent(
-    v.union([integer(0, MAX_TIME_MS), v.pipe(v.string(), v.transform(parseTime), v.number())], 'expected an ISO time'),
-  ),
+  timestamp: absent(time(MAX_TIME_MS)),
 });
 
 interface Encoded {
