@@ -33,7 +33,7 @@ export function huntCommand(): Command {
         .default(DEFAULT_WAIT_MS, '20s'),
     )
     .addOption(
-      new Option('--time <duration>', 'the limit for the whole hunt; the search gets two thirds of it')
+      new Option('--time <duration>', 'the time for the hunt; the search gets two thirds, and replays at least a third')
         .argParser(parseDuration)
         .default(milliseconds('5m'), '5m'),
     )

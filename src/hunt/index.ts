@@ -2,14 +2,17 @@
 import { counted, messageOf, printable, systemClock, writeReport } from '../base/index.ts';
 import { readFaults } from '../test-kit/index.ts';
 import { faultOf, type Fault } from './faults/kinds.ts';
+import { SHARE_OF_SEARCH } from './report/coverage.ts';
 import { describeProblem } from './report/finding.ts';
 import { EXIT_CODES, found, inconclusive, junitOf, textOf, type Result } from './report/result.ts';
 import type { HuntOptions, Session } from './results/options.ts';
 import type { Baseline } from './results/run.ts';
+import { progressMsOf } from './results/standstill.ts';
 import type { Problem, Verdict } from './results/verdict.ts';
 import { learn } from './search/learning.ts';
 import { Search, tryPlan } from './search/search.ts';
 import { shrink } from './search/shrinking.ts';
+import { QUIET } from './service/pauses.ts';
 
 export { idsNamed } from './faults/kinds.ts';
 export type { HuntFlags } from './results/options.ts';
@@ -92,14 +95,17 @@ function saveFaults(path: string, faults: readonly Fault[]): string[] | undefine
   }
 }
 
-async function replay(session: Session, baseline: Baseline, first: Verdict): Promise<string[]> {
-  const { save, replay: commandLine, wait } = session.options;
+async function replay(search: Session, baseline: Baseline, first: Verdict): Promise<string[]> {
+  const { save, replay: commandLine, time } = search.options;
+  // The finding is printed by now, so the replays of a late one can take their whole share of the time.
+  const session = { ...search, endMs: Math.max(search.endMs, now() + time * (1 - SHARE_OF_SEARCH)) };
   const all = first.run.faults;
   if (saveFaults(save, all) === undefined)
     session.say(`the faults are in ${save}. Replays now look for fewer; Ctrl-C skips that`);
   const hasTimeFor = (runs: number, { run }: Verdict): boolean => {
-    const waitedMs = run.plan.isReplay || run.ending !== 'ended' ? 0 : Math.min(wait, run.durationMs / 2);
-    return now() + runs * (run.durationMs - waitedMs) < session.endMs;
+    const idleMs = run.startMs + run.durationMs - Math.max(progressMsOf(run.history), run.commandStartMs);
+    // A replay waits less at its end.
+    return now() + runs * (run.durationMs - Math.max(idleMs - QUIET.partial, 0)) < session.endMs;
   };
   const run = async (faults: readonly Fault[]): Promise<Verdict | undefined> => {
     const verdict = await tryPlan(

@@ -49,7 +49,9 @@ export class ActiveFaults {
   }
 
   arm(stage: Omit<Stage, 'tell'>): void {
-    this.#effects = this.#planned.map((fault) => fault.arm({ ...stage, tell: (text) => this.#tell(fault, text) }));
+    this.#effects = this.#planned.map((fault) =>
+      fault.arm({ ...stage, tell: (...event) => this.#tell(fault, ...event) }),
+    );
   }
 
   /** Each fault sees each request, because it counts them. */
@@ -77,10 +79,9 @@ export class ActiveFaults {
     this.#tell(fault, describeEffect(rule, request));
   };
 
-  #tell(fault: Fault, text: string): void {
-    const atMs = systemClock.elapsed();
+  #tell(fault: Fault, text: string, atMs = systemClock.elapsed()): void {
     this.events.push({ atMs, fault, text });
     this.#begun.add(fault);
-    if (!fault.isHarmless) this.#history.unrestMs = atMs;
+    if (!fault.isHarmless) this.#history.unrestMs = systemClock.elapsed();
   }
 }

@@ -52,7 +52,7 @@ function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Sta
   return { outageEndMs: () => relay?.outageEndMs ?? -Infinity };
 }
 
-function failure(rule: Rule): DependencyFailure {
+export function failure(rule: Rule): DependencyFailure {
   const durationMs = milliseconds(rule.for ?? 0);
   return {
     kind: 'dependency',
@@ -69,17 +69,14 @@ const scenario = (
   id: string,
   name: string,
   place: Scenario<never>['place'],
-  effectsFrom: (call: number, round: number) => Omit<Rule, 'dependency'>[],
+  effectIn: (round: number) => Omit<Rule, 'dependency' | 'call'>,
 ): Scenario<DependencyFailure> => ({
   id,
   name,
   place,
   needs: 'a --dependency',
   isPerDependency: true,
-  plan: (aim) =>
-    earlyCalls(aim).flatMap(({ dependency, call }) =>
-      effectsFrom(call, aim.round).map((effect) => failure({ dependency, ...effect })),
-    ),
+  plan: (aim) => earlyCalls(aim).map((request) => failure({ ...request, ...effectIn(aim.round) })),
 });
 
 export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
@@ -93,25 +90,21 @@ export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
     return failure(rule);
   },
   scenarios: [
-    scenario('dependency-outage', 'an outage of a dependency', [1, 1], (call) => [
-      { call, fail: 'refuse', for: '6 s' },
-    ]),
+    scenario('dependency-outage', 'an outage of a dependency', [1, 1], () => ({ fail: 'refuse', for: '6 s' })),
     // After SIGTERM, the outage outlasts the time that the service has to stop.
-    scenario('dependency-restart', 'a restart during an outage of a dependency', [2, 1], (call, round) => [
+    scenario('dependency-restart', 'a restart during an outage of a dependency', [2, 1], (round) =>
       round % 2 === 0
-        ? { call, fail: 'refuse', for: '8 s', restart: 'SIGKILL' }
-        : { call, fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
-    ]),
-    // A write takes several requests, and a new connection some more. The distances differ, so that one cut hits a commit.
-    scenario('dependency-cut', 'lost responses of a dependency', [2, 5], (call) =>
-      [0, 5, 11, 18, 26].map((more) => ({ call: call + more, fail: 'cut' })),
+        ? { fail: 'refuse', for: '8 s', restart: 'SIGKILL' }
+        : { fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
     ),
-    scenario('dependency-stall', 'a stall of a dependency', [4, 1], (call, round) => [
-      { call, fail: 'stall', for: round % 2 === 0 ? '12 s' : '35 s' },
-    ]),
+    scenario('dependency-stall', 'a stall of a dependency', [4, 1], (round) => ({
+      fail: 'stall',
+      for: round % 2 === 0 ? '12 s' : '35 s',
+    })),
     // Longer than the 30 s for which pools such as HikariCP wait for a connection.
-    scenario('dependency-long-outage', 'a long outage of a dependency', [10, 1], (call) => [
-      { call, fail: 'refuse', for: '40 s' },
-    ]),
+    scenario('dependency-long-outage', 'a long outage of a dependency', [10, 1], () => ({
+      fail: 'refuse',
+      for: '40 s',
+    })),
   ],
 };

@@ -40,8 +40,8 @@ export interface Stage {
   /** By the name of a dependency, or `REGISTRY`. */
   readonly relays: ReadonlyMap<string, Relay>;
   readonly isOver: () => boolean;
-  /** Tells the timeline what the fault does now. */
-  readonly tell: (text: string) => void;
+  /** Tells the timeline what the fault does, by default now. */
+  readonly tell: (text: string, atMs?: number) => void;
 }
 
 export interface Effect {

@@ -1,5 +1,6 @@
 /** All kinds of fault. A new kind needs its file, and an entry in the union and in the list. */
 import { BAD_RECORD, type BadRecord } from './bad-record.ts';
+import { BROKEN_CONNECTION, type BrokenConnection } from './broken-connection.ts';
 import { BROKER_OUTAGE, type BrokerOutage } from './broker-outage.ts';
 import { DEPENDENCY_FAILURE, type DependencyFailure } from './dependency-failure.ts';
 import { DEPLOYMENT, type Deployment } from './deployment.ts';
@@ -13,6 +14,7 @@ export type Fault =
   | BadRecord
   | RegistryOutage
   | Freeze
+  | BrokenConnection
   | DependencyFailure
   | Kill
   | Deployment
@@ -24,6 +26,7 @@ const KINDS: readonly FaultKind<Fault>[] = [
   BAD_RECORD,
   REGISTRY_OUTAGE,
   FREEZE,
+  BROKEN_CONNECTION,
   DEPENDENCY_FAILURE,
   KILL,
   DEPLOYMENT,

@@ -6,18 +6,22 @@ import { unusedKey } from './bad-record.ts';
 import { faultOf, idsNamed } from './kinds.ts';
 import { kindsFor, plansFrom } from './plans.ts';
 
-const relayed = (name: string): Relayed => ({
+const relayed = (name: string, texts: readonly string[]): Relayed => ({
   name,
-  requests: [{ atMs: -1, text: '', isAnswered: true }],
+  requests: texts.map((text) => ({ atMs: -1, text, isAnswered: true })),
   isUsed: true,
   namesItself: false,
   failure: undefined,
 });
 
-function plansOf(kind: string, value: Buffer, length: number): { name: string; rules: object[] }[] {
+function plansOf(kind: string, value: Buffer, length: number, asked = ['']): { name: string; rules: object[] }[] {
   const records = Array.from({ length }, () => ({ timestampMs: 0, key: null, value }));
-  const dependencies = [relayed('PRICES'), relayed('STORE')];
-  const run = runOf(historyOf(['a']), { input: [['orders', records]], dependencies, registry: relayed('registry') });
+  const dependencies = [relayed('PRICES', asked), relayed('STORE', asked)];
+  const run = runOf(historyOf(['a']), {
+    input: [['orders', records]],
+    dependencies,
+    registry: relayed('registry', asked),
+  });
   const calm = { first: run, second: run };
   const plans = [...plansFrom(1, 13, kindsFor(calm, idsNamed(kind)), calm)];
   return plans.map(({ name, faults }) => ({ name, rules: faults.map(({ rule }) => rule) }));
@@ -40,11 +44,26 @@ test('each dependency has a run of its own', () => {
   ]);
 });
 
+const FRAMED = Buffer.of(0, 0, 0, 0, 1, 2);
+const [LOOKUP, REGISTRATION] = ['GET /schemas/ids/1 HTTP/1.1', 'POST /subjects/bills-value/versions HTTP/1.1'];
+const NEW_SCHEMA = { topic: 'orders', newSchema: 3 };
+
 test.each([
-  ['with a new schema, if the input has one', Buffer.of(0, 0, 0, 0, 1, 2), { topic: 'orders', newSchema: 3 }],
-  ['at the first request, if it has none', TEXT, {}],
-])('the registry goes away %s', (_, value, more) => {
-  expect(plansOf('registry', value, 9)[0]?.rules).toEqual([{ registryOutage: '10 s', ...more }]);
+  ['looks up and registers', FRAMED, [LOOKUP, REGISTRATION], [NEW_SCHEMA, { call: 2 }]],
+  ['only registers, as with generated code', FRAMED, [REGISTRATION], [{ call: 1 }]],
+  ['asks only at its start', FRAMED, [], [NEW_SCHEMA]],
+  ['looks up the schema of other records', TEXT, [LOOKUP], [{ call: 1 }]],
+])('the outages of the registry fit a service that %s', (_, value, asked, expected) => {
+  expect(plansOf('registry', value, 9, asked).flatMap(({ rules }) => rules)).toEqual(
+    expected.map((more) => ({ registryOutage: '10 s', ...more })),
+  );
+});
+
+test('a connection breaks before and after each request that two records cause', () => {
+  const [{ rules = [] } = {}] = plansOf('dependency-cut', TEXT, 10, Array<string>(10).fill('PUT'));
+  expect(rules).toEqual(
+    [1, 2].flatMap((position) => ['before', 'after'].map((when) => ({ dependency: 'PRICES', position, break: when }))),
+  );
 });
 
 test.each([
@@ -57,6 +76,7 @@ test.each([
   [{ api: 'Produce', call: 1, outage: '8 s', close: 'before' }, 'outage'],
   [{ topic: 'orders', badRecord: 2 }, 'bad record'],
   [{ registryOutage: '1 s' }, 'registry'],
+  [{ dependency: 'DB', position: 2, break: 'after' }, 'broken connection'],
   [{ api: 'Produce', close: 'after' }, 'request'],
 ])('the saved rule %j is a fault of the kind %s, which is saved as it was', (rule, kind) => {
   expect(faultOf(rule)).toMatchObject({ kind, rule });
@@ -67,6 +87,7 @@ test.each([
   [{ api: 'Fetch', call: 1, kill: 'soon' }, 'kill must be before or after'],
   [{ api: 'Fetch', call: 1, kill: 'after', outage: '1 s' }, 'outage'],
   [{ registryOutage: '1 s', newSchema: 2 }, 'newSchema needs'],
+  [{ dependency: 'DB', position: 0, break: 'after' }, 'needs a position from 1'],
   [{ tombstone: 2 }, 'tombstone needs a number from 1, and topic'],
 ])('refuses the rule %j', (rule, message) => {
   expect(() => faultOf(rule)).toThrow(message);

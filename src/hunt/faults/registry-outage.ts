@@ -3,6 +3,7 @@ import { milliseconds, systemClock } from '../../base/index.ts';
 import { check, closedObject, text, whole } from '../../services/input/index.ts';
 import { hasSchemaId, subjectPath, type RegistryClient } from '../../services/serde/index.ts';
 import { registryOf } from '../../tools/target/index.ts';
+import type { RelayedRequest } from '../service/relay.ts';
 import { readInput, type Aim } from './aim.ts';
 import { type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';
 
@@ -15,6 +16,8 @@ const NOTE = 'A version that ottla hunt has registered.';
 interface Rule {
   /** How long it is away. The outage begins at the first request of the application after the input or the new schema has begun. */
   readonly registryOutage: string;
+  /** It waits for the request with this number. */
+  readonly call?: number;
   readonly topic?: string;
   /** From the input record with this number in `topic` on, values have the id of a new version of their schema. */
   readonly newSchema?: number;
@@ -46,8 +49,8 @@ function arm(rule: Rule, ms: number, { nodes, history, relays, tell }: Stage): E
   const newIds = new Map<number, number>();
   let state: 'early' | 'due' | 'begun' = rule.newSchema === undefined ? 'due' : 'early';
   const note = (text: string): void => void history.events.push({ atMs: systemClock.elapsed(), text });
-  relay?.intercept(() => {
-    if (state !== 'due') return undefined;
+  relay?.intercept((number) => {
+    if (state !== 'due' || number < (rule.call ?? 0)) return undefined;
     state = 'begun';
     tell(`${REGISTRY} drops a request of the application, and refuses connections for ${rule.registryOutage}`);
     void relay.fail('refuse', ms).then(() => note(`${REGISTRY} works again`));
@@ -73,7 +76,7 @@ function arm(rule: Rule, ms: number, { nodes, history, relays, tell }: Stage): E
       return planned.with(-1, { record: { ...last.record, value: await withNewId(value) } });
     },
     outageEndMs: () => relay?.outageEndMs ?? -Infinity,
-    missed: () => (state === 'begun' ? undefined : `the application did not ask ${REGISTRY}`),
+    missed: () => (state === 'begun' ? undefined : `${REGISTRY} did not get the request that its outage waited for`),
   };
 }
 
@@ -89,14 +92,21 @@ function outage(rule: Rule): RegistryOutage {
   };
 }
 
+const isLookup = ({ text: request }: RelayedRequest): boolean => request.startsWith('GET /schemas/');
+
+/** At the first request of this sort that the calm run had during its work. */
+function atFirst({ second }: Aim, fits: (request: RelayedRequest) => boolean): RegistryOutage[] {
+  const call = (second.registry?.requests.findIndex(fits) ?? -1) + 1;
+  return call === 0 ? [] : [outage({ registryOutage: OUTAGE, call })];
+}
+
 /** A new version in the middle of the input reaches also a service that loads its schemas at its start. */
-function plan(aim: Aim): RegistryOutage[] {
+function atLookup(aim: Aim): RegistryOutage[] {
   const { registry } = aim.second;
-  if (registry?.isUsed !== true) return [];
+  const inCalmRun = atFirst(aim, isLookup);
   const withSchema = readInput(aim).find(([, records]) => records.some(({ value }) => value && hasSchemaId(value)));
-  const asksAtWork = registry.requests.length > 0;
-  if (withSchema === undefined || (asksAtWork && aim.round % 2 === 1))
-    return asksAtWork ? [outage({ registryOutage: OUTAGE })] : [];
+  const mayLookUp = inCalmRun.length > 0 ? aim.round % 2 === 0 : registry?.isUsed && registry.requests.length === 0;
+  if (withSchema === undefined || !mayLookUp) return inCalmRun;
   const [topic, { length }] = withSchema;
   return [outage({ registryOutage: OUTAGE, topic, newSchema: Math.ceil(length / 3) })];
 }
@@ -105,7 +115,7 @@ export const REGISTRY_OUTAGE: FaultKind<RegistryOutage> = {
   read(saved) {
     if (!('registryOutage' in saved)) return undefined;
     check(
-      closedObject({}, { registryOutage: text, topic: text, newSchema: whole }),
+      closedObject({}, { registryOutage: text, call: whole, topic: text, newSchema: whole }),
       saved,
       'an outage of the registry',
     );
@@ -115,11 +125,18 @@ export const REGISTRY_OUTAGE: FaultKind<RegistryOutage> = {
   },
   scenarios: [
     {
-      id: 'registry',
-      name: 'an outage of the schema registry',
-      needs: 'an --app that asks the schema registry for a schema of its records',
+      id: 'registry-lookup',
+      name: 'an outage of the schema registry at a lookup',
+      needs: 'an --app that looks up the schema of its input',
       place: [1, 2],
-      plan,
+      plan: atLookup,
+    },
+    {
+      id: 'registry-subject',
+      name: 'an outage of the schema registry at a request for a subject',
+      needs: 'an --app that registers or loads a subject during its work',
+      place: [1, 3],
+      plan: (aim) => atFirst(aim, (request) => !isLookup(request)),
     },
   ],
 };

@@ -40,8 +40,6 @@ export interface Offer extends Place {
   /** From the handler's response, which the client may not have got. */
   baseOffset?: number;
   isAcknowledged: boolean;
-  /** When the response was sent, or lost. */
-  endedMs?: number;
 }
 
 /** A movement of a consumer in a partition, from one offset up to another. */
@@ -112,6 +110,8 @@ export class OpenHistory {
   readonly interruptions: { readonly how: 'kill' | 'deployment' | 'freeze' | 'exit'; readonly atMs: number }[] = [];
   readonly commits: Commit[] = [];
   readonly callers = new Map<string, Caller>();
+  /** The requests of each client and API, by their outcome. */
+  readonly responses = new Map<string, { readonly outcome: string; readonly requests: SeenRequest[] }>();
   /** The connections that have written to each topic, by its stable name. */
   readonly writers = new Map<string, Set<Link>>();
   /** Whether a client has joined a group. */

@@ -22,32 +22,21 @@ import {
 } from '../../observing/index.ts';
 import { stableName } from '../../test-kit/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
-import {
-  ConsumerGroupHeartbeat,
-  EndTxn,
-  Fetch,
-  JoinGroup,
-  ListOffsets,
-  OffsetCommit,
-  OffsetFetch,
-  Produce,
-  ShareAcknowledge,
-  ShareFetch,
-  StreamsGroupHeartbeat,
-  TxnOffsetCommit,
-  type ProduceRequest,
-} from '../../wire/messages/index.ts';
+import { apis, ListOffsets, Produce, type ProduceRequest } from '../../wire/messages/index.ts';
 import type { Decoder } from './decoder.ts';
 import { idOf, type OpenHistory, type Offer } from './history.ts';
+import { noteResponse } from './responses.ts';
 
 const EARLIEST = -2;
 const JOINS: ReadonlySet<string> = new Set(['JoinGroup', 'ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat']);
+/** The requests that faults aim at. */
+const COUNTED: ReadonlySet<string> = new Set([
+  ...['Produce', 'Fetch', 'ShareFetch', 'ListOffsets', 'OffsetFetch', ...JOINS],
+  ...['OffsetCommit', 'TxnOffsetCommit', 'EndTxn', 'ShareAcknowledge'],
+]);
 
 export class Recorder implements Check {
-  readonly apis = [
-    ...[Produce, Fetch, ListOffsets, OffsetFetch, OffsetCommit, TxnOffsetCommit, EndTxn, ShareAcknowledge],
-    ...[ShareFetch, JoinGroup, ConsumerGroupHeartbeat, StreamsGroupHeartbeat],
-  ];
+  readonly apis = [...apis.values()];
   readonly #history: OpenHistory;
   readonly #decoder: Decoder;
   readonly #stored: StoredRecords;
@@ -62,7 +51,16 @@ export class Recorder implements Check {
     this.#account = account;
   }
 
-  requested(exchange: Exchange, request: SeenRequest): Outcome | undefined {
+  requested(exchange: Exchange, request: SeenRequest): Outcome {
+    const own = COUNTED.has(request.api) ? this.#counted(exchange, request) : undefined;
+    const outcomes = [own, noteResponse(this.#history, request)];
+    return {
+      answered: (...event) => outcomes.forEach((each) => each?.answered?.(...event)),
+      ended: (...event) => outcomes.forEach((each) => each?.ended?.(...event)),
+    };
+  }
+
+  #counted(exchange: Exchange, request: SeenRequest): Outcome | undefined {
     if (exchange.body === undefined) return undefined;
     const produce = exchange.bodyOf(Produce.request);
     this.#count(request, produce?.acks !== 0);
@@ -210,9 +208,7 @@ export class Recorder implements Check {
         }
       },
       ended: (isDelivered, ofFault) => {
-        for (const { offer, entryIn } of offers) {
-          offer.endedMs = systemClock.elapsed();
-          if (!isDelivered) continue;
+        for (const { offer, entryIn } of isDelivered ? offers : []) {
           const answer = entryIn(changed ?? ofFault);
           const { errorCode = ErrorCode.NONE } = answer ?? {};
           if (errorCode !== ErrorCode.NONE) offer.error = errorName(errorCode);

@@ -6,9 +6,14 @@ const MAX_POSSIBILITIES = 3;
 /** What the events of a run show about one result and its input. */
 export interface Facts {
   readonly outcome: 'missing' | 'wrong' | 'duplicated' | 'reordered' | 'standstill' | 'failure';
-  /** Whether a wrong value can be explained by a record that has no effect, and by one that has it twice. */
+  /** Whether the size and direction of a difference fit records without an effect, with a repeated one, and those before a restart. */
   readonly mayLack?: boolean;
   readonly mayRepeat?: boolean;
+  readonly mayForget?: boolean;
+  /** Whether the right value is the count or a sum of its input. */
+  readonly isTotal?: boolean;
+  /** For a standstill: whether the application has finished later records, or still repeats a request that a broker refuses. */
+  readonly isAlive?: boolean;
   /** The faults that have happened. `writes` are those of the brokers that make a request fail. */
   readonly faults: readonly ('dependency' | 'registry' | 'bad record' | 'writes')[];
   /** Whether an instance has ended, has run beside another, or has woken up from a freeze. */
@@ -63,7 +68,7 @@ const LATER_COMMIT: Fix = {
 
 const isMissing = ({ outcome }: Facts): boolean => outcome === 'missing';
 const isWrong = ({ outcome }: Facts): boolean => outcome === 'wrong';
-const lacks = (facts: Facts): boolean => isMissing(facts) || facts.mayLack === true;
+const lacks = (facts: Facts): boolean => isMissing(facts) || (facts.mayLack === true && !facts.wasStored);
 const repeats = ({ outcome, mayRepeat }: Facts): boolean => outcome === 'duplicated' || mayRepeat === true;
 const had = ({ faults, instances }: Facts, ...events: (Facts['faults'] | Facts['instances'])[number][]): boolean =>
   events.some((event) => [...faults, ...instances].includes(event));
@@ -168,7 +173,7 @@ export const CAUSES = {
   },
 } as const satisfies Record<string, Cause>;
 
-/** `fits` says that no event speaks against the mistake. The likeliest come first. */
+/** `fits` says that the mistake can explain the difference, and that no event speaks against it. The likeliest come first. */
 export const MISTAKES = {
   removedAtStart: {
     text: 'The application deletes or replaces its stored results when it starts.',
@@ -211,7 +216,8 @@ export const MISTAKES = {
   },
   staleWrite: {
     text: 'An instance that has lost its partitions still writes what it holds, and nothing rejects that write.',
-    fits: (facts) => isWrong(facts) && had(facts, 'woke'),
+    fits: (facts) =>
+      isWrong(facts) && had(facts, 'woke') && (lacks(facts) || repeats(facts) || facts.wasStored === true),
   },
   lookupAsBadRecord: {
     text: 'A failed request to the registry is handled like a record that cannot be decoded, and the record is skipped.',
@@ -231,7 +237,7 @@ export const MISTAKES = {
   },
   notRecovered: {
     text: 'A failed request ends the consumer while the process stays up, or the application keeps a broken connection or a cached error.',
-    fits: (facts) => facts.outcome === 'standstill' && had(facts, 'dependency', 'registry', 'writes'),
+    fits: (facts) => facts.outcome === 'standstill' && !facts.isAlive && had(facts, 'dependency', 'registry', 'writes'),
   },
   appliedTwice: {
     text: 'A record that is delivered again is applied again.',
@@ -239,7 +245,8 @@ export const MISTAKES = {
   },
   staleCache: {
     text: 'An instance loads its state at its start, not when it gets its partitions, and so misses what the other one wrote meanwhile.',
-    fits: (facts) => isWrong(facts) && had(facts, 'overlapped'),
+    fits: (facts) =>
+      isWrong(facts) && had(facts, 'overlapped') && !facts.wasStored && (lacks(facts) || facts.mayForget === true),
   },
   onlyInMemory: {
     text: 'An offset is committed while its result is only in memory, as in a queue or a batch, or by the automatic commit at a close.',
@@ -260,7 +267,7 @@ export const MISTAKES = {
   },
   fallback: {
     text: 'A failed lookup is replaced by a default value.',
-    fits: (facts) => isWrong(facts) && had(facts, 'dependency', 'registry'),
+    fits: (facts) => isWrong(facts) && !facts.isTotal && had(facts, 'dependency', 'registry'),
   },
   markedEarly: {
     text: 'A record is marked as seen before its result is stored, and so is skipped when it is tried again.',
@@ -268,7 +275,7 @@ export const MISTAKES = {
   },
   forgottenState: {
     text: 'The result depends on state in memory, which a new instance does not have.',
-    fits: (facts) => (isWrong(facts) || isMissing(facts)) && !facts.hasNoInput && had(facts, 'ended', 'overlapped'),
+    fits: (facts) => facts.mayForget === true && had(facts, 'ended'),
   },
   diedWithRecord: {
     text: 'The application confirms a request before a broker has stored its record.',

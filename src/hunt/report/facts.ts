@@ -1,9 +1,8 @@
 /** Reads from a run what the choice of a cause needs. */
 import { placeKey } from '../../observing/index.ts';
-import { idOf, RESULTS, type Offer, type StoredRecord, type Written } from '../history/history.ts';
-import type { Change } from '../results/changes.ts';
+import { idOf, RESULTS, type Offer, type Written } from '../history/history.ts';
 import type { Run } from '../results/run.ts';
-import { amountsOf } from '../results/totals.ts';
+import { accountFor, type Total } from './amounts.ts';
 import type { Facts } from './causes.ts';
 import { attemptsOf, endedIn } from './timeline.ts';
 import { instancesOf, type Trace } from './trace.ts';
@@ -13,6 +12,7 @@ export const SEQUENCE_GAP = 'OUT_OF_ORDER_SEQUENCE_NUMBER';
 const ARRIVAL_MS = 100;
 const FAULTS = {
   dependency: 'dependency',
+  'broken connection': 'dependency',
   registry: 'registry',
   'bad record': 'bad record',
   outage: 'writes',
@@ -47,16 +47,26 @@ function commitOf({ deliveries, commit }: Trace, run: Run): Facts['commit'] {
     : undefined;
 }
 
-export function factsOfInput(
-  traces: readonly Trace[],
-  run: Run,
-): Pick<Facts, 'isRedelivered' | 'commit' | 'skippedWith' | 'isPassedOver'> {
-  const commits = traces.map((trace) => commitOf(trace, run));
+/** For a total, an event counts only if the records that have had it can account for the difference. */
+export function factsOfInput(traces: readonly Trace[], total: Total | undefined, run: Run): Partial<Facts> {
+  const mayLack = (fits: (trace: Trace) => boolean): boolean =>
+    total === undefined ? traces.some(fits) : accountFor(total, traces.filter(fits), 'left out') !== undefined;
+  const repeats = traces.flatMap((trace) => trace.deliveries.slice(1).map(() => trace));
+  const commits = ['before an end', 'lasting'] as const;
+  const endMs = endedIn(run).at(-1)?.endMs ?? -Infinity;
   return {
-    isRedelivered: traces.some(({ deliveries }) => deliveries.length > 1),
-    commit: commits.includes('before an end') ? 'before an end' : commits.find(Boolean),
-    isPassedOver: traces.some(({ resumption }) => resumption !== undefined),
+    isRedelivered:
+      mayLack(({ deliveries }) => deliveries.length > 1) ||
+      (total && accountFor(total, repeats, 'once more')) !== undefined,
+    commit: commits.find((commit) => mayLack((trace) => commitOf(trace, run) === commit)),
+    isPassedOver: mayLack(({ resumption }) => resumption !== undefined),
     skippedWith: traces.find(({ jump }) => jump !== undefined)?.jump?.had,
+    ...(total && {
+      mayLack: mayLack(() => true),
+      mayRepeat: accountFor(total, traces, 'several times') !== undefined,
+      mayForget: mayLack(({ deliveries }) => (deliveries[0]?.atMs ?? Infinity) < endMs),
+      isTotal: true,
+    }),
   };
 }
 
@@ -92,41 +102,4 @@ export function retryOf(attempts: readonly Offer[], { history }: Run): Facts['re
   if (attempts.slice(0, -1).some(({ isAcknowledged }) => isAcknowledged)) return undefined;
   if (first === undefined) return 'plain';
   return first.id === last?.id && first.epoch === last.epoch ? 'same session' : 'new session';
-}
-
-/** A wrong number that is the count or a sum of its input in the calm run. */
-export interface Total {
-  readonly right: number;
-  /** The actual number less the expected one. */
-  readonly excess: number;
-  /** What each input adds. */
-  readonly amounts: readonly number[];
-}
-
-/** Prefers a count, which shows best whether a record is missing. */
-export function totalOf({ numbers }: Change, inputs: readonly StoredRecord[]): Total | undefined {
-  const totals = numbers.flatMap(({ right, wrong, start }) => {
-    const amounts = start === 0 && inputs.length > 1 ? amountsOf(right, inputs) : undefined;
-    return amounts === undefined ? [] : { right, excess: Number((wrong - right).toPrecision(12)), amounts };
-  });
-  return totals.find(({ amounts }) => amounts.every((each) => each === 1)) ?? totals[0];
-}
-
-/** Only a sum of amounts with one sign shows in which direction it is wrong. One input that is applied twice gives a multiple. */
-export function directionOf(
-  change: Change | undefined,
-  inputs: readonly StoredRecord[],
-): Pick<Facts, 'mayLack' | 'mayRepeat'> {
-  if (change === undefined) return { mayLack: true, mayRepeat: true };
-  const total = totalOf(change, inputs);
-  if (total !== undefined) {
-    const pushes = (sign: number): boolean => total.amounts.some((amount) => amount * total.excess * sign > 0);
-    return { mayLack: pushes(-1), mayRepeat: pushes(1) };
-  }
-  if (inputs.length !== 1) return { mayLack: true, mayRepeat: true };
-  const factors = change.numbers.map(({ right, wrong, start }) => (wrong - start) / (right - start));
-  return {
-    mayLack: factors.every((each) => each < 1),
-    mayRepeat: factors.some((each) => each > 1 && Number.isInteger(each)),
-  };
 }

@@ -6,28 +6,20 @@ import { idOf, isBad, RESULTS, type Event, type StoredRecord, type Written } fro
 import type { Change } from '../results/changes.ts';
 import { lastOfKeys } from '../results/comparing.ts';
 import type { Baseline, Run } from '../results/run.ts';
-import { areClose, type Group } from '../results/totals.ts';
+import { hasGoneOn } from '../results/standstill.ts';
+import type { Group } from '../results/totals.ts';
 import type { Problem } from '../results/verdict.ts';
 import { named, outputOf } from '../results/wording.ts';
 import { lastLinesOf } from '../service/program.ts';
+import { accountFor, directionOf, totalOf, type Total } from './amounts.ts';
 import { explain, explanationOf, type Facts } from './causes.ts';
-import {
-  allAttempts,
-  directionOf,
-  factsOfInput,
-  factsOfRun,
-  retryOf,
-  sendOf,
-  SEQUENCE_GAP,
-  totalOf,
-  wasStored,
-  type Total,
-} from './facts.ts';
+import { allAttempts, factsOfInput, factsOfRun, retryOf, sendOf, SEQUENCE_GAP, wasStored } from './facts.ts';
 import {
   attemptEvents,
   attemptsOf,
   dependencyEvents,
   outputEvents,
+  repeatedRequests,
   spanOf,
   timelineOf,
   traceEvents,
@@ -49,11 +41,11 @@ interface Account {
 }
 
 export function describeProblem(problem: Problem, run: Run, baseline: Baseline): string[] {
-  if (problem.kind === 'finding') return [...timelineOf([], run), ...describeFinding(problem.finding).split('\n')];
+  if (problem.kind === 'finding') return [...timelineOf([], [], run), ...describeFinding(problem.finding).split('\n')];
   const { opening, events, closing, facts, word, client } = accountOf(problem, run, baseline);
   const printed = outputEvents(word, run, baseline.second, spanOf(events, run));
   const explanation = explanationOf({ ...factsOfRun(run), ...facts });
-  return [...opening, ...timelineOf([...events, ...printed], run), ...closing, ...explain(explanation, client)];
+  return [...opening, ...timelineOf(events, printed, run), ...closing, ...explain(explanation, client)];
 }
 
 function accountOf(problem: Exclude<Problem, { kind: 'finding' }>, run: Run, baseline: Baseline): Account {
@@ -102,28 +94,25 @@ function batchOf({ input, deliveries: [first] }: Trace, { history }: Run): strin
     .map((each) => `Batch:    it came with offset ${each.offset}, which has ${named(each)}${more}`);
 }
 
-/** Of several inputs, those that were under way during the faults. First come those that can account for the difference. */
-function suspectsAmong(traces: readonly Trace[], total: Total | undefined, run: Run): Trace[] {
-  if (traces.length === 1) return [...traces];
+/** Of several inputs, those that can account for the difference, or else those that were under way during the faults. */
+function suspectsAmong(traces: readonly Trace[], total: Total | undefined, run: Run): readonly Trace[] {
   const [fromMs, toMs] = disturbedSpan(run);
   const badRecords = run.history.stored.filter(isBad);
-  const isSum = total !== undefined && total.amounts.some((each) => each !== 1);
-  const scored = traces.map((trace, at) => {
-    const { deliveries, commit, jump } = trace;
+  const scoreOf = ({ deliveries, commit, jump }: Trace): number => {
     const isUnderWay = (deliveries[0]?.atMs ?? -Infinity) <= toMs && (commit?.request.arrivedMs ?? Infinity) >= fromMs;
     const isBesideBad = deliveries.some(({ from, to }) =>
       badRecords.some(({ offset }) => from <= offset && offset < to),
     );
-    const isDifference = isSum && areClose(Math.abs(total.amounts[at] ?? NaN), Math.abs(total.excess));
-    const signs = [isUnderWay || isBesideBad, isDifference, deliveries.length > 1 || jump !== undefined];
-    return { trace, score: signs.filter(Boolean).length };
-  });
-  const best = scored.reduce((most, { score }) => Math.max(most, score), 1);
-  const suspects = scored.filter(({ score }) => score === best).map(({ trace }) => trace);
-  // Without any, the last ones before the faults are nearest.
-  return suspects.length > 0
-    ? suspects.slice(0, SHOWN_INPUTS)
-    : traces.filter(({ deliveries }) => (deliveries[0]?.atMs ?? 0) <= toMs).slice(-1);
+    return Number(isUnderWay || isBesideBad) + Number(deliveries.length > 1 || jump !== undefined);
+  };
+  const [best = [], ...others] = [2, 1, 0]
+    .map((score) => traces.filter((each) => scoreOf(each) === score))
+    .filter(({ length }) => length > 0);
+  const sorted = [...best, ...others.flat()];
+  const accounting = total && (accountFor(total, sorted, 'left out') ?? accountFor(total, sorted, 'several times'));
+  // Any record can account for a count.
+  const suspects = accounting && (!total.isCount || accounting.length > best.length) ? accounting : best;
+  return suspects.slice(0, SHOWN_INPUTS);
 }
 
 /** The part of an account that is about the input. `ending` completes the sentence that sums it up. */
@@ -156,7 +145,7 @@ function inputAccountOf(
         ),
       ];
   const summary = only ? `The input ${fateOf(only, baseline)}` : `Of the ${group}, ${counts.join(' and ')}`;
-  const { skippedWith, ...facts } = factsOfInput(traces, run);
+  const { skippedWith, ...facts } = factsOfInput(traces, total, run);
   return {
     opening: inputs.length === 0 ? [] : opening,
     events: [...events, ...(word === undefined ? [] : dependencyEvents(word, run, span))],
@@ -242,7 +231,7 @@ function lossOf(
 function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, baseline: Baseline): Account {
   const group = inputsBehind(change?.expected ?? actual, run, baseline);
   const total = change && totalOf(change, group.inputs);
-  const what = total?.amounts.every((each) => each === 1) ? 'number' : 'sum';
+  const what = total?.isCount ? 'number' : 'sum';
   const ending = total
     ? `their ${what} is ${total.right}, and the result is ${Math.abs(total.excess)} ${total.excess > 0 ? 'higher' : 'lower'}`
     : 'the result has a value that no calm run has';
@@ -268,8 +257,8 @@ function changeOf(actual: StoredRecord, change: Change | undefined, run: Run, ba
     ],
     facts: {
       ...input.facts,
-      ...directionOf(change, group.inputs),
-      ...(wasRight && { mayLack: false }),
+      ...(change && total === undefined && directionOf(change, group.inputs)),
+      wasStored: wasRight || undefined,
       outcome: 'wrong',
     },
   };
@@ -319,15 +308,23 @@ function failureOf(missing: Written | undefined, run: Run, baseline: Baseline): 
     .sort((one, other) => one.request.order - other.request.order)
     .at(-1);
   const gap = last?.error === SEQUENCE_GAP ? last : undefined;
+  const repeats = outcome === 'standstill' ? repeatedRequests(run) : [];
+  const hasSkipped = hasGoneOn(run.history, disturbedSpan(run)[1]) && !run.faults.some(({ isBadInput }) => isBadInput);
   return {
+    word: loss?.word,
     opening: loss?.opening ?? [],
-    events: loss?.events ?? attemptEvents(gap ? [gap] : [], 'a record', run, false),
+    events: [...(loss?.events ?? attemptEvents(gap ? [gap] : [], 'a record', run, false)), ...repeats],
     closing: [
       ...(loss?.closing ?? []),
       ...outputOf('The command', run.commandLines),
       ...outputOf('The application', lastLinesOf(run.instances)),
     ],
-    facts: { outcome, send: gap && 'sequence gap' },
+    facts: {
+      outcome,
+      send: gap && 'sequence gap',
+      mayLack: loss !== undefined && hasSkipped,
+      isAlive: hasSkipped || repeats.some(({ isRefused }) => isRefused),
+    },
     client: gap?.request.client,
   };
 }

@@ -1,5 +1,6 @@
 /** Counts the runs of a search, and writes the report of a hunt that has found nothing. */
 import { counted, systemClock } from '../../base/index.ts';
+import { positionsTried } from '../faults/broken-connection.ts';
 import type { Fault } from '../faults/kinds.ts';
 import { comparedOf, limitsOf } from '../results/baseline.ts';
 import type { HuntOptions, Session } from '../results/options.ts';
@@ -20,6 +21,7 @@ export class Tally {
   readonly #uncompared: string[] = [];
   /** By the kind of fault. */
   readonly #notes = new Map<string, string>();
+  readonly #positions = new Map<string, string>();
   readonly #comparedRuns = new Map<string, number>();
 
   constructor({ options, endMs }: Session, given: readonly Fault[] | undefined) {
@@ -39,6 +41,9 @@ export class Tally {
     if (reason !== undefined) this.#uncompared.push(`${run.plan.name}: ${reason}`);
     if (note !== undefined) this.#notes.set(kind, `In the run with ${run.plan.name}, ${note}.`);
     const counts = Number(reason === undefined && !isEmpty);
+    const breaks = run.faults.flatMap((fault) => (fault.kind === 'broken connection' && counts ? fault.rule : []));
+    if (breaks[0] !== undefined && !this.#unused && !this.#positions.has(kind))
+      this.#positions.set(kind, positionsTried(breaks, breaks[0].dependency, baseline.second));
     if (run.ending !== 'late') this.#comparedRuns.set(kind, (this.#comparedRuns.get(kind) ?? 0) + counts);
     this.#sums.runs++;
     this.#sums.runsMs += Math.max(run.durationMs - idleMs(run.plan, baseline), baseline.second.durationMs);
@@ -56,6 +61,7 @@ export class Tally {
       ...(this.#unused === undefined
         ? coverageOf(this.#comparedRuns, baseline, options, effort)
         : [`Tried: only the faults of ${options.faults}. Leave out --faults to search for others.`]),
+      ...this.#positions.values(),
       ...this.#uncompared.map((text) => `Not compared: ${text}.`),
       ...[...(this.#unused ?? [])].map(({ rule }) => `This rule has changed no request: ${JSON.stringify(rule)}`),
     ];

@@ -2,7 +2,10 @@
 import { counted } from '../../base/index.ts';
 import { placeName, type SeenRequest } from '../../observing/index.ts';
 import { idOf, type Event, type Offer, type Written } from '../history/history.ts';
+import { NO_ERROR } from '../history/responses.ts';
 import type { Run } from '../results/run.ts';
+import { progressMsOf } from '../results/standstill.ts';
+import { QUIET } from '../service/pauses.ts';
 import type { Life } from '../service/program.ts';
 import { disturbedSpan, instancesOf, type Trace } from './trace.ts';
 
@@ -11,11 +14,16 @@ const SHOWN = 4;
 const SHOWN_CHARACTERS = 200;
 /** An error is printed a little after its cause. */
 const PRINT_DELAY_MS = 500;
-const EXIT_BY_SIGKILL = 137;
+/** By SIGKILL and SIGTERM. A launcher such as npm can end like this although its service has not. */
+const EXITS_BY_SIGNAL: readonly unknown[] = [137, 143];
+/** A restart or a rebalance repeats a request once or twice. */
+const MIN_REPEATS = 3;
 
 /** The first and the last ones. */
 const excerpt = <T>(all: readonly T[], count = SHOWN): readonly T[] =>
   all.length > count ? [...all.slice(0, count / 2), ...all.slice(-count / 2)] : all;
+
+const secondsIn = ({ startMs }: Run, atMs: number): string => `${((atMs - startMs) / 1_000).toFixed(2)} s`;
 
 function senderOf(request: SeenRequest, run: Run, isOfApplication: boolean): string {
   const numbers = isOfApplication ? instancesOf(request, run) : [];
@@ -38,7 +46,7 @@ export const attemptEvents = (attempts: readonly Offer[], what: string, run: Run
     const number = attempts.length > 1 ? `, attempt ${attempts.indexOf(offer) + 1}` : '';
     const sequence = producer && ` (producer ${producer.id}, epoch ${producer.epoch}, sequence ${producer.sequence})`;
     const sends = `${senderOf(request, run, isOfApplication)} sends ${what} to ${placeName(offer)}${number}${sequence ?? ''}`;
-    return { atMs: offer.endedMs ?? request.arrivedMs, text: `${sends}: ${outcomeOf(offer)}` };
+    return { atMs: request.arrivedMs, text: `${sends}: ${outcomeOf(offer)}` };
   });
 
 export function traceEvents(traces: readonly Trace[], run: Run): Event[] {
@@ -66,6 +74,32 @@ export function traceEvents(traces: readonly Trace[], run: Run): Event[] {
     add(jump, jump.atMs, `begins at the end of ${placeName(jump)}, ${how}`);
   }
   return [...events.values()];
+}
+
+/** The requests that come again and again after the last progress: those that fail, or else the most frequent ones. */
+export function repeatedRequests(run: Run): (Event & { readonly isRefused: boolean })[] {
+  const sinceMs = progressMsOf(run.history);
+  const endMs = run.startMs + run.durationMs;
+  const all = [...run.history.responses.values()]
+    .map(({ outcome, requests }) => ({
+      outcome,
+      requests: requests.filter(({ arrivedMs }) => sinceMs < arrivedMs && arrivedMs < endMs),
+    }))
+    .filter(({ requests }) => requests.length >= MIN_REPEATS)
+    .sort((one, other) => other.requests.length - one.requests.length);
+  const failing = all.filter(({ outcome }) => outcome !== NO_ERROR);
+  return (failing.length > 0 ? failing : all).slice(0, SHOWN / 2).map(({ outcome, requests }) => {
+    const [first, last] = [requests[0], requests.at(-1)] as [SeenRequest, SeenRequest];
+    const sender =
+      first.link === last.link
+        ? senderOf(first, run, run.instances.length > 0 && run.input.length > 0)
+        : first.client.name;
+    return {
+      atMs: first.arrivedMs,
+      text: `${sender} sends ${first.api} ${requests.length} times until ${secondsIn(run, last.arrivedMs)}, and gets ${outcome}`,
+      isRefused: outcome !== NO_ERROR && endMs - last.arrivedMs < QUIET.partial,
+    };
+  });
 }
 
 /** `order-1` is not in `order-10`. */
@@ -98,7 +132,10 @@ export function outputEvents(
   const shapeOf = (text: string): string => text.replace(/[\da-f]*\d[\da-f]*/g, '0');
   const seen = new Set(calm.instances.flatMap(({ output }) => output.map(({ text }) => shapeOf(text))));
   const lines = run.instances
-    .flatMap(({ output }, at) => output.map((line) => ({ ...line, instance: at + 1 })))
+    // The last lines can arrive after the end of their process.
+    .flatMap(({ output, endMs }, at) =>
+      output.map(({ atMs, text }) => ({ atMs: Math.min(atMs, endMs), text, instance: at + 1 })),
+    )
     .filter(({ atMs, text }) => fromMs <= atMs && atMs <= toMs + PRINT_DELAY_MS && /^\S/.test(text));
   const naming = lines.filter(({ text }) => word !== undefined && hasWord(text, word));
   const unusual = lines.filter(({ text }) => seen.size < seen.add(shapeOf(text)).size);
@@ -113,27 +150,29 @@ export const endedIn = ({ instances, startMs, durationMs }: Run): Life[] =>
   instances.filter(({ endMs }) => endMs < startMs + durationMs);
 
 function instanceEvents(run: Run): Event[] {
-  const ended = endedIn(run).filter(({ exitCode }) => exitCode !== EXIT_BY_SIGKILL);
   const numberOf = (life: Life): number => run.instances.indexOf(life) + 1;
   return [
     ...excerpt(run.instances.slice(1), 2).map((life) => ({
       atMs: life.startMs,
       text: `instance ${numberOf(life)} starts`,
     })),
-    ...excerpt(ended, 2).map((life) => ({
+    ...excerpt(endedIn(run), 2).map((life) => ({
       atMs: life.endMs,
-      text: `instance ${numberOf(life)} exits with ${life.exitCode}`,
+      text: `instance ${numberOf(life)} ${EXITS_BY_SIGNAL.includes(life.exitCode) ? 'ends' : `exits with ${life.exitCode}`}`,
     })),
   ];
 }
 
-/** All faults of the hunt's own, and those of the brokers that came last before the end of the events. */
-function faultEvents({ faultEvents: all }: Run, lastMs: number): Event[] {
+/** The faults of the brokers that came last before the end of the events, the broken connections during them, and all others. */
+function faultEvents({ faultEvents: all }: Run, firstMs: number, lastMs: number): Event[] {
+  const breaks = all.filter(({ fault, atMs }) => fault.kind === 'broken connection' && atMs <= lastMs);
+  const during = breaks.filter(({ atMs }) => atMs >= firstMs);
+  const others = all.filter(({ fault }) => fault.kind !== 'request' && fault.kind !== 'broken connection');
   const ofBrokers = all.filter(({ fault, atMs }) => fault.kind === 'request' && atMs <= lastMs);
   const lasts = [...new Map(ofBrokers.map((event) => [event.fault, event])).values()];
   const failures = lasts.filter(({ fault }) => !fault.isHarmless);
   const shown = (lasts.length <= SHOWN || failures.length === 0 ? lasts : failures).slice(-SHOWN);
-  return [...all.filter(({ fault }) => fault.kind !== 'request'), ...shown].map(({ atMs, text }) => ({
+  return [...others, ...(during.length > 0 ? during : breaks.slice(-1)), ...shown].map(({ atMs, text }) => ({
     atMs,
     text: `FAULT: ${text}`,
   }));
@@ -145,10 +184,11 @@ export function spanOf(events: readonly Event[], run: Run): readonly [number, nu
   return [Math.min(...times), Math.max(...times)];
 }
 
-/** Adds the faults and the lives of the instances to the events of a record. */
-export function timelineOf(events: readonly Event[], run: Run): string[] {
-  const lastMs = events.length === 0 ? Infinity : Math.max(...events.map(({ atMs }) => atMs));
-  return [...events, ...faultEvents(run, lastMs), ...run.history.events, ...instanceEvents(run)]
+/** Adds the faults and the lives of the instances to the events of a record. All times are from one clock, and give the order. */
+export function timelineOf(events: readonly Event[], printed: readonly Event[], run: Run): string[] {
+  const times = events.map(({ atMs }) => atMs);
+  const faults = faultEvents(run, Math.min(...times), events.length === 0 ? Infinity : Math.max(...times));
+  return [...events, ...printed, ...faults, ...run.history.events, ...instanceEvents(run)]
     .sort((one, other) => one.atMs - other.atMs)
-    .map(({ atMs, text }) => `${((atMs - run.startMs) / 1_000).toFixed(2).padStart(8)} s  ${text}`);
+    .map(({ atMs, text }) => `${secondsIn(run, atMs).padStart(10)}  ${text}`);
 }

@@ -5,7 +5,7 @@ import { RESULTS, type Application, type History } from '../history/history.ts';
 import type { HuntFlags } from './options.ts';
 import { QUIET } from '../service/pauses.ts';
 import type { Baseline, Ending, Plan } from './run.ts';
-import { amountsIn, progressMsOf, standstillIn } from './standstill.ts';
+import { amountsIn, hasGoneOn, progressMsOf, standstillIn } from './standstill.ts';
 import { showsLastInput } from './totals.ts';
 
 /** What a timer of the application can be later than in the calm runs. */
@@ -67,9 +67,18 @@ export function endingOf(moment: Moment): Ending | undefined {
   if (hasSent && idleMs > stopMs(moment)) return 'stuck';
   if (baseline === undefined) return hasSent && idleMs > 2 * Math.max(QUIET.stuck, flags.wait) ? 'ended' : undefined;
   if (!isOverdue(moment)) return undefined;
-  const stuckMs = Math.max(QUIET.stuck, lateMs(moment, baseline) + QUIET.unsure);
-  if (idleMs > (plan.tampered === undefined ? stuckMs : settledMs(baseline))) return 'stuck';
+  if (idleMs > (plan.tampered === undefined ? stuckMs(moment, baseline) : settledMs(baseline))) return 'stuck';
   return waitsForLostResults(moment) ? 'waiting' : undefined;
+}
+
+/** A standstill must outlast the timeouts of sessions, transactions and requests, unless the events show that none of them is running. */
+function stuckMs(moment: Moment, baseline: Baseline): number {
+  const { plan, history, hasSent, app } = moment;
+  const waitMs = lateMs(moment, baseline);
+  const isIdle = hasSent && app !== undefined && !app.isJoining && !app.hasOpenTransaction;
+  const lacksOnlyCommit = isIdle && app.hasFetched && baseline.hasCommitted && !app.hasCommitted;
+  if (lacksOnlyCommit && hasGoneOn(history, moment.outageEndMs)) return waitMs;
+  return isIdle && plan.isReplay ? waitMs + QUIET.partial : Math.max(QUIET.stuck, waitMs + QUIET.unsure);
 }
 
 /** To stop at a bad record is no failure, so it is not worth a long wait. Infinity for other runs. */

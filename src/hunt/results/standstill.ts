@@ -1,7 +1,7 @@
 /** Finds out whether an application stands still, and at which record. */
 import { groupBy, occurrences } from '../../base/index.ts';
 import { placeKey } from '../../observing/index.ts';
-import type { Application, History, StoredRecord } from '../history/history.ts';
+import type { Application, History, Move, StoredRecord } from '../history/history.ts';
 
 /** A restart or a rebalance delivers records once or twice more. */
 const REPEATS_OF_LOOP = 3;
@@ -55,6 +55,20 @@ function isLooping(history: History): boolean {
   const counts = occurrences(repeats.map((each) => `${placeKey(each)} ${each.from}`));
   return [...counts.values()].some((count) => count >= REPEATS_OF_LOOP);
 }
+
+/** Whether the application has committed records that it got after one that is still uncommitted, and has done that since this time. */
+export function hasGoneOn({ deliveries, commits }: History, sinceMs: number): boolean {
+  const ends = new Map(commits.map((each) => [placeKey(each), each]));
+  const isOpen = (delivery: Move): boolean => (ends.get(placeKey(delivery))?.offset ?? 0) < delivery.to;
+  const open = deliveries.filter(isOpen);
+  // A record that comes again is still being tried.
+  const openMs = Math.max(...[...groupBy(open, placeKey).values()].map((each) => lastOfFirst(each).atMs));
+  return open.length > 0 && deliveries.some((each) => !isOpen(each) && each.atMs > Math.max(openMs, sinceMs));
+}
+
+/** The last delivery of the first one's records. */
+const lastOfFirst = (moves: readonly Move[]): Move =>
+  moves.findLast(({ from }) => from < (moves[0] as Move).to) as Move;
 
 /** The time of the last progress. The results that a loop writes again are no progress. */
 export const progressMsOf = (history: History): number =>

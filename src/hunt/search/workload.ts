@@ -35,11 +35,13 @@ export class Workload {
 
   /** Starts both. */
   constructor(words: readonly string[], input: Input, run: Surroundings) {
-    const { site, faults, history, isOver } = run;
+    const { site, faults, history, plan, isOver } = run;
     this.#run = run;
     this.command = words.length > 0 ? new Program(words, site.variables) : undefined;
     for (const relay of site.relays.values()) relay.beginCounting();
-    const feed = { due: (index: number) => this.#due(index, stepsOf(input)), outgoing: faults.outgoing };
+    const isSingle = (plan.pacedFor ?? plan.faults).some(({ kind }) => kind === 'broken connection');
+    const steps = stepsOf(input, isSingle);
+    const feed = { steps, due: (index: number) => this.#due(index, steps), outgoing: faults.outgoing };
     Promise.all([this.command?.ended ?? 0, sendInput(site.kit.nodes, input, feed)]).then(
       ([code]) => {
         if (isOver()) return;

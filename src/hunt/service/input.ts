@@ -1,6 +1,6 @@
 /** `--input`: the records that the hunt sends itself. */
 import { basename } from 'node:path';
-import { messageOf, printable } from '../../base/index.ts';
+import { messageOf, printable, systemClock } from '../../base/index.ts';
 import { appendRecords, ensureTopic, type RecordToAppend, type Target } from '../../tools/target/index.ts';
 import { fill, readAllContents, recordsOf } from '../../tools/contents/index.ts';
 
@@ -62,16 +62,22 @@ async function ofTopic(target: Target, topic: string, given: Parameters<typeof r
   return [topic, await recordsOf(target, topic, given, warnOnce)];
 }
 
-export const stepsOf = (input: Input): number =>
-  Math.min(Math.ceil(Math.max(0, ...input.map(([, records]) => records.length)) / RECORDS_PER_STEP), MAX_STEPS);
+/** @param isSingle whether each record is to have a step of its own, as far as the limit allows */
+export function stepsOf(input: Input, isSingle = false): number {
+  const most = Math.max(0, ...input.map(([, records]) => records.length));
+  const steps = Math.min(most, RECORDS_PER_STEP * MAX_STEPS);
+  return isSingle ? steps : Math.ceil(steps / RECORDS_PER_STEP);
+}
 
 /** A record to send, and what wants to know its place. */
 export interface Outgoing {
   readonly record: RecordToAppend;
-  readonly onWritten?: (place: string) => void;
+  /** A consumer can get the record before the hunt gets the response, so the time is that of the request. */
+  readonly onWritten?: (place: string, atMs: number) => void;
 }
 
 export interface Feed {
+  readonly steps: number;
   /** Resolves when the step with this index is due; to false if the run is over. */
   readonly due: (step: number) => Promise<boolean>;
   /** What to send for the record with this number in its topic, from 1. */
@@ -80,7 +86,7 @@ export interface Feed {
 
 /** Sends the records in steps, so that faults fall between them. No fault affects these requests. */
 export async function sendInput(target: Target, input: Input, feed: Feed): Promise<void> {
-  const steps = stepsOf(input);
+  const { steps } = feed;
   for (let step = 0; step < steps && (await feed.due(step)); step++)
     for (const [topic, records] of input) {
       const endOf = (count: number): number => Math.ceil((records.length * count) / steps);
@@ -88,12 +94,13 @@ export async function sendInput(target: Target, input: Input, feed: Feed): Promi
       const batch: Outgoing[] = [];
       for (const [at, record] of records.slice(from, endOf(step + 1)).entries())
         batch.push(...(await feed.outgoing(topic, from + at + 1, record)));
+      const atMs = systemClock.elapsed();
       const places = await appendRecords(
         target,
         topic,
         batch.map(({ record }) => record),
       );
       for (const [at, { offset, partition }] of places.entries())
-        batch[at]?.onWritten?.(`offset ${offset} of ${topic}-${partition}`);
+        batch[at]?.onWritten?.(`offset ${offset} of ${topic}-${partition}`, atMs);
     }
 }

@@ -62,6 +62,13 @@ test('a cut lets the server handle the request, and loses only its response', as
   ]);
 });
 
+test('a dropped request does not reach the server', async () => {
+  const { open, handled } = await relayWith(2, { onDrop: () => {} });
+  const socket = open();
+  expect([await ask(socket, 'a'), await ask(socket, 'b'), await ask(open(), 'c')]).toEqual(['A', 'ECONNRESET', 'C']);
+  expect(handled).toEqual(['a', 'c']);
+});
+
 test('an outage closes connections, refuses new ones, and ends on the same port', async () => {
   const { open, handled, events, clock } = await relayWith(1, 'refuse');
   expect([await ask(open(), 'a'), await ask(open(), 'b')]).toEqual(['ECONNRESET', 'ECONNREFUSED']);

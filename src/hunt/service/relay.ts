@@ -16,6 +16,8 @@ export interface Treatment {
   readonly holdUntil?: Promise<void>;
   /** Closes the connection in place of the response, and is called then. */
   readonly onCut?: () => void;
+  /** The same in place of the request. */
+  readonly onDrop?: () => void;
 }
 
 /** @param number counts the requests from the start of the input, from 1 */
@@ -26,6 +28,8 @@ export interface RelayedRequest {
   /** In Latin-1. It may hold a password, so the report only says whether it has a word of a record. */
   text: string;
   isAnswered: boolean;
+  /** Whether the relay has closed its connection in place of the request or the response. */
+  isCut?: true;
 }
 
 /** What a relay has seen in one run. */
@@ -61,8 +65,12 @@ export class Relay {
     this.#clock = clock;
   }
 
+  get requests(): readonly RelayedRequest[] {
+    return this.#requests ?? [];
+  }
+
   get relayed(): Relayed {
-    return { name: this.#dependency.name, requests: [...(this.#requests ?? [])], ...this.#seen };
+    return { name: this.#dependency.name, requests: [...this.requests], ...this.#seen };
   }
 
   /** In the past if the relay works. */
@@ -127,6 +135,13 @@ export class Relay {
     let isConnected = false;
     let asking: RelayedRequest | undefined;
     let treatment: Treatment | undefined;
+    const cut = (onCut: () => void): false => {
+      if (asking !== undefined) asking.isCut = true;
+      onCut();
+      client.resetAndDestroy();
+      upstream.destroy();
+      return false;
+    };
     const requests = this.#passing((chunk) => {
       if (asking === undefined) {
         asking = { atMs: this.#clock.elapsed(), text: '', isAnswered: false };
@@ -134,18 +149,15 @@ export class Relay {
       }
       const room = (this.#requests?.length ?? 0) > KEPT.texts ? 0 : KEPT.characters - asking.text.length;
       asking.text += chunk.toString('latin1', 0, room);
-      return !upstream.destroyed && (treatment?.holdUntil ?? true);
+      return !upstream.destroyed && (treatment?.onDrop ? cut(treatment.onDrop) : (treatment?.holdUntil ?? true));
     });
     const responses = this.#passing((chunk) => {
       this.#seen.namesItself ||= ownPort.test(chunk.toString('latin1'));
       const onCut = treatment?.onCut;
-      if (asking !== undefined) asking.isAnswered = onCut === undefined && !client.destroyed;
+      if (onCut !== undefined) return cut(onCut);
+      if (asking !== undefined) asking.isAnswered = !client.destroyed;
       asking = undefined;
-      if (onCut === undefined) return true;
-      onCut();
-      client.resetAndDestroy();
-      upstream.destroy();
-      return false;
+      return true;
     });
     // A request that the client has sent still arrives, also if the client has given up during a stall.
     client.on('error', () => requests.end());

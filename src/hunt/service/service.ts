@@ -43,7 +43,7 @@ export class Service {
 
   constructor({ app: line, kill }: ServiceCommands, variables: NodeJS.ProcessEnv, hooks: ServiceHooks) {
     // With the trap, the shell outlasts SIGTERM until the service has ended. Otherwise the service would get a second SIGTERM.
-    this.#words = ['/bin/sh', '-c', `trap 'exit 143' TERM\n${line}`];
+    this.#words = ['/bin/sh', '-c', `trap 'exit $?' TERM\n${line}`];
     this.#killLine = kill;
     this.#variables = variables;
     this.#hooks = hooks;

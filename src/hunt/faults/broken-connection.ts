@@ -1,0 +1,112 @@
+/** The connection to a `--dependency` breaks before or after one of the requests that a record causes. */
+import { systemClock } from '../../base/index.ts';
+import { check, closedObject, text, whole } from '../../services/input/index.ts';
+import { stepsOf } from '../service/input.ts';
+import { QUIET } from '../service/pauses.ts';
+import { earlyCalls, readInput, type Aim, type Observed } from './aim.ts';
+import { failure, type DependencyFailure } from './dependency-failure.ts';
+import { checkChoice, type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';
+
+/** After this time without a request or a delivery, the application has finished a record. */
+const IDLE_MS = 120;
+
+interface Rule {
+  readonly dependency: string;
+  /** Counts the requests to the dependency since the hunt has sent a record, from 1. */
+  readonly position: number;
+  /** With `before`, the dependency does not get the request. */
+  readonly break: 'before' | 'after';
+}
+
+export type BrokenConnection = FaultOf<'broken connection', Rule>;
+
+function arm(rule: Rule, { history, relays, tell }: Stage): Effect {
+  const relay = relays.get(rule.dependency);
+  /** The number of requests before the current record. Undefined if it may begin with the requests of a new connection. */
+  let earlier: number | undefined;
+  let brokenMs: number | undefined;
+  const onBreak = (): void => {
+    brokenMs = systemClock.elapsed();
+    const when = rule.break === 'before' ? 'before it gets' : 'after it has handled';
+    tell(`the connection to ${rule.dependency} breaks ${when} request ${rule.position} since the last input record`);
+  };
+  relay?.intercept((number) => {
+    if (brokenMs !== undefined || earlier === undefined || number !== earlier + rule.position) return undefined;
+    // A retry has moved the positions of this record.
+    if (relay.requests.slice(earlier).some(({ isCut }) => isCut)) return undefined;
+    return rule.break === 'before' ? { onDrop: onBreak } : { onCut: onBreak };
+  });
+  return {
+    outgoing: (_topic, _number, planned) => {
+      const last = relay?.requests.at(-1);
+      earlier = last === undefined || last.isCut ? undefined : relay?.requests.length;
+      return Promise.resolve(planned);
+    },
+    holdsInput: () => {
+      const [nowMs, lastMs] = [systemClock.elapsed(), relay?.requests.at(-1)?.atMs ?? 0];
+      const activeMs = Math.max(lastMs, history.commits.at(-1)?.request.arrivedMs ?? 0);
+      const awaitsRetry = brokenMs !== undefined && activeMs < brokenMs && nowMs - brokenMs < QUIET.committed;
+      return awaitsRetry || nowMs - Math.max(lastMs, history.deliveries.at(-1)?.atMs ?? 0) < IDLE_MS;
+    },
+  };
+}
+
+const brokenConnection = (rule: Rule): BrokenConnection => ({
+  kind: 'broken connection',
+  rule,
+  server: rule.dependency,
+  arm: (stage) => arm(rule, stage),
+});
+
+const requestsFor = ({ dependencies }: Observed, name: string): number =>
+  dependencies.find((each) => each.name === name)?.requests.length ?? 0;
+
+/** Each record gets the break with the lowest position that is left. A position that no record reaches has no effect. */
+function plan(aim: Aim): (BrokenConnection | DependencyFailure)[] {
+  const input = readInput(aim);
+  return earlyCalls(aim).flatMap(({ dependency, call }): (BrokenConnection | DependencyFailure)[] => {
+    // Nothing tells the records of a command apart. The distances differ, so that one lost response hits a commit.
+    if (input.length === 0)
+      return [0, 5, 11, 18, 26].map((more) => failure({ dependency, call: call + more, fail: 'cut' }));
+    // A record on its own can cause as many requests as a whole step of the calm run.
+    const most = Math.min(Math.ceil(requestsFor(aim.second, dependency) / stepsOf(input)), stepsOf(input, true));
+    return Array.from({ length: most }, (_, at) => at + 1).flatMap((position) =>
+      (['before', 'after'] as const).map((when) => brokenConnection({ dependency, position, break: when })),
+    );
+  });
+}
+
+/** For the report of a pass. */
+export function positionsTried(rules: readonly Rule[], dependency: string, calm: Observed): string {
+  const lastOf = (when: Rule['break']): number =>
+    Math.max(0, ...rules.filter((rule) => rule.break === when).map(({ position }) => position));
+  const [before, after] = [lastOf('before'), lastOf('after')];
+  const records = calm.input.reduce((sum, [, { length }]) => sum + length, 0);
+  const usual = Math.floor(requestsFor(calm, dependency) / records);
+  const span = (last: number): string => (last > 1 ? `requests 1 to ${last}` : 'request 1');
+  const tried = before === after ? `before and after ${span(after)}` : `before ${span(before)}`;
+  const partly = before !== after && after > 0 ? `, and after ${span(after)}` : '';
+  const rest =
+    after < usual ? ` Not tried: the rest of the ${usual} in a calm run. A longer --input has more room.` : '';
+  return `Broken: the connection to ${dependency}, ${tried}${partly} of a record.${rest}`;
+}
+
+export const BROKEN_CONNECTION: FaultKind<BrokenConnection | DependencyFailure> = {
+  read(saved) {
+    if (!('break' in saved)) return undefined;
+    const rule = check(closedObject({ dependency: text, position: whole, break: text }), saved, 'a broken connection');
+    checkChoice('break', rule.break, ['before', 'after']);
+    if (rule.position === 0) throw new Error('a broken connection needs a position from 1');
+    return brokenConnection(saved as Rule);
+  },
+  scenarios: [
+    {
+      id: 'dependency-cut',
+      name: 'broken connections to a dependency',
+      needs: 'a --dependency',
+      place: [1, 4],
+      isPerDependency: true,
+      plan,
+    },
+  ],
+};
