@@ -166,8 +166,8 @@ export const confluentRegistryPython = once(() =>
   ),
 );
 
-/** Releases with the bugs that the hunt must find. Their last wheels are for Python 3.13. */
-const WITHOUT_NEW_WHEELS = ['aiokafka==0.12.0', 'confluent-kafka==2.8.0'];
+/** Releases that the hunt runs, whose last wheels or those of their dependencies are for Python 3.13 or 3.14. */
+const WITHOUT_NEW_WHEELS = ['aiokafka==0.12.0', 'confluent-kafka==2.8.0', 'quixstreams==3.28.2'];
 
 /**
  * Installs a package in a virtual environment, once per version. Returns the path of its `python`.
@@ -222,6 +222,19 @@ export const testcontainersForNode = once(() =>
 
 export const platformaticKafka = once(() =>
   orMissing('@platformatic/kafka from npm', () => nodePackage('@platformatic/kafka', '1.35.0')),
+);
+
+/** NestJS with kafkajs, @platformatic/kafka, and a driver for PostgreSQL. */
+export const nodeFrameworks = once(() =>
+  orMissing('NestJS from npm', () =>
+    nodePackage('@nestjs/microservices', '12.9.0', async (home) => {
+      const further = ['@platformatic/kafka@2.20.0', 'kafkajs@2.2.4', 'pg@8.23.1'];
+      await run('npm', ['install', '--ignore-scripts', ...further], {
+        cwd: join(home, '../../..'),
+        env: downloadVariables(),
+      });
+    }),
+  ),
 );
 
 /** The path of Bun's executable. */

@@ -1,17 +1,18 @@
 /**
  * Runs `ottla hunt` on the programs of subjects.ts and services.ts. A bug must be found and explained within the default five minutes, and a
  * correct program must stay clean. By default, only the hunts of `SHORT` run. `--all` runs a whole search on every program, with one round
- * of runs for correct ones, and `--long` gives those 100 runs. An argument selects the programs with that text in their name.
+ * of runs for correct ones, and `--long` gives those 100 runs. An argument selects the programs whose name matches it. Each report is checked against the logs.
  */
 import { deepStrictEqual, match } from 'node:assert';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { Slots } from '../../../src/base/index.ts';
+import { shellWord, Slots } from '../../../src/base/index.ts';
 import { repository } from '../../support/brokers.ts';
 import { Program } from '../../support/program.ts';
 import { Tally } from '../../support/tally.ts';
+import { falseLinesOf } from './report-checker.ts';
 import { SERVICE_SUBJECTS, stopDatabase } from './services.ts';
 import { file, SUBJECTS, type Subject } from './subjects.ts';
 
@@ -40,8 +41,20 @@ const isShort = !options.all && !options.long && positionals.length === 0;
 const kindsOf = (name: string): readonly string[] | undefined =>
   isShort ? Object.entries(SHORT).find(([start]) => name.startsWith(start))?.[1] : [];
 
+/** Puts the witness in front of the service, or of the command if there is none. */
+function witnessed(words: readonly string[]): string[] {
+  const witness = [process.execPath, file('witness.mjs')];
+  const at = words.indexOf('--app') + 1;
+  return at > 0
+    ? words.with(at, `${witness.map(shellWord).join(' ')} ${words[at]}`)
+    : words.toSpliced(words.indexOf('--') + 1, 0, ...witness);
+}
+
 async function check({ name, explanation, words, variables }: Subject): Promise<void> {
-  const given = [...(kindsOf(name) ?? []).map((kind) => `--only=${kind}`), ...(await words())];
+  const given = [...(kindsOf(name) ?? []).map((kind) => `--only=${kind}`), ...witnessed(await words())];
+  const log = join(mkdtempSync(join(folder, 'log-')), 'service.jsonl');
+  const RESULTS_COMMAND = given.includes('--results') ? given[given.indexOf('--results') + 1] : undefined;
+  const env = { ...(await variables?.()), SERVICE_LOG: log, ...(RESULTS_COMMAND && { RESULTS_COMMAND }) };
   const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
   const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
   const limits =
@@ -50,15 +63,19 @@ async function check({ name, explanation, words, variables }: Subject): Promise<
       : [];
   const args = [join(repository, 'dist/cli/main.js'), 'hunt', '--contents', file('topics.json'), ...limits, ...given];
   const report: string[] = [];
-  const hunt = new Program(name, { command: process.execPath, args, env: { ...(await variables?.()) } }, (line) =>
-    report.push(line),
-  );
+  let reportMs: number | undefined;
+  const hunt = new Program(name, { command: process.execPath, args, env }, (line) => {
+    reportMs ??= Date.now();
+    report.push(line);
+  });
   const startMs = Date.now();
   hunt.start();
   const code = await hunt.ended(LIMIT_MS);
-  console.log(`${name}, after ${Math.round((Date.now() - startMs) / 1_000)} s:${report.join('\n    ')}`);
+  console.log(`${name}, after ${Math.round(((reportMs ?? Date.now()) - startMs) / 1_000)} s:${report.join('\n    ')}`);
   deepStrictEqual(code, explanation === undefined ? 0 : 3);
-  if (explanation !== undefined) match(report.join('\n'), explanation);
+  if (explanation === undefined) return;
+  match(report.join('\n'), explanation);
+  deepStrictEqual(falseLinesOf(report.join('\n'), log), []);
 }
 
 // The hunts save their faults, and Kafka Streams its state, in the current folder.
@@ -68,7 +85,7 @@ const tally = new Tally('hunt');
 const slots = new Slots(HUNTS_AT_ONCE);
 await Promise.all(
   [...SUBJECTS, ...SERVICE_SUBJECTS]
-    .filter(({ name }) => name.includes(positionals[0] ?? '') && kindsOf(name) !== undefined)
+    .filter(({ name }) => new RegExp(positionals[0] ?? '').test(name) && kindsOf(name) !== undefined)
     .map((subject) => {
       const what = `${subject.name} ${subject.explanation === undefined ? 'stays clean' : 'is exposed and explained'}`;
       return slots.run(() => tally.check(what, () => check(subject), LIMIT_MS));

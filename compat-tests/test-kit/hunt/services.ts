@@ -3,12 +3,20 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { shellWord } from '../../../src/base/index.ts';
 import { Postgres } from '../../clients/debezium/postgres.ts';
-import { confluentRegistryPython, postgresPrograms, pythonWith } from '../../support/toolchain.ts';
+import {
+  compiledGo,
+  confluentRegistryPython,
+  nodeFrameworks,
+  postgresPrograms,
+  pythonWith,
+} from '../../support/toolchain.ts';
 import { FORMATS, inputIn, type Format } from './orders.ts';
 import { file, pythonOf, type Subject } from './subjects.ts';
 
 /** The file, the service in it, the report on GitHub that it follows, and what the hunt must say. */
 type Bug = readonly [program: string, service: string, report: string, explanation: RegExp, format?: Format];
+
+const EARLY_COMMIT = /lost[^]*(committed before its result was stored|only in memory)/;
 
 const BUGS: readonly Bug[] = [
   ['accounts.py', 'logging', 'getlago/lago/pull/499', /lost[^]*A failed write is logged/],
@@ -49,6 +57,14 @@ const BUGS: readonly Bug[] = [
   ],
   ['rows.py', 'marking', 'fyndiq/confluent_kafka_helpers/pull/94', /lost[^]*marked as seen/],
   ['rows.py', 'clearing', 'mre/kafka-influxdb/issues/57', /lost[^]*A failed write is logged/],
+  ['frameworks.py', 'raising', 'ag2ai/faststream/issues/1980', /lost[^]*A failed write is logged/],
+  ['frameworks.py', 'automatic', 'ag2ai/faststream/issues/467', EARLY_COMMIT],
+  ['frameworks.py', 'sinking', 'deltastreaminc/flink-connector-snowflake/pull/25', /lost[^]*A failed write is logged/],
+  ['frameworks.cjs', 'catching', 'rob3000/nestjs-kafka/issues/8', /lost[^]*A failed write is logged/],
+  ['frameworks.cjs', 'resuming', 'confluentinc/kafka-connect-jdbc/issues/1009', /higher[^]*repeat records that it has/],
+  ['frameworks.go', 'greedy', 'twmb/franz-go/issues/57', EARLY_COMMIT],
+  ['frameworks.go', 'concurrent', 'twmb/franz-go/issues/128', EARLY_COMMIT],
+  ['frameworks.go', 'handing', 'ConduitIO/conduit-connector-kafka/issues/23', EARLY_COMMIT],
 ];
 
 /** These run in each format, with the kinds of fault that show their bugs, and must get the same verdicts. */
@@ -72,10 +88,19 @@ const packagesOf = (python: string): string =>
   execFileSync(python, ['-c', 'import site; print(site.getsitepackages()[0])']).toString().trim();
 
 let psycopg: Promise<string> | undefined;
+let goProgram: Promise<string> | undefined;
 
-function interpreterOf(program: string): Promise<string> {
-  if (program.endsWith('.cjs')) return Promise.resolve(process.execPath);
-  return program === 'rows.py' ? pythonOf('kafka-python', '2.2.10') : confluentRegistryPython();
+const quixStreams = (): Promise<string> => pythonOf('quixstreams', '3.28.2', ['psycopg2-binary==2.9.13']);
+
+async function commandOf(program: string, service: string): Promise<string[]> {
+  if (program.endsWith('.go')) return [await (goProgram ??= compiledGo(file('go-frameworks'), 'frameworks'))];
+  if (program.endsWith('.cjs')) return [process.execPath, file(program)];
+  if (service === 'sinking') return [await quixStreams(), file(program)];
+  if (program === 'frameworks.py') return [await pythonOf('faststream', '0.7.9', ['aiokafka']), file(program)];
+  return [
+    await (program === 'rows.py' ? pythonOf('kafka-python', '2.2.10') : confluentRegistryPython()),
+    file(program),
+  ];
 }
 
 function subjectOf(
@@ -86,7 +111,7 @@ function subjectOf(
   flags: readonly string[],
 ): Omit<Subject, 'name'> {
   const id = `${service}_${variant}_${format}_${flags.length}`.toLowerCase();
-  const hasDatabase = program === 'accounts.py' || program === 'rows.py';
+  const hasDatabase = /^(accounts|rows|frameworks)/.test(program);
   const state = `${id}.state`;
   const resultFlags = async (): Promise<string[]> => {
     if (service === 'adding') return ['--reset', `: > ${state}`];
@@ -108,15 +133,19 @@ function subjectOf(
   };
   return {
     async words() {
-      const app = [await interpreterOf(program), file(program), service, variant].map(shellWord).join(' ');
+      const app = [...(await commandOf(program, service)), service, variant].map(shellWord).join(' ');
       return ['--app', app, ...inputIn(format, id), ...(await resultFlags()), '--save', `${id}.json`, ...flags];
     },
     async variables() {
       const variables = { FORMAT: format, STATE: state, PYTHONDONTWRITEBYTECODE: '1' };
       if (!hasDatabase) return variables;
       const { port } = await (database ??= Postgres.start());
+      const withDatabase = { ...variables, DATABASE_URL: `postgres://ottla@127.0.0.1:${port}/${id}` };
+      if (program.endsWith('.cjs'))
+        return { ...withDatabase, NODE_PATH: join((await nodeFrameworks()).folder, 'node_modules') };
+      if (service === 'sinking') return withDatabase;
       const PYTHONPATH = await (psycopg ??= pythonWith('psycopg2', 'psycopg2-binary', '2.9.13').then(packagesOf));
-      return { ...variables, DATABASE_URL: `postgres://ottla@127.0.0.1:${port}/${id}`, PYTHONPATH };
+      return { ...withDatabase, PYTHONPATH };
     },
   };
 }

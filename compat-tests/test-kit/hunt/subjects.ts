@@ -26,8 +26,8 @@ const go = async (program: string, variant: string): Promise<string[]> => [
 /** Two subjects that install the same release at once would use the same temporary folder. */
 const installs = new Map<string, Promise<string>>();
 
-export function pythonOf(library: string, version: string): Promise<string> {
-  const install = installs.get(`${library} ${version}`) ?? pythonWith(library, library, version);
+export function pythonOf(library: string, version: string, further?: readonly string[]): Promise<string> {
+  const install = installs.get(`${library} ${version}`) ?? pythonWith(library, library, version, further);
   installs.set(`${library} ${version}`, install);
   return install;
 }

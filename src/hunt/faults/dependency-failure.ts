@@ -1,5 +1,5 @@
 /** A `--dependency` refuses connections, stalls, or loses a response. */
-import { milliseconds, systemClock } from '../../base/index.ts';
+import { milliseconds, sleep, systemClock } from '../../base/index.ts';
 import { text } from '../../services/input/index.ts';
 import { earlyCalls } from './aim.ts';
 import {
@@ -19,8 +19,8 @@ interface Rule {
   readonly dependency: string;
   /** Counts the requests to it, from the start of the input. */
   readonly call: number;
-  /** `cut` closes the connection instead of passing on the response. The other two last for the time in `for`. */
-  readonly fail: 'refuse' | 'cut' | 'stall';
+  /** `cut` closes the connection instead of passing on the response. The others last for the time in `for`; `hang` affects one request. */
+  readonly fail: 'refuse' | 'cut' | 'stall' | 'hang';
   readonly for?: string;
   /** The signal that the application gets during the failure. */
   readonly restart?: 'SIGKILL' | 'SIGTERM';
@@ -32,6 +32,7 @@ function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Sta
   const { call, fail, restart } = rule;
   const subject = `the dependency ${rule.dependency}`;
   const relay = relays.get(rule.dependency);
+  let hangEndMs: number | undefined;
   const restartNow = (): void => {
     if (isOver()) return;
     tell(`the application gets ${restart}`);
@@ -41,15 +42,20 @@ function arm(rule: Rule, ms: number, { app, history, relays, isOver, tell }: Sta
   relay?.intercept((number) => {
     if (number !== call) return undefined;
     if (fail === 'cut') return { onCut: () => tell(`${subject} handles request ${call}, but its response is lost`) };
+    if (restart !== undefined) systemClock.after(Math.min(RESTART_MS, 0.75 * ms), restartNow);
+    if (fail === 'hang') {
+      hangEndMs = systemClock.elapsed() + ms;
+      tell(`request ${call} does not reach ${subject}, and its connection hangs for ${rule.for}`);
+      return { holdUntil: sleep(systemClock, ms), onDrop: () => {} };
+    }
     const effect = fail === 'stall' ? 'stalls' : 'closes its connections and refuses new ones';
     tell(`${subject} ${effect} for ${rule.for}, from request ${call} on`);
     void relay
       .fail(fail, ms)
       .then(() => history.events.push({ atMs: systemClock.elapsed(), text: `${subject} works again` }));
-    if (restart !== undefined) systemClock.after(Math.min(RESTART_MS, 0.75 * ms), restartNow);
     return undefined;
   });
-  return { outageEndMs: () => relay?.outageEndMs ?? -Infinity };
+  return { outageEndMs: () => hangEndMs ?? relay?.outageEndMs ?? -Infinity };
 }
 
 export function failure(rule: Rule): DependencyFailure {
@@ -84,19 +90,26 @@ export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
     if (!('dependency' in saved)) return undefined;
     const lasting = 'fail' in saved && saved.fail === 'cut' ? {} : { for: text, restart: text };
     const rule = checkedCall<Rule>('the failure of a dependency', saved, { dependency: text, fail: text, ...lasting });
-    checkChoice('fail', rule.fail, ['refuse', 'cut', 'stall']);
+    checkChoice('fail', rule.fail, ['refuse', 'cut', 'stall', 'hang']);
     checkChoice('restart', rule.restart ?? 'SIGKILL', ['SIGKILL', 'SIGTERM']);
     if (rule.fail !== 'cut' && milliseconds(rule.for ?? 0) === 0) throw new Error(`${rule.fail} needs a time in for`);
     return failure(rule);
   },
   scenarios: [
-    scenario('dependency-outage', 'an outage of a dependency', [1, 1], () => ({ fail: 'refuse', for: '6 s' })),
+    // These two expose the most mistakes, so they come before the first kill.
+    scenario('dependency-outage', 'an outage of a dependency', [1, -2], () => ({ fail: 'refuse', for: '6 s' })),
     // After SIGTERM, the outage outlasts the time that the service has to stop.
-    scenario('dependency-restart', 'a restart during an outage of a dependency', [2, 1], (round) =>
+    scenario('dependency-restart', 'a restart during an outage of a dependency', [1, -1], (round) =>
       round % 2 === 0
         ? { fail: 'refuse', for: '8 s', restart: 'SIGKILL' }
         : { fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
     ),
+    // Handlers that run side by side can commit past the record that waits.
+    scenario('dependency-hang', 'a restart while one request to a dependency hangs', [2, 4], () => ({
+      fail: 'hang',
+      for: '7 s',
+      restart: 'SIGKILL',
+    })),
     scenario('dependency-stall', 'a stall of a dependency', [4, 1], (round) => ({
       fail: 'stall',
       for: round % 2 === 0 ? '12 s' : '35 s',

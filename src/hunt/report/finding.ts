@@ -308,8 +308,8 @@ function failureOf(missing: Written | undefined, run: Run, baseline: Baseline): 
     .sort((one, other) => one.request.order - other.request.order)
     .at(-1);
   const gap = last?.error === SEQUENCE_GAP ? last : undefined;
-  const repeats = outcome === 'standstill' ? repeatedRequests(run) : [];
   const hasSkipped = hasGoneOn(run.history, disturbedSpan(run)[1]) && !run.faults.some(({ isBadInput }) => isBadInput);
+  const repeats = outcome === 'standstill' && !hasSkipped ? repeatedRequests(run) : [];
   return {
     word: loss?.word,
     opening: loss?.opening ?? [],

@@ -16,7 +16,7 @@ export interface Treatment {
   readonly holdUntil?: Promise<void>;
   /** Closes the connection in place of the response, and is called then. */
   readonly onCut?: () => void;
-  /** The same in place of the request. */
+  /** The same in place of the request, after `holdUntil`. */
   readonly onDrop?: () => void;
 }
 
@@ -149,7 +149,9 @@ export class Relay {
       }
       const room = (this.#requests?.length ?? 0) > KEPT.texts ? 0 : KEPT.characters - asking.text.length;
       asking.text += chunk.toString('latin1', 0, room);
-      return !upstream.destroyed && (treatment?.onDrop ? cut(treatment.onDrop) : (treatment?.holdUntil ?? true));
+      const { holdUntil, onDrop } = treatment ?? {};
+      if (onDrop !== undefined) void Promise.resolve(holdUntil).then(() => upstream.destroyed || cut(onDrop));
+      return !upstream.destroyed && onDrop === undefined && (holdUntil ?? true);
     });
     const responses = this.#passing((chunk) => {
       this.#seen.namesItself ||= ownPort.test(chunk.toString('latin1'));

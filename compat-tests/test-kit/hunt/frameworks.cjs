@@ -1,0 +1,92 @@
+/** Services of NestJS and @platformatic/kafka that write to PostgreSQL. The first argument selects one, and the second is `bug` or `twin`. */
+const { appendFileSync } = require('node:fs');
+const { setTimeout: sleep } = require('node:timers/promises');
+const { Pool } = require('pg');
+
+const [service, variant] = process.argv.slice(2);
+const hasBug = variant === 'bug';
+const brokers = process.env.KAFKA_BROKERS.split(',');
+const pool = new Pool({ connectionString: process.env.DATABASE_URL });
+const log = (error) => console.log(error.message);
+pool.on('error', log).on('connect', (client) => client.on('error', log));
+
+const noteDelivery = (offset) =>
+  appendFileSync(process.env.SERVICE_LOG, `${JSON.stringify({ atMs: Date.now(), got: Number(offset) })}\n`);
+
+async function insist(work) {
+  for (; ; await sleep(300))
+    try {
+      return await work();
+    } catch (error) {
+      log(error);
+    }
+}
+
+/** Logs the error of its handler, so that the offset is committed. */
+async function catching() {
+  const { Controller, Module } = require('@nestjs/common');
+  const { NestFactory } = require('@nestjs/core');
+  const { Ctx, EventPattern, Payload, Transport } = require('@nestjs/microservices');
+  class Orders {
+    async store(order, context) {
+      noteDelivery(context.getMessage().offset);
+      if (order?.id === undefined) return;
+      const insert = () =>
+        pool.query('insert into results values ($1, $2) on conflict do nothing', [order.id, order.amount]);
+      await (hasBug ? insert().catch(log) : insist(insert));
+    }
+  }
+  Payload()(Orders.prototype, 'store', 0);
+  Ctx()(Orders.prototype, 'store', 1);
+  EventPattern('orders')(Orders.prototype, 'store', Object.getOwnPropertyDescriptor(Orders.prototype, 'store'));
+  Controller()(Orders);
+  class App {}
+  Module({ controllers: [Orders] })(App);
+  const client = { brokers, connectionTimeout: 30_000 };
+  const options = { client, consumer: { groupId: 'rows' }, subscribe: { fromBeginning: true } };
+  const app = await NestFactory.createMicroservice(App, { transport: Transport.KAFKA, options, logger: false });
+  await app.enableShutdownHooks().listen();
+}
+
+/** Repeats a batch without its bad record, and does not roll back what the first attempt has added. */
+async function resuming() {
+  const { Consumer } = require('@platformatic/kafka');
+  const ADD = `insert into results values ($1, $2) on conflict (name) do update set amount = results.amount + excluded.amount`;
+  async function add(messages) {
+    const client = await pool.connect();
+    try {
+      for (let batch = messages, isOpen = false; ; isOpen = hasBug) {
+        if (!isOpen) await client.query('rollback; begin; lock seen');
+        const [{ done }] = (await client.query('select coalesce(max(position), -1) as done from seen')).rows;
+        let bad;
+        for (const message of batch.filter(({ offset }) => offset > done)) {
+          const order = await Promise.try(JSON.parse, message.value ?? '').catch(log);
+          if (order === undefined) bad = message;
+          if (order === undefined) break;
+          await client.query(ADD, [order.account, order.amount]);
+        }
+        if (bad === undefined) break;
+        batch = batch.filter((message) => message !== bad);
+      }
+      await client.query(`insert into seen values (${messages.at(-1).offset}) on conflict do nothing; commit`);
+    } finally {
+      client.release(true);
+    }
+  }
+  const consumer = new Consumer({ groupId: 'rows', clientId: 'rows', bootstrapBrokers: brokers, maxWaitTime: 500 });
+  const stream = await consumer.consume({
+    topics: ['orders'],
+    autocommit: false,
+    mode: 'committed',
+    fallbackMode: 'earliest',
+  });
+  for await (const first of stream) {
+    const batch = [first];
+    while (stream.readableLength > 0) batch.push(stream.read());
+    for (const { offset } of batch) noteDelivery(offset);
+    await insist(() => add(batch));
+    await batch.at(-1).commit();
+  }
+}
+
+void { catching, resuming }[service]();
