@@ -190,7 +190,7 @@ const LIMIT_MS = 300_000;
       withTable('leaving'),
       { api: 'OffsetCommit', call: 1, deploy: 'restart' },
       3,
-      /gets SIGTERM[^]*Cause: The offset of the input was committed before/,
+      /gets SIGTERM[^]*instance 1 exits with 0\n[^]*Cause: The offset of the input was committed before/,
     ],
     [
       'replaces a service that cannot run twice',

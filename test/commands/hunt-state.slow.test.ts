@@ -125,6 +125,20 @@ const LIMIT_MS = 300_000;
       3,
       /"tea 9"[^]*its response is lost[^]*repeats a write that has taken effect/,
     ],
+    [
+      'finds a write that is dropped if its connection breaks before it, and not after it',
+      'careless',
+      ['--dependency', 'STOCK_URL', '--only', 'dependency-cut'],
+      3,
+      /1 of 8 lines of the results is lost[^]*breaks before it gets request 1 since[^]*\n {2}\{.*"position":1,"break":"before"\}\nThey/,
+    ],
+    [
+      'passes a service that outlives each break, and says where they were',
+      'careful',
+      ['--dependency', 'STOCK_URL', '--only', 'dependency-cut'],
+      0,
+      /Broken: the connection to STOCK_URL, before and after request 1 of a record\.\n/,
+    ],
     ['passes a service that repeats its writes', 'careful', failing({ ...OUTAGE, restart: 'SIGKILL' }), 0, /No record/],
     [
       'finds the old value that a frozen instance writes',
@@ -152,7 +166,7 @@ const LIMIT_MS = 300_000;
       'dropping',
       ['--only', 'tombstone'],
       3,
-      /Batch: .*no value[^]*other records of its batch/,
+      /Batch: .*no value.*\n.*a tombstone.* is written.*\n.* gets offsets[^]*other records of its batch/,
     ],
     ['only states a stop at a bad record', 'careful', faults(BAD_RECORD), 0, /stops at the bad record.*--fail-on-stop/],
     [

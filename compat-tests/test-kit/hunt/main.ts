@@ -3,7 +3,7 @@
  * correct program must stay clean. By default, only the hunts of `SHORT` run. `--all` runs a whole search on every program, with one round
  * of runs for correct ones, and `--long` gives those 100 runs. An argument selects the programs whose name matches it. Each report is checked against the logs.
  */
-import { deepStrictEqual, match } from 'node:assert';
+import { deepStrictEqual, match, ok } from 'node:assert';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -76,6 +76,9 @@ async function check({ name, explanation, words, variables }: Subject): Promise<
   if (explanation === undefined) return;
   match(report.join('\n'), explanation);
   deepStrictEqual(falseLinesOf(report.join('\n'), log), []);
+  // The checker must notice other offsets.
+  const forged = report.join('\n').replace(/(?<=offsets? )\d+/g, '999');
+  ok(forged === report.join('\n') || falseLinesOf(forged, log).length > 0, 'the checker accepts a forged report');
 }
 
 // The hunts save their faults, and Kafka Streams its state, in the current folder.

@@ -105,7 +105,7 @@ export const DEPENDENCY_FAILURE: FaultKind<DependencyFailure> = {
         : { fail: 'refuse', for: '18 s', restart: 'SIGTERM' },
     ),
     // Handlers that run side by side can commit past the record that waits.
-    scenario('dependency-hang', 'a restart while one request to a dependency hangs', [2, 4], () => ({
+    scenario('dependency-hang', 'a restart while one request to a dependency hangs', [2, 5], () => ({
       fail: 'hang',
       for: '7 s',
       restart: 'SIGKILL',

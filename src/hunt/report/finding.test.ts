@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { baselineWith, faultsOf, historyOf, recordsOf, runOf } from '../../../test/support/hunted-runs.ts';
-import type { Commit } from '../../observing/index.ts';
+import type { Commit, SeenRequest } from '../../observing/index.ts';
 import type { History, Move } from '../history/history.ts';
 import type { Run } from '../results/run.ts';
 import { judge, type Problem } from '../results/verdict.ts';
@@ -113,6 +113,26 @@ test.each<[string, ...Parameters<typeof reportOf>, RegExp, RegExp]>([
     /applies a record again/,
   ],
   [
+    'a lower sum that its repeated record cannot account for',
+    DEPOSITS,
+    'ann 60',
+    'ann 57',
+    RESTART,
+    TWICE,
+    /follows:\n +offset 2 of .* delivered once[^]*\nThe cause is unsure\.$/,
+    /offset 1 of orders-0, which/,
+  ],
+  [
+    'a higher sum that no repeats add up to',
+    DEPOSITS,
+    'ann 60',
+    'ann 62',
+    { ...OUTAGE, ...RESTART },
+    TWICE,
+    /unsure\.$/,
+    /^ {2}- /m,
+  ],
+  [
     'running totals that go too far',
     DEPOSITS,
     'ann=50,ann=57,ann=60',
@@ -149,4 +169,45 @@ test('does not blame a commit of a later instance that never got the input', () 
     /instance 2 gets offset 2 of[^]*a new instance began behind it[^]*does not begin at the committed offset/,
   );
   expect(report).not.toMatch(/^Cause/m);
+});
+
+test.each([
+  [0, 'instance 1 exits with 0'],
+  [143, 'instance 1 ends'],
+])('tells the exit code %i of a shell as "%s"', (exitCode, text) => {
+  const instances = RESTART.instances.with(0, { startMs: 0, endMs: 2_000, exitCode, output: [] });
+  expect(reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-3', { instances }, TWICE)).toContain(`2.00 s  ${text}\n`);
+});
+
+const STANDSTILL = { ...OUTAGE, ending: 'stuck', durationMs: 72_000 } as const;
+
+test('says which request a client repeats in a standstill, and blames no consumer that has ended', () => {
+  const link = { openedMs: 0 };
+  const repeated = (api: string, outcome: string, times: number[]) =>
+    [api, { outcome, requests: times.map((arrivedMs) => ({ api, client, link, arrivedMs }) as SeenRequest) }] as const;
+  const responses = new Map([
+    repeated('Heartbeat', 'no error', [1_000, 2_000, 3_000, 4_000]),
+    repeated('ListOffsets', 'NOT_LEADER_OR_FOLLOWER', [-1, 2_000, 30_000, 71_000]),
+  ]);
+  const report = reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1', STANDSTILL, { responses });
+  expect(report).toMatch(
+    /2\.00 s {2}"shop" sends ListOffsets 3 times until 71\.00 s, and gets NOT_LEADER_OR_FOLLOWER\n/,
+  );
+  expect(report).not.toMatch(/Heartbeat|ends the consumer/);
+});
+
+test('takes a record without a commit for a skipped one if later records are committed', () => {
+  const faults = faultsOf({ registryOutage: '1 s' });
+  const faultEvents = faults.map((fault) => ({ fault, atMs: 1_100, text: 'the registry is away' }));
+  const later = {
+    deliveries: [{ ...delivery(2_000, 0, 5), partition: 1 }],
+    commits: [{ ...commit(2_500, 5), partition: 1 }],
+  };
+  const reportWith = (seen: Partial<History>): string =>
+    reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-2', { ...STANDSTILL, faults, faultEvents }, seen);
+  const first = delivery(1_000, 0, 3);
+  expect(reportWith({ deliveries: [first] })).toMatch(/events:\n.*ends the consumer.*$/);
+  expect(reportWith({ ...later, deliveries: [first, ...later.deliveries] })).toMatch(
+    /events:\n.*the record is skipped/,
+  );
 });

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { historyOf, baselineWith, faultsOf, runOf } from '../../../test/support/hunted-runs.ts';
+import type { Commit } from '../../observing/index.ts';
 import { endingOf, type Moment, type Standing } from './ending.ts';
 import type { History, Move } from '../history/history.ts';
 
@@ -18,6 +19,13 @@ const fetching = (...offsets: number[]): History => ({
   ),
   progressMs: 60_000,
 });
+
+/** A service that gets a record of each of two partitions at these times, and commits only the second. */
+function goneOn(...times: number[]): History {
+  const topic = { name: 'orders', id: '' };
+  const deliveries = times.map((atMs, partition) => ({ topic, partition, from: 0, to: 1, atMs }) as Move);
+  return { ...SOME, deliveries, commits: [{ topic, partition: 1, offset: 1, request: { arrivedMs: 0 } } as Commit] };
+}
 
 /** The ending of a run in which nothing happens after time 0, and the first whole second at which it is known. */
 function endOf(moment: Partial<Moment>, standing: Partial<Standing>): string {
@@ -104,6 +112,15 @@ test.each<Case>([
     'stuck at 70',
   ],
   ['that lacks results of uncommitted input', { history: SOME }, { hasCommitted: false }, 'stuck at 70'],
+  ['that stands still in a replay', { history: SOME, plan: REPLAY }, { hasCommitted: false }, 'stuck at 19'],
+  ['that has gone on in another partition', { history: goneOn(-2, -1) }, { hasCommitted: false }, 'stuck at 20'],
+  ['that has finished another partition before', { history: goneOn(-1, -2) }, { hasCommitted: false }, 'stuck at 70'],
+  [
+    'that has gone on only during an outage',
+    { history: goneOn(-2, -1), outageEndMs: 0 },
+    { hasCommitted: false },
+    'stuck at 70',
+  ],
   ['that lacks results in an open transaction', { history: SOME }, { hasOpenTransaction: true }, 'stuck at 70'],
   ['whose command waits for lost results', { history: SOME, hasSent: false }, {}, 'waiting at 20'],
   ['during a deployment', {}, { isDeploying: true }, 'late at 300'],
