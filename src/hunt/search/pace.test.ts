@@ -16,6 +16,7 @@ test.each<[string, Partial<Step>, number]>([
   ['follows the fetch if commits come from a timer', { sinceCommitMs: undefined, commitsPromptly: false }, 150],
   ['does not wait for ever for a commit', { sinceCommitMs: undefined }, 600],
   ['comes at once when all faults have begun', { sinceCommitMs: undefined, begun: 'all' }, 20],
+  ['with one record waits longer for its commit', { sinceCommitMs: undefined, awaited: 'commit' }, 5_010],
   ['is slow while a fault waits for a late commit', { lateCommitMs: 5_000 }, 600],
   ['that is the second moves the others around that commit', { index: 1, lateCommitMs: 8_000 }, 4_600],
   ['that is the last waits for the first fault, as long as saved faults may need', { index: 9 }, 6_000],

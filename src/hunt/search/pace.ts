@@ -31,6 +31,8 @@ export interface Step {
   /** How many of the faults that wait for a request have begun. With turbulence, it is never all. */
   readonly begun: 'none planned' | 'none' | 'some' | 'all';
   readonly isInOutage: boolean;
+  /** What must have happened to a step before the next one, if faults count the requests of each record. */
+  readonly awaited?: 'commit' | 'fetch' | undefined;
 }
 
 /**
@@ -39,6 +41,11 @@ export interface Step {
  */
 export function isDue(step: Step): boolean {
   const { index, count, sinceStartMs, sinceStepMs, lateCommitMs, begun } = step;
+  if (step.awaited !== undefined)
+    return (
+      (step.awaited === 'commit' ? step.sinceCommitMs : step.sinceFetchMs) !== undefined ||
+      sinceStepMs > QUIET.committed
+    );
   const longestMs = Math.min(SLOW_SPAN_MS / count, PAUSE.longest);
   const isLast = index === count - 1;
   const patienceMs = lateCommitMs === undefined ? SLOW_SPAN_MS : lateCommitMs + QUIET.committed;

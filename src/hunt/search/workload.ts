@@ -12,6 +12,9 @@ const POLL_MS = 10;
 
 const now = (): number => systemClock.elapsed();
 
+const countsByRecord = ({ pacedFor, faults }: Plan): boolean =>
+  (pacedFor ?? faults).some(({ kind }) => kind === 'broken connection');
+
 interface Surroundings {
   readonly site: Site;
   readonly history: OpenHistory;
@@ -39,8 +42,7 @@ export class Workload {
     this.#run = run;
     this.command = words.length > 0 ? new Program(words, site.variables) : undefined;
     for (const relay of site.relays.values()) relay.beginCounting();
-    const isSingle = (plan.pacedFor ?? plan.faults).some(({ kind }) => kind === 'broken connection');
-    const steps = stepsOf(input, isSingle);
+    const steps = stepsOf(input, countsByRecord(plan));
     const feed = { steps, due: (index: number) => this.#due(index, steps), outgoing: faults.outgoing };
     Promise.all([this.command?.ended ?? 0, sendInput(site.kit.nodes, input, feed)]).then(
       ([code]) => {
@@ -58,6 +60,8 @@ export class Workload {
     const commitMs = (plan.pacedFor ?? plan.faults).some(({ aimsAtCommit }) => aimsAtCommit)
       ? (baseline?.commitMs ?? 0)
       : 0;
+    // A timer commits far less often than there are steps.
+    const commitsEachStep = (baseline?.second.history.commits.length ?? 0) > count / 4;
     let fetchedMs: number | undefined;
     let committedMs: number | undefined;
     while (index > 0 && !isOver()) {
@@ -80,6 +84,7 @@ export class Workload {
         ),
         lateCommitMs: commitMs > PROMPT_COMMIT_MS ? commitMs : undefined,
         begun: this.#begun(),
+        awaited: countsByRecord(plan) ? (commitsEachStep ? 'commit' : 'fetch') : undefined,
         isInOutage: now() < faults.outageEndMs,
       };
       if (!faults.holdsInput(count - index) && isDue(step)) break;
