@@ -53,8 +53,11 @@ function witnessed(words: readonly string[]): string[] {
 async function check({ name, explanation, words, variables }: Subject): Promise<void> {
   const given = [...(kindsOf(name) ?? []).map((kind) => `--only=${kind}`), ...witnessed(await words())];
   const log = join(mkdtempSync(join(folder, 'log-')), 'service.jsonl');
-  const RESULTS_COMMAND = given.includes('--results') ? given[given.indexOf('--results') + 1] : undefined;
-  const env = { ...(await variables?.()), SERVICE_LOG: log, ...(RESULTS_COMMAND && { RESULTS_COMMAND }) };
+  const own = await variables?.();
+  const results = given.includes('--results') ? given[given.indexOf('--results') + 1] : undefined;
+  // The witness has the variables of the service, which lead to the relay.
+  const RESULTS_COMMAND = results && `DATABASE_URL=${shellWord(own?.['DATABASE_URL'] ?? '')}; ${results}`;
+  const env = { ...own, SERVICE_LOG: log, ...(RESULTS_COMMAND && { RESULTS_COMMAND }) };
   const kind = given.includes('--dependency') ? 'dependency' : given.includes('--app') ? 'service' : 'command';
   const runs = options.long ? 100 : RUNS_OF_ROUND[kind];
   const limits =

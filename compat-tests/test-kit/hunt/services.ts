@@ -22,7 +22,12 @@ const BUGS: readonly Bug[] = [
   ['accounts.py', 'logging', 'getlago/lago/pull/499', /lost[^]*A failed write is logged/],
   ['accounts.py', 'retrying', 'JasperFx/wolverine/issues/1708', /lost[^]*given up after some retries/],
   ['accounts.py', 'queueing', 'open-telemetry/opentelemetry-collector-contrib/issues/37136', /lost[^]*only in memory/],
-  ['accounts.py', 'summing', 'JiRaska/open-bank-oss/issues/5716', /wrong[^]*higher[^]*(is applied again|repeats a write)/],
+  [
+    'accounts.py',
+    'summing',
+    'JiRaska/open-bank-oss/issues/5716',
+    /wrong[^]*higher[^]*(is applied again|repeats a write)/,
+  ],
   ['accounts.py', 'buffering', 'ClickHouse/clickhouse-kafka-connect/issues/801', /wrong[^]*applies a record again/],
   ['accounts.py', 'replacing', 'apache/kafka/pull/13667', /wrong[^]*still writes what it holds/],
   [

@@ -20,7 +20,7 @@ interface Rule {
 
 export type BrokenConnection = FaultOf<'broken connection', Rule>;
 
-function arm(rule: Rule, { history, relays, tell }: Stage): Effect {
+function arm(rule: Rule, { history, relays, isOver, tell }: Stage): Effect {
   const relay = relays.get(rule.dependency);
   /** The number of requests before the current record. Undefined if it may begin with the requests of a new connection. */
   let earlier: number | undefined;
@@ -31,7 +31,8 @@ function arm(rule: Rule, { history, relays, tell }: Stage): Effect {
     tell(`the connection to ${rule.dependency} breaks ${when} request ${rule.position} since the last input record`);
   };
   relay?.intercept((number) => {
-    if (brokenMs !== undefined || earlier === undefined || number !== earlier + rule.position) return undefined;
+    if (isOver() || brokenMs !== undefined || earlier === undefined || number !== earlier + rule.position)
+      return undefined;
     // A retry has moved the positions of this record.
     if (relay.requests.slice(earlier).some(({ isCut }) => isCut)) return undefined;
     return rule.break === 'before' ? { onDrop: onBreak } : { onCut: onBreak };

@@ -54,11 +54,7 @@ const CASES: [string, Facts, keyof typeof CAUSES | (keyof typeof MISTAKES)[]][] 
     { ...WRONG, instances: ['overlapped', 'woke'], mayLack: true },
     ['staleWrite', 'staleCache'],
   ],
-  [
-    'the same if it was right before',
-    { ...WRONG, instances: ['overlapped', 'woke'], mayLack: true, wasStored: true },
-    ['staleWrite'],
-  ],
+  ['the same if it was right before', { ...WRONG, instances: ['overlapped', 'woke'], wasStored: true }, ['staleWrite']],
   [
     'a total that no records account for',
     { ...WRONG, ...DEPENDENCY, instances: ['ended', 'overlapped', 'woke'], isTotal: true },

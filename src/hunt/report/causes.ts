@@ -245,8 +245,7 @@ export const MISTAKES = {
   },
   staleCache: {
     text: 'An instance loads its state at its start, not when it gets its partitions, and so misses what the other one wrote meanwhile.',
-    fits: (facts) =>
-      isWrong(facts) && had(facts, 'overlapped') && !facts.wasStored && (lacks(facts) || facts.mayForget === true),
+    fits: (facts) => isWrong(facts) && had(facts, 'overlapped') && (facts.mayLack === true || facts.mayForget === true),
   },
   onlyInMemory: {
     text: 'An offset is committed while its result is only in memory, as in a queue or a batch, or by the automatic commit at a close.',
