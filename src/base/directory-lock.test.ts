@@ -34,10 +34,13 @@ const isLocked = (locks: FileLocks | null): boolean => {
 const native = nativeFileLocks();
 const sqlite = sqliteFileLocks();
 const kinds: [string, FileLocks | null][] = [['by process id', null]];
-if (native === undefined) console.warn('skipped: fs-native-extensions has no build for this machine');
-else kinds.unshift(['by fs-native-extensions', native]);
+if (native !== undefined) kinds.unshift(['by fs-native-extensions', native]);
 if (sqlite === undefined) console.warn('skipped: this Node has no SQLite');
 else kinds.unshift(['by SQLite', sqlite]);
+
+test('the native lock loads, because Node 20 has no other lock of the system', () => {
+  expect(native).toBeDefined();
+});
 
 describe.each(kinds)('a directory lock %s', (_kind, locks) => {
   test('excludes other processes until it is released', () => {

@@ -32,7 +32,7 @@ export function systemFileLocks(): FileLocks | null {
 
 const HELD_CODES: ReadonlySet<string | undefined> = new Set(['EAGAIN', 'EACCES', 'EBUSY']);
 
-/** The part of fs-native-extensions 1.4.4 that is used here. */
+/** The part of fs-native-extensions that is used here. */
 interface NativeLocks {
   /** Throws when another process holds a lock. Length 0 locks the whole file, however long it becomes. */
   tryLock(fd: number, offset: number, length: number, isExclusive: boolean): void;
@@ -48,7 +48,7 @@ export function nativeFileLocks(): FileLocks | undefined {
   let native: NativeLocks;
   try {
     // Loads the build directly: the package's entry file searches for it, which takes a fifth of a broker's start time.
-    const folder = dirname(require.resolve('fs-native-extensions/package.json'));
+    const folder = dirname(require.resolve('fs-native-extensions'));
     const build = `${process.platform}-${process.arch}`;
     native = require(join(folder, 'prebuilds', build, 'fs-native-extensions.node')) as NativeLocks;
   } catch {
