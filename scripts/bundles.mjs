@@ -56,6 +56,7 @@ const apart = {
   registry: { entry: 'src/services/registry/request-handler.ts', imported: /\/request-handler\.ts$/ },
   // The registry starts this one as a child process.
   'schema-process': { entry: 'src/services/registry/schema-process/main.ts', imported: /\/schema-process\/main\.ts$/ },
+  'schema-files': { entry: 'src/services/registry/schema-files.ts', imported: /^\.\/schema-files\.ts$/ },
   validation: { entry: 'src/services/validation/index.ts', imported: /\/validation\/index\.ts$/ },
   authentication: { entry: 'src/security/authentication/index.ts', imported: /\/authentication\/index\.ts$/ },
   candidate: { entry: 'src/metadata/candidate/index.ts', imported: /\/candidate\/index\.ts$/ },

@@ -1,3 +1,8 @@
+import type * as files from './schema-files.ts';
+
+export const readSchemaSet: typeof files.readSchemaSet = async (...args) =>
+  (await import('./schema-files.ts')).readSchemaSet(...args);
+export type { SchemaFile, SchemaSet } from './schema-files.ts';
 export { COMPATIBILITY_LEVELS } from './compatibility-levels.ts';
 export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './exported-contents.ts';
 export { RegistryServer } from './registry-server.ts';

@@ -2,6 +2,7 @@
 import { assert } from '../../../base/index.ts';
 import { parseBody } from '../http/fields.ts';
 import { errors } from '../registry-error.ts';
+import { SCHEMA_TYPES } from '../schemas/loading.ts';
 import {
   isProblem,
   MAX_DIFFERENCES,
@@ -17,17 +18,12 @@ const KEPT_CHARACTERS = 2 * 1024 * 1024;
 /** The least size with which a schema counts in the cache. */
 const MIN_CHARACTERS = 1024;
 
-const loaders: Readonly<Record<SchemaTypeName, () => Promise<SchemaType>>> = {
-  AVRO: async () => (await import('../schemas/avro/index.ts')).avro,
-  JSON: async () => (await import('../schemas/json-schema/index.ts')).jsonSchema,
-  PROTOBUF: async () => (await import('../schemas/protobuf/index.ts')).protobuf,
-};
 const types = new Map<SchemaTypeName, SchemaType>();
 const cache = new SizedCache<ParsedSchema>(KEPT_CHARACTERS);
 
 /** Loads the libraries of a schema type. Must be awaited before a task gets a schema of this type. */
 export async function loadSchemaType(name: SchemaTypeName): Promise<void> {
-  if (!types.has(name)) types.set(name, await loaders[name]());
+  if (!types.has(name)) types.set(name, await SCHEMA_TYPES[name]());
 }
 
 export const tasks: Tasks = {

@@ -12,6 +12,18 @@ export interface SchemaType {
    *   was registered.
    */
   parse(text: string, references: ReadonlyMap<string, string>, isNew: boolean): ParsedSchema | SchemaProblem;
+  /** Throws the error of the parser. */
+  outline(text: string): Outline;
+}
+
+/** What connects a file with others. */
+export interface Outline {
+  /** Imported files, or Avro's types that the text does not define. */
+  readonly needed: readonly string[];
+  /** Imports that can be missing, because the registry may know their content. */
+  readonly optional?: readonly string[];
+  /** Avro's named types, the outermost first. */
+  readonly defined?: readonly string[];
 }
 
 /** In the order of GET /schemas/types. */

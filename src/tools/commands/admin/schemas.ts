@@ -1,5 +1,5 @@
 import { Command, InvalidArgumentError } from 'commander';
-import { isError } from '../../../base/index.ts';
+import { isError, messageOf } from '../../../base/index.ts';
 import {
   latestVersions,
   schemaTypeOf,
@@ -8,6 +8,7 @@ import {
   type RegistryRequestError,
 } from '../../../services/serde/index.ts';
 import { counted } from '../output/text.ts';
+import { importOptions, withImports, type ImportOptions } from '../records/schema-files.ts';
 import { defaultCommand, type Define } from '../session/action.ts';
 import { oneOf, repeated, UsageError, wholeNumber } from '../session/arguments.ts';
 import type { Session } from '../session/session.ts';
@@ -29,13 +30,19 @@ export function schemasCommand(define: Define): Command {
     .option('--id <id>', 'instead of a subject', wholeNumber(0));
   for (const command of [
     define(schemas.command('register <subject> <file>').alias('create'), register).description(
-      'add a version from a file, or from stdin with -',
+      'add a version from a file with its imports, or from stdin with -',
     ),
     define(schemas.command('check <subject> <file>'), check).description('exit with 1 if a schema is incompatible'),
-  ])
+  ]) {
     command
       .option('--type <type>', 'avro, protobuf or json (default: by the name and content of the file)', oneOf(TYPES))
-      .option('--reference <name=subject:version>', 'an imported schema; can be repeated', repeated(reference));
+      .option(
+        '--reference <name=subject:version>',
+        'an imported schema that is registered; can be repeated',
+        repeated(reference),
+      );
+    for (const option of importOptions()) command.addOption(option.conflicts('reference'));
+  }
   define(schemas.command('compatibility [subject]'), compatibility)
     .description('show or set the compatibility level of a subject, or the default')
     .option('--set <level>', LEVELS.join(', '), oneOf(LEVELS));
@@ -116,31 +123,59 @@ async function get(
   await session.output.result(found, found.schema.trimEnd());
 }
 
-interface FileOptions {
+interface FileOptions extends ImportOptions {
   readonly type?: SchemaType;
   readonly reference?: readonly Reference[];
 }
 
+/** The request for a file. Each of its imports has its name as its subject, and is registered first if `registers`. */
 async function schemaIn(
   session: Session,
-  file: string,
-  { type, reference: references = [] }: FileOptions,
+  subject: string,
+  path: string,
+  options: FileOptions,
+  registers: boolean,
 ): Promise<object> {
-  const schema = await session.readText(file);
-  const schemaType = type ?? schemaTypeOf(file, schema);
+  const text = await session.readText(path);
+  const schemaType = options.type ?? schemaTypeOf(path, text);
   if (schemaType === undefined)
-    throw new UsageError(`the type of the schema in ${file} is unclear: give --type avro, protobuf or json`);
-  return { schema, schemaType, references };
+    throw new UsageError(`the type of the schema in ${path} is unclear: give --type avro, protobuf or json`);
+  if (options.reference !== undefined) return { schema: text, schemaType, references: options.reference };
+  const { root, imported } = await withImports(session, schemaType, { path, text }, options);
+  const [registry, references] = [await session.registry(), new Map<string, Reference>()];
+  const requestOf = ({ text: schema, imports }: typeof root): object => ({
+    schema,
+    schemaType,
+    references: imports.map((name) => references.get(name)),
+  });
+  for (const file of imported) {
+    const own = (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + file.name;
+    const send = (suffix = ''): Promise<Version> => registry.request('POST', pathOf(own) + suffix, requestOf(file));
+    // A lookup needs no right to register.
+    const { version } = await send()
+      .catch(async (error: unknown) => {
+        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 404) throw error;
+        if (!registers)
+          throw new Error('it is not registered in this form, so the registry cannot check a schema with it');
+        session.output.note(`Registered the import ${own} with id ${(await send('/versions')).id}.`);
+        return send();
+      })
+      .catch((cause: unknown) => {
+        throw new Error(`the import ${own}: ${messageOf(cause)}`, { cause });
+      });
+    references.set(file.name, { name: file.name, subject: own, version });
+  }
+  return requestOf(root);
 }
 
 async function register(session: Session, subject: string, file: string, options: FileOptions): Promise<void> {
-  const [schema, registry] = [await schemaIn(session, file, options), await session.registry()];
+  const [schema, registry] = [await schemaIn(session, subject, file, options, true), await session.registry()];
   const { id } = await registry.request<Version>('POST', `${pathOf(subject)}/versions`, schema);
   await session.output.result({ subject, id }, `${subject} has this schema with id ${id}.`);
 }
 
 async function check(session: Session, subject: string, file: string, options: FileOptions): Promise<void> {
-  const [schema, registry] = [await schemaIn(session, file, options), await session.registry()];
+  const [schema, registry] = [await schemaIn(session, subject, file, options, false), await session.registry()];
   const { is_compatible: isCompatible, messages = [] } = await registry.request<{
     is_compatible: boolean;
     messages?: string[];

@@ -6,7 +6,7 @@ import { Consuming } from './consuming.ts';
 import { asFlag, withFilter } from './filtering.ts';
 import type { ConsumeOptions } from './reading.ts';
 import { FIELD_NAMES, unescaped } from './record-formats.ts';
-import { readSchemaFiles, schemaFileOptions } from './schema-files.ts';
+import { importOptions, readSchemaFiles, schemaFileOptions } from './schema-files.ts';
 
 const anyNumber = wholeNumber(0, Number.MAX_SAFE_INTEGER);
 
@@ -78,7 +78,7 @@ export function consumeCommand(define: Define): Command {
         "error: unknown option '--from-beginning': consume starts at the beginning by default. Use --follow to keep reading, and --from earliest to override auto.offset.reset.",
       ),
     );
-  for (const option of schemaFileOptions('decode')) command.addOption(option.conflicts('raw'));
+  for (const option of [...schemaFileOptions('decode'), ...importOptions()]) command.addOption(option.conflicts('raw'));
   command
     .option('--value-message <name>', 'the Protobuf message of that file (default: the first)')
     .option('--key-message <name>', 'likewise for keys');

@@ -13,7 +13,7 @@ import { Input } from './input.ts';
 import { RecordChecks, type CheckOptions } from './record-checks.ts';
 import { unescaped } from './record-formats.ts';
 import { framingOf, recordParser, type ParseRecord, type ParserOptions } from './record-parser.ts';
-import { schemaFileOptions } from './schema-files.ts';
+import { importOptions, schemaFileOptions } from './schema-files.ts';
 
 interface ProduceOptions extends ParserOptions, CheckOptions {
   readonly compression?: CompressionType;
@@ -57,6 +57,7 @@ export function produceCommand(define: Define): Command {
     .option('--allow-expired', 'send records whose timestamps are beyond the retention of the topic');
   for (const option of schemaFileOptions('encode'))
     command.addOption(option.conflicts(option.attributeName().replace('File', '')));
+  for (const option of importOptions()) command.addOption(option);
   return define(command, produce);
 }
 

@@ -17,10 +17,12 @@ import {
   type Mistake,
   type Path,
 } from '../../../services/input/index.ts';
+import type { SchemaFile } from '../../../services/registry/index.ts';
 import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
 import type { Contents, RecordFile } from '../../target/index.ts';
 import { keepSource } from './record-places.ts';
+import { withImports } from './schema-imports.ts';
 import { wantedBy } from './wanted.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
@@ -80,20 +82,18 @@ export async function readAllContents(
   variables: Variables = process.env,
 ): Promise<Contents[]> {
   const all: Contents[] = [];
+  const imported = new Map<string, SchemaFile>();
   try {
     for (const source of sources)
-      if (typeof source !== 'string')
-        all.push(
-          checked(
-            source,
-            mistakesOf(source).map(({ text }) => text),
-          ),
-        );
-      else {
+      if (typeof source !== 'string') {
+        const mistakes = mistakesOf(source).map(({ text }) => text);
+        all.push(await withImports(checked(source, mistakes), undefined, imported));
+      } else {
         const bytes = readFile(source);
         const documents = await documentsOf(source, bytes);
         if (documents.length === 0) throw new Error(`${source} is empty`);
-        for (const each of documents) all.push(await contentsOf(source, bytes, each, variables));
+        for (const each of documents)
+          all.push(await withImports(await contentsOf(source, bytes, each, variables), source, imported));
       }
     // Finds contradictions, so that a start is refused before it changes a folder.
     wantedBy(all);

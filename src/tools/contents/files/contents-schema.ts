@@ -105,6 +105,7 @@ const schema = part(
       'The default is PROTOBUF for a .proto file, otherwise AVRO',
       v.pipe(text, v.examples(['AVRO', 'PROTOBUF', 'JSON'])),
     ),
+    importPaths: about('Further folders with the files that the schema imports, relative to this file', listOf(text)),
     references: orEmpty(listOf(reference)),
     compatibility: about('The level of the subject', v.picklist(COMPATIBILITY_LEVELS)),
   },

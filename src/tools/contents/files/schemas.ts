@@ -4,6 +4,7 @@ import {
   subjectPath,
   type RegistryClient,
   type RegistryRequestError,
+  type SchemaType,
 } from '../../../services/serde/index.ts';
 import {
   registryOf,
@@ -30,13 +31,17 @@ export interface Subject {
   readonly compatibility: CompatibilityLevel | undefined;
 }
 
+export function schemaTypeIn(given: SchemaToRegister): SchemaType {
+  const { schemaType = 'file' in given && /\.proto$/i.test(given.file) ? 'PROTOBUF' : 'AVRO' } = given;
+  return schemaType.toUpperCase() as SchemaType;
+}
+
 /** Empty for an entry that has only a level. */
 function registrationsOf(subject: string, given: SchemaToRegister): Registration[] {
   const { file, schema } = given as { readonly file?: string; readonly schema?: unknown };
   if (Object.keys(given).join() === 'compatibility') return [];
   if ((file === undefined) === (schema === undefined))
     throw new Error(`the schema of ${subject} needs either schema or file`);
-  const { schemaType = /\.proto$/i.test(file ?? '') ? 'PROTOBUF' : 'AVRO' } = given;
   const content = file === undefined ? schema : decodeTextFile(readFile(file), file);
   const references = (given.references ?? []).map(({ name, subject, version = LATEST }) => ({
     name,
@@ -46,7 +51,7 @@ function registrationsOf(subject: string, given: SchemaToRegister): Registration
   return [
     {
       schema: typeof content === 'string' ? content : exactJson(content),
-      schemaType: schemaType.toUpperCase(),
+      schemaType: schemaTypeIn(given),
       references,
     },
   ];

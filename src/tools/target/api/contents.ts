@@ -23,7 +23,9 @@ export type SchemaToRegister = (
   readonly compatibility?: CompatibilityLevel;
   /** The default is `PROTOBUF` for a file that ends in `.proto`, otherwise `AVRO`. */
   readonly schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON';
-  /** The default version is the latest. */
+  /** Further folders with the files that `file` imports, or single files with Avro's named types. */
+  readonly importPaths?: readonly string[];
+  /** Without this list, the imports of `file` are registered too. The default version is the latest. */
   readonly references?: readonly { readonly name: string; readonly subject: string; readonly version?: number }[];
 };
 

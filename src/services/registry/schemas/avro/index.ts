@@ -20,6 +20,7 @@ export const avro: SchemaType = {
       throw error;
     }
   },
+  outline: (text) => new AvroParser(false).outline(text),
 };
 
 class AvroSchema implements ParsedSchema {

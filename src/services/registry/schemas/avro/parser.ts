@@ -57,6 +57,13 @@ export class AvroParser {
     return resolve(type);
   }
 
+  /** The full names that a text defines, the outermost first, and those that it only uses. */
+  outline(text: string): { defined: string[]; needed: string[] } {
+    this.#type(parseJson(text, { comments: true }), undefined);
+    const needed = new Set(this.#pending.map(({ full }) => full).filter((name) => !this.#named.has(name)));
+    return { defined: [...this.#named.keys()].reverse(), needed: [...needed] };
+  }
+
   #type(json: Json, namespace: string | undefined): AvroType {
     if (typeof json === 'string') return this.#find(json, namespace);
     if (isJsonArray(json)) return this.#union(json, namespace);

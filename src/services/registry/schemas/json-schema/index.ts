@@ -43,6 +43,11 @@ export const jsonSchema: SchemaType = {
       throw error;
     }
   },
+  outline(text) {
+    const addresses = [...objectsIn(parseJson(text))].map((json) => stringAt(json, '$ref')?.split('#')[0] ?? '');
+    // An address can also be the `$id` of a part of the same file.
+    return { needed: [], optional: [...new Set(addresses)].filter((each) => /^[^:]+$/.test(each)) };
+  },
 };
 
 class JsonSchema implements ParsedSchema {

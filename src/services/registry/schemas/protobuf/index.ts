@@ -12,6 +12,7 @@ import { compareProtos } from './comparison.ts';
 import { decodeDescriptor, encodeDescriptor } from './descriptor.ts';
 import { describe, isCompatible } from './difference.ts';
 import { fromDescriptor } from './from-descriptor.ts';
+import { isKnownFile } from './known-types.ts';
 import type { ProtoFile } from './model.ts';
 import { Normalizer } from './normalize.ts';
 import { parseProto } from './parser.ts';
@@ -36,6 +37,14 @@ export const protobuf: SchemaType = {
       if (isError(error, 'ProtoSyntaxError')) return { problem: `Could not parse Protobuf - ${error.message}` };
       throw error;
     }
+  },
+  outline(text) {
+    const { imports, publicImports, weakImports, optionImports } = readProto(text);
+    // Like Confluent's serializers, it takes no reference to a file that comes with protoc or with them.
+    const all = [...imports, ...publicImports, ...weakImports, ...optionImports].filter(
+      (name) => !/^(google\/protobuf\/\w+|confluent\/(meta|type\/\w+))\.proto$/.test(name),
+    );
+    return { needed: all.filter((name) => !isKnownFile(name)), optional: all.filter(isKnownFile) };
   },
 };
 

@@ -1,0 +1,152 @@
+/** Reads a schema file with the files that it imports. This module is bundled into a separate file: see scripts/bundles.mjs. */
+import { dirname, join, resolve } from 'node:path';
+import { decodeTextFile, isError, type FileSystem } from '../../base/index.ts';
+import { SCHEMA_TYPES } from './schemas/loading.ts';
+import { isProblem, type Outline, type SchemaType, type SchemaTypeName } from './schemas/schema-type.ts';
+
+export interface SchemaFile {
+  /** The name of a reference to it, which is also its subject, as with Confluent's serializers. */
+  readonly name: string;
+  readonly path: string;
+  readonly text: string;
+  /** The names of the files that it imports. */
+  readonly imports: readonly string[];
+}
+
+export interface SchemaSet {
+  readonly root: SchemaFile;
+  /** Each comes after those that it imports. */
+  readonly imported: readonly SchemaFile[];
+  /** About missing imports from which no type is used. */
+  readonly warnings: readonly string[];
+  /** The texts as the registry stores them. Throws if a file is invalid. */
+  stored(): { readonly text: string; readonly references: ReadonlyMap<string, string> };
+}
+
+export interface SchemaSearch {
+  readonly fs: FileSystem;
+  /** The current folder. It is searched after `importPaths`, and so is the folder of the schema. */
+  readonly cwd: string;
+  /** Folders, or single files with Avro's named types. */
+  readonly importPaths: readonly string[];
+  /** Ends the message about a missing import. */
+  readonly advice: string;
+}
+
+/** Ends the search in a folder that links to itself. */
+const MAX_FOLDER_DEPTH = 16;
+
+/** Returns the path of an import, with the name of the reference. */
+type Find = (name: string, importer: string) => readonly [path: string, name: string] | undefined;
+
+const textOf = (fs: FileSystem, path: string): string => decodeTextFile(fs.readFile(path), path);
+
+/** Undefined for an invalid schema, whose error comes from the registry or from `stored`. */
+function outlineOf(type: SchemaType, text: string): Outline | undefined {
+  try {
+    return type.outline(text);
+  } catch (error) {
+    if (isError(error, 'AvroError', 'JsonSyntaxError', 'ProtoSyntaxError')) return undefined;
+    throw error;
+  }
+}
+
+/** As in protoc, the first folder that has a file counts. A `$ref` of JSON Schema is relative to its own file. */
+const byPath =
+  (type: SchemaType, fs: FileSystem, folders: readonly string[]): Find =>
+  (name, importer) => {
+    const paths = [...(type.name === 'JSON' ? [dirname(importer)] : []), ...folders].map((each) => resolve(each, name));
+    const path = paths.find((each) => fs.info(each)?.isDirectory === false);
+    return path === undefined ? undefined : [path, name];
+  };
+
+/** Avro has no imports, so it searches the files that define a name. @param deep the number of places whose subfolders count */
+function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[], deep: number): Find {
+  const filesIn = (path: string, depth: number): string[] => {
+    if (fs.info(path)?.isDirectory !== true) return /\.avsc$/i.test(path) ? [path] : [];
+    const names = depth < 0 ? [] : fs.list(path).filter((name) => !/^(\.|node_modules$)/.test(name));
+    return names.sort().flatMap((name) => filesIn(join(path, name), depth - 1));
+  };
+  const indexes: { path: string; text: string; defined: readonly string[] }[][] = [];
+  const indexOf = (place: string, at: number): (typeof indexes)[number] =>
+    (indexes[at] ??= (fs.info(place)?.isDirectory ? filesIn(place, at < deep ? MAX_FOLDER_DEPTH : 0) : [place]).map(
+      (path) => {
+        const text = textOf(fs, path);
+        return { path, text, defined: outlineOf(type, text)?.defined ?? [] };
+      },
+    ));
+  // A file that is about a type comes before one that has a copy of it. A name without a namespace may also mean a type without one.
+  return (full) => {
+    for (const name of [full, full.replace(/.*\./, '')])
+      for (const [at, place] of places.entries()) {
+        const all = indexOf(place, at).filter(({ defined }) => defined.includes(name));
+        const own = all.filter(({ defined }) => defined[0] === name);
+        const [first, ...others] = own.length > 0 ? own : all;
+        const rival = others.find(({ text }) => text !== first?.text);
+        if (first === undefined) continue;
+        if (rival !== undefined)
+          throw new Error(`both ${first.path} and ${rival.path} define ${name}: import one of them by its path`);
+        return [first.path, first.defined[0] ?? name];
+      }
+    return undefined;
+  };
+}
+
+/** Throws if an import that is needed is missing, or if files import each other. */
+export async function readSchemaSet(
+  typeName: SchemaTypeName,
+  file: { readonly path: string; readonly text: string },
+  { fs, cwd, importPaths, advice }: SchemaSearch,
+): Promise<SchemaSet> {
+  const type = await SCHEMA_TYPES[typeName]();
+  const given = importPaths.map((each) => resolve(cwd, each));
+  const lacking = importPaths.find((each) => fs.info(resolve(cwd, each)) === undefined);
+  if (lacking !== undefined) throw new Error(`the import path ${lacking} does not exist`);
+  const home = dirname(resolve(cwd, file.path));
+  const find =
+    typeName === 'AVRO'
+      ? byDefinition(type, fs, [...given, home, cwd], given.length)
+      : byPath(type, fs, [...given, cwd, home]);
+  const imported = new Map<string, SchemaFile>();
+  const warnings: string[] = [];
+
+  function read(name: string, path: string, text: string, importers: readonly string[]): SchemaFile {
+    const [imports, missing] = [new Set<string>(), [] as string[]];
+    const chain = [...importers, resolve(cwd, path)];
+    const { needed = [], optional = [] } = outlineOf(type, text) ?? {};
+    for (const wanted of [...needed, ...optional]) {
+      const [found, reference] = find(wanted, resolve(cwd, path)) ?? [];
+      if (found === undefined || reference === undefined) {
+        if (needed.includes(wanted)) missing.push(wanted);
+        continue;
+      }
+      if (chain.includes(found))
+        throw new Error(`a registry takes no files that import each other: ${[...chain, found].join(' -> ')}`);
+      const known = imported.get(reference) ?? read(reference, found, textOf(fs, found), chain);
+      if (known.path !== found) throw new Error(`both ${known.path} and ${found} are imported as ${reference}`);
+      imported.set(reference, known);
+      imports.add(reference);
+    }
+    if (missing.length > 0) {
+      const problem = `${path} needs ${missing.join(', ')}, which cannot be found`;
+      const parsed = type.parse(text, new Map([...imported].map(([key, each]) => [key, each.text])), true);
+      if (isProblem(parsed)) throw new Error(`${problem}: ${advice}`);
+      warnings.push(`${problem}; it is left out, because no field has one of its types`);
+    }
+    return { name, path, text, imports: [...imports] };
+  }
+
+  const root = read(file.path, file.path, file.text, []);
+  function stored(): ReturnType<SchemaSet['stored']> {
+    const references = new Map<string, string>();
+    const storedText = ({ path, text }: SchemaFile): string => {
+      // Only in Avro does the text depend on the references.
+      const parsed = type.parse(text, typeName === 'AVRO' ? references : new Map(), false);
+      if (isProblem(parsed)) throw new Error(`${path}: ${parsed.problem}`);
+      return parsed.text;
+    };
+    for (const each of imported.values()) references.set(each.name, storedText(each));
+    return { references, text: storedText(root) };
+  }
+  return { root, imported: [...imported.values()], warnings, stored };
+}
