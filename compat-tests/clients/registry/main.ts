@@ -5,7 +5,7 @@
  */
 import { deepStrictEqual, strictEqual } from 'node:assert';
 import { join } from 'node:path';
-import { Broker, freePort } from '../../support/brokers.ts';
+import { Broker, freePort, repository } from '../../support/brokers.ts';
 import { Program, type Command } from '../../support/program.ts';
 import { Tally } from '../../support/tally.ts';
 import {
@@ -18,6 +18,7 @@ import {
 import { checkSameBytes } from './same-bytes.ts';
 
 const fileHere = (file: string): string => join(import.meta.dirname, file);
+const ottlaMain = join(repository, 'dist/cli/main.js');
 const javascript = (program: string, install: () => Promise<{ readonly folder: string }>) => async () => ({
   command: process.execPath,
   args: [fileHere(program), (await install()).folder],
@@ -37,15 +38,15 @@ const clients: Readonly<Record<string, () => Promise<Command>>> = {
 };
 
 /** Runs a client's program and counts the checks that it reports. */
-async function runClient(name: string, client: Command, bootstrapServers: string): Promise<void> {
-  const command = { ...client, args: [...client.args, bootstrapServers, registryUrl] };
+async function runClient(name: string, client: Command, addresses: readonly string[]): Promise<void> {
+  const command = { ...client, args: [...client.args, ...addresses] };
   const program = new Program(name, command, (line) => {
     const { title, error } = JSON.parse(line) as { readonly title: string; readonly error?: string };
     if (error === undefined) tally.ok(`${name}: ${title}`);
     else tally.fail(`${name}: ${title}`, error);
   });
   program.start();
-  const code = await program.ended(120_000);
+  const code = await program.ended(process.env['OTTLA_EDIT_SEEDS'] === undefined ? 120_000 : 3_600_000);
   if (code !== 0) throw new Error(`the program exited with ${code}: ${program.lastOutput}`);
 }
 
@@ -71,7 +72,7 @@ const broker = await Broker.start('ottla', {
 });
 for (const [name, install] of Object.entries(clients)) {
   try {
-    await runClient(name, await install(), broker.address);
+    await runClient(name, await install(), [broker.address, registryUrl]);
   } catch (error) {
     tally.fail(name, error);
   }
@@ -79,6 +80,23 @@ for (const [name, install] of Object.entries(clients)) {
 await tally.check('Ottla decodes the records of these libraries, and encodes the same bytes', () =>
   checkSameBytes(broker.address, registryUrl),
 );
+try {
+  // It needs the proxy, so it gets a broker of its own.
+  const args = [
+    ottlaMain,
+    'run',
+    '--proxy-port',
+    '0',
+    '--',
+    await confluentRegistryPython(),
+    fileHere('edits.py'),
+    process.execPath,
+    ottlaMain,
+  ];
+  await runClient('edits', { command: process.execPath, args }, []);
+} catch (error) {
+  tally.fail('edits', error);
+}
 /** Avro schemas of different sizes are different schemas, so each gets a new id. */
 const fixed = (size: number): object => ({ type: 'fixed', name: 'Key', size });
 await tally.check('schema ids and subjects are the same after kill -9 of the broker', async () => {

@@ -58,6 +58,7 @@ export interface Codec {
     readonly json?: Buffer;
     readonly normalize: Normalize;
     readonly message?: string;
+    readonly isLaterMessage?: boolean;
   };
   /**
    * The bytes of the function are valid until the next call of any encoder.

@@ -1,5 +1,13 @@
 /** JSON whose numbers keep all their digits. */
-import { compareNumber, isInteger, isLosslessNumber, LosslessNumber, parse, stringify } from 'lossless-json';
+import {
+  compareNumber,
+  isInteger,
+  isLosslessNumber,
+  LosslessNumber,
+  parse,
+  stringify,
+  type NumberStringifier,
+} from 'lossless-json';
 
 /** A double keeps 15 digits, and exponents of two digits. Without counts in braces, V8 searches five times as fast. */
 const MAY_LOSE_DIGITS = new RegExp(String.raw`\d${String.raw`[\d.]`.repeat(15)}|\d[eE][+-]?\d\d\d`);
@@ -19,6 +27,13 @@ export function parseExactJson(text: string): unknown {
   if (!mayLoseDigits(text)) return JSON.parse(text);
   return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
 }
+
+/** Like `parseExactJson`, but `20.0` and `2e1` do not become integers. */
+export const parseJsonWithFractions = (text: string): unknown =>
+  parse(text, null, {
+    parseNumber: (digits) => (isInteger(digits) ? parseNumber(digits) : new LosslessNumber(digits)),
+    onDuplicateKey: ({ newValue }) => newValue,
+  });
 
 /** The lookahead excludes a line of CSV with quoted fields. */
 const ENDS_OF_JSON = /^\s*(?:\{[^]*\}|\[[^]*\]|"(?![^"\\]*",)[^]*"|-?\d[\d.eE+-]*|true|false|null)\s*$/;
@@ -51,7 +66,8 @@ export const parseJsonWithNumbersAsText = (
 
 /** The search and `JSON.stringify` together take a third of the time of the library. */
 function hasExactNumber(value: unknown): boolean {
-  if (typeof value !== 'object' || value === null) return typeof value === 'bigint' || typeof value === 'function';
+  if (typeof value !== 'object' || value === null)
+    return typeof value === 'bigint' || typeof value === 'function' || isNegativeZero(value);
   if (Array.isArray(value)) {
     for (const each of value) if (!isSimple(each) && hasExactNumber(each)) return true;
     return false;
@@ -64,16 +80,23 @@ function hasExactNumber(value: unknown): boolean {
   return false;
 }
 
-const isSimple = (value: unknown): boolean => typeof value === 'string' || typeof value === 'number';
+const isNegativeZero = (value: unknown): boolean => Object.is(value, -0);
+const isSimple = (value: unknown): boolean =>
+  typeof value === 'string' || (typeof value === 'number' && !isNegativeZero(value));
 
 /** Like `JSON.stringify`, also for the numbers of `parseExactJson`. Throws for a value without JSON, such as a function. */
-export function exactJson(value: unknown, indent?: number): string {
+export function exactJson(value: unknown, indent?: number, numbers?: NumberStringifier[]): string {
   const text = hasExactNumber(value)
-    ? stringify(value, undefined, indent)
+    ? stringify(value, undefined, indent, numbers)
     : (JSON.stringify(value, undefined, indent) as string | undefined);
   if (text === undefined) throw new Error(`a value of type ${typeof value} cannot be written as JSON`);
   return text;
 }
+
+const SIGNED_ZERO = [{ test: isNegativeZero, stringify: () => '-0.0' }];
+
+/** `exactJson` for the values of schemas, in which -0.0 is another double than 0. */
+export const signedJson = (value: unknown): string => exactJson(value, undefined, SIGNED_ZERO);
 
 /** The digits of a finite number of any kind; undefined for other values. */
 export function numberText(value: unknown): string | undefined {

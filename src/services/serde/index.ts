@@ -1,4 +1,5 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
+export { inFormOf, isAnnotated, isSameContent, plainOf } from './annotated.ts';
 export { checkerOf } from './checker.ts';
 export { isUndecided, schemaTypeOf, type Checker, type SchemaSource, type SchemaType } from './codec.ts';
 export {
@@ -10,6 +11,7 @@ export {
   numberText,
   parseExactJson,
   parseJsonWithNumbersAsText,
+  signedJson,
   tryExactJson,
 } from './exact-json.ts';
 export { compactJson, JsonScanner, membersOf } from './json-text.ts';
@@ -36,4 +38,4 @@ export {
   type Encoder,
   type SchemaChoice,
 } from './serde.ts';
-export { checkedTime } from './times.ts';
+export { checkedTime, nanosecondsOf } from './times.ts';

@@ -1,4 +1,5 @@
-/** Numbers and bytes, which have the same forms for all schema types. */
+/** Numbers, text and bytes, which have the same forms for all schema types. */
+import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
 import { splitNumber } from 'lossless-json';
 import { numberText } from './exact-json.ts';
@@ -20,6 +21,8 @@ export const narrowed = (integer: bigint): number | bigint =>
 
 /** The shortest number that results in the same 32-bit float: 0.1 instead of 0.10000000149011612. */
 function shortestFloat(float: number): number {
+  // As text, -0 would become 0.
+  if (float === 0) return float;
   for (let digits = 1; digits <= FLOAT_DIGITS; digits++) {
     const short = Number(float.toPrecision(digits));
     if (Math.fround(short) === float) return short;
@@ -32,6 +35,29 @@ export function floatValue(number: number, type: 'float' | 'double'): number | s
   if (!Number.isFinite(number)) return String(number);
   return type === 'float' ? shortestFloat(Math.fround(number)) : number;
 }
+
+/** The reverse of `floatValue`. */
+export function floatOf(value: unknown, type: 'float' | 'double'): number {
+  if (typeof value === 'number' && (!Number.isFinite(value) || Number.isFinite(Math.fround(value)))) return value;
+  if (value === 'NaN' || value === 'Infinity' || value === '-Infinity') return Number(value);
+  const number = Number(numberText(value));
+  if (!Number.isFinite(type === 'float' ? Math.fround(number) : number)) throw misfit(value, `a ${type}`);
+  return number;
+}
+
+/** Throws for text that UTF-8 cannot hold. */
+export function checkedText(value: unknown): string {
+  if (typeof value !== 'string') throw misfit(value, 'of type string');
+  if (value.isWellFormed()) return value;
+  throw misfit(value, 'valid Unicode: it has half of a surrogate pair, or \\udcff for bytes that are not UTF-8');
+}
+
+/**
+ * Replaces U+FFFD by a character that `checkedText` refuses if it stands for other bytes, which an edit would lose.
+ * @param text decoded from `bytes`
+ */
+export const markedText = (text: string, bytes: Uint8Array): string =>
+  isUtf8(bytes) ? text : text.replaceAll('\ufffd', '\udcff');
 
 /** `unscaled` × 10^-`scale`, like Java's BigDecimal. */
 export interface Decimal {
@@ -50,6 +76,17 @@ export function decimalOf(value: unknown): Decimal {
   const scale = digits.length - 1 - exponent;
   return { unscaled: BigInt(sign + digits + '0'.repeat(Math.max(0, -scale))), scale: Math.max(0, scale) };
 }
+
+export function integerOf(value: unknown): bigint {
+  if (typeof value === 'bigint' || Number.isSafeInteger(value)) return BigInt(value as number);
+  const { unscaled, scale } = decimalOf(value);
+  if (scale > 0) throw misfit(value, 'an integer');
+  return unscaled;
+}
+
+/** The scale of a number with the final zeros of its text: 2 for `'1.50'`. */
+export const writtenScale = (value: unknown): number =>
+  (typeof value === 'string' ? /\.(\d+)$/.exec(value)?.[1]?.length : undefined) ?? decimalOf(value).scale;
 
 /** The unscaled value of a number as a big-endian two's complement. Throws instead of rounding. */
 export function decimalBytes(

@@ -1,6 +1,6 @@
 import { isError } from '../../base/index.ts';
-import type { Codec, Normalize, SchemaType } from './codec.ts';
-import { exactJson } from './exact-json.ts';
+import type { Codec, Normalize, SchemaSource, SchemaType } from './codec.ts';
+import { signedJson } from './exact-json.ts';
 import { compactJson } from './json-text.ts';
 import { subjectPath, type RegistryClient, type RegistryRequestError } from './registry-client.ts';
 import { PREFIX_BYTES, unframe } from './schema-id.ts';
@@ -31,6 +31,8 @@ export interface Decoded {
   readonly json?: Buffer | undefined;
   /** The full name of a Protobuf message. */
   readonly message: string | undefined;
+  /** Whether that is not the first message of its schema, so that an encoder needs its name. */
+  readonly isLaterMessage?: boolean | undefined;
   /** The same function for all records of one schema and message. */
   readonly normalize: Normalize;
 }
@@ -66,15 +68,15 @@ interface Identified extends Compiled {
 
 /** The JSON of a decoded key or value, in one line. */
 export const decodedJson = ({ json, value }: Decoded): string =>
-  json === undefined ? exactJson(value) : compactJson(json).toString();
+  json === undefined ? signedJson(value) : compactJson(json).toString();
 
 const versionPath = (subject: string, version: number | 'latest'): string =>
   `${subjectPath(subject)}/versions/${version}`;
 
 function decodedWith({ schemaId, type, codec, file }: Identified, payload: Buffer, isStandardJson = false): Decoded {
   try {
-    const { value, json, message, normalize } = codec.decode(payload, isStandardJson);
-    return { schemaId, type, value, json, message, normalize };
+    const { value, json, message, isLaterMessage, normalize } = codec.decode(payload, isStandardJson);
+    return { schemaId, type, value, json, message, isLaterMessage, normalize };
   } catch (cause) {
     throw new DecodeError(`the bytes do not fit ${file ?? `schema ${schemaId}`}: ${(cause as Error).message}`, {
       cause,
@@ -104,16 +106,12 @@ export interface BareSerde {
 }
 
 /** Rejects if the schema is invalid. @param file names the schema in messages */
-export async function bareSerde(
-  file: string,
-  type: SchemaType,
-  text: string,
-  message: string | undefined,
-): Promise<BareSerde> {
+export async function bareSerde(file: string, source: SchemaSource, message: string | undefined): Promise<BareSerde> {
+  const { type } = source;
   if (message !== undefined && type !== 'PROTOBUF')
     throw new Error(`the schema has no message ${message}, because its type is ${type}`);
   const { codecOf } = await import('./codecs/codec-of.ts');
-  const codec = await codecOf({ type, text, references: new Map(), bare: { message } });
+  const codec = await codecOf({ ...source, bare: { message } });
   const schema = { schemaId: 0, type, codec, file };
   return {
     encode: encoderWith(file, Buffer.alloc(0), codec.encoder(message)),

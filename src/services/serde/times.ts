@@ -29,4 +29,15 @@ export function checkedTime(text: string, { allowsLocal = false } = {}): number 
   return ms;
 }
 
+const PRECISE =
+  /^(?:(\d{4}-\d\d-\d\d)[T ])?((?:[01]\d|2[0-3]):\d\d(?::\d\d)?)(?:(?<=:\d\d:\d\d)\.(\d+))?(Z|[+-]\d\d:?\d\d)?$/;
+
+/** Reads an ISO time of day, with or without a date and a zone. The defaults are 1970-01-01 and UTC. Undefined for other text. */
+export function nanosecondsOf(text: string): bigint | undefined {
+  const [, date = '1970-01-01', time, fraction = '', zone = 'Z'] = PRECISE.exec(text) ?? [];
+  const ms = time === undefined ? undefined : parseTime(`${date}T${time}${zone}`);
+  if (ms === undefined || (date.slice(8) > '28' && !isDay(date))) return undefined;
+  return BigInt(ms) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, '0'));
+}
+
 const isDay = (date: string): boolean => isoTime(parseTime(date) ?? 0).startsWith(date);

@@ -1,5 +1,5 @@
 import { nextTurn, resultInSlices, type Clock, type Work } from '../../base/index.ts';
-import { exactJson } from '../../services/serde/index.ts';
+import { signedJson } from '../../services/serde/index.ts';
 
 /** Characters in one buffer. V8 keeps the parts of concatenated text, and millions of them slow down garbage collections. */
 const PIECE_LENGTH = 16 * 1024;
@@ -29,12 +29,12 @@ function* encoding(body: object): Work<Buffer[]> {
   for (const [at, [name, value]] of properties.entries()) {
     text += `${at === 0 ? '' : ','}${JSON.stringify(name)}:`;
     if (!Array.isArray(value)) {
-      text += exactJson(value);
+      text += signedJson(value);
       continue;
     }
     text += '[';
     for (const [i, item] of value.entries()) {
-      text += `${i === 0 ? '' : ','}${exactJson(item ?? null)}`;
+      text += `${i === 0 ? '' : ','}${signedJson(item ?? null)}`;
       if (text.length < PIECE_LENGTH) continue;
       pieces.push(Buffer.from(text));
       text = '';

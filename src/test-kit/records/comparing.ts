@@ -3,10 +3,13 @@ import { types } from 'node:util';
 import { parseTime, withoutByteOrderMark } from '../../base/index.ts';
 import {
   exactJson,
+  inFormOf,
+  isAnnotated,
   isPlainObject,
   isSameNumber,
   numberText,
   parseExactJson,
+  plainOf,
   tryExactJson,
   type Decoded,
 } from '../../services/serde/index.ts';
@@ -68,6 +71,19 @@ function isNumber(actual: unknown, wanted: unknown): boolean {
  * @param absent the value of a property that is not set, beside undefined
  */
 export function valueComparison(path: string, wanted: unknown, absent?: null): Comparison {
+  const compare = formComparison(path, wanted, absent);
+  let comparePlain: Comparison | undefined;
+  // Either side can name the branch of a union, or leave it out.
+  return (actual) => {
+    if (isAnnotated(actual))
+      return isAsymmetric(wanted) && passes(wanted, actual) ? SAME : compare(inFormOf(actual, wanted));
+    return isAnnotated(wanted)
+      ? (comparePlain ??= valueComparison(path, plainOf(wanted), absent))(actual)
+      : compare(actual);
+  };
+}
+
+function formComparison(path: string, wanted: unknown, absent: null | undefined): Comparison {
   const by = (isSame: (actual: unknown) => boolean): Comparison => comparisonBy(path, wanted, isSame);
   if (wanted === undefined) return by((actual) => actual === undefined || actual === absent);
   if (wanted === null || typeof wanted === 'string' || typeof wanted === 'boolean')

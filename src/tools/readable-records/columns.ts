@@ -1,6 +1,7 @@
 /** Fields of records as columns, and as CSV. */
 import { isUtf8 } from 'node:buffer';
 import { isoTime } from '../../base/index.ts';
+import { plainOf } from '../../services/serde/index.ts';
 import { headersNamed, textOf } from './filter/conditions.ts';
 import { FilterError, readPath, valuesAt, type FieldPath } from './filter/field-path.ts';
 import { contentOf, type ShownRecord } from './shown-record.ts';
@@ -28,7 +29,7 @@ function readColumn(text: string): [cell: Column['cell'], rest: string, part?: C
   }
   const [path, rest] = readPath(text);
   const cell: Column['cell'] = (record) => {
-    const values = valuesAt(record, path);
+    const values = valuesAt(record, path).map(plainOf);
     return values.length === 0 ? null : (textOf(values.length === 1 ? values[0] : values) ?? null);
   };
   return [cell, rest, path.part];

@@ -13,6 +13,6 @@ export { needsSchema } from './needs-schema.ts';
 export { formOf, itemsOfFile, strayFieldsOf, type FileItem } from './record-file.ts';
 export { jsonOf } from './record-json.ts';
 export { isDecodeError, schemaChoice, Schemas } from './schemas.ts';
-export { selection, UNREAD_FIELDS, type FileDecoders, type Filters, type Select } from './selection.ts';
+export { selection, undecidedNote, UNREAD_FIELDS, type FileDecoders, type Filters, type Select } from './selection.ts';
 export { knownStateOf, statesOf, type TopicState } from './state-topics.ts';
 export { contentOf, type ShownRecord } from './shown-record.ts';

@@ -6,12 +6,14 @@ import {
   checkedTime,
   exactJson,
   isPlainObject,
+  isSameContent,
   membersOf,
   parseExactJson,
   schemaHeaderName,
   schemaHeaderOf,
   type Encoder,
   type Part,
+  type SchemaChoice,
 } from '../../services/serde/index.ts';
 import type { RecordHeader } from '../../wire/records/index.ts';
 import type { Schemas } from './schemas.ts';
@@ -22,7 +24,8 @@ type JsonOf = (name: string) => Buffer;
 
 const BASE64 = { key: 'keyBase64', value: 'valueBase64' };
 const SCHEMA_ID = { key: 'keySchemaId', value: 'valueSchemaId' };
-const fieldsOfPart = (part: Part): string[] => [part, BASE64[part], SCHEMA_ID[part]];
+const MESSAGE = { key: 'keyMessage', value: 'valueMessage' };
+const fieldsOfPart = (part: Part): string[] => [part, BASE64[part], SCHEMA_ID[part], MESSAGE[part]];
 export const RECORD_FIELDS = [
   'topic',
   'partition',
@@ -40,6 +43,9 @@ const ADVICE = 'expected {"key": …, "value": …, "headers": …}; to send eac
 export interface PartSchema {
   /** That of the command line, which replaces the schema that a record names. */
   readonly encode: Encoder | undefined;
+  /** The registered schema of `encode`. */
+  readonly choice?: SchemaChoice | undefined;
+  /** Replaces the Protobuf message that a record names. */
   readonly message: string | undefined;
 }
 
@@ -140,13 +146,14 @@ interface PartBytes {
 }
 
 /** Undefined if the part needs the registry. */
-function plainPart({ fields, jsonOf }: GivenRecord, part: Part, { encode }: PartSchema): PartBytes | undefined {
+function plainPart({ fields, jsonOf }: GivenRecord, part: Part, { encode, choice }: PartSchema): PartBytes | undefined {
   const content = fields[part];
   const id = wholeNumberIn(fields, SCHEMA_ID[part], 0);
   if (encode !== undefined && content === undefined && fields[BASE64[part]] !== undefined)
     throw new Error(`--${part}-schema needs "${part}" instead of "${part}Base64"`);
   if (content === undefined || (content === null && id === undefined))
     return { bytes: plainBytes(fields, part, jsonOf) };
+  if (choice !== undefined && fields[MESSAGE[part]] !== undefined) return undefined;
   if (encode !== undefined) return { bytes: encode(content, jsonOf(part)), isEncoded: true };
   return id === undefined ? { bytes: plainBytes(fields, part, jsonOf) } : undefined;
 }
@@ -155,15 +162,22 @@ async function encodedPart(
   { fields, jsonOf, headers }: GivenRecord,
   part: Part,
   schemas: Schemas,
-  { message }: PartSchema,
+  { choice, message: chosen = choice?.message }: PartSchema,
 ): Promise<PartBytes> {
   const [content, base64, id] = [fields[part], fields[BASE64[part]], fields[SCHEMA_ID[part]] as number];
-  if (base64 === undefined)
-    return { bytes: (await schemas.encoder({ id, message }))(content, jsonOf(part)), isEncoded: true };
+  const message = chosen ?? fields[MESSAGE[part]] ?? undefined;
+  if (message !== undefined && typeof message !== 'string') throw new Error(`"${MESSAGE[part]}" is not text`);
+  if (base64 === undefined || choice !== undefined)
+    return {
+      bytes: (await schemas.encoder({ ...(choice ?? { id }), message }))(content, jsonOf(part)),
+      isEncoded: true,
+    };
   // The bytes make the copy exact, also without a registry. An edit of the decoded form must not get lost.
   const bytes = bytesOfBase64(base64);
   const decoded = await schemas.decode(bytes, schemaHeaderOf(headers, part));
-  if (decoded === undefined || exactJson(decoded.value) === exactJson(content)) return { bytes };
+  if (decoded === undefined || isSameContent(decoded.value, content)) return { bytes };
+  // Such as a date as its number, or the file of an earlier release.
+  if (isSameContent(decoded.value, decoded.normalize(content))) return { bytes };
   throw new Error(
     `"${part}" differs from "${part}Base64" under schema ${id}: remove the one that is outdated, or give --${part}-schema`,
   );

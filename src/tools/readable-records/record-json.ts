@@ -24,5 +24,7 @@ function jsonFields(name: string, bytes: Buffer | null, decoded?: Decoded): stri
   if (decoded === undefined && bytes[0] !== 0 && isUtf8(bytes)) return `"${name}":${JSON.stringify(bytes.toString())}`;
   const base64 = `"${name}Base64":"${bytes.toString('base64')}"`;
   if (decoded === undefined) return base64;
-  return `"${name}":${decodedJson(decoded)},${decoded.schemaId === 0 ? '' : `"${name}SchemaId":${decoded.schemaId},`}${base64}`;
+  const id = decoded.schemaId === 0 ? '' : `"${name}SchemaId":${decoded.schemaId},`;
+  const message = decoded.isLaterMessage === true ? `"${name}Message":"${decoded.message}",` : '';
+  return `"${name}":${decodedJson(decoded)},${id}${message}${base64}`;
 }

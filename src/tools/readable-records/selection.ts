@@ -28,14 +28,23 @@ export type FileDecoders = Partial<Record<Part, ((bytes: Buffer | null) => Decod
 /** Why a filter or a column has no result for some records. */
 export const UNREAD_FIELDS = 'their keys or values are neither JSON nor have a known schema';
 
+/** What a filter does with such records. @param misfit from `Filter.misfitOf` */
+export const undecidedNote = (misfit: string | undefined): string =>
+  misfit === undefined
+    ? `leaves out records without fields: ${UNREAD_FIELDS}`
+    : `cannot decide on some records: ${misfit}`;
+
+/** @param misfit from `Filter.misfitOf` */
+type OnUnread = (record: ShownRecord, misfit: string | undefined) => void;
+
 /**
  * @param schemas undefined to decode nothing
- * @param onUnread gets each record of which the filter or a column needs a field that cannot be read
+ * @param onUnread gets each record of which the filter or a column needs a field that cannot be read or compared
  */
 export function selection(
   filters: Filters,
   schemas: Schemas | undefined,
-  onUnread: (record: ShownRecord) => void = () => {},
+  onUnread: OnUnread = () => {},
   files: FileDecoders = {},
 ): Select {
   const tests = testsOf(filters, onUnread);
@@ -91,15 +100,12 @@ async function decodeAll(
 
 type Test = (record: ShownRecord) => boolean;
 
-function testsOf(
-  { key, value = [], match, header = [], filter, columns = [] }: Filters,
-  onUnread: (record: ShownRecord) => void,
-): Test[] {
+function testsOf({ key, value = [], match, header = [], filter, columns = [] }: Filters, onUnread: OnUnread): Test[] {
   const parts = [...new Set(columns.flatMap(({ part }) => part ?? []))];
   const lastTest: Test = (record) => {
     const passes = filter?.passes(record) ?? true;
     if (filter?.isUndecided(record) || (passes && parts.some((part) => hasUnreadFields(record, part))))
-      onUnread(record);
+      onUnread(record, filter?.misfitOf(record));
     return passes;
   };
   const valueTest =

@@ -1,88 +1,109 @@
-/** Converts the values of Avro's types that contain no other types, with their logical types. */
+/** Converts the values of Avro's types that contain no other types. */
 import { types } from 'node:util';
-import { numberText } from '../exact-json.ts';
-import { bytesOfBase64, decimalBytes, decimalOf, decimalText, floatValue, misfit, narrowed } from '../scalars.ts';
-import { checkedTime } from '../times.ts';
+import { bytesOfBase64, checkedText, floatOf, floatValue, integerOf, misfit, narrowed } from '../scalars.ts';
+import { binaryTypeOf, checkedUuid, timeTypeOf } from './avro-logical.ts';
 import { isShortLong, nameAt, type Definition } from './avro-types.ts';
+import { attempt } from './objects.ts';
 
-/** Nanoseconds in the unit of each logical type that is a point in time. */
-const TIME_UNITS: ReadonlyMap<string | undefined, bigint> = new Map([
-  ['date', 86_400_000_000_000n],
-  ['timestamp-millis', 1_000_000n],
-  ['timestamp-micros', 1_000n],
-  ['timestamp-nanos', 1n],
-]);
+/**
+ * `standard` is Avro's JSON encoding: every union names its branch, and bytes are characters up to U+00FF. The `default` of a field has
+ * such bytes too, but belongs to the first branch that it fits.
+ */
+export type Form = 'plain' | 'standard' | 'default';
+export type Convert = (value: unknown, form: Form) => unknown;
 
-function nanosecondsOf(time: string): bigint {
-  const belowMs = /:\d\d\.\d{3}(\d{1,6})/.exec(time)?.[1] ?? '';
-  return BigInt(checkedTime(time)) * 1_000_000n + BigInt(belowMs.padEnd(6, '0'));
+export const isTimeText = (value: unknown): boolean =>
+  typeof value === 'string' ? !/^-?\d+$/.test(value) : types.isDate(value);
+
+const textOfDate = (value: unknown): unknown => (types.isDate(value) ? value.toISOString() : value);
+
+function integerWriter(definition: Definition): Convert {
+  const [time, isInt] = [timeTypeOf(definition), definition.type === 'int'];
+  return (value) => {
+    if (isInt ? typeof value === 'number' && (value | 0) === value : isShortLong(value)) return (value as number) + 0;
+    const integer = time && isTimeText(value) ? BigInt(time.read(textOfDate(value), definition)) : integerOf(value);
+    if (BigInt.asIntN(isInt ? 32 : 64, integer) !== integer)
+      throw misfit(value, `in the range of ${isInt ? 'int' : 'long'}`);
+    return isShortLong(Number(integer)) ? Number(integer) : integer;
+  };
 }
 
-function integerOf(value: unknown, { logicalType }: Definition): bigint {
-  if (Number.isSafeInteger(value)) return BigInt(value as number);
-  const unit = TIME_UNITS.get(logicalType);
-  const time = types.isDate(value) ? value.toISOString() : value;
-  if (unit !== undefined && typeof time === 'string' && !/^-?\d+$/.test(time)) {
-    const nanoseconds = nanosecondsOf(time);
-    if (nanoseconds % unit !== 0n) throw misfit(value, `a ${logicalType ?? ''} without rounding`);
-    return nanoseconds / unit;
+const latin1Of = (value: unknown): Buffer | undefined =>
+  typeof value === 'string' && !/[^\0-\xff]/.test(value) ? Buffer.from(value, 'latin1') : undefined;
+
+/** Text that someone may have typed, such as `12,50` or `n/a`. It is not taken for the bytes of a logical type. */
+const TYPED = /^[\s -~\xa3\xa5]*$/;
+
+function bytesOf(value: unknown, definition: Definition, form: Form): Buffer {
+  const logical = binaryTypeOf(definition);
+  if (form !== 'plain' && typeof value === 'string') {
+    const bytes = latin1Of(value);
+    if (bytes === undefined) throw misfit(value, 'bytes, which are characters up to U+00FF');
+    return bytes;
   }
-  const { unscaled, scale } = decimalOf(value);
-  if (scale > 0) throw misfit(value, 'an integer');
-  return unscaled;
-}
-
-function floatOf(value: unknown, { type }: Definition): number {
-  // As text, -0 would become 0 too.
-  if (typeof value === 'number' && Number.isFinite(Math.fround(value))) return value + 0;
-  const isSpecial = /^(NaN|-?Infinity)$/.test(
-    typeof value === 'string' || typeof value === 'number' ? String(value) : '',
-  );
-  if (isSpecial) return Number(value);
-  const number = Number(numberText(value));
-  if (!Number.isFinite(type === 'float' ? Math.fround(number) : number)) throw misfit(value, `a ${String(type)}`);
-  return number;
-}
-
-function bytesOf(value: unknown, { logicalType, precision, scale = 0, size }: Definition): Buffer {
-  const isDecimal = logicalType === 'decimal' && !types.isUint8Array(value);
-  const bytes = isDecimal ? decimalBytes(value, { precision, scale, size }) : bytesOfBase64(value);
-  if (size !== undefined && bytes.length !== size) throw misfit(value, `${size} bytes long`);
-  return bytes;
+  if (logical === undefined || types.isUint8Array(value)) return bytesOfBase64(value);
+  try {
+    return logical.read(value, definition);
+  } catch (error) {
+    const { logicalType, size } = definition;
+    const textOf = (bytes: Buffer | undefined): string | undefined =>
+      bytes?.length && bytes.length === (size ?? bytes.length) ? logical.print(bytes, definition) : undefined;
+    const base64 = logicalType === 'decimal' ? undefined : attempt(() => bytesOfBase64(value));
+    if (base64 !== undefined && textOf(base64) !== undefined) return base64;
+    const [bytes, text] = [latin1Of(value), textOf(latin1Of(value))];
+    if (bytes !== undefined && text !== undefined && !TYPED.test(value as string)) return bytes;
+    if (text !== undefined && !/\d/.test(value as string))
+      (error as Error).message += `; if it is Avro's JSON form of ${text}, write "${text}"`;
+    throw error;
+  }
 }
 
 /** Converts a user's value to that of avsc. */
-export function scalarToAvro(definition: Definition, value: unknown): unknown {
-  const { type, symbols = [] } = definition;
+export function scalarWriter(definition: Definition): Convert {
+  const { type, logicalType, size, symbols = [] } = definition;
   switch (type) {
     case 'int':
-    case 'long': {
-      if (type === 'int' ? typeof value === 'number' && (value | 0) === value : isShortLong(value))
-        return (value as number) + 0;
-      const integer = integerOf(value, definition);
-      if (BigInt.asIntN(type === 'int' ? 32 : 64, integer) !== integer) throw misfit(value, `in the range of ${type}`);
-      return type === 'int' ? Number(integer) : integer;
-    }
+    case 'long':
+      return integerWriter(definition);
     case 'float':
     case 'double':
-      return floatOf(value, definition);
+      return (value) => floatOf(value, type);
     case 'bytes':
     case 'fixed':
-      return bytesOf(value, definition);
+      return (value, form) => {
+        const bytes = bytesOf(value, definition, form);
+        if (size !== undefined && bytes.length !== size) throw misfit(value, `${size} bytes long`);
+        return bytes;
+      };
     case 'enum':
-      if (!symbols.includes(value as string)) throw misfit(value, `one of ${symbols.join(', ')}`);
-      return nameAt(symbols.indexOf(value as string));
+      return (value) => {
+        if (!symbols.includes(value as string)) throw misfit(value, `one of ${symbols.join(', ')}`);
+        return nameAt(symbols.indexOf(value as string));
+      };
+    case 'string':
+      if (logicalType === 'uuid') return (value, form) => (form === 'default' ? checkedText : checkedUuid)(value);
+      return (value) => checkedText(typeof value === 'string' ? value : textOfDate(value));
     default:
-      if (type === 'string' && types.isDate(value)) return value.toISOString();
-      if (type !== (value === null ? 'null' : typeof value)) throw misfit(value, `of type ${String(type)}`);
-      return value;
+      return (value) => {
+        if (type !== (value === null ? 'null' : typeof value)) throw misfit(value, `of type ${String(type)}`);
+        return value;
+      };
   }
 }
 
-export function scalarFromAvro({ type, logicalType, scale = 0, symbols }: Definition, value: unknown): unknown {
-  if (type === 'enum') return symbols?.[Number((value as string).slice(1))];
-  if (typeof value === 'bigint') return narrowed(value);
-  if (type === 'float' || type === 'double') return floatValue(value as number, type);
-  if (!Buffer.isBuffer(value)) return value;
-  return logicalType === 'decimal' ? decimalText(value, scale) : value.toString('base64');
+/** The reverse of `scalarWriter`. */
+export function scalarReader(definition: Definition): Convert {
+  const { type, symbols } = definition;
+  const [time, binary] = [timeTypeOf(definition), binaryTypeOf(definition)];
+  if (type === 'enum') return (value) => symbols?.[Number((value as string).slice(1))];
+  if (type === 'float' || type === 'double') return (value) => floatValue(value as number, type);
+  if (type === 'bytes' || type === 'fixed')
+    return (value, form) =>
+      form === 'plain'
+        ? (binary?.print(value as Buffer, definition) ?? (value as Buffer).toString('base64'))
+        : (value as Buffer).toString('latin1');
+  if (type !== 'int' && type !== 'long') return (value) => value;
+  return (value, form) =>
+    (form === 'plain' ? time?.print(value as number, definition) : undefined) ??
+    (typeof value === 'bigint' ? narrowed(value) : value);
 }

@@ -6,7 +6,8 @@ import avsc, { type ForSchemaOptions, type Schema, type Type } from 'avsc';
 import { counted } from '../../../base/index.ts';
 import type { SchemaSource } from '../codec.ts';
 import { parseExactJson } from '../exact-json.ts';
-import { inField } from './objects.ts';
+import { markedText } from '../scalars.ts';
+import { inField, setField } from './objects.ts';
 
 /** The JSON of a type that is not a union. */
 export interface Definition {
@@ -106,6 +107,9 @@ const BIGINT = avsc.types.LongType.__with({
 /** The cursor of avsc. */
 interface Tap {
   pos: number;
+  readBytes(): Buffer;
+  /** Undefined after the end of the bytes. */
+  readString(): string | undefined;
   readLong(): number;
   writeLong(long: number): void;
 }
@@ -131,6 +135,34 @@ class Long extends avsc.types.LongType {
   }
 }
 
+function readText(tap: Tap): string {
+  const start = tap.pos;
+  const text = tap.readString() ?? '';
+  if (!text.includes('\ufffd')) return text;
+  tap.pos = start;
+  return markedText(text, tap.readBytes());
+}
+
+class Text extends avsc.types.StringType {
+  _read(tap: Tap): string {
+    return readText(tap);
+  }
+}
+
+/** The map of avsc loses the key `__proto__`. */
+class WholeMap extends avsc.types.MapType {
+  _read(tap: Tap): object {
+    const map = {};
+    for (let count; (count = tap.readLong());) {
+      // A negative count is followed by the size of its block.
+      if (count < 0) tap.readLong();
+      for (let left = Math.abs(count); left > 0; left--)
+        setField(map, readText(tap), (this.valuesType as Long)._read(tap));
+    }
+    return map;
+  }
+}
+
 const PRIMITIVE = /^(null|boolean|int|long|float|double|bytes|string)$/;
 const NAMED = /^(record|error|enum|fixed)$/;
 
@@ -152,8 +184,9 @@ export function avroTypeOf({ text, references }: SchemaSource): Type {
   const build = (definition: Definition, namespace: string): Type => {
     const { type, name, size, symbols, items, values, fields = [] } = definition;
     if (type === 'long') return new Long();
+    if (type === 'string') return new Text();
     if (type === 'array') return create({ type, items: new Element(typeOf(items, namespace)) });
-    if (type === 'map') return create({ type, values: new Element(typeOf(values, namespace)) });
+    if (type === 'map') return new WholeMap({ type, values: new Element(typeOf(values, namespace)) }, options);
     if (name === undefined) return create({ type });
     const key = `${name.replace(/\W|^\d/g, '_')}_${keys.size}`;
     keys.set(name, key);

@@ -1,26 +1,32 @@
-/**
- * Converts between users' values and those of avsc. A union is its plain value. Avro's JSON form, `{ "branch": value }`, is accepted
- * too, and returned if the plain value would select another record of the union.
- */
+/** Converts between users' values and those of avsc. */
 import type { Type, types } from 'avsc';
+import { annotated } from '../annotated.ts';
 import type { Codec, SchemaSource } from '../codec.ts';
-import { misfit } from '../scalars.ts';
-import { scalarFromAvro, scalarToAvro } from './avro-scalars.ts';
+import { parseJsonWithFractions } from '../exact-json.ts';
+import { checkedText, misfit } from '../scalars.ts';
+import { scalarReader, scalarWriter, type Convert, type Form } from './avro-scalars.ts';
 import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary, writeBinary } from './avro-types.ts';
+import { Union, type Branch } from './avro-unions.ts';
 import { attempt, cached, fieldConverter, hasFields, mapValues, withField, type Fields } from './objects.ts';
+
+/** Such as `20.0`, which selects the double in a union with a long. */
+const WHOLE_FRACTION = /\d(\.0+|(\.\d+)?[eE][+-]?\d+)\s*([,}\]]|$)/;
 
 export function avroCodec(source: SchemaSource): Codec {
   const type = avroTypeOf(source);
   const normalize = (part: unknown): unknown => normalized(type, part);
   // Confluent's serializers write a value of the schema "bytes" without its length.
   const isRaw = kindOf(type) === 'bytes' && source.bare === undefined;
+  const needsFractions = hasMixedNumbers(type);
   return {
     decode: (payload, isStandardJson) => ({
-      value: fromAvro(type, isRaw ? payload : readBinary(type, payload), isStandardJson),
+      value: fromAvro(type, isRaw ? payload : readBinary(type, payload), isStandardJson ? 'standard' : 'plain'),
       normalize,
     }),
-    encoder: (_, isStandardJson) => (value) => {
-      const converted = toAvro(type, value, isStandardJson);
+    encoder: (_, isStandardJson) => (value, json) => {
+      const text = needsFractions ? (json?.toString() ?? '') : '';
+      const given = WHOLE_FRACTION.test(text) ? parseJsonWithFractions(text) : value;
+      const converted = toAvro(type, given, isStandardJson ? 'standard' : 'plain');
       return isRaw ? (converted as Buffer) : writeBinary(type, converted);
     },
     checker: () => ({
@@ -31,10 +37,21 @@ export function avroCodec(source: SchemaSource): Codec {
 }
 
 const kindOf = (type: Type): unknown => definitionOf(type).type;
-const isObjectType = (type: Type): boolean => kindOf(type) === 'record' || kindOf(type) === 'map';
 
-/** @param isStandard for Avro's JSON encoding, as in a default: every union names its branch, and bytes are characters up to U+00FF */
-type Convert = (value: unknown, isStandard: boolean) => unknown;
+const unionOf = cached((union: Type) => new Union(union, writerOf));
+
+/** Whether a type contains a union of an integer and a floating-point number. */
+function hasMixedNumbers(root: Type): boolean {
+  const all = new Set([root]);
+  for (const type of all) {
+    const kind = kindOf(type);
+    const branches = kind === 'union' ? unionOf(type).branches : [];
+    if ([/^(int|long)$/, /^(float|double)$/].every((names) => branches.some(({ key }) => names.test(key)))) return true;
+    for (const each of kind === 'record' ? fieldsOf(type) : branches) all.add(each.type);
+    if (kind === 'array' || kind === 'map') all.add(elementTypeOf(type));
+  }
+  return false;
+}
 
 /** The fields of a record; `key` is the name in the values of avsc. */
 const fieldsOf = cached((record: Type) =>
@@ -46,41 +63,37 @@ const fieldsOf = cached((record: Type) =>
 const fieldTypes = cached((record: Type) => new Map(fieldsOf(record).map(({ name, type }) => [name, type])));
 const fieldTypeOf = (record: Type, name: string): Type | undefined => fieldTypes(record).get(name);
 
-/** The name of a branch in users' values, and in those of avsc. */
-const branchNameOf = (branch: Type): string => definitionOf(branch).name ?? avscNameOf(branch);
-const avscNameOf = cached(({ branchName = '' }: Type): string => branchName);
-
-const toAvro = (type: Type, value: unknown, isStandard = false): unknown => writerOf(type)(value, isStandard);
+const toAvro = (type: Type, value: unknown, form: Form = 'plain'): unknown => writerOf(type)(value, form);
 
 /** A function for each type, so that no value waits for a look at the schema. A record can contain itself, so it finds its fields later. */
 const writerOf = cached((type: Type): Convert => {
   const definition = definitionOf(type);
   const kind = definition.type;
-  if (kind === 'union') return (value, isStandard) => unionToAvro(type, value, isStandard);
+  if (kind === 'union') {
+    const union = unionOf(type);
+    return (value, form) => union.write(value, form);
+  }
   if (kind === 'record') return recordWriter(type);
   if (kind === 'array' || kind === 'map') {
     const element = writerOf(elementTypeOf(type));
     if (kind === 'map')
-      return (value, isStandard) => {
+      return (value, form) => {
         if (!hasFields(value)) throw misfit(value, 'an object');
-        return mapValues(value, (each, name) => fieldToAvro(name, element, each, isStandard));
+        return mapValues(value, (each, name) => fieldToAvro(checkedText(name), element, each, form));
       };
-    return (value, isStandard) => {
+    return (value, form) => {
       if (!Array.isArray(value)) throw misfit(value, 'an array');
       const converted: unknown[] = [];
-      for (let at = 0; at < value.length; at++) converted.push(fieldToAvro(at, element, value[at], isStandard));
+      for (let at = 0; at < value.length; at++) converted.push(fieldToAvro(at, element, value[at], form));
       return converted;
     };
   }
-  if (kind === 'bytes' || kind === 'fixed')
-    return (value, isStandard) =>
-      scalarToAvro(definition, isStandard && typeof value === 'string' ? Buffer.from(value, 'latin1') : value);
-  return (value) => scalarToAvro(definition, value);
+  return scalarWriter(definition);
 });
 
-function fieldToAvro(name: string | number, convert: Convert, value: unknown, isStandard: boolean): unknown {
+function fieldToAvro(name: string | number, convert: Convert, value: unknown, form: Form): unknown {
   try {
-    return convert(value, isStandard);
+    return convert(value, form);
   } catch (error) {
     throw withField(name, error);
   }
@@ -95,8 +108,8 @@ function recordWriter(record: Type): Convert {
   const fields = fieldsOf(record);
   // Such as `toString`, which must not stand for a missing field.
   const hasNameOfObject = fields.some(({ name }) => name in {});
-  let convert: ReturnType<typeof fieldConverter<boolean>> | undefined;
-  return (value, isStandard) => {
+  let convert: ReturnType<typeof fieldConverter<Form>> | undefined;
+  return (value, form) => {
     if (!hasFields(value)) throw misfit(value, 'an object');
     convert ??= fieldConverter(
       fields.map((field) => ({ from: field.name, to: field.key, convert: fieldWriter(field) })),
@@ -107,122 +120,62 @@ function recordWriter(record: Type): Convert {
         `${definitionOf(record).name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`,
       );
     const mayInherit = hasNameOfObject || value.constructor !== Object;
-    return convert(mayInherit ? Object.assign(Object.create(null) as Fields, value) : value, isStandard);
+    return convert(mayInherit ? Object.assign(Object.create(null) as Fields, value) : value, form);
   };
 }
 
 function fieldWriter({ name, type, fallback }: ReturnType<typeof fieldsOf>[number]): Convert {
   const convert = writerOf(type);
-  return (given, isStandard) => {
-    if (given !== undefined) return fieldToAvro(name, convert, given, isStandard);
+  return (given, form) => {
+    if (given !== undefined) return fieldToAvro(name, convert, given, form);
     if (fallback === undefined) throw new Error(`the field ${name} is missing`);
-    return fieldToAvro(name, convert, fallback, true);
+    return fieldToAvro(name, convert, fallback, 'default');
   };
 }
 
-/** A plain value selects the first of these kinds that accepts it, so that text stays text and numbers stay exact. */
-const PREFERRED: readonly unknown[] = [
-  'enum',
-  'string',
-  'int',
-  'long',
-  'fixed',
-  'bytes',
-  'double',
-  'float',
-  'record',
-  'map',
-];
-
-const branchesOf = (union: Type): readonly Type[] => (union as types.WrappedUnionType).types;
-
-const preferredBranches = cached((union: Type) => {
-  const ordered = branchesOf(union).toSorted(
-    (one, other) => PREFERRED.indexOf(kindOf(one)) - PREFERRED.indexOf(kindOf(other)),
-  );
-  return {
-    nulls: ordered.filter((each) => kindOf(each) === 'null'),
-    others: ordered.filter((each) => kindOf(each) !== 'null'),
-  };
-});
-
-const candidatesFor = (union: Type, value: unknown): readonly Type[] =>
-  preferredBranches(union)[value === null ? 'nulls' : 'others'];
-
-/** Reads `{ "branch": value }`. */
-function namedBranch(union: Type, value: unknown, nameOf = branchNameOf): { branch: Type; inner: unknown } | undefined {
-  if (!hasFields(value)) return undefined;
-  const names = Object.keys(value);
-  const branch = names.length === 1 ? branchesOf(union).find((each) => nameOf(each) === names[0]) : undefined;
-  return branch && { branch, inner: value[names[0] as string] };
-}
-
-function unionToAvro(union: Type, value: unknown, isStandard: boolean): unknown {
-  const named = namedBranch(union, value);
-  const plain = candidatesFor(union, value).map((branch) => ({ branch, inner: value }));
-  const reasons: string[] = [];
-  for (const { branch, inner } of named === undefined ? plain : [named, ...plain]) {
-    try {
-      const converted = toAvro(branch, inner, isStandard);
-      return converted === null ? null : { [avscNameOf(branch)]: converted };
-    } catch (error) {
-      reasons.push((error as Error).message);
-    }
-  }
-  throw reasons.length === 0 ? misfit(value, 'in the union') : new Error(reasons.join('; '));
-}
-
-/** Adds the name of the branch to a value that would select another branch without it. */
-function unambiguous(union: Type, branch: Type, value: unknown): unknown {
-  if (!isObjectType(branch)) return value;
-  const candidates = candidatesFor(union, value).filter(isObjectType);
-  const earlier = candidates.slice(0, candidates.indexOf(branch));
-  const isAmbiguous = earlier.some((other) => attempt(() => toAvro(other, value)) !== undefined);
-  return isAmbiguous ? { [branchNameOf(branch)]: value } : value;
-}
-
-const fromAvro = (type: Type, value: unknown, isStandard = false): unknown => readerOf(type)(value, isStandard);
+const fromAvro = (type: Type, value: unknown, form: Form = 'plain'): unknown => readerOf(type)(value, form);
 
 /** The reverse of `writerOf`. */
 const readerOf = cached((type: Type): Convert => {
   const definition = definitionOf(type);
   const kind = definition.type;
-  if (kind === 'union') return (value, isStandard) => unionFromAvro(type, value, isStandard);
+  if (kind === 'union') return unionReader(unionOf(type));
   if (kind === 'array' || kind === 'map') {
     const element = readerOf(elementTypeOf(type));
-    if (kind === 'map') return (value, isStandard) => mapValues(value as Fields, (each) => element(each, isStandard));
-    return (value, isStandard) => (value as readonly unknown[]).map((each) => element(each, isStandard));
+    if (kind === 'map') return (value, form) => mapValues(value as Fields, (each) => element(each, form));
+    return (value, form) => (value as readonly unknown[]).map((each) => element(each, form));
   }
-  if (kind === 'record') return recordReader(type);
-  if (kind === 'string' || kind === 'int' || kind === 'boolean') return (value) => value;
-  return (value, isStandard) =>
-    isStandard && Buffer.isBuffer(value) ? value.toString('latin1') : scalarFromAvro(definition, value);
+  return kind === 'record' ? recordReader(type) : scalarReader(definition);
 });
 
 function recordReader(record: Type): Convert {
-  let convert: ReturnType<typeof fieldConverter<boolean>> | undefined;
-  return (value, isStandard) => {
+  let convert: ReturnType<typeof fieldConverter<Form>> | undefined;
+  return (value, form) => {
     convert ??= fieldConverter(
       fieldsOf(record).map(({ name, key, type }) => ({ from: key, to: name, convert: readerOf(type) })),
     );
-    return convert(value as Fields, isStandard);
+    return convert(value as Fields, form);
   };
 }
 
-function unionFromAvro(union: Type, value: unknown, isStandard: boolean): unknown {
-  const named = namedBranch(union, value, avscNameOf);
-  if (named === undefined) return null;
-  const inner = fromAvro(named.branch, named.inner, isStandard);
-  return isStandard ? { [branchNameOf(named.branch)]: inner } : unambiguous(union, named.branch, inner);
+function unionReader(union: Union): Convert {
+  const readers = new Map(union.branches.map((branch) => [branch.key, { branch, read: readerOf(branch.type) }]));
+  return (value, form) => {
+    const [key = ''] = value === null ? [] : Object.keys(value as Fields);
+    const { branch, read } = readers.get(key) ?? {};
+    if (branch === undefined) return null;
+    const inner = read?.((value as Fields)[key], form);
+    return form === 'plain' ? union.print(branch, inner) : { [branch.name]: inner };
+  };
 }
 
 function normalized(type: Type, part: unknown): unknown {
   const kind = kindOf(type);
-  if (kind === 'union' && (hasFields(part) || Array.isArray(part))) return normalizedUnion(type, part);
+  if (kind === 'union' && (hasFields(part) || Array.isArray(part))) return normalizedUnion(unionOf(type), part);
   if (kind === 'array' && Array.isArray(part)) return part.map((each) => normalized(elementTypeOf(type), each));
   if (kind === 'map' && hasFields(part)) return mapValues(part, (each) => normalized(elementTypeOf(type), each));
   if (kind === 'record' && hasFields(part)) return mapValues(part, (each, name) => normalizedField(type, name, each));
-  return attempt(() => fromAvro(type, toAvro(type, part)), part);
+  return attempt(() => fromAvro(type, toAvro(type, part))) ?? part;
 }
 
 /** Undefined stands for the default of the field. */
@@ -231,21 +184,19 @@ function normalizedField(record: Type, name: string, part: unknown): unknown {
   if (type === undefined) return part;
   if (part !== undefined) return normalized(type, part);
   const field = definitionOf(record).fields?.find((each) => each.name === name);
-  return attempt(() => fromAvro(type, toAvro(type, field?.default, true)));
+  return attempt(() => fromAvro(type, toAvro(type, field?.default, 'default')));
 }
 
-function normalizedUnion(union: Type, part: Fields | readonly unknown[]): unknown {
-  const named = namedBranch(union, part);
-  if (named !== undefined) return unambiguous(union, named.branch, normalized(named.branch, named.inner));
-  const selected = namedBranch(
-    union,
-    attempt(() => toAvro(union, part)),
-    avscNameOf,
-  )?.branch;
-  const fits = (branch: Type): boolean => {
-    if (!hasFields(part)) return kindOf(branch) === 'array';
-    return kindOf(branch) === 'map' || (kindOf(branch) === 'record' && unknownField(branch, part) === undefined);
-  };
-  const branch = selected ?? candidatesFor(union, part).find(fits);
-  return branch === undefined ? part : normalized(branch, part);
+function normalizedUnion(union: Union, part: Fields | readonly unknown[]): unknown {
+  const selected = attempt(() => union.select(part, 'plain').branch);
+  const named = union.named(part);
+  if (named !== undefined && named.branch === (selected ?? named.branch)) {
+    const inner = normalized(named.branch.type, named.inner);
+    const withName = { [named.branch.name]: inner };
+    return union.needsName(named.branch, inner) ? withName : annotated(withName, inner);
+  }
+  const fits = ({ type, isUsual }: Branch): boolean =>
+    isUsual(part) && (kindOf(type) !== 'record' || unknownField(type, part as Fields) === undefined);
+  const branch = selected ?? union.branches.find(fits);
+  return branch === undefined ? part : normalized(branch.type, part);
 }

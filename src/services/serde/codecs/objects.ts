@@ -3,7 +3,7 @@ import { isPlainObject } from '../exact-json.ts';
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** An assignment to `__proto__` would change the prototype. */
-function setField(object: Record<string, unknown>, name: string, value: unknown): void {
+export function setField(object: Record<string, unknown>, name: string, value: unknown): void {
   if (name !== '__proto__') object[name] = value;
   else Object.defineProperty(object, name, { value, enumerable: true, writable: true, configurable: true });
 }
@@ -34,7 +34,7 @@ export function fieldConverter<Option>(
 /** Remembers the result for each object. */
 export function cached<Key extends object, T>(compute: (key: Key) => T): (key: Key) => T {
   const results = new WeakMap<Key, T>();
-  return (key) => results.get(key) ?? (results.set(key, compute(key)).get(key) as T);
+  return (key) => results.get(key) ?? ((results.has(key) ? results : results.set(key, compute(key))).get(key) as T);
 }
 
 /** Whether a value is an object with data, and not a matcher such as `expect.any(String)`. */
@@ -55,11 +55,11 @@ export function inField<T>(name: string | number, work: () => T): T {
   }
 }
 
-/** The result of `work`, or `fallback` if it throws. */
-export function attempt(work: () => unknown, fallback?: unknown): unknown {
+/** The result of `work`, or undefined if it throws. */
+export function attempt<T>(work: () => T): T | undefined {
   try {
     return work();
   } catch {
-    return fallback;
+    return undefined;
   }
 }

@@ -96,6 +96,9 @@ function addMissing(target: NamespaceBase, source: NamespaceBase): void {
   }
 }
 
+/** An Any can hold these without an import. */
+const WELL_KNOWN = 'duration empty field_mask struct timestamp wrappers'.split(' ');
+
 /** Adds files and their imports. An unknown file is skipped, which matters only if a field has one of its types. */
 export function addImports(root: Root, paths: readonly string[], references: ReadonlyMap<string, string>): void {
   const all = new Set([...paths, ...references.keys()]);
@@ -103,6 +106,7 @@ export function addImports(root: Root, paths: readonly string[], references: Rea
     // ProtoJSON needs the well-known types as protobufjs defines them, even if a client has registered them.
     const file = builtIn(path);
     const text = references.get(path) ?? knownText(path);
+    if (path === 'google/protobuf/any.proto') for (const name of WELL_KNOWN) all.add(`google/protobuf/${name}.proto`);
     if (file !== null) addBuiltIn(root, file);
     else if (text !== undefined) {
       const {

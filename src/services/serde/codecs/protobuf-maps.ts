@@ -16,6 +16,7 @@ export function restoreMaps(namespace: NamespaceBase): void {
   // Decoded values have their fields in this order.
   for (const field of fields) namespace.remove(field);
   for (const field of restored) namespace.add(field);
+  for (const field of restored) field.resolve();
 }
 
 function asMap(field: Field): Field {

@@ -7,9 +7,10 @@ import type { Codec, Normalize, SchemaSource } from '../codec.ts';
 import { checkFields } from './protobuf-check.ts';
 import { mayBeGroup, withGroupsAsMessages, withoutGroupsInOneofs } from './protobuf-groups.ts';
 import { addImports } from './protobuf-imports.ts';
-import { protoJson } from './protobuf-json.ts';
 import { restoreMaps } from './protobuf-maps.ts';
-import { fromMessage, normalizedMessage, toMessage } from './protobuf-values.ts';
+import { normalizedMessage } from './protobuf-matches.ts';
+import { fromBytes } from './protobuf-reading.ts';
+import { toMessage } from './protobuf-writing.ts';
 
 interface Message {
   readonly type: Type;
@@ -95,9 +96,10 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
     decode: (payload, isStandardJson) => {
       const [{ type, normalize }, bytes] = open(payload);
       return {
-        value: (isStandardJson === true ? protoJson : fromMessage)(type, type.decode(readable(type, bytes))),
+        value: fromBytes(type, readable(type, bytes), isStandardJson === true ? 'standard' : 'plain'),
         normalize,
         message: type.fullName.slice(1),
+        isLaterMessage: bare === undefined && type !== messages[0]?.type,
       };
     },
     checker: () => ({

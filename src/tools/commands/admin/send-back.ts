@@ -11,7 +11,7 @@ import {
   sendBack,
   type TopicDescription,
 } from '../../../client/index.ts';
-import { parseFilter, Schemas, selection, statesOf, UNREAD_FIELDS } from '../../readable-records/index.ts';
+import { parseFilter, Schemas, selection, statesOf, undecidedNote } from '../../readable-records/index.ts';
 import { counted } from '../output/text.ts';
 import { asFlag } from '../records/filtering.ts';
 import { PREVIEW, type Define } from '../session/action.ts';
@@ -62,7 +62,9 @@ async function sendLettersBack(session: Session, topic: string, options: SendBac
     ({ message }) => void doubts.add(`the filter may have missed records: ${message}`),
   );
   const absent = new Set(offsets);
-  const onUnread = (): void => void notes.add(`The filter leaves out records without fields: ${UNREAD_FIELDS}.`);
+  let undecided: string | undefined;
+  const onUnread = (_: unknown, misfit: string | undefined): void =>
+    void notes.add((undecided ??= `The filter ${undecidedNote(misfit)}.`));
   const select = filter && selection({ filter }, schemas, onUnread);
   const isInternal = async (name: string): Promise<boolean> =>
     (await statesOf(client, [name]))[0]?.contents !== undefined;

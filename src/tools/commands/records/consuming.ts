@@ -382,12 +382,16 @@ export class Consuming {
     return this.#session.output.write(output);
   }
 
-  readonly #reportUnreadFields = (record: ShownRecord): void => {
+  readonly #reportUnreadFields = (record: ShownRecord, misfit: string | undefined): void => {
     if (this.#hasUnreadFields) return;
     this.#hasUnreadFields = true;
     const first = `${partitionName(record)} at offset ${record.offset}`;
     this.#session.progress.clear();
-    this.#session.output.fail(`the fields of some records, such as ${first}, are unknown: ${UNREAD_FIELDS}`);
+    this.#session.output.fail(
+      misfit === undefined
+        ? `the fields of some records, such as ${first}, are unknown: ${UNREAD_FIELDS}`
+        : `the filter cannot decide on some records, such as ${first}: ${misfit}`,
+    );
   };
 
   #warn(kind: string, text: string): void {

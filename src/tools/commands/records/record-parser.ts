@@ -69,7 +69,7 @@ export async function recordParser(session: Session, topic: string, options: Par
       throw new UsageError(`--${part}-message needs --${part}-schema`);
     const choice =
       named === true ? { subject: `${topic}-${part}` } : named === undefined ? undefined : schemaChoice(named);
-    return { message, encode: choice && (await schemas.encoder({ ...choice, message })) };
+    return { message, choice, encode: choice && (await schemas.encoder({ ...choice, message })) };
   };
   const parts = { key: await schemaOf('key'), value: await schemaOf('value') };
   const common: ProducerRecord = {

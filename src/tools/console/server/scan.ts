@@ -17,7 +17,7 @@ import {
   partitionsOfKeys,
   selection,
   sieveOf,
-  UNREAD_FIELDS,
+  undecidedNote,
   sizeOf,
   type RecordSource,
   type ShownRecord,
@@ -92,7 +92,8 @@ export async function scanOf(session: Session, input: Query, client = session.cl
       let bytes = 0;
       for (const record of shown) {
         if (filter.passes(record)) selected.push(record);
-        if (filter.isUndecided(record)) unread.add(`The search leaves out records without fields: ${UNREAD_FIELDS}.`);
+        if (unread.size === 0 && filter.isUndecided(record))
+          unread.add(`The search ${undecidedNote(filter.misfitOf(record))}.`);
         if ((bytes += sizeOf(record)) < paceBytes) continue;
         bytes = 0;
         await pace();

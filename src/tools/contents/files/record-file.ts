@@ -55,10 +55,10 @@ async function* readRecordFile(
     async () => registryOf(target),
     () => {},
   );
-  const partOf = async (given: RecordSchema | undefined, part: Part): Promise<PartSchema> => ({
-    encode: given === undefined ? undefined : await schemas.encoder(schemaChoice(given, topic, part)),
-    message: undefined,
-  });
+  const partOf = async (given: RecordSchema | undefined, part: Part): Promise<PartSchema> => {
+    const choice = given === undefined ? undefined : schemaChoice(given, topic, part);
+    return { encode: choice && (await schemas.encoder(choice)), choice, message: undefined };
+  };
   let line: number | undefined;
   let [count, malformed, firstMalformed] = [0, 0, 0];
   let stray: string[] = [];

@@ -1,6 +1,6 @@
 /** The tests of single words and comparisons. */
 import { compileJavaPattern, unlessTimeout } from '../../../adapters/regex/index.ts';
-import { compareNumbers, exactJson, numberText } from '../../../services/serde/index.ts';
+import { compareNumbers, exactJson, nanosecondsOf, numberText, plainOf } from '../../../services/serde/index.ts';
 import { contentOf, type ShownRecord } from '../shown-record.ts';
 import { elementsOf, FilterError, mayPass, valuesAt, type FieldPath } from './field-path.ts';
 import type { Probe, RawRecord } from './sieve.ts';
@@ -9,6 +9,8 @@ export interface Test {
   (record: ShownRecord): boolean;
   /** Only for a condition that needs certain bytes. */
   readonly probe?: Probe | undefined;
+  /** A value of the record that the condition cannot compare, as JSON, if no other value decides. */
+  readonly misfit?: (record: ShownRecord) => string | undefined;
 }
 
 const probed = (probe: Probe | undefined, test: Test): Test => Object.assign(test, { probe });
@@ -22,6 +24,9 @@ export interface Operand {
 
 const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d{1,3})?$/;
 const DATE = /^\d{4}-\d\d/;
+/** A date, with or without a time of day, or only the latter. */
+const TIME = /^(\d{4}-\d\d-\d\d(T|$)|\d\d:\d\d(:|$))/;
+const MAX_SHOWN_LENGTH = 60;
 
 const keyOf = ({ key, decodedKey }: ShownRecord): Buffer | null => contentOf(key, decodedKey);
 const valueOf = ({ value, decodedValue }: ShownRecord): Buffer | null => contentOf(value, decodedValue);
@@ -103,31 +108,51 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
     : operator === '==' || operator === '!='
       ? equalTo(operand.text)
       : ordered(operator, operand);
-  if (operator.startsWith('!'))
-    return (record) => {
-      const values = read(record);
-      return values.length > 0 && !elementsOf(values).some(passes);
-    };
-  const test: Test = (record) => elementsOf(read(record)).some(passes);
-  if (typeof subject === 'string' || 'header' in subject)
-    return probed(
-      operator === '==' ? probeFor(operand.text, typeof subject === 'string' ? subject : 'whole') : undefined,
-      test,
-    );
-  const isCandidate = mayPass(subject, passes, operator === '==' && isSpelledOut(operand.text) ? operand.text : '');
-  if (isCandidate === undefined) return test;
+  const isEquality = operator === '==';
+  if (typeof subject === 'string' || 'header' in subject) {
+    const test = (values: unknown[]): boolean => values.length > 0 && values.some(passes) !== operator.startsWith('!');
+    const isLiteral = isEquality && nanosecondsOf(operand.text) === undefined;
+    const probe = isLiteral ? probeFor(operand.text, typeof subject === 'string' ? subject : 'whole') : undefined;
+    return probed(probe, (record) => test(read(record)));
+  }
   const { part } = subject;
-  // A sieve cannot pause between records, as a slow regular expression needs.
-  return probed(operator === '=~' ? undefined : (record) => isCandidate(record[part]), (record) => {
+  const needed = isEquality && isSpelledOut(operand.text) ? operand.text : '';
+  const isCandidate = operator.startsWith('!')
+    ? undefined
+    : mayPass(subject, (value) => passes(value) !== false, needed);
+  // The record of the last test, and its value that could not be compared.
+  let [tested, misfit]: [ShownRecord?, unknown?] = [];
+  const test: Test = (record) => {
+    tested = record;
+    misfit = undefined;
     const isDecoded = (part === 'key' ? record.decodedKey : record.decodedValue) !== undefined;
-    return (isDecoded || isCandidate(record[part]?.toString('latin1') ?? '')) && test(record);
+    if (!isDecoded && isCandidate?.(record[part]?.toString('latin1') ?? '') === false) return false;
+    const values = read(record);
+    for (const value of elementsOf(values)) {
+      const result = passes(plainOf(value));
+      if (result === undefined) misfit = value;
+      if (result !== true) continue;
+      misfit = undefined;
+      return !operator.startsWith('!');
+    }
+    return operator.startsWith('!') && values.length > 0;
+  };
+  return Object.assign(test, {
+    // A sieve cannot pause between records, as a slow regular expression needs.
+    probe:
+      isCandidate === undefined || operator === '=~' ? undefined : (record: RawRecord) => isCandidate(record[part]),
+    misfit(record: ShownRecord) {
+      if (record !== tested) test(record);
+      return misfit === undefined ? undefined : (textOf([misfit]) ?? '').slice(1, -1).slice(0, MAX_SHOWN_LENGTH);
+    },
   });
 }
 
-/** Whether JSON without escapes has only one way to write this value, unlike a number or an object. */
-const isSpelledOut = (text: string): boolean => /^\w[ -~]*$/.test(text) && !NUMBER.test(text);
+/** Whether JSON without escapes has only one way to write this value, unlike a number, a time or an object. */
+const isSpelledOut = (text: string): boolean => /^\w[ -~]*$/.test(text) && !NUMBER.test(text) && !TIME.test(text);
 
-type Passes = (value: unknown) => boolean;
+/** Undefined if the value is of a kind that cannot be compared with the operand. */
+type Passes = (value: unknown) => boolean | undefined;
 
 /** Undefined for a value that is nested too deeply to be written. */
 export function textOf(value: unknown): string | undefined {
@@ -148,26 +173,46 @@ function comparingTo(digits: string): (value: unknown) => number | undefined {
   };
 }
 
-function equalTo(wanted: string): Passes {
-  const compare = NUMBER.test(wanted) ? comparingTo(wanted) : () => undefined;
+/** Returns the sign of a text minus this one. Two times are compared as instants, so `12:00:00` equals `12:00:00.000`. */
+function comparingToText(text: string): (value: string) => number {
+  const [time, isDated] = [nanosecondsOf(text), DATE.test(text)];
   return (value) => {
-    const sign = compare(value);
-    return sign === undefined ? textOf(value) === wanted : sign === 0;
+    const own = time !== undefined && DATE.test(value) === isDated ? nanosecondsOf(value) : undefined;
+    if (own !== undefined && time !== undefined) return Number(own - time);
+    return value === text ? 0 : value < text ? -1 : 1;
+  };
+}
+
+function equalTo(wanted: string): Passes {
+  const [isNumber, isTime] = [NUMBER.test(wanted), TIME.test(wanted)];
+  const [compare, compareText] = [comparingTo(wanted), comparingToText(wanted)];
+  return (value) => {
+    if (typeof value === 'string') return isNumber && TIME.test(value) ? undefined : compareText(value) === 0;
+    if (numberText(value) === undefined) return textOf(value) === wanted;
+    return isTime ? undefined : isNumber && compare(value) === 0;
   };
 }
 
 function ordered(operator: Operator, { text, isQuoted }: Operand): Passes {
-  const holds = (sign: number | undefined): boolean =>
-    sign !== undefined && (sign === 0 ? operator.endsWith('=') : operator.startsWith('<') ? sign < 0 : sign > 0);
-  if (NUMBER.test(text)) {
-    const compare = comparingTo(text);
-    // Decimals and the long numbers of Protobuf are text.
-    return (value) =>
-      holds(typeof value === 'string' && NUMBER.test(value) ? compareNumbers(value, text) : compare(value));
-  }
-  if (!isQuoted && !DATE.test(text))
+  const isNumber = NUMBER.test(text);
+  if (!isNumber && !isQuoted && !DATE.test(text))
     throw new FilterError(`${operator} needs a number, a date or text in quotes, and ${text} is none of them`);
-  return (value) => typeof value === 'string' && holds(value === text ? 0 : value < text ? -1 : 1);
+  const [compare, compareText] = [comparingTo(text), comparingToText(text)];
+  const signOf = (value: unknown): number | undefined => {
+    if (typeof value !== 'string') return isNumber ? compare(value) : undefined;
+    if (!isNumber) return compareText(value);
+    // Decimals, infinities and the long numbers of ProtoJSON are text.
+    return NUMBER.test(value)
+      ? compareNumbers(value, text)
+      : /^(NaN|-?Infinity)$/.test(value)
+        ? Number(value)
+        : undefined;
+  };
+  return (value) => {
+    const sign = value === null ? NaN : signOf(value);
+    if (sign === undefined) return undefined;
+    return sign === 0 ? operator.endsWith('=') : operator.startsWith('<') ? sign < 0 : sign > 0;
+  };
 }
 
 function matching(source: string): Passes {

@@ -1,5 +1,5 @@
 /** Paths of fields in a value or key, such as `$.items[0].sku` and `$key.id`. */
-import { isPlainObject, mayBeJson, tryExactJson } from '../../../services/serde/index.ts';
+import { isPlainObject, mayBeJson, plainOf, tryExactJson } from '../../../services/serde/index.ts';
 import type { ShownRecord } from '../shown-record.ts';
 
 /** A search, or a list of columns, is malformed. */
@@ -82,8 +82,10 @@ export function valuesAt(record: ShownRecord, { part, steps }: FieldPath): unkno
     if (typeof step === 'number') {
       for (const value of values) if (Array.isArray(value)) next.push(value.at(step));
     } else {
-      for (const value of elementsOf(values))
-        if (isPlainObject(value) && Object.hasOwn(value, step)) next.push(value[step]);
+      for (const value of elementsOf(values)) {
+        const holder = isPlainObject(value) && Object.hasOwn(value, step) ? value : plainOf(value);
+        if (isPlainObject(holder) && Object.hasOwn(holder, step)) next.push(holder[step]);
+      }
     }
     values = next;
   }

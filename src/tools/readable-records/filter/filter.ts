@@ -2,6 +2,7 @@
  * The filter of the console and of `ottla consume`, such as `timeout key:42` or `$.total > 100 and not $.status == paid`. It is no
  * CEL or JSONata, because bare words are text here, and numbers keep all their digits.
  */
+import type { ShownRecord } from '../shown-record.ts';
 import type { Test } from './conditions.ts';
 import { FilterError, hasUnreadFields } from './field-path.ts';
 import type { Probe } from './sieve.ts';
@@ -13,8 +14,10 @@ const MAX_CONDITIONS = 20;
 export interface Filter {
   /** Throws FilterError if a regular expression takes too long. */
   readonly passes: Test;
-  /** Whether the result depends on a field of a key or value that cannot be read. */
+  /** Whether the result depends on a field of a key or value that cannot be read or compared. */
   readonly isUndecided: Test;
+  /** Says which condition cannot compare a value of an undecided record. Undefined if the reason is a field that cannot be read. */
+  readonly misfitOf: (record: ShownRecord) => string | undefined;
   /** Set if only records with one of these keys can pass. */
   readonly keys: readonly string[] | undefined;
   /** Set if the bytes of a record can show that it does not pass. */
@@ -51,6 +54,10 @@ export function parseFilter(search: string): Filter {
   return {
     ...node,
     asksForAborted,
+    misfitOf(record) {
+      const token = tokens.filter((each) => 'test' in each).find(({ test }) => test.misfit?.(record) !== undefined);
+      return token && `${token.text} cannot be compared with the value ${token.test.misfit?.(record)}`;
+    },
     hints: [...new Set(tokens.flatMap((token) => (token.kind === 'word' ? hintsFor(token.text) : [])))],
   };
 }
@@ -166,7 +173,9 @@ class Parser {
     if (token !== undefined && 'test' in token)
       return {
         passes: token.test,
-        isUndecided: (record) => token.part !== undefined && hasUnreadFields(record, token.part),
+        isUndecided: (record) =>
+          token.part !== undefined &&
+          (hasUnreadFields(record, token.part) || token.test.misfit?.(record) !== undefined),
         probe: token.test.probe,
         keys: token.exactKey === undefined ? undefined : [token.exactKey],
       };

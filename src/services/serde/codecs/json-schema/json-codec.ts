@@ -5,7 +5,7 @@ import { loadRe2 } from '../../../../adapters/regex/index.ts';
 import { messageOf } from '../../../../base/index.ts';
 import { Document, draftOf, isJsonObject, parseJson, stringAt } from '../../../schema-json/index.ts';
 import { UnusableSchemaError, type Codec, type SchemaSource } from '../../codec.ts';
-import { exactJson, mayLoseDigits, parseExactJson } from '../../exact-json.ts';
+import { mayLoseDigits, parseExactJson, signedJson } from '../../exact-json.ts';
 import { compactJson } from '../../json-text.ts';
 import { attempt } from '../objects.ts';
 import { reasonsOf, type Failure } from './check.ts';
@@ -92,7 +92,7 @@ export function jsonCodec(source: SchemaSource): Codec {
     encoder: () => {
       const { validate } = (compiled ??= compile(source));
       return (value, json) => {
-        const bytes = json === undefined ? Buffer.from(exactJson(value)) : compactJson(json);
+        const bytes = json === undefined ? Buffer.from(signedJson(value)) : compactJson(json);
         const text = bytes.toString();
         validate(JSON.parse(text), text);
         return bytes;
@@ -104,7 +104,7 @@ export function jsonCodec(source: SchemaSource): Codec {
         check: (payload) => {
           const text = payload.toString();
           // The message of the parser would quote the record.
-          const value = isUtf8(payload) ? attempt(() => JSON.parse(text)) : undefined;
+          const value = isUtf8(payload) ? attempt((): unknown => JSON.parse(text)) : undefined;
           if (value === undefined) throw new Error('it is not JSON in UTF-8');
           validate(value, text);
         },

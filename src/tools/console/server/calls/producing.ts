@@ -12,7 +12,13 @@ import {
   type PartSchema,
   type Schemas,
 } from '../../../readable-records/index.ts';
-import { bytesOfBase64, hasSchemaId, schemaHeaderOf, type Part } from '../../../../services/serde/index.ts';
+import {
+  bytesOfBase64,
+  hasSchemaId,
+  schemaHeaderName,
+  schemaHeaderOf,
+  type Part,
+} from '../../../../services/serde/index.ts';
 import type { CheckedImport, ImportStep, NewContent, RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Import } from '../inputs.ts';
@@ -54,7 +60,9 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
     const client = session.actionClient;
     const [topic, schemas] = [await unprotected(client, input.topic), session.schemas(new Set())];
     const headers = [];
-    for (const header of input.headers)
+    // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
+    const outdated = (['key', 'value'] as const).filter((part) => 'json' in (input[part] ?? {})).map(schemaHeaderName);
+    for (const header of input.headers.filter(({ key }) => !outdated.includes(key)))
       headers.push({ key: header.key, value: await bytesOf(header.value, 'value', schemas) });
     const [key, value] = [await bytesOf(input.key, 'key', schemas), await bytesOf(input.value, 'value', schemas)];
     // A producer would create a missing topic.
@@ -73,7 +81,7 @@ async function followingSchemas(
   const schemaOf = async (part: Part): Promise<PartSchema> => {
     const subject = `${topic}-${part}`;
     return (await hasSubject(session, subject))
-      ? { encode: await schemas.encoder({ subject }), message: undefined }
+      ? { encode: await schemas.encoder({ subject }), choice: { subject }, message: undefined }
       : AS_IN_RECORD;
   };
   const ofTopic = { key: await schemaOf('key'), value: await schemaOf('value') };

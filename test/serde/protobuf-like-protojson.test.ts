@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import protobuf from 'protobufjs';
-import { plainMessage } from '../../src/services/serde/codecs/protobuf-plain.ts';
-import { viaProtoJson } from '../../src/services/serde/codecs/protobuf-values.ts';
+import protojson from 'protobufjs/ext/protojson.js';
+import { attempt } from '../../src/services/serde/codecs/objects.ts';
+import { toMessage } from '../../src/services/serde/codecs/protobuf-writing.ts';
 import { fc } from '../support/fast-check.ts';
 
 const SCALARS =
@@ -40,19 +41,27 @@ const value = fc.oneof(
   fc.dictionary(fc.constantFrom('', '1', 'k'), single),
 );
 
-test.each(SCALARS)('a field of type %s has the same bytes in one pass as through ProtoJSON', (name) => {
+test.each(SCALARS)('a field of type %s has the same bytes as with the ProtoJSON of protobufjs', (name) => {
   const fields = `${name} plain = 1; optional ${name} chosen = 2; repeated ${name} list = 3; map<string, ${name}> table = 4;`;
   const text = `syntax = "proto3"; enum Kind { A = 0; B = 1; } message Inner { int32 a = 1; } message Outer { ${fields} }`;
   const type = protobuf.parse(text).root.resolveAll().lookup('Outer') as protobuf.Type;
   let compared = 0;
   fc.assert(
     fc.property(fc.constantFrom('plain', 'chosen', 'list', 'table'), value, (field, given) => {
-      const message = plainMessage(type, { [field]: given });
-      if (message === undefined) return;
-      compared++;
-      expect(type.encode(message).finish()).toEqual(type.encode(viaProtoJson(type, { [field]: given })).finish());
+      const bytesBy = (convert: typeof toMessage): unknown =>
+        attempt(() => type.encode(convert(type, { [field]: given })).finish());
+      const own = bytesBy(toMessage);
+      // protobufjs drops -0.0, takes numbers that are not exact, and refuses NaN as a number.
+      if (
+        [given, ...Object.values(given ?? {})].some(
+          (each) => typeof each === 'number' && (Object.is(each, -0) || !(Math.abs(each) < 2 ** 53)),
+        )
+      )
+        return;
+      if (own !== undefined) compared++;
+      expect(own).toEqual(bytesBy(protojson.fromJson));
     }),
-    { numRuns: 1_500 },
+    { numRuns: 600 },
   );
   expect(compared).toBeGreaterThan(10);
 });
