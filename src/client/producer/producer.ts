@@ -106,9 +106,10 @@ export class Producer {
   /**
    * Copies a record into a batch. Returns false if the caller must await `drained` before it continues.
    * @param tag identifies the record in `onFailed` and `failure`
+   * @param nowMs the timestamp of a record that has none; by default the current time
    */
-  write(record: ProducerRecord, tag = 0): boolean {
-    if (this.failure === undefined) this.#add(record, this.#receipt, tag);
+  write(record: ProducerRecord, tag = 0, nowMs?: number): boolean {
+    if (this.failure === undefined) this.#add(record, this.#receipt, tag, nowMs);
     return this.#hasRoom();
   }
 
@@ -218,8 +219,8 @@ export class Producer {
     if (this.failure !== undefined) throw this.failure.error;
   }
 
-  #add(record: ProducerRecord, receipt: Receipt, tag: number): void {
-    const { topic, key, value, headers = NO_HEADERS, timestampMs = this.#client.clock.now() } = record;
+  #add(record: ProducerRecord, receipt: Receipt, tag: number, nowMs?: number): void {
+    const { topic, key, value, headers = NO_HEADERS, timestampMs = nowMs ?? this.#client.clock.now() } = record;
     const {
       batchBytes = BATCH_BYTES,
       maxRecordBytes = MAX_RECORD_BYTES,

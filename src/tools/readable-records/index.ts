@@ -5,7 +5,7 @@ export { parseFilter } from './filter/filter.ts';
 export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
 export { sieveOf } from './filter/sieve.ts';
 export { MAX_FURTHER_READS } from './further-reads.ts';
-export { checkText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
+export { checkText, isText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
 export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
 export { chunksOf, cleanText, ENCODINGS, LF, Parts, readLines, type Encoding } from './lines.ts';

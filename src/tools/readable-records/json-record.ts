@@ -203,9 +203,11 @@ function headersOf(headers: unknown, json: () => Buffer): RecordHeader[] {
   });
 }
 
+/** Zero bytes are valid UTF-8, but here they come from UTF-16 or UTF-32 without a mark. */
+export const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.includes(0);
+
 export function checkText(bytes: Buffer): void {
-  // Zero bytes are valid UTF-8, but here they come from UTF-16 or UTF-32 without a mark.
-  if (!isUtf8(bytes) || bytes.includes(0))
+  if (!isText(bytes))
     throw new Error(
       'the text is not UTF-8: name its encoding, such as --encoding windows-1252, or keep the bytes with --encoding binary',
     );

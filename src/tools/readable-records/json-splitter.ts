@@ -1,4 +1,5 @@
 import { withoutByteOrderMark } from '../../base/index.ts';
+import { jsonIn } from './json-record.ts';
 import { InputError, LF, Parts } from './lines.ts';
 import { JsonScanner } from '../../services/serde/index.ts';
 
@@ -7,9 +8,13 @@ export interface Item {
   readonly bytes: Buffer;
   /** The line in which it starts, from 1. */
   readonly line: number;
+  /** The result of `jsonIn`, if it is known already. */
+  readonly json?: unknown;
+  /** Whether `checkText` is known to pass. */
+  readonly isText?: boolean;
 }
 
-const [QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, SPACE, TAB] = Buffer.from('",[]{ \t');
+const [QUOTE, COMMA, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT, SPACE, TAB] = Buffer.from('",[]{} \t');
 
 const isSpace = (byte: number): boolean => byte === SPACE || byte === LF || byte === TAB;
 export const isBlank = (bytes: Buffer): boolean => isSpace(bytes[0] ?? LF) && bytes.every(isSpace);
@@ -27,6 +32,8 @@ export class JsonSplitter {
   #state: 'between' | 'word' | 'delimited' = 'between';
   #scanner = new JsonScanner();
   #isInList = false;
+  /** Until a line is not one object, the parser finds the values, which saves a pass over their bytes. */
+  #hasLines = true;
 
   /** @param chunk from `cleanText` */
   add(chunk: Buffer): Item[] {
@@ -38,6 +45,13 @@ export class JsonSplitter {
     for (let at = 0; at < chunk.length;) {
       if (this.#state === 'between') {
         countLinesBefore(at);
+        const isLine = this.#hasLines && chunk[at] === OPEN_OBJECT && chunk[nextLf - 1] === CLOSE_OBJECT;
+        const item = isLine ? this.#parsed(chunk.subarray(at, nextLf)) : undefined;
+        if (item !== undefined) {
+          items.push(item);
+          at = nextLf + 1;
+          continue;
+        }
         this.#begin(chunk[at] as number);
       }
       if (this.#state === 'between') {
@@ -63,6 +77,15 @@ export class JsonSplitter {
     if (this.#isInList) throw new InputError('the input ends before the ] of its list');
     const bytes = withoutByteOrderMark(this.#open.take());
     return isBlank(bytes) ? [] : [{ bytes, line: this.line }];
+  }
+
+  #parsed(bytes: Buffer): Item | undefined {
+    try {
+      return { bytes, line: this.#currentLine, json: jsonIn(bytes) };
+    } catch {
+      this.#hasLines = false;
+      return undefined;
+    }
   }
 
   #begin(byte: number): void {

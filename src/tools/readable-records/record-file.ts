@@ -14,8 +14,8 @@ type Form = 'record' | 'either' | 'object' | 'other JSON' | 'text';
 
 export const formOf = (bytes: Buffer): Form => judged(bytes).form;
 
-function judged(bytes: Buffer): { readonly form: Form; readonly json: unknown } {
-  const json = isUtf8(bytes) ? tryExactJson(bytes.toString()) : undefined;
+function judged(bytes: Buffer, parsed?: unknown): { readonly form: Form; readonly json: unknown } {
+  const json = parsed ?? (isUtf8(bytes) ? tryExactJson(bytes.toString()) : undefined);
   if (json === undefined) return { form: 'text', json };
   if (!isPlainObject(json)) return { form: 'other JSON', json };
   const names = Object.keys(json).map((name) => name.toLowerCase());
@@ -58,8 +58,8 @@ export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<F
   const hasRecords = first !== undefined && formOf(first.bytes) === 'record';
   let [count, texts] = [0, 0];
   for await (const some of items())
-    yield some.map(({ bytes, line }) => {
-      const { form, json } = judged(bytes);
+    yield some.map(({ bytes, line, json: parsed }) => {
+      const { form, json } = judged(bytes, parsed);
       // Valid JSON has no zero byte.
       if (form === 'text' && (!isUtf8(bytes) || bytes.includes(0))) throw new Error(`line ${line}: ${NOT_TEXT}`);
       if (isSplit && form === 'text') refuseInvalid(bytes, line);

@@ -150,20 +150,22 @@ async function schemaIn(
   });
   for (const file of imported) {
     const own = (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + file.name;
-    const send = (suffix = ''): Promise<Version> => registry.request('POST', pathOf(own) + suffix, requestOf(file));
-    // A lookup needs no right to register.
-    const { version } = await send()
-      .catch(async (error: unknown) => {
+    try {
+      // A lookup needs no right to register. It also finds a subject of this name in another context.
+      const lookUp = (): Promise<Version> => registry.request('POST', pathOf(own), requestOf(file));
+      let found = await lookUp().catch((error: unknown) => {
         if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 404) throw error;
-        if (!registers)
-          throw new Error('it is not registered in this form, so the registry cannot check a schema with it');
-        session.output.note(`Registered the import ${own} with id ${(await send('/versions')).id}.`);
-        return send();
-      })
-      .catch((cause: unknown) => {
-        throw new Error(`the import ${own}: ${messageOf(cause)}`, { cause });
       });
-    references.set(file.name, { name: file.name, subject: own, version });
+      if (found?.subject !== own) {
+        if (!registers) throw new Error('it is not registered in this form, so the registry cannot check a schema with it');
+        const { id } = await registry.request<Version>('POST', `${pathOf(own)}/versions`, requestOf(file));
+        session.output.note(`Registered the import ${own} with id ${id}.`);
+        found = await lookUp();
+      }
+    references.set(file.name, { name: file.name, subject: own, version: found.version });
+    } catch (cause) {
+      throw new Error(`the import ${own}: ${messageOf(cause)}`, { cause });
+    }
   }
   return requestOf(root);
 }

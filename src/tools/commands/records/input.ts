@@ -4,6 +4,7 @@ import { streamOfFile } from '../../../base/index.ts';
 import {
   cleanText,
   isBlank,
+  isText,
   JsonSplitter,
   Parts,
   readLines,
@@ -14,6 +15,13 @@ import type { Session } from '../session/session.ts';
 
 /** How the input is divided into records. */
 export type Framing = 'lines' | 'json' | 'whole';
+
+/** Checks the lines after the first at once, if they lie in one chunk. The first can have begun in an earlier chunk. */
+function areText(lines: readonly Buffer[]): boolean {
+  const [second, last] = [lines[1], lines.at(-1)];
+  if (second === undefined || second.buffer !== last?.buffer) return false;
+  return isText(Buffer.from(second.buffer, second.byteOffset, last.byteOffset + last.length - second.byteOffset));
+}
 
 /** A file, or stdin for `-`. */
 export class Input {
@@ -35,9 +43,12 @@ export class Input {
 
   async *#lines(encoding: Encoding | undefined): AsyncGenerator<Item[]> {
     for await (const lines of readLines(this.#stream, encoding)) {
-      const items = lines
-        .map((bytes) => ({ bytes, line: this.line++ }))
-        .filter(({ bytes }) => encoding === 'binary' || !isBlank(bytes));
+      const items: Item[] = [];
+      const areChecked = areText(lines);
+      for (const bytes of lines) {
+        if (encoding === 'binary' || !isBlank(bytes)) items.push({ bytes, line: this.line, isText: areChecked && bytes !== lines[0] });
+        this.line++;
+      }
       this.blankLines += lines.length - items.length;
       yield items;
     }

@@ -157,6 +157,8 @@ async function writeRecords(
   let toJudge = (options.json ?? options.whole) === true ? 0 : JUDGED_LINES;
   try {
     for await (const items of input.items(framingOf(options), options.encoding)) {
+      // The clock takes a twentieth of the time if it is read for each record.
+      const nowMs = session.environment.clock.now();
       for (const item of items) {
         line = item.line;
         if (toJudge-- > 0 && item.bytes.includes('"') && formOf(item.bytes) === 'record') {
@@ -165,11 +167,11 @@ async function writeRecords(
             `Warning: line ${line} looks like a record, but is sent as one value. --json reads its key, value and headers.`,
           );
         }
-        const parsed = parse(item.bytes, partitions);
+        const parsed = parse(item, partitions);
         const record = 'then' in parsed ? await parsed : parsed;
         const checking = checks.check(record);
         if (checking !== undefined) await checking;
-        if (!producer.write(record, line)) await producer.drained();
+        if (!producer.write(record, line, nowMs)) await producer.drained();
       }
       line = undefined;
       if (isTyped) await producer.flush();

@@ -7,6 +7,7 @@ import {
   schemaChoice,
   Schemas,
   type Encoding,
+  type Item,
   type JsonRecord,
   type PartSchema,
 } from '../../readable-records/index.ts';
@@ -36,7 +37,7 @@ export interface ParserOptions extends SchemaFileOptions {
  * Turns an item of the input into a record. Throws an error with the cause.
  * @param partitions the number of partitions of the topic
  */
-export type ParseRecord = (item: Buffer, partitions: number) => ProducerRecord | Promise<ProducerRecord>;
+export type ParseRecord = (item: Item, partitions: number) => ProducerRecord | Promise<ProducerRecord>;
 
 export function framingOf({
   json,
@@ -100,7 +101,7 @@ export async function recordParser(session: Session, topic: string, options: Par
     };
   };
   return (item, partitions) => {
-    const record = readJsonRecord(item, schemas, parts);
+    const record = readJsonRecord(item.bytes, schemas, parts, item.json);
     return 'then' in record ? record.then((read) => complete(read, partitions)) : complete(record, partitions);
   };
 }
@@ -117,15 +118,15 @@ function valueParser(
   // The JSON of an encoded value is checked when it is parsed.
   const isChecked = isText && (separator !== undefined || parts.value.encode === undefined);
   const isPlainJson = options.jsonValues === true && parts.value.encode === undefined;
-  const content = (bytes: Buffer, { encode }: PartSchema): Buffer | null =>
-    marker?.equals(bytes) === true ? null : encoded(bytes, encode);
-  return (item) => {
+  const content = (bytes: Buffer, { encode }: PartSchema, json?: unknown): Buffer | null =>
+    marker?.equals(bytes) === true ? null : encoded(bytes, encode, json);
+  return ({ bytes: item, json, isText: isKnownText }) => {
     if (isPlainJson) {
-      jsonIn(item);
+      if (json === undefined) jsonIn(item);
       return { topic, partition, key, value: compactJson(item), headers };
     }
-    if (isChecked) checkText(item);
-    if (separator === undefined) return { topic, partition, key, value: content(item, parts.value), headers };
+    if (isChecked && isKnownText !== true) checkText(item);
+    if (separator === undefined) return { topic, partition, key, value: content(item, parts.value, json), headers };
     const at = item.indexOf(separator);
     if (at === -1) throw new Error(`the key separator ${JSON.stringify(options.keySeparator)} is missing`);
     const value = content(item.subarray(at + separator.length), parts.value);
@@ -133,5 +134,5 @@ function valueParser(
   };
 }
 
-const encoded = (bytes: Buffer, encode: Encoder | undefined): Buffer =>
-  encode === undefined ? bytes : encode(jsonIn(bytes), bytes);
+const encoded = (bytes: Buffer, encode: Encoder | undefined, json?: unknown): Buffer =>
+  encode === undefined ? bytes : encode(json ?? jsonIn(bytes), bytes);

@@ -114,7 +114,7 @@ export async function importRecords(session: Session, options: Import, file: Buf
   async function* records(): AsyncGenerator<ProducerRecord> {
     for await (const item of items()) {
       line = item.line;
-      const given = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD });
+      const given = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD }, item.json);
       const record = (await withSchemas?.(given, item.bytes)) ?? given;
       const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
