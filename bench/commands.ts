@@ -83,7 +83,7 @@ const [input, output] = [join(folder, 'input'), join(folder, 'output')];
 const broker = await Broker.start(values.broker === 'apache' ? 'apache' : 'ottla', {
   'group.initial.rebalance.delay.ms': '0',
 });
-const avroFile = join(folder, 'reading.avsc');
+const [avroFile, descriptorFile] = [join(folder, 'reading.avsc'), join(folder, 'reading.pb')];
 const [python, kcatProgram] = [await confluentRegistryPython(), await kcat()];
 const registry = await startBroker({
   schemas: { avro: { schema: AVRO }, protobuf: { schema: PROTOBUF, schemaType: 'PROTOBUF' } },
@@ -170,7 +170,7 @@ async function recordRows(count: number): Promise<void> {
       .join(''),
   );
   const topic = (kind: string, round = 0): string => `${kind}-${count}-${round}`;
-  const kinds = ['ottla', 'apache', 'script', 'kcat', 'json', 'avro', 'script-avro', 'protobuf'];
+  const kinds = ['ottla', 'apache', 'script', 'kcat', 'json', 'avro', 'script-avro', 'protobuf', 'script-protobuf'];
   await create(range(0, rounds).flatMap((round) => kinds.map((kind) => topic(kind, round))));
   const script = (task: string, name: string, ...schema: string[]): string[] => [
     python,
@@ -219,22 +219,27 @@ async function recordRows(count: number): Promise<void> {
     (kind: string): Line =>
     () =>
       ottla('consume', topic(kind), '--schema-registry', registryUrl);
-  await row('produce Avro', {
-    ottla: encoding('avro'),
-    script: (round) => script('produce', topic('script-avro', round), avroFile),
-  });
-  // Each tool reads what the other has written.
-  await row(
-    'consume Avro',
-    { ottla: decoding('script-avro'), script: () => script('consume', topic('avro'), avroFile) },
-    hasLines(count),
-  );
-  await row('produce Protobuf', { ottla: encoding('protobuf') });
-  await row('consume Protobuf', { ottla: decoding('protobuf') }, hasLines(count));
+  for (const [name, kind, file] of [
+    ['Avro', 'avro', avroFile],
+    ['Protobuf', 'protobuf', descriptorFile],
+  ] as const) {
+    await row(`produce ${name}`, {
+      ottla: encoding(kind),
+      script: (round) => script('produce', topic(`script-${kind}`, round), file),
+    });
+    // Each tool reads what the other has written.
+    await row(
+      `consume ${name}`,
+      { ottla: decoding(`script-${kind}`), script: () => script('consume', topic(kind), file) },
+      hasLines(count),
+    );
+  }
 }
 
 try {
   writeFileSync(avroFile, JSON.stringify(AVRO));
+  const descriptor = await fetch(`${registryUrl}/subjects/protobuf/versions/1/schema?format=serialized`);
+  writeFileSync(descriptorFile, await descriptor.text(), 'base64');
   console.log(
     "| seconds | `ottla` | Apache Kafka's tool | script | kcat | to the faster of tool and script | to kcat |",
   );

@@ -9,6 +9,17 @@ export interface Receipt {
   failed(error: Error, tag: number): void;
 }
 
+/** A cursor over values in one buffer. They need no objects, which take more time than a small record. */
+export interface Values {
+  readonly bytes: Buffer;
+  /** The position and the tag of the next value. */
+  readonly start: number;
+  readonly tag: number;
+  /** -1 if there is none. */
+  endOfNext(): number;
+  skip(end: number): void;
+}
+
 /** The memory of a record beside its bytes: its entries in the two lists of its batch. */
 const ENTRY_BYTES = 16;
 
@@ -40,6 +51,15 @@ export class PendingBatch {
     this.receipts.push(receipt);
     this.tags.push(tag);
     return true;
+  }
+
+  /** Takes values as long as they fit. */
+  addValues(values: Values, timestampMs: number, receipt: Receipt, maxBytes: number): void {
+    for (let end; !this.isSealed && (end = values.endOfNext()) !== -1; values.skip(end)) {
+      if (!this.builder.addValue(values.bytes, values.start, end, timestampMs, maxBytes)) return;
+      this.receipts.push(receipt);
+      this.tags.push(values.tag);
+    }
   }
 
   /** Distributes the records to `count` sealed batches, and returns those that are not empty. A record without a part is left out. */

@@ -10,7 +10,7 @@ import { partitionName, type PartitionOffset } from '../partitions.ts';
 import { Wakeup } from '../wakeup.ts';
 import { BatchSender, type SenderOptions } from './batch-sender.ts';
 import { confirmAll } from './confirmation.ts';
-import { PendingBatch, type PartitionQueue, type Receipt } from './partition-queue.ts';
+import { PendingBatch, type PartitionQueue, type Receipt, type Values } from './partition-queue.ts';
 import { PARTITIONERS, type Partitioner } from './partitioner.ts';
 import { TopicPartitions } from './topic-partitions.ts';
 
@@ -106,11 +106,25 @@ export class Producer {
   /**
    * Copies a record into a batch. Returns false if the caller must await `drained` before it continues.
    * @param tag identifies the record in `onFailed` and `failure`
-   * @param nowMs the timestamp of a record that has none; by default the current time
    */
-  write(record: ProducerRecord, tag = 0, nowMs?: number): boolean {
-    if (this.failure === undefined) this.#add(record, this.#receipt, tag, nowMs);
+  write(record: ProducerRecord, tag = 0): boolean {
+    if (this.failure === undefined) this.#add(record, this.#receipt, tag);
     return this.#hasRoom();
+  }
+
+  /** After a `write` of a record without key and headers, fills its batch with such records. The values that are left need `write`. */
+  writeValues({ topic, partition }: ProducerRecord, values: Values): void {
+    const { batchBytes = BATCH_BYTES, maxRecordBytes = MAX_RECORD_BYTES, partitioner } = this.#options;
+    const partitions = this.#topics.get(topic);
+    const isSticky = partition === undefined && (partitioner?.(null, 1) ?? 'sticky') === 'sticky';
+    const queue = isSticky ? partitions?.stickyQueue : partitions?.queue(partition ?? -1);
+    const batch = queue?.batches.at(-1);
+    if (queue === undefined || batch === undefined || this.failure !== undefined) return;
+    const before = batch.memoryBytes;
+    const maxBytes = Math.min(batchBytes, queue.maxBatchBytes, maxRecordBytes);
+    batch.addValues(values, this.#client.clock.now(), this.#receipt, maxBytes);
+    this.#memoryBytes += batch.memoryBytes - before;
+    if (isSticky) partitions?.addStickyBytes(batch.memoryBytes - before);
   }
 
   /** Resolves when there is room for more records. Rejects as `flush` does. */
@@ -219,8 +233,8 @@ export class Producer {
     if (this.failure !== undefined) throw this.failure.error;
   }
 
-  #add(record: ProducerRecord, receipt: Receipt, tag: number, nowMs?: number): void {
-    const { topic, key, value, headers = NO_HEADERS, timestampMs = nowMs ?? this.#client.clock.now() } = record;
+  #add(record: ProducerRecord, receipt: Receipt, tag: number): void {
+    const { topic, key, value, headers = NO_HEADERS, timestampMs = this.#client.clock.now() } = record;
     const {
       batchBytes = BATCH_BYTES,
       maxRecordBytes = MAX_RECORD_BYTES,

@@ -56,6 +56,16 @@ export class TopicPartitions {
     return (this.#queues[partition] ??= new PartitionQueue(this.#topic, partition));
   }
 
+  /** The queue that records without a key go to at present. */
+  get stickyQueue(): PartitionQueue | undefined {
+    return this.#stickyBytes === Infinity ? undefined : this.#queues[this.#sticky];
+  }
+
+  /** Counts bytes that went to `stickyQueue` without a choice. */
+  addStickyBytes(bytes: number): void {
+    this.#stickyBytes += bytes;
+  }
+
   choose(partitioner: Partitioner, key: Buffer | null, bytes: number, batchBytes: number): number {
     const choice = partitioner(key, this.#count);
     if (typeof choice === 'number') return choice;

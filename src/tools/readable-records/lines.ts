@@ -3,6 +3,8 @@ import { encodingOf, NOT_TEXT, withoutByteOrderMark } from '../../base/index.ts'
 
 export const LF = 0x0a;
 const CR = 0x0d;
+const SPACE = 0x20;
+const MARK_START = 0xef;
 
 /** Limit of one line, JSON value or whole file. */
 const MAX_ITEM_MIB = 32;
@@ -64,22 +66,63 @@ export async function* readLines(
   encoding?: Encoding,
   maxMib?: number,
 ): AsyncGenerator<Buffer[], void> {
-  const isText = encoding !== 'binary';
-  const open = new Parts(maxMib);
-  // Concatenated files have a mark at the start of each.
-  const lineOf = (last?: Buffer): Buffer => (isText ? withoutByteOrderMark(open.take(last)) : open.take(last));
-  for await (const chunk of isText ? cleanText(input, encoding) : input) {
-    const lines: Buffer[] = [];
-    let start = 0;
-    for (let end = chunk.indexOf(LF); end !== -1; end = chunk.indexOf(LF, start)) {
-      if (lines.push(lineOf(chunk.subarray(start, end))) === MAX_LINES) yield lines.splice(0);
-      start = end + 1;
-    }
+  for await (const block of readBlocks(input, encoding, maxMib)) {
+    const [cursor, lines] = [new LineCursor(block, encoding), [] as Buffer[]];
+    for (let line; (line = cursor.next()) !== undefined; ) if (lines.push(line) === MAX_LINES) yield lines.splice(0);
     if (lines.length > 0) yield lines;
-    open.add(chunk.subarray(start));
   }
-  const last = lineOf();
-  if (last.length > 0) yield [last];
+}
+
+/** Like `readLines`, but yields several whole lines in one buffer, for a LineCursor. */
+export async function* readBlocks(
+  input: AsyncIterable<Buffer>,
+  encoding?: Encoding,
+  maxMib?: number,
+): AsyncGenerator<Buffer, void> {
+  const open = new Parts(maxMib);
+  for await (const chunk of encoding === 'binary' ? input : cleanText(input, encoding)) {
+    const start = open.isEmpty ? 0 : chunk.indexOf(LF) + 1;
+    const end = chunk.lastIndexOf(LF) + 1;
+    if (start > 0) yield open.take(chunk.subarray(0, start));
+    if (end > start) yield chunk.subarray(start, end);
+    open.add(chunk.subarray(end));
+  }
+  const last = open.take();
+  if ((encoding === 'binary' ? last : withoutByteOrderMark(last)).length > 0) yield last;
+}
+
+export class LineCursor {
+  readonly bytes: Buffer;
+  start = 0;
+  /** The number of the next line. */
+  tag: number;
+  readonly #isBinary: boolean;
+
+  constructor(block: Buffer, encoding: Encoding | undefined, line = 1) {
+    this.bytes = block;
+    this.tag = line;
+    this.#isBinary = encoding === 'binary';
+  }
+
+  next(): Buffer | undefined {
+    if (this.start >= this.bytes.length) return undefined;
+    const end = this.bytes.indexOf(LF, this.start);
+    const line = this.bytes.subarray(this.start, end === -1 ? undefined : end);
+    this.skip(this.start + line.length);
+    // Concatenated files have a mark at the start of each.
+    return this.#isBinary ? line : withoutByteOrderMark(line);
+  }
+
+  /** -1 also before a line that may be blank, or begin with a byte-order mark. */
+  endOfNext(): number {
+    const first = this.start < this.bytes.length ? (this.bytes[this.start] as number) : LF;
+    return first <= SPACE || first === MARK_START ? -1 : this.bytes.indexOf(LF, this.start);
+  }
+
+  skip(end: number): void {
+    this.start = end + 1;
+    this.tag++;
+  }
 }
 
 /** Yields the text in UTF-8 with LF as its only line end. Without an encoding, a byte-order mark decides between UTF-8 and UTF-16. */

@@ -151,10 +151,10 @@ async function schemaIn(
   for (const file of imported) {
     const own = (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + file.name;
     try {
-      // A lookup needs no right to register. It also finds a subject of this name in another context.
+      // A lookup needs no right to register. It also tries other contexts, in which the references can be missing (422).
       const lookUp = (): Promise<Version> => registry.request('POST', pathOf(own), requestOf(file));
       let found = await lookUp().catch((error: unknown) => {
-        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || error.status !== 404) throw error;
+        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || ![404, 422].includes(error.status)) throw error;
       });
       if (found?.subject !== own) {
         if (!registers) throw new Error('it is not registered in this form, so the registry cannot check a schema with it');

@@ -6,8 +6,9 @@ import {
   isBlank,
   isText,
   JsonSplitter,
+  LineCursor,
   Parts,
-  readLines,
+  readBlocks,
   type Encoding,
   type Item,
 } from '../../readable-records/index.ts';
@@ -16,19 +17,14 @@ import type { Session } from '../session/session.ts';
 /** How the input is divided into records. */
 export type Framing = 'lines' | 'json' | 'whole';
 
-/** Checks the lines after the first at once, if they lie in one chunk. The first can have begun in an earlier chunk. */
-function areText(lines: readonly Buffer[]): boolean {
-  const [second, last] = [lines[1], lines.at(-1)];
-  if (second === undefined || second.buffer !== last?.buffer) return false;
-  return isText(Buffer.from(second.buffer, second.byteOffset, last.byteOffset + last.length - second.byteOffset));
-}
-
 /** A file, or stdin for `-`. */
 export class Input {
   /** The line at which reading continues. */
   line = 1;
   /** The number of lines that were skipped. */
   blankLines = 0;
+  /** The lines after the current item, if they are text. A line that is taken from it does not become an item. */
+  further: LineCursor | undefined;
   readonly #stream: AsyncIterable<Buffer>;
 
   /** @param stop makes `items` throw an AbortError */
@@ -36,22 +32,22 @@ export class Input {
     this.#stream = addAbortSignal(stop, path === '-' ? terminal.stdin : streamOfFile(resolve(terminal.cwd(), path)));
   }
 
-  items(framing: Framing, encoding: Encoding | undefined): AsyncIterable<readonly Item[]> {
+  items(framing: Framing, encoding: Encoding | undefined): AsyncIterable<Iterable<Item>> {
     if (framing === 'whole') return this.#whole();
     return framing === 'json' ? this.#values(encoding) : this.#lines(encoding);
   }
 
-  async *#lines(encoding: Encoding | undefined): AsyncGenerator<Item[]> {
-    for await (const lines of readLines(this.#stream, encoding)) {
-      const items: Item[] = [];
-      const areChecked = areText(lines);
-      for (const bytes of lines) {
-        if (encoding === 'binary' || !isBlank(bytes)) items.push({ bytes, line: this.line, isText: areChecked && bytes !== lines[0] });
-        this.line++;
-      }
-      this.blankLines += lines.length - items.length;
-      yield items;
-    }
+  async *#lines(encoding: Encoding | undefined): AsyncGenerator<Iterable<Item>> {
+    for await (const block of readBlocks(this.#stream, encoding)) yield this.#linesOf(block, encoding);
+  }
+
+  *#linesOf(block: Buffer, encoding: Encoding | undefined): Generator<Item> {
+    const [cursor, isChecked] = [new LineCursor(block, encoding, this.line), isText(block)];
+    this.further = isChecked ? cursor : undefined;
+    for (let bytes; (bytes = cursor.next()) !== undefined; )
+      if (encoding !== 'binary' && isBlank(bytes)) this.blankLines++;
+      else yield { bytes, line: cursor.tag - 1, isText: isChecked };
+    this.line = cursor.tag;
   }
 
   async *#values(encoding: Encoding | undefined): AsyncGenerator<Item[]> {

@@ -155,10 +155,10 @@ async function writeRecords(
   const input = new Input(session, path, stop);
   let line: number | undefined;
   let toJudge = (options.json ?? options.whole) === true ? 0 : JUDGED_LINES;
+  const { key, keySeparator, header, valueSchema, valueSchemaFile } = options;
+  const isPlain = (key ?? keySeparator ?? header ?? valueSchema ?? valueSchemaFile ?? options.null) === undefined;
   try {
     for await (const items of input.items(framingOf(options), options.encoding)) {
-      // The clock takes a twentieth of the time if it is read for each record.
-      const nowMs = session.environment.clock.now();
       for (const item of items) {
         line = item.line;
         if (toJudge-- > 0 && item.bytes.includes('"') && formOf(item.bytes) === 'record') {
@@ -171,7 +171,8 @@ async function writeRecords(
         const record = 'then' in parsed ? await parsed : parsed;
         const checking = checks.check(record);
         if (checking !== undefined) await checking;
-        if (!producer.write(record, line, nowMs)) await producer.drained();
+        if (!producer.write(record, line)) await producer.drained();
+        else if (isPlain && toJudge <= 0 && input.further !== undefined && checks.isFree) producer.writeValues(record, input.further);
       }
       line = undefined;
       if (isTyped) await producer.flush();

@@ -27,6 +27,11 @@ export class RecordChecks {
     this.#expiry = allowExpired ? () => undefined : undefined;
   }
 
+  /** Whether each record that has only a value passes. */
+  get isFree(): boolean {
+    return this.#isFree.value;
+  }
+
   /** Throws or rejects with the reason. Runs for every record, so it returns a promise only while it must ask the cluster. */
   check(record: ProducerRecord): Promise<void> | undefined {
     if (this.#isUnchecked('key', record)) return this.#checkSchema('key').then(() => this.check(record));
