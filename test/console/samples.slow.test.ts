@@ -14,6 +14,7 @@ const AVRO = {
     field('sizes', { type: 'array', items: 'Size' }),
     field('price', ['null', { type: 'bytes', logicalType: 'decimal', precision: 5, scale: 2 }]),
     field('at', { type: 'long', logicalType: 'timestamp-millis' }),
+    field('note', ['string', 'bytes']),
     field('next', ['null', 'shop.Order']),
   ],
 };

@@ -45,6 +45,13 @@ const record = (name: string, fields: Record<string, unknown>) => ({
   name,
   fields: Object.entries(fields).map(([field, type]) => ({ name: field, type })),
 });
+const logical = (logicalType: string, type: string, size?: number) => ({
+  type,
+  logicalType,
+  ...(size && { name: 'F', size }),
+});
+const UUID = '123e4567-e89b-12d3-a456-426614174000';
+const color = { type: 'enum', name: 'x.Color', symbols: ['RED'] };
 const decimal = { type: 'bytes', logicalType: 'decimal', precision: 24, scale: 2 };
 
 describe('the client of a registry', () => {
@@ -76,6 +83,25 @@ describe('Avro', () => {
     [{ type: 'int', logicalType: 'date' }, '1970-01-03', '04', '1970-01-03'],
     [['null', 'long', 'string'], '1', '040231', '1'],
     [['null', 'long', 'string'], 1, '0202', 1],
+    [logical('time-millis', 'int'), '00:00:01', 'd00f', '00:00:01.000'],
+    [logical('time-micros', 'long'), '00:00:00.000001', '02', '00:00:00.000001'],
+    [logical('timestamp-nanos', 'long'), -1, '01', '1969-12-31T23:59:59.999999999Z'],
+    [logical('timestamp-millis', 'long'), '1970-01-01T01:00:00+01:00', '00', '1970-01-01T00:00:00.000Z'],
+    [logical('timestamp-millis', 'long'), 2n ** 62n, '80808080808080808001', 2n ** 62n],
+    [logical('local-timestamp-millis', 'long'), '1970-01-01T00:00:01', 'd00f', '1970-01-01T00:00:01.000'],
+    [logical('date', 'long'), 2, '04', 2],
+    [logical('uuid', 'fixed', 16), UUID, UUID.replaceAll('-', ''), UUID],
+    [logical('uuid', 'fixed', 16), 'Ej5FZ+ibEtOkVkJmFBdAAA==', UUID.replaceAll('-', ''), UUID],
+    [logical('duration', 'fixed', 12), 'P1Y2DT1M', '0c0000000200000060ea0000', 'P12M2DT60.000S'],
+    [logical('big-decimal', 'bytes'), '19.90', '080407c604', '19.90'],
+    [logical('big-decimal', 'bytes'), '\u0002\u000c\u0005', '06020c05', '12e3'],
+    [decimal, '\u0007\u00c6', '0407c6', '19.90'],
+    [['long', 'double'], 20, '0028', 20],
+    [['long', 'double'], 0.5, '02000000000000e03f', 0.5],
+    [['long', 'double'], { double: 1e17 }, '0200a0d88557347643', { double: 1e17 }],
+    [['string', 'bytes'], 'no Base64', '00126e6f20426173653634', 'no Base64'],
+    [['string', 'bytes'], { bytes: '/w==' }, '0202ff', { bytes: '/w==' }],
+    [['string', color], { Color: 'RED' }, '0200', { 'x.Color': 'RED' }],
     [['null', 'R'], { f: null }, '0200', { f: null }],
     [[record('A', { n: 'int' }), record('B', { n: 'int' })], { B: { n: 1 } }, '0202', { B: { n: 1 } }],
     [{ type: 'array', items: 'R' }, [{ f: [] }], '020000', [{ f: [] }]],
@@ -94,6 +120,19 @@ describe('Avro', () => {
     [decimal, { f: 0.001 }, 'f: 0.001 is not a decimal of scale 2'],
     [decimal, { f: '1e999999999' }, 'at most 10000 digits'],
     ['bytes', { f: 'not base64!' }, 'is not bytes or base64'],
+    [decimal, { f: '12,50' }, 'is not a number'],
+    [decimal, { f: 'd' }, `if it is Avro's JSON form of 1.00, write "1.00"`],
+    ['string', { f: 'thanks \ud83d' }, 'half of a surrogate pair'],
+    [{ type: 'map', values: 'int' }, { f: { '\ud83d': 1 } }, 'half of a surrogate pair'],
+    [logical('uuid', 'string'), { f: 'not-a-uuid' }, 'is not a uuid'],
+    [logical('uuid', 'fixed', 16), { f: 'not-a-uuid-at-16' }, 'is not a uuid'],
+    [logical('date', 'int'), { f: '2026-02-30' }, 'is not a time'],
+    [logical('time-millis', 'int'), { f: '12:00:00.0001' }, 'without rounding'],
+    [logical('timestamp-millis', 'long'), { f: '2026-02-01T12:00:00' }, 'no time zone'],
+    [logical('local-timestamp-millis', 'long'), { f: '2026-02-01T12:00:00Z' }, 'without a zone'],
+    [['string', 'bytes'], { f: 'abcd' }, 'write {"string":"abcd"} or {"bytes":"abcd"}'],
+    [[record('A', { n: 'int' }), record('B', { n: 'int' })], { f: { n: 1 } }, 'write {"A":{"n":1}} or {"B":{"n":1}}'],
+    [['long', { type: 'map', values: 'long' }], { f: { long: 1 } }, 'write 1 or {"map":{"long":1}}'],
     ['int', { f: 1, g: 2 }, 'R has no field g'],
     ['int', {}, 'the field f is missing'],
   ])('%j refuses %j', async (type, given, message) => {
@@ -112,6 +151,25 @@ describe('Avro', () => {
     const encode = await encoderOf('AVRO', record('Outer', { m: 'x.Middle' }), { 'x.Middle': middle, ...first });
     const read: unknown = avsc.Type.forSchema(inner as avsc.Schema).fromBuffer(encode({ m: { i: {} } }).subarray(5));
     expect(read).toEqual({ b: Buffer.from([255]), s: null });
+  });
+
+  test('a number that is written with a fraction selects the double of a union', async () => {
+    const encode = await encoderOf('AVRO', record('R', { f: ['long', 'double'] }));
+    expect(await valueOf(encode({ f: 20 }, Buffer.from('{"f": 20.0}')))).toEqual({ f: { double: 20 } });
+  });
+
+  test('a default belongs to the first branch that it fits', async () => {
+    const fields = [{ name: 'f', type: ['double', 'long'], default: 0 }];
+    expect(await valueOf((await encoderOf('AVRO', { type: 'record', name: 'R', fields }))({}))).toEqual({
+      f: { double: 0 },
+    });
+  });
+
+  test('a string that is not UTF-8 is shown, and is not written back with other bytes', async () => {
+    const encode = await encoderOf('AVRO', 'string');
+    const value = await valueOf(Buffer.concat([encode('').subarray(0, 5), Buffer.of(4, 0x61, 0xe9)]));
+    expect(value).toBe('a\udcff');
+    expect(() => encode(value)).toThrow('not UTF-8');
   });
 
   test('the schema "bytes" has no length', async () => {
@@ -166,6 +224,32 @@ describe('Protobuf', () => {
   test('a record without indexes, as kafkajs writes it, has the first message', async () => {
     const prefix = (await serde.encoder({ subject }))({}).subarray(0, 5);
     expect(await valueOf(Buffer.concat([prefix, Buffer.of(8, 7)]))).toMatchObject({ order_id: 7 });
+  });
+
+  test('a decimal keeps a precision that is not its number of digits', async () => {
+    const bytes = (await serde.encoder({ subject }))({ price: { value: 'B8Y=', precision: 9, scale: 2 } });
+    const value = await valueOf(bytes);
+    expect(value).toMatchObject({ price: { decimal: '19.90', precision: 9 } });
+    expect((await serde.encoder({ subject }))(value)).toEqual(bytes);
+  });
+
+  test('an Any has the payloads that the schema knows as JSON, and others as bytes', async () => {
+    const schema =
+      'syntax = "proto3"; import "google/protobuf/any.proto"; message M { repeated google.protobuf.Any all = 1; int64 n = 2; }';
+    const encode = await encoderOf('PROTOBUF', schema);
+    const foreign = { '@type': 'a/billing.Invoice', '@base64': 'CgFh' };
+    const all = [
+      foreign,
+      { '@type': 'a/google.protobuf.Duration', value: '1s' },
+      { '@type': 'a/M', all: [foreign], n: '1234567890123456789' },
+    ];
+    expect(await valueOf(encode({ all }))).toEqual({ all, n: 0 });
+    expect(() => encode({ all: [{ '@type': 'a/billing.Invoice', n: 1 }] })).toThrow(
+      'does not import a/billing.Invoice',
+    );
+    expect(() => encode({ all: [{ '@type': 'a/google.protobuf.Value', value: 2n ** 60n + 1n }] })).toThrow(
+      'exact as a double',
+    );
   });
 
   test('a nested message has its indexes', async () => {

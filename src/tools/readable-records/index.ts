@@ -8,7 +8,17 @@ export { MAX_FURTHER_READS } from './further-reads.ts';
 export { checkText, isText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
 export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';
-export { chunksOf, cleanText, ENCODINGS, LF, LineCursor, Parts, readBlocks, readLines, type Encoding } from './lines.ts';
+export {
+  chunksOf,
+  cleanText,
+  ENCODINGS,
+  LF,
+  LineCursor,
+  Parts,
+  readBlocks,
+  readLines,
+  type Encoding,
+} from './lines.ts';
 export { needsSchema } from './needs-schema.ts';
 export { formOf, itemsOfFile, strayFieldsOf, type FileItem } from './record-file.ts';
 export { jsonOf } from './record-json.ts';

@@ -68,7 +68,7 @@ export async function* readLines(
 ): AsyncGenerator<Buffer[], void> {
   for await (const block of readBlocks(input, encoding, maxMib)) {
     const [cursor, lines] = [new LineCursor(block, encoding), [] as Buffer[]];
-    for (let line; (line = cursor.next()) !== undefined; ) if (lines.push(line) === MAX_LINES) yield lines.splice(0);
+    for (let line; (line = cursor.next()) !== undefined;) if (lines.push(line) === MAX_LINES) yield lines.splice(0);
     if (lines.length > 0) yield lines;
   }
 }

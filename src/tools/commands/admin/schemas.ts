@@ -154,15 +154,17 @@ async function schemaIn(
       // A lookup needs no right to register. It also tries other contexts, in which the references can be missing (422).
       const lookUp = (): Promise<Version> => registry.request('POST', pathOf(own), requestOf(file));
       let found = await lookUp().catch((error: unknown) => {
-        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || ![404, 422].includes(error.status)) throw error;
+        if (!isError<RegistryRequestError>(error, 'RegistryRequestError') || ![404, 422].includes(error.status))
+          throw error;
       });
       if (found?.subject !== own) {
-        if (!registers) throw new Error('it is not registered in this form, so the registry cannot check a schema with it');
+        if (!registers)
+          throw new Error('it is not registered in this form, so the registry cannot check a schema with it');
         const { id } = await registry.request<Version>('POST', `${pathOf(own)}/versions`, requestOf(file));
         session.output.note(`Registered the import ${own} with id ${id}.`);
         found = await lookUp();
       }
-    references.set(file.name, { name: file.name, subject: own, version: found.version });
+      references.set(file.name, { name: file.name, subject: own, version: found.version });
     } catch (cause) {
       throw new Error(`the import ${own}: ${messageOf(cause)}`, { cause });
     }

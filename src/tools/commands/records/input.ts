@@ -44,7 +44,7 @@ export class Input {
   *#linesOf(block: Buffer, encoding: Encoding | undefined): Generator<Item> {
     const [cursor, isChecked] = [new LineCursor(block, encoding, this.line), isText(block)];
     this.further = isChecked ? cursor : undefined;
-    for (let bytes; (bytes = cursor.next()) !== undefined; )
+    for (let bytes; (bytes = cursor.next()) !== undefined;)
       if (encoding !== 'binary' && isBlank(bytes)) this.blankLines++;
       else yield { bytes, line: cursor.tag - 1, isText: isChecked };
     this.line = cursor.tag;

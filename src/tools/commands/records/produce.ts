@@ -172,7 +172,8 @@ async function writeRecords(
         const checking = checks.check(record);
         if (checking !== undefined) await checking;
         if (!producer.write(record, line)) await producer.drained();
-        else if (isPlain && toJudge <= 0 && input.further !== undefined && checks.isFree) producer.writeValues(record, input.further);
+        else if (isPlain && toJudge <= 0 && input.further !== undefined && checks.isFree)
+          producer.writeValues(record, input.further);
       }
       line = undefined;
       if (isTyped) await producer.flush();

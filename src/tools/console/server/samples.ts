@@ -57,7 +57,13 @@ export function avroSample(schema: unknown, referenced: readonly unknown[], nowM
     const resolved = (each: unknown): Json =>
       typeof each === 'string' ? (named.get(shortName(each)) ?? { type: each }) : objectOf(each);
     const isUsable = (each: unknown): boolean => each !== 'null' && !parents.includes(resolved(each));
-    if (Array.isArray(type)) return sampleOf(type.find(isUsable) ?? 'null', parents);
+    if (Array.isArray(type)) {
+      const branch: unknown = type.find(isUsable) ?? 'null';
+      const { type: kind, name = kind } = resolved(branch);
+      // A plain value may fit several branches, and one with a name may fit a map.
+      const isPlain = type.some((each) => resolved(each)['type'] === 'map');
+      return isPlain ? sampleOf(branch, parents) : { [shortName(name)]: sampleOf(branch, parents) };
+    }
     const part = resolved(type);
     const kind = part['type'];
     if (Object.hasOwn(logical, String(part['logicalType']))) return logical[String(part['logicalType'])];
