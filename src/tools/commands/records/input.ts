@@ -17,6 +17,9 @@ import type { Session } from '../session/session.ts';
 /** How the input is divided into records. */
 export type Framing = 'lines' | 'json' | 'whole';
 
+/** With Node's 64 KiB, plain lines take an eighth more time. */
+const FILE_READ_BYTES = 256 * 1024;
+
 /** A file, or stdin for `-`. */
 export class Input {
   /** The line at which reading continues. */
@@ -29,7 +32,10 @@ export class Input {
 
   /** @param stop makes `items` throw an AbortError */
   constructor({ terminal }: Session, path: string, stop: AbortSignal) {
-    this.#stream = addAbortSignal(stop, path === '-' ? terminal.stdin : streamOfFile(resolve(terminal.cwd(), path)));
+    const stream = path === '-' ? terminal.stdin : streamOfFile(resolve(terminal.cwd(), path));
+    this.#stream = addAbortSignal(stop, stream);
+    // A file has nothing in its buffer yet, so this only raises the size of its reads.
+    if ('autoClose' in stream) stream.read(FILE_READ_BYTES);
   }
 
   items(framing: Framing, encoding: Encoding | undefined): AsyncIterable<Iterable<Item>> {
