@@ -25,7 +25,7 @@ export interface Decoded {
   /** 0 for the schema of a file. */
   readonly schemaId: number;
   readonly type: SchemaType;
-  /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
+  /** A value for `exactJson`: integers beyond 2^53 are bigints, decimals and times are text, and bytes are base64. */
   readonly value: unknown;
   /** With a JSON Schema, the text of the value as it is stored. */
   readonly json?: Buffer | undefined;

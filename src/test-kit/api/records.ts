@@ -21,7 +21,7 @@ export interface ReceivedRecord {
   readonly headerList: readonly ReceivedHeader[];
   readonly keyBytes: Uint8Array | null;
   readonly valueBytes: Uint8Array | null;
-  /** The value, if it has a schema in the registry. Integers beyond 2^53 are bigints, decimals are text, and bytes are base64. */
+  /** The value, if it has a schema in the registry. Integers beyond 2^53 are bigints, decimals and times are text, and bytes are base64. */
   readonly decodedValue?: unknown;
   readonly decodedKey?: unknown;
   readonly schemaId?: number;

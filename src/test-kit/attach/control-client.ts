@@ -1,6 +1,6 @@
 import { plainHttpSender } from '../../adapters/http/index.ts';
 import { isError, messageOf, milliseconds, silentLogger } from '../../base/index.ts';
-import { exactJson, isPlainObject, parseExactJson } from '../../services/serde/index.ts';
+import { isPlainObject, parseExactJson, signedJson } from '../../services/serde/index.ts';
 import { waitTime } from '../access/wait-time.ts';
 import type { AttachOptions } from '../api/index.ts';
 import { errorOf } from '../control/failures.ts';
@@ -43,7 +43,7 @@ export class ControlClient {
   async call<T = unknown>(operation: string, parameters: object = {}, wait: Durations = parameters): Promise<T> {
     const waitMs = milliseconds(wait.timeout ?? 0) + milliseconds(wait.during ?? 0);
     const method = operation === '' ? 'GET' : 'POST';
-    const body = Buffer.from(operation === '' ? '' : exactJson(parameters));
+    const body = Buffer.from(operation === '' ? '' : signedJson(parameters));
     const request = { method, headers: this.#headers, body, timeoutMs: Math.min(RESPONSE_MS + waitMs, MAX_TIMER_MS) };
     let status: number;
     let response: unknown;

@@ -35,10 +35,10 @@ function normalizedFields(type: Type, part: Fields): Fields {
 }
 
 function normalizedSingle(field: Field, part: unknown): unknown {
-  const { resolvedType, hasPresence, typeDefault } = field;
+  const { resolvedType, hasPresence } = field;
   if (resolvedType instanceof protobuf.Type) return normalizedMessage(resolvedType, part);
   const read = singleReaderOf(field);
-  if (part === null) return hasPresence ? null : read(typeDefault, 'plain');
+  if (part === null) return hasPresence ? null : read(field.typeDefault, 'plain');
   // A date matches any ISO text for its instant.
   return field.type === 'string' ? part : (attempt(() => read(singleWriterOf(field)(part), 'plain')) ?? part);
 }

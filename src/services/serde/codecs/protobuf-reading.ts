@@ -1,5 +1,5 @@
 /** Converts Protobuf's bytes to users' values, from which `toMessage` restores every field. */
-import protobuf, { type Field, type MapField, type Reader, type Type } from 'protobufjs';
+import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { annotated, UNKNOWN_FIELDS } from '../annotated.ts';
 import { decimalBytes, decimalText, floatValue, markedText, narrowed } from '../scalars.ts';
@@ -44,7 +44,7 @@ const unknownOf = (message: Fields): Uint8Array[] | undefined => message['$unkno
 const bytesOf = (type: Type, message: object): Buffer => bufferOf(type.encode(message).finish());
 
 export const fromBytes = (type: Type, bytes: Uint8Array, form: Form = 'plain'): unknown =>
-  readerOf(type)(type.decode(new TextReader(bufferOf(bytes)) as Reader), form);
+  readerOf(type)(type.decode(new TextReader(bufferOf(bytes))), form);
 
 /** A function for each type, so that no value waits for a look at the schema. */
 const readerOf = cached((type: Type): Read => {
@@ -116,9 +116,10 @@ function fieldsReader(type: Type): Read {
       hasNull(each),
     ]);
     const [message, result] = [value as Fields, {}];
-    for (const [{ name }, jsonName, read, isTracked, isNullable] of fields) {
+    for (const [field, jsonName, read, isTracked, isNullable] of fields) {
+      const { name } = field;
       const isShown = isTracked || form === 'payload' ? Object.hasOwn(message, name) : true;
-      const json = isShown ? read(message[name], form) : form === 'plain' && !isNullable ? null : undefined;
+      const json = isShown ? read(message[name], form) : isNullable ? undefined : unsetOf(field, form);
       if (json !== undefined) setField(result, form === 'plain' ? name : jsonName, json);
     }
     const unknown = unknownOf(message);
@@ -126,6 +127,9 @@ function fieldsReader(type: Type): Read {
     return result;
   };
 }
+
+const unsetOf = (field: Field, form: Form): null | undefined =>
+  form === 'plain' || (form === 'standard' && !field.hasPresence) ? null : undefined;
 
 /** The function returns undefined for an empty list or map in a payload. */
 function fieldReader(field: Field): Read {
