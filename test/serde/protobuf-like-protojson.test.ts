@@ -53,7 +53,7 @@ test.each(SCALARS)('a field of type %s has the same bytes as with the ProtoJSON 
       const own = bytesBy(toMessage);
       // protobufjs drops -0.0, takes numbers that are not exact, and refuses NaN as a number.
       if (
-        [given, ...Object.values<unknown>(given ?? {})].some(
+        [given, ...Object.values((given ?? {}) as Record<string, unknown>)].some(
           (each) => typeof each === 'number' && (Object.is(each, -0) || !(Math.abs(each) < 2 ** 53)),
         )
       )

@@ -158,6 +158,13 @@ describe('Avro', () => {
     expect(await valueOf(encode({ f: 20 }, Buffer.from('{"f": 20.0}')))).toEqual({ f: { double: 20 } });
   });
 
+  test('a double with an exponent is read back from the form in which it is printed', async () => {
+    const encode = await encoderOf('AVRO', [record('A', { n: ['long', 'double'] }), { type: 'map', values: decimal }]);
+    const bytes = encode({ A: { n: 1e21 } });
+    const json = exactJson(await valueOf(bytes));
+    expect(encode(parseExactJson(json), Buffer.from(json))).toEqual(bytes);
+  });
+
   test('a default belongs to the first branch that it fits', async () => {
     const fields = [{ name: 'f', type: ['double', 'long'], default: 0 }];
     expect(await valueOf((await encoderOf('AVRO', { type: 'record', name: 'R', fields }))({}))).toEqual({

@@ -31,7 +31,11 @@ export function parseExactJson(text: string): unknown {
 /** Like `parseExactJson`, but `20.0` and `2e1` do not become integers. */
 export const parseJsonWithFractions = (text: string): unknown =>
   parse(text, null, {
-    parseNumber: (digits) => (isInteger(digits) ? parseNumber(digits) : new LosslessNumber(digits)),
+    parseNumber(digits) {
+      const number = parseNumber(digits);
+      const isWhole = Number.isSafeInteger(number) && !isNegativeZero(number);
+      return isWhole && !isInteger(digits) ? new LosslessNumber(digits) : number;
+    },
     onDuplicateKey: ({ newValue }) => newValue,
   });
 

@@ -5,7 +5,7 @@
 import { types } from 'node:util';
 import type { Type, types as avscTypes } from 'avsc';
 import { annotated } from '../annotated.ts';
-import { exactJson, numberText, parseExactJson } from '../exact-json.ts';
+import { exactJson, numberText, parseExactJson, signedJson } from '../exact-json.ts';
 import { misfit } from '../scalars.ts';
 import { binaryTypeOf, timeTypeOf } from './avro-logical.ts';
 import { isTimeText, type Convert, type Form } from './avro-scalars.ts';
@@ -128,7 +128,7 @@ export class Union {
     if (named === undefined && this.#optional !== undefined) return false;
     // The other branches get the value as it is read from its JSON, where the double 1e17 is an exact integer.
     const fitOf = (branch: Branch, inner = value): Fit | undefined =>
-      attempt(() => ({ branch, converted: branch.write(parseExactJson(exactJson(inner)), 'plain') }));
+      attempt(() => ({ branch, converted: branch.write(parseExactJson(signedJson(inner)), 'plain') }));
     if (named !== undefined && fitOf(named.branch, named.inner ?? null) !== undefined) return true;
     const fits = this.#plainFits(value, (branch) => (branch === own ? { branch, converted: value } : fitOf(branch)));
     return fits.length > 1 || fits[0]?.branch !== own;
