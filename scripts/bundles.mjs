@@ -97,6 +97,7 @@ const apartForCommand = {
   fill: { entry: 'src/tools/contents/loading/fill.ts', imported: /\/fill\.ts$/ },
   contents: { entry: 'src/tools/contents/loading/initial-contents.ts', imported: /\/initial-contents\.ts$/ },
   apply: { entry: 'src/tools/contents/apply/apply-files.ts', imported: /\/apply-files\.ts$/ },
+  export: { entry: 'src/tools/contents/export/export-cluster.ts', imported: /\/export-cluster\.ts$/ },
   'usage-hints': { entry: 'src/cli/usage-hints.ts', imported: /\/usage-hints\.ts$/ },
   hunt: { entry: 'src/hunt/index.ts', imported: /\/hunt\/index\.ts$/ },
   commands: { entry: 'src/tools/commands/index.ts', imported: /\/commands\/index\.ts$/ },

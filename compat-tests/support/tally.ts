@@ -1,3 +1,5 @@
+import './state-folder.ts';
+
 /** Prints and counts the results of a suite's checks. */
 export class Tally {
   private readonly suite: string;

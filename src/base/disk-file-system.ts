@@ -43,7 +43,7 @@ import { Removals } from './removals.ts';
 import { Slots } from './slots.ts';
 import { Writeback } from './writeback.ts';
 
-function attempt<T>(operation: string, path: string, action: () => T): T {
+export function attempt<T>(operation: string, path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {

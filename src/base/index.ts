@@ -93,3 +93,6 @@ export { isSubnet, parseSubnet } from './subnet.ts';
 export { TurnLimit } from './turn-limit.ts';
 export { printable } from './printable.ts';
 export { isBun } from './runtime.ts';
+export { startInBackground, type ReadySignal } from './background.ts';
+export { appendTo, keepBounded, olderPartOf } from './log-file.ts';
+export { DETACHED_VARIABLE, Project, realPath, type ProjectRecord, type ProjectService } from './project.ts';

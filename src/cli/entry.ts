@@ -5,6 +5,7 @@ import { setFlagsFromString as setV8Flag } from 'node:v8';
 import { isBun, onHeavyReading, systemClock } from '../base/index.ts';
 import { isClientCommand, startClientCommand } from './client-call.ts';
 import { runCached } from './code-cache.ts';
+import { detach, isDetaching } from './detach-call.ts';
 import { startScript } from './script-call.ts';
 import { unknownVariables } from './unknown-variables.ts';
 
@@ -35,7 +36,8 @@ const flags = [
 ];
 
 const hasFlag = (flag: string): boolean => process.argv.some((word) => word.split('=')[0] === flag);
-const startsBroker = (): boolean => process.argv[2] === 'start' || process.argv[2] === 'run';
+const detaches = isDetaching();
+const startsBroker = (): boolean => !detaches && (process.argv[2] === 'start' || process.argv[2] === 'run');
 const needsTestBroker = (): boolean =>
   process.argv[2] === 'run' || (process.argv[2] === 'start' && ['--control', '--on-request'].some(hasFlag));
 
@@ -51,7 +53,7 @@ if (isClientCommand()) loadOfNode('fs/promises', 'http');
  * threads, which wait for a processor on a busy machine (docs/design/performance.md). Set before the code cache is
  * read, because the cache is valid only for the same flags.
  */
-setFlagsFromString('--no-parallel-scavenge');
+if (!detaches) setFlagsFromString('--no-parallel-scavenge');
 
 // Syncs and removals can occupy Node's four threads, and writes then wait for them. Node reads this at the pool's first use.
 if (process.argv[2] === 'start') process.env['UV_THREADPOOL_SIZE'] ??= '12';
@@ -88,7 +90,8 @@ if (process.pid === 1)
 if (process.argv[2] !== 'start')
   for (const warning of unknownVariables(process.env)) console.error(`ottla: ${warning}`);
 
-if (startScript()) keepYoungGenerationSmall();
+if (detaches) void detach();
+else if (startScript()) keepYoungGenerationSmall();
 else if (isClientCommand()) startClientCommand(__dirname);
 else
   runCached(__dirname, createRequire(import.meta.url), {

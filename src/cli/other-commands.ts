@@ -5,8 +5,12 @@ import { composeOverrideCommand } from './compose-override-command.ts';
 import { consoleCommand } from './console-command.ts';
 import { controllerCommand } from './controller/controller-command.ts';
 import { explainCommand } from './explain-command.ts';
+import { exportCommand } from './export-command.ts';
 import { huntCommand } from './hunt-command.ts';
 import { logCommand } from './log-command.ts';
+import { logsCommand } from './project/logs-command.ts';
+import { statusCommand } from './project/status-command.ts';
+import { stopCommand } from './project/stop-command.ts';
 import { proxyCommand } from './proxy-command.ts';
 import { restoreCommand } from './restore/restore-command.ts';
 import { traceCommand } from './trace-command.ts';
@@ -18,10 +22,12 @@ export async function addOtherCommands(program: Command): Promise<void> {
     for (const command of all) program.addCommand(command.helpGroup(heading));
   };
   // The help lists everyday commands first.
+  for (const command of [statusCommand(), logsCommand(), stopCommand()]) program.addCommand(command);
   program.addCommand(huntCommand());
   program.addCommand(composeOverrideCommand());
   commands.addClientCommands(program, process);
-  add('For any Kafka cluster:', applyCommand(commands, process), consoleCommand(commands), proxyCommand(commands));
+  add('For any Kafka cluster:', applyCommand(commands, process), exportCommand(commands, process));
+  add('For any Kafka cluster:', consoleCommand(commands), proxyCommand(commands));
   add('For any Kafka cluster:', cloneCommand(commands, process));
   add('For a test that fails:', explainCommand(), traceCommand());
   add('For recovery:', logCommand(), controllerCommand(), restoreCommand());

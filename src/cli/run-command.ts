@@ -30,7 +30,9 @@ export function runCommand(): Command {
     .usage('[options] -- <command...>')
     .argument('<command...>', 'the program and its arguments (docs/testing/run.md)');
   // Standard input belongs to the command.
-  const options = startCommand().options.filter(({ hidden, long }) => !hidden && long !== '--stop-with-stdin');
+  const options = startCommand().options.filter(
+    ({ hidden, long }) => !hidden && long !== '--stop-with-stdin' && long !== '--detach',
+  );
   for (const option of options) command.addOption(adapted(option));
   command
     .option('--no-client-variables', 'set no variables with the addresses of the broker for the command')
@@ -41,6 +43,12 @@ export function runCommand(): Command {
     .option('--all-findings', 'print each finding, instead of one example of each kind')
     .addOption(allowOption('--allow-findings'))
     .option('--findings-junit <file>', 'write the findings as JUnit XML')
+    .option('--findings-baseline <file>', 'accept the findings of this file, and exit with 3 if there are others')
+    .option('--update-baseline', 'with --findings-baseline: add the findings of this run to the file, or create it')
+    .option(
+      '--evidence <folder>',
+      'write the log, the last requests, the findings and the groups there (docs/testing/ci.md)',
+    )
     .addOption(new Option('--finding-kinds-file <file>', 'for the runs of --repeat').hideHelp())
     .addOption(repeatOption());
   return command.action(async (words: string[]) => {
@@ -50,7 +58,10 @@ export function runCommand(): Command {
     const launched = launchOptions(command);
     await checkKinds(command, launched.allowFindings);
     const { repeat = 1 } = command.opts<{ repeat?: number }>();
-    if (repeat > 1 && launched.findingsJunit !== undefined && launched.failOnFindings !== true)
+    if (launched.updateBaseline === true && launched.findingsBaseline === undefined)
+      command.error('error: --update-baseline needs --findings-baseline FILE');
+    const fails = launched.failOnFindings === true || launched.findingsBaseline !== undefined;
+    if (repeat > 1 && launched.findingsJunit !== undefined && !fails)
       command.error(
         'error: with --repeat, --findings-junit needs --fail-on-findings: a later run would overwrite the findings',
       );

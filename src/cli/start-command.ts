@@ -50,6 +50,12 @@ export function startCommand(): Command {
   );
   return new Command('start')
     .description('run a broker')
+    .addOption(
+      new Option(
+        '--detach',
+        'run in the background, and return when clients can connect; also -d without a folder',
+      ).conflicts('stopWithStdin'),
+    )
     .option('-p, --port <port>', `port to listen on, 0 for any free one (default ${DEFAULT_PORT})`, parsePort)
     .option('--host <address>', 'address to listen on and to advertise; 0.0.0.0 listens on all (default localhost)')
     .addOption(
@@ -165,7 +171,7 @@ export function startCommand(): Command {
     .addOption(
       new Option(
         '--log-format <format>',
-        'format of log messages (default text in a terminal, json elsewhere)',
+        'format of log messages (default text in a terminal and with --detach, json elsewhere)',
       ).choices(LOG_FORMATS),
     )
     .option('--no-audit-log', 'do not log changes and failed sign-ins; by default, every log level logs them')
@@ -218,8 +224,14 @@ export function launchOptions(command: Command): LaunchOptions {
     command.error('error: --broker-port needs --control, and must be given once for each of --brokers');
   // The packages turn the registry off unless a test asks for it, which schemas in its contents do too.
   const isRegistryForSchemas = options.startedBy !== undefined && !options.schemaRegistry;
+  const given = command.options.filter(
+    (option) =>
+      option.long !== '--detach' && /^(cli|env)$/.test(command.getOptionValueSource(option.attributeName()) ?? ''),
+  );
   return {
+    ...(options.detach === true && { logFormat: 'text' }),
     ...options,
+    givenFlags: new Map(given.map((option) => [option.long ?? '', command.getOptionValue(option.attributeName())])),
     isRegistryForSchemas,
     isTest: (control ?? options.compose) !== undefined,
     ...(control && { control }),

@@ -8,6 +8,9 @@ import { prepareStart, readStartPlan, type StartPlan } from './start-plan.ts';
 import { openLog } from './process/open-log.ts';
 import { exitWith, isUserError } from './process/print-error.ts';
 import { Stopping } from './process/stopping.ts';
+import { filesOfContents } from './project/inputs.ts';
+import { withOccupant } from './project/occupant.ts';
+import { joinProject, registerDetached, registerForeground } from './project/registration.ts';
 import { runComposed } from './runners/composed.ts';
 import { runControlled } from './runners/controlled.ts';
 import { runInChildren } from './runners/in-children.ts';
@@ -37,15 +40,19 @@ export async function launch(
   if (options.stopWithStdin === true) stopping.followInput(process.stdin);
   if (supervisor === undefined) for (const warning of warnings) logger.warn(warning);
   try {
+    if (supervisor !== undefined) await joinProject(supervisor.nodeId);
+    const registration = options.detach === true ? await registerDetached(options, stopping, testKit) : undefined;
     const container = options.image === undefined ? undefined : openImage(options, process.env, logger);
     if (options.writeProperties !== undefined) return container?.writeProperties(options.writeProperties);
     const contents = await testKit.readContents(options);
+    const files = filesOfContents(contents);
     const input = { logger, variables: process.env, contents, container };
     const { compose } = options;
     const plan = await (compose === undefined
       ? readStartPlan(options, input)
       : readComposePlan(compose, options, input));
     if (options.check === true) return;
+    registration?.planned(plan);
     prepareStart(plan, logger);
     const environment = {
       fs: plan.fs,
@@ -58,13 +65,22 @@ export async function launch(
       ...forBroker,
     };
     const host = { environment, logger, stopping, testKit, startedMs: 0 };
-    await finishStart(plan, await run(plan, host), host, supervisor, (running, message) => {
-      if (onReady === undefined) process.stdout.write(message);
-      else onReady(plan, running, stopping, message);
-    });
+    const running = await run(plan, host);
+    let readyMessage: string | undefined;
+    const print = (message: string): void => {
+      readyMessage = message;
+      if (registration === undefined) process.stdout.write(message);
+    };
+    const announce = (brokers: RunningBrokers, message: string): void =>
+      onReady === undefined ? print(message) : onReady(plan, brokers, stopping, message);
+    const webConsole = await finishStart(plan, running, host, supervisor, announce, print);
+    if (readyMessage === undefined || stopping.isRequested) return;
+    const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, files };
+    if (registration === undefined) await registerForeground(options, started, stopping);
+    else registration.ready(options, started);
   } catch (error) {
     if (!isUserError(error)) throw error;
-    exitWith(error);
+    exitWith(await withOccupant(error, options.compose !== undefined));
   }
 }
 

@@ -56,6 +56,8 @@ export interface RunningBrokers extends Pick<Stoppable, 'close'> {
   readonly consoleTarget: () => ConsoleTarget;
   readonly security: (endpoint: HttpEndpoint) => HttpSecurity | undefined | Promise<HttpSecurity | undefined>;
   readonly contentsTarget: () => ContentsTarget | Promise<ContentsTarget>;
+  /** Only for brokers of the test kit: the last requests and the groups, by the names of their files. */
+  readonly evidence?: () => Promise<Readonly<Record<string, string>>>;
   /** Only for brokers of the test kit. One report covers the further clusters too. */
   readonly watchFindings?: (flags: FindingFlags, further?: readonly RunningBrokers[]) => ReportFindings;
 }

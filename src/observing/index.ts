@@ -22,6 +22,7 @@ export { libraryOf, type Client, type Link, type SeenRequest } from './traffic/c
 export { Exchange, type TopicNames } from './traffic/exchange.ts';
 export { GroupHistory } from './traffic/group-history.ts';
 export { firstBatchIn, partitionsProduced } from './traffic/produced.ts';
+export { fitsName, resembles, stableName } from './traffic/varying-names.ts';
 export { nameDoubt, type NameDoubt } from './traffic/wrong-topic.ts';
 export { isApplicationTopic } from './traffic/application-topics.ts';
 export type { ObservedBrokers } from './traffic/observed-brokers.ts';

@@ -36,7 +36,7 @@ export { readFaults } from './faults/faults-file.ts';
 /** @internal For the hunt. */
 export { withErrors } from './faults/partitions.ts';
 /** @internal For the hunt. */
-export { fitsName, resembles, stableName } from './faults/varying-names.ts';
+export { fitsName, resembles, stableName } from '../observing/index.ts';
 /** @internal For the hunt. */
 export type { Kit } from './assembly/kit.ts';
 /** @internal For the hunt. */

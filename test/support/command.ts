@@ -68,16 +68,18 @@ export interface RunOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** A program with its arguments that starts the command. */
   readonly through?: readonly string[];
+  /** By default the repository. */
+  readonly cwd?: string;
   /** By default, standard input is empty. */
   readonly stdin?: 'pipe';
 }
 
 /** Runs the command from the sources. */
 export function ottla(args: readonly string[], options: RunOptions = {}): Run {
-  const { as: uid, env, through = [], stdin = 'ignore' } = options;
+  const { as: uid, env, through = [], stdin = 'ignore', cwd = root } = options;
   const [program = '', ...rest] = [...through, process.execPath, COMMAND, ...args];
   const child = spawn(program, rest, {
-    cwd: root,
+    cwd,
     stdio: [stdin, 'pipe', 'pipe'],
     env: { ...process.env, ...env },
     ...(uid === undefined ? {} : { uid, gid: uid }),

@@ -1,6 +1,8 @@
 /** Jest's environment for Node, without two costs that every test file would pay. It also records the time of each file. */
-const { appendFileSync, readFileSync } = require('node:fs');
-const { relative } = require('node:path');
+const { randomUUID } = require('node:crypto');
+const { appendFileSync, readFileSync, rmSync } = require('node:fs');
+const { tmpdir } = require('node:os');
+const { join, relative } = require('node:path');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
 
@@ -40,9 +42,12 @@ function cpuSeconds() {
 
 module.exports = class extends TestEnvironment {
   #start;
+  /** Where `ottla start` leaves its record, so that no test finds the broker of the user or of another file. */
+  #state = join(tmpdir(), `ottla-state-${randomUUID()}`);
 
   constructor(config, context) {
     super(config, context);
+    process.env.XDG_STATE_HOME = this.global.process.env.XDG_STATE_HOME = this.#state;
     if (TIMES !== undefined)
       this.#start = {
         file: relative(config.projectConfig.rootDir, context.testPath),
@@ -60,6 +65,7 @@ module.exports = class extends TestEnvironment {
 
   async teardown() {
     await super.teardown();
+    rmSync(this.#state, { recursive: true, force: true, maxRetries: 3 });
     if (TIMES === undefined) return;
     const { file, ms, cpu } = this.#start;
     appendFileSync(

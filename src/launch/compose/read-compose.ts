@@ -71,6 +71,8 @@ export interface Composition {
   readonly initialize: (targets: readonly InitTarget[]) => Promise<{ topics: ReadonlySet<string>[]; lines: string[] }>;
   /** Those that do not need Kafka. */
   readonly others: OtherServices;
+  /** What a restart would take up: the services that the start uses, and the paths on the host that Kafka's services mount. */
+  readonly sources: { readonly definitions: readonly Service[]; readonly mounted: readonly string[] };
   /** What was left out, for the user. */
   readonly lines: readonly string[];
   readonly warnings: readonly string[];
@@ -194,6 +196,14 @@ export async function readCompose(
       const lines: string[] = [];
       for (const each of commands) lines.push(...(await runInitCommand(each, running)));
       return { topics: running.map(({ topics }) => topics), lines };
+    },
+    sources: {
+      definitions: project.services.filter(({ name }) =>
+        [...ofKafka, ...(options.withServices ? independent : [])].some((each) => each.name === name),
+      ),
+      mounted: ofKafka.flatMap(({ mounts }) =>
+        [...mounts.values()].flatMap((each) => ('path' in each ? each.path : [])),
+      ),
     },
     others: {
       project: project.name,

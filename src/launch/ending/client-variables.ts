@@ -1,16 +1,34 @@
 /** The environment in which `ottla run` starts its command. */
-import { diskFileSystem, isLoopback } from '../../base/index.ts';
+import { resolve } from 'node:path';
+import { diskFileSystem, isLoopback, type ProjectService } from '../../base/index.ts';
+import { formatAddress } from '../../adapters/http/index.ts';
 import { readPropertiesFile, type Properties } from '../../config/index.ts';
+import { DEFAULT_SECURE_FOLDER } from '../plan/secure-folder.ts';
 import type { RunningBrokers } from '../running.ts';
+import type { StartPlan } from '../start-plan.ts';
+import { clientAddresses } from './ready-message.ts';
 
 export interface ClientAddresses {
   readonly bootstrapServers: string;
-  readonly registryUrl: string | undefined;
+  readonly registryUrl?: string | undefined;
   readonly proxyUrl?: string | undefined;
-  readonly controlUrl: string;
-  readonly controlToken: string | undefined;
+  readonly controlUrl?: string | undefined;
+  readonly controlToken?: string | undefined;
   /** The folder with the settings for clients, of `--secure`. */
-  readonly secureFolder: string | undefined;
+  readonly secureFolder?: string | undefined;
+}
+
+export function runAddresses(plan: StartPlan, running: RunningBrokers): ClientAddresses {
+  const { control, secure } = plan.options;
+  const { isSecured, ...addresses } = clientAddresses(plan, running);
+  const host = control === undefined || ['', '0.0.0.0', '::'].includes(control.host) ? 'localhost' : control.host;
+  return {
+    ...addresses,
+    controlUrl: control && `http://${formatAddress({ host, port: running.controlPort ?? 0 })}`,
+    proxyUrl: running.proxyUrl,
+    controlToken: control?.token,
+    secureFolder: isSecured ? resolve(typeof secure === 'string' ? secure : DEFAULT_SECURE_FOLDER) : undefined,
+  };
 }
 
 /** Quarkus reads KAFKA_BOOTSTRAP_SERVERS. Spring Boot prefers the name without the last underscore. */
@@ -45,17 +63,23 @@ export function clientVariables(inherited: NodeJS.ProcessEnv, addresses: ClientA
   };
 }
 
+/** The addresses of all clusters of a start. */
+export function listenersOf(running: RunningBrokers): Listeners {
+  const clusters = [running, ...(running.further ?? [])];
+  return {
+    listeners: clusters.flatMap((each) => each.brokers.flatMap(({ addresses }) => addresses)),
+    registries: clusters.flatMap(({ registryPort: port }) => (port === undefined ? [] : { host: 'localhost', port })),
+  };
+}
+
+export type Listeners = Pick<ProjectService, 'listeners' | 'registries'>;
+
 /** Under `--compose`, tests keep their addresses: each one that the user has set stays. */
 export function withOwnVariables(
   ours: NodeJS.ProcessEnv,
   inherited: NodeJS.ProcessEnv,
-  running: RunningBrokers,
+  { listeners: brokers, registries }: Listeners,
 ): { readonly variables: NodeJS.ProcessEnv; readonly warnings: string[] } {
-  const clusters = [running, ...(running.further ?? [])];
-  const brokers = clusters.flatMap((each) => each.brokers.flatMap(({ addresses }) => addresses));
-  const registries = clusters.flatMap(({ registryPort: port }) =>
-    port === undefined ? [] : { host: 'localhost', port },
-  );
   const isOfBrokers = (name: string): boolean =>
     BOOTSTRAP.includes(name) || /^SPRING_KAFKA_\w+_BOOTSTRAP_?SERVERS$/.test(name);
   const own = Object.entries(inherited).filter(

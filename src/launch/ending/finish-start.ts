@@ -29,11 +29,12 @@ export async function finishStart(
   host: Host,
   supervisor: Supervisor | undefined,
   onReady: (running: RunningBrokers, readyMessage: string) => void,
+  onControllerReady = (readyMessage: string): void => void process.stdout.write(readyMessage),
 ): Promise<OpenConsole | undefined> {
   const { settings, container } = plan;
   const { logger, stopping, startedMs } = host;
   if (!('brokers' in running)) {
-    process.stdout.write(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
+    onControllerReady(controllerReadyMessage(plan, running.controllerPort, systemClock.elapsed() - startedMs));
     container?.started(settings, undefined);
     if (container !== undefined && running.hasProblem !== undefined)
       followController(process.env, running.hasProblem, { fs: diskFileSystem, clock: systemClock, logger });

@@ -65,6 +65,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   logLevel: true,
   logFormat: true,
   auditLog: true,
+  givenFlags: true,
   dataDir: false,
   compose: false,
   nodes: false,
@@ -82,6 +83,11 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   allowFindings: false,
   findingsJunit: false,
   findingKindsFile: false,
+  findingsBaseline: false,
+  updateBaseline: false,
+  evidence: false,
+  copyLog: false,
+  detach: false,
 };
 
 const optionsCanShare = (options: LaunchOptions): boolean =>

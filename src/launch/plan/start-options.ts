@@ -60,6 +60,11 @@ export interface FindingFlags {
   /** Gets the kinds that were found, for `--repeat`. */
   readonly findingKindsFile?: string;
   readonly findingsJunit?: string;
+  /** A file with the findings that do not fail the run. */
+  readonly findingsBaseline?: string;
+  readonly updateBaseline?: true;
+  /** The folder for the log, the last requests, the findings and the groups. */
+  readonly evidence?: string;
 }
 
 export interface StartOptions extends ConsoleFlags, FindingFlags {
@@ -109,6 +114,10 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly defaultAs?: string | undefined;
   readonly strict?: true | undefined;
   readonly stopWithStdin?: true;
+  /** Whether the caller waits for the ready signal of this process, and then ends. */
+  readonly detach?: true;
+  /** The values of the flags that the user has set, by their long names. */
+  readonly givenFlags?: ReadonlyMap<string, unknown>;
   /** YAML or JSON files with topics, records, users and groups. */
   readonly contents?: readonly string[];
   readonly topics?: readonly TopicFlag[];

@@ -18,6 +18,8 @@ export interface LogOptions {
   readonly logFormat?: LogFormat;
   /** False with `--no-audit-log`. */
   readonly auditLog?: boolean;
+  /** Gets the log too, as text, with the level info and the audit log even if stderr gets less. */
+  readonly copyLog?: Print;
 }
 
 interface OpenedLog {
@@ -34,13 +36,23 @@ type Print = (text: string) => void;
  * @param print gets the lines instead of stderr
  */
 export function openLog(options: LogOptions, fields: LogFields = {}, print?: Print): OpenedLog {
-  const { logLevel, logFormat, auditLog = true } = options;
+  const { logLevel, logFormat, auditLog = true, copyLog } = options;
   const output = print ? lineLogger(print, logFormat ?? 'json', false, fields) : consoleLogger(logFormat, fields);
-  const level = logLevel.toUpperCase() as LoggerLevel;
-  return {
-    logger: new LogLevels(output, [], level).logger(ROOT_LOGGER),
-    forBroker: { logger: auditLog ? output : withoutAudit(output), logLevel: level },
-  };
+  const shown = auditLog ? output : withoutAudit(output);
+  const logger = copyLog === undefined ? shown : withCopy(shown, logLevel, lineLogger(copyLog, 'text', false, fields));
+  const level = (copyLog === undefined || logLevel === 'debug' ? logLevel : 'info').toUpperCase() as LoggerLevel;
+  return { logger: new LogLevels(logger, [], level).logger(ROOT_LOGGER), forBroker: { logger, logLevel: level } };
+}
+
+function withCopy(shown: Logger, lowestShown: LogLevel, copy: Logger): Logger {
+  const levels = ['debug', 'info', 'warn', 'error'];
+  const log =
+    (level: LogLevel): Logger[LogLevel] =>
+    (message, fields) => {
+      copy[level](message, fields);
+      if (levels.indexOf(level) >= levels.indexOf(lowestShown)) shown[level](message, fields);
+    };
+  return { debug: log('debug'), info: log('info'), warn: log('warn'), error: log('error') };
 }
 
 /**

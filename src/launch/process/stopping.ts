@@ -59,6 +59,11 @@ export class Stopping {
     this.#stop('SIGTERM', 'Stopping: the process that started this cluster has ended');
   }
 
+  /** Stops as SIGTERM does, and leaves a stop that has begun alone. */
+  request(message: string): void {
+    if (!this.isRequested) this.#stop('SIGTERM', message);
+  }
+
   /** Stops the broker when standard input ends, which also happens when the process at the other end is killed. */
   followInput(input: NodeJS.ReadStream): void {
     input.on('close', () => this.#stop('SIGTERM', 'Stopping: standard input has ended')).resume();

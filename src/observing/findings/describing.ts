@@ -2,34 +2,28 @@
 import { counted, groupBy } from '../../base/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
 import { FINDING_KINDS } from './kinds.ts';
+import { mistakesOf, type Mistake } from './mistakes.ts';
 import type { TestFinding } from './report.ts';
 
 /** More would not fit on a screen. */
 const MAX_LISTED = 5;
+const MAX_NAMED = 10;
 
 /** For the message of a failed test. */
 export function describeFindings(findings: readonly Finding[]): string {
   if (findings.length === 0) return 'no findings';
-  return findings.length <= MAX_LISTED
+  return mistakesOf(findings).length <= MAX_LISTED
     ? listFindings(findings)
     : summariseFindings(findings, 'The method findings lists all.');
 }
 
-export function listFindings(findings: readonly TestFinding[]): string {
-  const equal = groupBy(findings, ({ kind, severity, fix, client, message, evidence, test }) =>
-    JSON.stringify([
-      test,
-      kind,
-      severity,
-      fix,
-      client === null && message,
-      evidence.topic,
-      evidence.group,
-      evidence.transactionalId,
-    ]),
-  );
-  const texts = [...equal.values()].map(([first, ...others]) => describeFinding(first as Finding) + alsoOf(others));
-  return [`${counted(findings.length, 'finding')} (docs/testing/findings.md)`, ...texts].join('\n\n');
+const headOf = (mistakes: readonly Mistake[]): string =>
+  `${counted(mistakes.length, 'finding')} (docs/testing/findings.md)`;
+
+/** @param maxNamed the limit of the topics, groups, clients and tests that a finding names */
+export function listFindings(findings: readonly TestFinding[], maxNamed = MAX_NAMED): string {
+  const mistakes = mistakesOf(findings);
+  return [headOf(mistakes), ...mistakes.map((each) => describeFinding(each, maxNamed))].join('\n\n');
 }
 
 /** Among warnings, the loss of records comes before a risk, and what is unknown comes last. */
@@ -54,43 +48,30 @@ function rankOf({ severity, kind }: Finding): number {
  * @param howToSeeAll printed if a finding is left out
  */
 export function summariseFindings(findings: readonly Finding[], howToSeeAll: string): string {
+  const mistakes = mistakesOf(findings);
   const byKind = groupBy(
-    findings.toSorted((one, other) => rankOf(one) - rankOf(other)),
+    mistakes.toSorted((one, other) => rankOf(one) - rankOf(other)),
     ({ kind }) => kind,
   );
   const texts = [...byKind.values()].map((ofKind) => {
-    const example = describeFinding(ofKind[0] as Finding);
+    const example = describeFinding(ofKind[0] as Mistake);
     return ofKind.length === 1 ? example : `${example}\n  ${countsOf(ofKind)}`;
   });
-  const head = `${counted(findings.length, 'finding')} (docs/testing/findings.md)`;
-  return [head, ...texts, ...(texts.length < findings.length ? [howToSeeAll] : [])].join('\n\n');
+  return [headOf(mistakes), ...texts, ...(texts.length < mistakes.length ? [howToSeeAll] : [])].join('\n\n');
 }
 
-function countsOf(ofKind: readonly Finding[]): string {
-  const distinct = (noun: string, valueOf: (finding: TestFinding) => string | undefined): string[] => {
-    const { size } = new Set(ofKind.flatMap((finding) => valueOf(finding) ?? []));
-    return size === 0 ? [] : [counted(size, noun)];
-  };
-  const about = [
-    ...distinct('test', ({ test }) => test),
-    ...distinct('client', ({ client }) => client?.id),
-    ...distinct('topic', ({ evidence }) => evidence.topic),
-    ...distinct('group', ({ evidence }) => evidence.group),
-  ];
+function countsOf(ofKind: readonly Mistake[]): string {
+  const about = (['test', 'client', 'topic', 'group'] as const).flatMap((noun) => {
+    const { size } = new Set(ofKind.flatMap((mistake) => mistake[`${noun}s`]));
+    return size === 0 ? [] : counted(size, noun);
+  });
   return `This is one of ${ofKind.length} findings of this kind${about.length === 0 ? '' : `, for ${about.join(', ')}`}.`;
 }
 
 const nameOf = (client: Finding['client']): string => (client?.id ? JSON.stringify(client.id) : 'without an id');
 
-const MAX_NAMED_CLIENTS = 10;
-
-function alsoOf(others: readonly Finding[]): string {
-  if (others.length === 0) return '';
-  const ids = others.slice(0, MAX_NAMED_CLIENTS).map(({ client }) => printable(nameOf(client)));
-  return `\n  The same for ${counted(others.length, 'other client')}: ${ids.join(', ')}${others.length > ids.length ? ', ...' : ''}`;
-}
-
-export function describeFinding({ kind, severity, message, fix, count, client, evidence, test }: TestFinding): string {
+export function describeFinding(finding: TestFinding & Partial<Mistake>, maxNamed = MAX_NAMED): string {
+  const { kind, severity, message, fix, count, client, evidence, test, tests = [test ?? []].flat() } = finding;
   const library = client?.library ? ` (${client.library})` : '';
   const who = client === null ? '' : `, client ${nameOf(client)}${library}`;
   const requests = evidence.requests.map(
@@ -98,9 +79,14 @@ export function describeFinding({ kind, severity, message, fix, count, client, e
       `Request: ${at} ${api} v${version}, connection ${connection} of broker ${nodeId}`,
   );
   const head = `${severity} ${kind}${who}${count > 1 ? `, ${count} times` : ''}`;
-  return [head, ...(test === undefined ? [] : [`Test: ${test}`]), message, `Fix: ${fix}`, ...requests]
-    .map(printable)
-    .join('\n  ');
+  const ofTests = tests.slice(0, maxNamed).map((name) => `Test: ${name}`);
+  if (tests.length > maxNamed) ofTests.push(`And ${counted(tests.length - maxNamed, 'other test')}`);
+  const names = (['topics', 'groups', 'clients'] as const).flatMap((plural) => {
+    const all = finding[plural] ?? [];
+    const listed = `${all.slice(0, maxNamed).join(', ')}${all.length > maxNamed ? ', ...' : ''}`;
+    return all.length > 1 ? `The same for ${all.length} ${plural}: ${listed}` : [];
+  });
+  return [head, ...ofTests, message, ...names, `Fix: ${fix}`, ...requests].map(printable).join('\n  ');
 }
 
 /** Names and keys come from clients. Terminals obey control characters, and XML refuses them. */

@@ -2,6 +2,7 @@
 import type { Finding, FindingKind } from '../api/index.ts';
 import { describeFinding, printable } from './describing.ts';
 import { FINDING_KINDS, withoutAllowed } from './kinds.ts';
+import { mistakesOf } from './mistakes.ts';
 
 export interface TestCase {
   readonly name: string;
@@ -46,7 +47,16 @@ export function findingsXml(findings: readonly Finding[], allow: readonly Findin
     const [first] = ofKind;
     if (first === undefined) return { name };
     const attributes = { type: first.severity, message: first.message };
-    return { name, result: { tag: 'failure', attributes, text: ofKind.map(describeFinding).join('\n\n') } };
+    return {
+      name,
+      result: {
+        tag: 'failure',
+        attributes,
+        text: mistakesOf(ofKind)
+          .map((each) => describeFinding(each, Infinity))
+          .join('\n\n'),
+      },
+    };
   });
   return junitXml('findings', cases);
 }

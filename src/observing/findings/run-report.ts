@@ -1,12 +1,14 @@
 /** The findings of `ottla run`: those of all tests of its command, also from before a reset, from forks and from the tests' own brokers. */
 import { resolve } from 'node:path';
-import { diskFileSystem, writeReport } from '../../base/index.ts';
+import { counted, diskFileSystem, writeReport } from '../../base/index.ts';
 import type { FindingFlags, ReportFindings, TestBrokerReport } from '../../launch/index.ts';
 import type { Finding, FindingKind } from '../api/index.ts';
+import { notAccepted, readBaseline, updateBaseline } from './baseline.ts';
 import { listFindings, summariseFindings } from './describing.ts';
 import type { Archive, Findings } from './findings.ts';
 import { findingsXml } from './junit.ts';
 import { allowedKinds, withoutAllowed } from './kinds.ts';
+import { mistakesOf } from './mistakes.ts';
 import { Report, type TestFinding } from './report.ts';
 
 const EXIT_FINDINGS = 3;
@@ -29,7 +31,7 @@ const UNCHECKED: Finding = {
 };
 
 /**
- * Throws FileError before the command has run if the report cannot be written. Returns the function that reports after the command,
+ * Throws before the command has run if the report cannot be written or the baseline cannot be read. Returns the function that reports after the command,
  * and turns its exit code into that of the run.
  */
 export function watchFindings(ofClusters: readonly Findings[], flags: FindingFlags): ReportFindings {
@@ -40,6 +42,9 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
     writeReport(path, '');
     diskFileSystem.remove(path);
   }
+  const { findingsBaseline: baselinePath, evidence } = flags;
+  const baseline = baselinePath === undefined ? [] : readBaseline(baselinePath, flags.updateBaseline === true);
+  const fails = flags.failOnFindings === true || baselinePath !== undefined;
   const doubts = new Report();
   const archive: Archive = { report: new Report(), doubts, sources: new Set(), hasSeenRequests: false };
   for (const findings of ofClusters) findings.keepIn(archive);
@@ -50,18 +55,32 @@ export function watchFindings(ofClusters: readonly Findings[], flags: FindingFla
       for (const doubt of report.doubts) doubts.merge(doubt);
       if (report.state === 'unchecked') archive.report.merge({ ...UNCHECKED, test: report.test });
     }
-    if (!archive.hasSeenRequests && ofTests.length === 0 && (path || flags.failOnFindings === true))
-      archive.report.merge(NO_CLIENT);
-    const found = withoutAllowed(archive.report.findings, allow);
+    if (!archive.hasSeenRequests && ofTests.length === 0 && (path || fails)) archive.report.merge(NO_CLIENT);
+    const all = withoutAllowed(archive.report.findings, allow);
+    const updates = baselinePath !== undefined && flags.updateBaseline === true;
+    const found = notAccepted(updates ? updateBaseline(baselinePath, baseline, all) : baseline, all);
     const print = async (head: string, shown: readonly Finding[]): Promise<void> => {
-      const text = flags.allFindings === true ? listFindings(shown) : summariseFindings(shown, HOW_TO_SEE_ALL);
+      const text =
+        flags.allFindings === true ? listFindings(shown, Infinity) : summariseFindings(shown, HOW_TO_SEE_ALL);
       if (shown.length > 0) await new Promise((written) => process.stderr.write(`ottla: ${head}${text}\n`, written));
     };
     await print('unproven, and without effect on the exit code: ', withoutAllowed(doubts.findings, allow));
-    await print('', found);
+    await print(baselinePath === undefined ? '' : `not in ${baselinePath}: `, found);
+    if (baselinePath !== undefined) {
+      const open = new Set(found);
+      const accepted = counted(mistakesOf(all.filter((each) => !open.has(each))).length, 'finding');
+      const advice = found.some(({ client }) => client !== null)
+        ? ' To accept the others, add --update-baseline once.'
+        : '';
+      process.stderr.write(
+        `ottla: ${baselinePath} ${updates ? 'now ' : ''}accepts ${accepted} of this run.${advice}\n`,
+      );
+    }
+    if (evidence !== undefined)
+      writeReport(resolve(evidence, 'findings.txt'), `${listFindings(archive.report.findings, Infinity)}\n`);
     if (flags.findingKindsFile !== undefined)
       diskFileSystem.replaceFile(flags.findingKindsFile, [...new Set(found.map(({ kind }) => kind))].join(', '));
-    if (path) writeReport(path, findingsXml(archive.report.findings, allow));
-    return code === 0 && found.length > 0 && flags.failOnFindings === true ? EXIT_FINDINGS : code;
+    if (path) writeReport(path, findingsXml(found, allow));
+    return code === 0 && found.length > 0 && fails ? EXIT_FINDINGS : code;
   };
 }

@@ -30,11 +30,13 @@ export interface ListenerAddress {
 export class ListenError extends Error {
   override name = 'ListenError';
   readonly code: string;
+  readonly port: number;
 
   constructor(address: ListenerAddress, cause: NodeJS.ErrnoException) {
     const where = `${address.host === '' ? '*' : address.host}:${address.port}`;
     super(`listener ${address.name} cannot listen on ${where}: ${explainListenFailure(cause)}`, { cause });
     this.code = cause.code ?? 'EUNKNOWN';
+    this.port = address.port;
   }
 }
 

@@ -15,6 +15,7 @@ import { Kit } from '../assembly/kit.ts';
 import { testBroker } from '../brokers/test-broker.ts';
 import { testCluster } from '../brokers/test-cluster.ts';
 import type { Hunter } from '../traffic/hunter.ts';
+import { evidenceOf } from './evidence.ts';
 import { Brokers } from './ids.ts';
 
 const ANY_LOCAL_PORT = { host: '127.0.0.1', port: 0 };
@@ -106,6 +107,7 @@ async function withControl(
       consoleTarget: () => consoleTarget(kit, controlled, token),
       security: nodes.current.forConsole.security,
       contentsTarget: () => nodes.current,
+      evidence: () => evidenceOf(kit),
       watchFindings: (flags, further = []) =>
         watchFindings(
           [kit, ...further.flatMap((each) => kits.get(each) ?? [])].map(({ traffic }) => traffic.findings),

@@ -2,7 +2,7 @@
 import type { FaultRule } from '../api/index.ts';
 import type { Exchange } from '../../observing/index.ts';
 import { isAt, TOPIC_LISTS, type TopicPartition } from './partitions.ts';
-import { fitsName } from './varying-names.ts';
+import { fitsName } from '../../observing/index.ts';
 import type { Api } from '../../wire/messages/index.ts';
 
 const COORDINATOR_KEYS = ['key', 'coordinatorKeys'];

@@ -3,13 +3,16 @@ import { diskFileSystem } from '../../base/index.ts';
 import type { RecordedRequest } from '../api/index.ts';
 import { decoded, withoutSecrets, type RecordedFrames } from './recorder.ts';
 
-export function saveRecording(path: string, frames: readonly RecordedFrames[]): void {
+export const saveRecording = (path: string, frames: readonly RecordedFrames[]): void =>
+  diskFileSystem.replaceFile(path, recordingText(frames));
+
+export function recordingText(frames: readonly RecordedFrames[]): string {
   const lines = frames
     .map(withoutSecrets)
     .map(({ request, answer, ...facts }) =>
       JSON.stringify({ ...facts, request: request.toString('base64'), answer: answer?.toString('base64') }),
     );
-  diskFileSystem.replaceFile(path, `${lines.join('\n')}\n`);
+  return `${lines.join('\n')}\n`;
 }
 
 export function readRecording(path: string): RecordedFrames[] {

@@ -2,7 +2,7 @@ import { SeededRandom, systemRandom } from '../../base/index.ts';
 import { MAX_TURBULENCE_SEED } from '../../launch/index.ts';
 import type { FaultRule, TurbulenceOptions, TurbulenceReport } from '../api/index.ts';
 import type { TopicPartition } from '../faults/partitions.ts';
-import { stableName } from '../faults/varying-names.ts';
+import { stableName } from '../../observing/index.ts';
 import { check, closedObject, number } from '../../services/input/index.ts';
 import type { Exchange } from '../../observing/index.ts';
 import { ClientBugs } from './client-bugs.ts';

@@ -1,5 +1,6 @@
 /** What the command calls. The build puts each imported file into a bundle of its own, so that a start without contents loads none. */
 import type * as Apply from './apply/apply-files.ts';
+import type * as Export from './export/export-cluster.ts';
 import type * as Filling from './loading/fill.ts';
 import type * as Loading from './loading/initial-contents.ts';
 
@@ -11,6 +12,9 @@ export const loadContents: typeof Loading.loadContents = async (...args) =>
 
 export const applyFiles: typeof Apply.applyFiles = async (...args) =>
   (await import('./apply/apply-files.ts')).applyFiles(...args);
+
+export const exportCluster: typeof Export.exportCluster = async (...args) =>
+  (await import('./export/export-cluster.ts')).exportCluster(...args);
 
 export const warnOfDifferences: typeof Apply.warnOfDifferences = async (...args) =>
   (await import('./apply/apply-files.ts')).warnOfDifferences(...args);

@@ -1,6 +1,7 @@
 /** Decides which cluster a command uses, and with which client properties. */
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { Option } from 'commander';
+import { Project, type ProjectRecord } from '../../../base/index.ts';
 import {
   clientProperties,
   mergeLayers,
@@ -24,7 +25,10 @@ export interface ConnectionOptions {
 
 export const connectionOptions = (): Option[] =>
   [
-    new Option('-b, --bootstrap-server <host:port>', `brokers, separated by commas (default ${LOCAL_BROKER})`),
+    new Option(
+      '-b, --bootstrap-server <host:port>',
+      `brokers, separated by commas (default: the project's broker, or ${LOCAL_BROKER})`,
+    ),
     new Option(
       '-F, --command-config <file>',
       'client properties of Java or librdkafka, such as those for TLS and SASL',
@@ -49,6 +53,8 @@ export interface Connection {
   readonly properties: Properties;
   /** Set if `ottla profiles use` has chosen the cluster. */
   readonly currentProfile?: string | undefined;
+  /** For the user, if the project's broker decides which cluster this is. */
+  readonly note?: string | undefined;
   /** Set if the file of `--secure` was found instead of named. The broker may have been started without `--secure` since. */
   readonly found?: { readonly file: string; readonly without: Properties };
 }
@@ -61,10 +67,14 @@ export const propertiesOfFlags = (options: ConnectionOptions, sources: ClientEnv
   mergeLayers(readLayer(options.commandConfig, sources, folder), ofFlags(options));
 
 /**
- * Flags come first, then the file and the profile that flags name, then environment variables and their file. Throws
- * ClientPropertiesError and UsageError.
+ * Flags come first, then the file and the profile that flags name, then environment variables and their file, then the broker of the
+ * project. Rejects with ClientPropertiesError, UsageError and FileError.
  */
-export function readConnection(options: ConnectionOptions, sources: ClientEnvironment, folder: string): Connection {
+export async function readConnection(
+  options: ConnectionOptions,
+  sources: ClientEnvironment,
+  folder: string,
+): Promise<Connection> {
   const { environment, fs } = sources;
   const read = (file: string | undefined): Properties => readLayer(file, sources, folder);
   const hasOwnFile = (options.commandConfig ?? options.profile) !== undefined;
@@ -83,17 +93,47 @@ export function readConnection(options: ConnectionOptions, sources: ClientEnviro
     clientProperties(mergeLayers(new Map(defaults), given), sources);
   if (profile !== undefined)
     return { properties: over([]), currentProfile: profile.isCurrent ? profile.name : undefined };
-  const file = resolve(folder, SECURE_FILE);
   const isConfigured = options.commandConfig !== undefined || earlier.size > 0 || given.has('security.protocol');
+  const isNamed = serversIn(given) !== undefined || given.has('bootstrap.controllers');
+  const project = isNamed ? undefined : await Project.nearest(folder, environment);
+  const running = await project?.running();
+  if (running?.isReady === false)
+    throw new Error(
+      `the broker of the project in ${running.folder} is still starting: wait for it, or name a cluster with -b`,
+    );
+  if (running?.service?.bootstrapServers) {
+    const { bootstrapServers, registryUrl, secureFolder } = running.service;
+    const secure = new Map(isConfigured ? [] : read(secureFolder && join(secureFolder, 'client.properties')));
+    // Another start may have written its addresses to the file since.
+    const own = new Map([...secure, ...defined({ [BOOTSTRAP]: bootstrapServers, [REGISTRY_URL]: registryUrl })]);
+    if (registryUrl === undefined) own.delete(REGISTRY_URL);
+    const note = isDefault(running)
+      ? undefined
+      : `Using the broker of the project in ${running.folder}: ${bootstrapServers}.`;
+    return { properties: over(forRegistryOf(given, own)), note };
+  }
+  // Another project or Docker may have the default port now.
+  const last = project?.read();
+  const note =
+    last?.isDetached === true
+      ? `The broker of the project in ${last.folder} is not running, so this command tries the default address.`
+      : undefined;
+  const file = resolve(folder, SECURE_FILE);
   const secure = new Map(isConfigured || fs.info(file) === undefined ? [] : read(file));
   const address = secure.get(BOOTSTRAP);
   const without = over([[BOOTSTRAP, address ?? LOCAL_BROKER]]);
   // The password goes only to the addresses in its file.
-  if (address === undefined || !isAmong(without.get(BOOTSTRAP), address)) return { properties: without };
-  if (!isAmong(given.get(REGISTRY_URL), secure.get(REGISTRY_URL) ?? ''))
-    for (const name of secure.keys()) if (REGISTRY_PROPERTY.test(name)) secure.delete(name);
-  return { properties: over(secure), found: { file, without } };
+  if (address === undefined || !isAmong(without.get(BOOTSTRAP), address)) return { properties: without, note };
+  return { properties: over(forRegistryOf(given, secure)), found: { file, without }, note };
 }
+
+const isDefault = ({ service }: ProjectRecord): boolean => isAmong(LOCAL_BROKER, service?.bootstrapServers ?? '');
+
+/** The found properties, without those of the registry if the user has named another. */
+const forRegistryOf = (given: Properties, found: Properties): Properties =>
+  isAmong(given.get(REGISTRY_URL), found.get(REGISTRY_URL) ?? '')
+    ? found
+    : new Map([...found].filter(([name]) => !REGISTRY_PROPERTY.test(name)));
 
 /** Only --profile combines a profile with other brokers, because its password would go to them. */
 function chooseProfile(

@@ -108,7 +108,12 @@ export class Session {
   };
 
   async #chooseProperties(): Promise<Properties> {
-    const { properties, found, currentProfile } = readConnection(this.#options, this.environment, this.terminal.cwd());
+    const { properties, found, currentProfile, note } = await readConnection(
+      this.#options,
+      this.environment,
+      this.terminal.cwd(),
+    );
+    if (note !== undefined) this.output.note(note);
     if (currentProfile !== undefined && this.terminal.stderr.isTTY === true)
       this.output.note(`Using profile ${currentProfile}.`);
     const unused = unusedProperties(properties);

@@ -6,7 +6,7 @@ import { readAllContents } from '../files/contents-input.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
 import { registryOf, type Contents } from '../../target/index.ts';
 import type { Cluster, Difference } from './difference.ts';
-import { aclDifferences, userDifferences } from './rights-differences.ts';
+import { aclDifferences, quotaDifferences, userDifferences } from './rights-differences.ts';
 import { schemaDifferences } from './schema-differences.ts';
 import { topicDifferences } from './topic-differences.ts';
 import { withTargetOf } from '../loading/running-target.ts';
@@ -26,6 +26,7 @@ async function differencesOf(cluster: Cluster, wanted: Wanted, resetsPasswords =
     ...(await topicDifferences(cluster, wanted.topics)),
     ...(await schemaDifferences(cluster, wanted.subjects)),
     ...(await userDifferences(cluster, wanted.users, resetsPasswords)),
+    ...(await quotaDifferences(cluster, wanted.quotas)),
     ...(await aclDifferences(cluster, wanted)),
   ];
 }

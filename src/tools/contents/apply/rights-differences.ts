@@ -1,6 +1,7 @@
 import { counted, shellWord, systemRandom } from '../../../base/index.ts';
 import {
   allSucceeded,
+  alterQuotas,
   createAcls,
   describeAcls,
   describeUsers,
@@ -12,6 +13,7 @@ import {
 } from '../../../client/index.ts';
 import { aclKey, AclOperation, AclPattern, AclPermission, AclResource, type Acl } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
+import { entityText, withCurrentValues } from '../files/quotas.ts';
 import type { Wanted } from '../files/wanted.ts';
 import type { Cluster, Difference } from './difference.ts';
 
@@ -37,10 +39,20 @@ export async function userDifferences(
   });
 }
 
-const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>
+export async function quotaDifferences({ client }: Cluster, quotas: Wanted['quotas']): Promise<Difference[]> {
+  return (await withCurrentValues(client, quotas)).flatMap(({ entity, values, current }): Difference[] => {
+    const changed = Object.entries(values).filter(([name, value]) => current[name] !== value);
+    if (changed.length === 0) return [];
+    const text = `set ${changed.map(([name, value]) => `${name}=${value} (now ${current[name] ?? 'unset'})`).join(', ')}`;
+    const apply = async (): Promise<unknown> => allSucceeded(await alterQuotas(client, [{ entity, values }]));
+    return [{ resource: `quota of ${entityText(entity)}`, kind: 'change', text, apply }];
+  });
+}
+
+export const nameOf = (codes: Readonly<Record<string, number>>, code: number): string =>
   Object.keys(codes).find((name) => codes[name] === code) ?? String(code);
 
-function aclText({ permissionType, operation, resourceType, resourceName, patternType, host }: Acl): string {
+export function aclText({ permissionType, operation, resourceType, resourceName, patternType, host }: Acl): string {
   const resource = `${nameOf(AclResource, resourceType)} ${patternType === AclPattern.prefixed ? 'with the prefix ' : ''}${resourceName}`;
   return `${nameOf(AclPermission, permissionType)} ${nameOf(AclOperation, operation)} on ${resource}${host === '*' ? '' : ` from ${host}`}`;
 }

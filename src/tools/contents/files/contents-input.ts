@@ -26,7 +26,7 @@ import { withImports } from './schema-imports.ts';
 import { wantedBy } from './wanted.ts';
 
 /** The parser of YAML needs about a second for each MiB. */
-const MAX_YAML_BYTES = 8 * 1024 * 1024;
+export const MAX_YAML_BYTES = 8 * 1024 * 1024;
 /** Repeated properties and the lines of mistakes need further, slower parsers. A larger JSON file consists of records. */
 const MAX_EXAMINED_JSON_BYTES = 1024 * 1024;
 const MAX_MISTAKES = 20;
@@ -114,7 +114,7 @@ const mistakesOf = (contents: unknown): Mistake[] =>
 function checked(contents: Contents, mistakes: readonly string[]): Contents {
   const more = mistakes.length > MAX_MISTAKES ? [`and ${mistakes.length - MAX_MISTAKES} more`] : [];
   if (mistakes.length > 0) throw new Error([...mistakes.slice(0, MAX_MISTAKES), ...more].join('\n'));
-  const empty = (name: string): object => (name === 'topics' || name === 'acls' ? [] : {});
+  const empty = (name: string): object => (['topics', 'acls', 'quotas'].includes(name) ? [] : {});
   return Object.fromEntries(Object.entries(contents).map(([name, part]) => [name, part === null ? empty(name) : part]));
 }
 

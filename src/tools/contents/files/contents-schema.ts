@@ -107,6 +107,8 @@ const schema = part(
     ),
     importPaths: about('Further folders with the files that the schema imports, relative to this file', listOf(text)),
     references: orEmpty(listOf(reference)),
+    id: about('With version: the id that a start gives to the schema, as records name it', integer),
+    version: about('With id: the version that a start gives to the schema', integer),
     compatibility: about('The level of the subject', v.picklist(COMPATIBILITY_LEVELS)),
   },
 );
@@ -143,6 +145,13 @@ const acl = part(
   } satisfies PropertiesOf<Omit<AclToCreate, 'principal' | 'operations'>>,
 );
 
+const entityName = about('null stands for the default of all', orNull(text));
+const quota = part(
+  'a quota',
+  { limits: about('Such as producer_byte_rate', mapOf(number)) },
+  { user: entityName, clientId: entityName, ip: entityName },
+);
+
 const offset = about('-1 stands for no offset', integerOrUnset);
 
 export const contentsProperties = {
@@ -158,6 +167,7 @@ export const contentsProperties = {
   ),
   users: about('Passwords by name; ${NAME} stands for an environment variable', orEmpty(mapOf(text))),
   acls: orEmpty(listOf(acl)),
+  quotas: orEmpty(listOf(quota)),
 } satisfies PropertiesOf<Contents>;
 
 /** Editors find the JSON Schema of a file by `$schema`. */

@@ -1,8 +1,9 @@
 /** Joins contents to one plan of what a cluster should have. A start, the test kit and `ottla apply` all work from it. */
-import { aclWarnings, type NewTopic } from '../../../client/index.ts';
+import { aclWarnings, quotaWarnings, type NewTopic, type Quota } from '../../../client/index.ts';
 import { aclKey, type Acl } from '../../../metadata/index.ts';
 import type { Contents, DeclaredTopic, OffsetsToCommit } from '../../target/index.ts';
 import { aclsOf } from './acls.ts';
+import { entityOf, entityText } from './quotas.ts';
 import { subjectsOf, type Subject } from './schemas.ts';
 import { propertiesOf } from '../../../services/input/index.ts';
 
@@ -13,6 +14,7 @@ export interface Wanted {
   readonly users: Readonly<Record<string, string>>;
   /** Undefined if the contents say nothing about ACLs. */
   readonly acls: readonly Acl[] | undefined;
+  readonly quotas: readonly Quota[];
   readonly groups: ReadonlyMap<string, OffsetsToCommit>;
   readonly warnings: readonly string[];
 }
@@ -49,12 +51,22 @@ export function wantedBy(all: readonly Contents[]): Wanted {
   const users = all.reduce<Wanted['users']>((earlier, each) => joined('the users', earlier, each.users ?? {}), {});
   if (Object.hasOwn(users, '')) throw new Error('a user has an empty name');
   const acls = new Map(all.flatMap(({ acls = [] }) => acls.flatMap(aclsOf)).map((acl) => [aclKey(acl), acl]));
+  const quotas = new Map<string, Quota>();
+  for (const given of all.flatMap(({ quotas = [] }) => quotas)) {
+    const entity = entityOf(given);
+    const name = entityText(entity);
+    quotas.set(name, { entity, values: joined(`the quota of ${name}`, quotas.get(name)?.values, given.limits) });
+  }
   return {
+    quotas: [...quotas.values()],
     topics: [...topics.values()],
     subjects: subjectsOf(all),
     users,
     acls: all.every((each) => each.acls === undefined) ? undefined : [...acls.values()],
     groups,
-    warnings: aclWarnings([...acls.values()]),
+    warnings: [
+      ...aclWarnings([...acls.values()]),
+      ...[...quotas.values()].flatMap(({ entity }) => quotaWarnings(entity)),
+    ],
   };
 }

@@ -1,6 +1,7 @@
 import { diskFileSystem, systemRandom, type Logger } from '../../../base/index.ts';
 import {
   allSucceeded,
+  alterQuotas,
   commitOffsets,
   createAcls,
   deleteAcls,
@@ -30,11 +31,13 @@ import {
   type Target,
 } from '../../target/index.ts';
 import { ContentsError, isRecordFile, readAllContents } from '../files/contents-input.ts';
+import { entityText, withCurrentValues } from '../files/quotas.ts';
 import { recordsInSteps } from '../files/record-file.ts';
 import { addSubject, existingSubjects, type Undo } from '../files/schemas.ts';
 import { wantedBy, type Wanted } from '../files/wanted.ts';
 import { placeInList } from '../files/record-places.ts';
 import { CheckedRecords } from './checked-records.ts';
+import { importVersions } from './imported-schemas.ts';
 import { LoadMark } from './load-mark.ts';
 import { missingRecordsOf } from './loaded-records.ts';
 import { withTargetOf } from './running-target.ts';
@@ -55,10 +58,11 @@ export async function fill(
     const wanted = wantedBy(all);
     const warnings = [...wanted.warnings];
     const onWarning = (text: string): void => void warnings.push(text);
-    await addSubjects(target, wanted.subjects, undo, mark);
+    await addSubjects(target, wanted.subjects, all, undo, mark);
     await addTopics(target, wanted.topics, all, undo, onWarning, mark);
     for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
     await addAcls(target, wanted.acls ?? [], undo);
+    await addQuotas(target, wanted.quotas, undo);
     // Last, because a replaced password cannot be restored.
     await setPasswords(target.client, wanted.users, systemRandom);
     if (mark?.isLeftOver === true && !completes(all, wanted, mark)) onWarning(unfinishedContentsWarning(mark.path));
@@ -81,13 +85,23 @@ const completes = (all: readonly Contents[], wanted: Wanted, { topics, subjects 
   [...topics].every((topic) => all.some(({ records = {} }) => Object.hasOwn(records, topic))) &&
   [...subjects].every((subject) => wanted.subjects.has(subject));
 
-async function addSubjects(target: Target, wanted: Wanted['subjects'], undo: Undo, mark?: LoadMark): Promise<void> {
+async function addSubjects(
+  target: Target,
+  wanted: Wanted['subjects'],
+  all: readonly Contents[],
+  undo: Undo,
+  mark?: LoadMark,
+): Promise<void> {
   if (wanted.size === 0) return;
   const existing = await existingSubjects(target);
   const open = [...wanted].filter(([name]) => !existing.has(name) || mark?.subjects.has(name));
   if (open.length > 0) mark?.begin({ subjects: open.map(([name]) => name) });
   // A subject of an earlier start may be in use, so it is never taken back.
-  for (const [name, subject] of open) await addSubject(target, name, subject, existing.has(name) ? [] : undo);
+  const undoOf = (name: string): Undo => (existing.has(name) ? [] : undo);
+  // These come first, so that no other schema takes their ids.
+  const imported = new Set<string>();
+  for (const [name] of open) if (await importVersions(target, name, all, undoOf(name))) imported.add(name);
+  for (const [name, subject] of open) await addSubject(target, name, subject, imported.has(name) ? [] : undoOf(name));
 }
 
 export { readAllContents };
@@ -178,6 +192,19 @@ async function addGroup(target: Target, groupId: string, given: OffsetsToCommit,
   if (results.some(({ error }) => error === undefined))
     undo.push(async () => allSucceeded(await deleteGroups(client, [groupId])));
   allSucceeded(results);
+}
+
+/** A limit that exists keeps its value. */
+async function addQuotas({ client }: Target, quotas: Wanted['quotas'], undo: Undo): Promise<void> {
+  for (const { entity, values, current } of await withCurrentValues(client, quotas)) {
+    const missing = Object.entries(values).filter(([name]) => current[name] === undefined);
+    if (missing.length === 0) continue;
+    const [result] = await alterQuotas(client, [{ entity, values: Object.fromEntries(missing) }]);
+    if (result?.error !== undefined) throw new Error(`the quota of ${entityText(entity)}: ${result.error.message}`);
+    undo.push(() =>
+      alterQuotas(client, [{ entity, values: Object.fromEntries(missing.map(([name]) => [name, null])) }]),
+    );
+  }
 }
 
 async function addAcls(target: Target, acls: readonly Acl[], undo: Undo): Promise<void> {

@@ -23,6 +23,9 @@ export type SchemaToRegister = (
   readonly compatibility?: CompatibilityLevel;
   /** The default is `PROTOBUF` for a file that ends in `.proto`, otherwise `AVRO`. */
   readonly schemaType?: 'AVRO' | 'PROTOBUF' | 'JSON';
+  /** With `version`: a start gives the schema these numbers, and does not check its compatibility. `ottla apply` leaves them to the registry. */
+  readonly id?: number;
+  readonly version?: number;
   /** Further folders with the files that `file` imports, or single files with Avro's named types. */
   readonly importPaths?: readonly string[];
   /** Without this list, the imports of `file` are registered too. The default version is the latest. */
@@ -38,6 +41,15 @@ export interface RecordFile {
   /** Encodes the values, which must then be JSON. */
   readonly schema?: RecordSchema;
   readonly keySchema?: RecordSchema;
+}
+
+/** The quotas of a user, a client id, both, or an IP address. Null stands for the default of all. */
+export interface QuotaToSet {
+  readonly user?: string | null;
+  readonly clientId?: string | null;
+  readonly ip?: string | null;
+  /** By Kafka's names, such as `producer_byte_rate`. */
+  readonly limits: Readonly<Record<string, number>>;
 }
 
 /** Allows or denies operations on one or several resources. The name `*` stands for all resources of a type. */
@@ -72,6 +84,7 @@ export interface Contents {
   readonly users?: Readonly<Record<string, string>>;
   /** They turn on the authorizer, with the user of `security` as a super user. */
   readonly acls?: readonly AclToCreate[];
+  readonly quotas?: readonly QuotaToSet[];
   /** Committed offsets by consumer group. */
   readonly groups?: Readonly<Record<string, OffsetsToCommit>>;
 }

@@ -1,0 +1,55 @@
+/** Starts this program again in a session of its own, and waits for its ready signal. */
+import type * as ChildProcesses from 'node:child_process';
+import { readSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { systemClock } from './clock.ts';
+import { diskFileSystem } from './disk-file-system.ts';
+import { every } from './every.ts';
+import { openLogFile } from './log-file.ts';
+
+const RELAY_MS = 100;
+
+/** What the new process sends when it needs its parent no more. */
+export interface ReadySignal {
+  readonly text: string;
+}
+
+/**
+ * Copies what the new process writes to stderr until it is ready or has ended, and resolves to its exit code or its signal.
+ * @param logPath gets its stderr. The file is removed, unless the new process has renamed it
+ */
+export function startInBackground(
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  logPath: string,
+): Promise<ReadySignal | number | NodeJS.Signals> {
+  const log = openLogFile(logPath);
+  process.once('exit', () => diskFileSystem.remove(logPath));
+  // Not imported, because each bundle with this module would then load it.
+  const { spawn } = createRequire(import.meta.url)('node:child_process') as typeof ChildProcesses;
+  const child = spawn(process.execPath, [...process.execArgv, ...args], {
+    env,
+    stdio: ['ignore', 'ignore', log, 'ipc'],
+    detached: true,
+    windowsHide: true,
+  });
+  let position = 0;
+  const relay = (): void => {
+    const bytes = Buffer.allocUnsafe(64 * 1024);
+    const count = readSync(log, bytes, 0, bytes.length, position);
+    if (count === 0) return;
+    position += count;
+    process.stderr.write(bytes.subarray(0, count));
+    relay();
+  };
+  const stopRelaying = every(systemClock, RELAY_MS, relay);
+  return new Promise<ReadySignal | number | NodeJS.Signals>((resolve, reject) => {
+    child.once('message', resolve).once('error', reject);
+    child.once('exit', (code, signal) => resolve(signal ?? code ?? 1));
+  }).finally(() => {
+    stopRelaying();
+    relay();
+    if (child.connected) child.disconnect();
+    child.unref();
+  });
+}

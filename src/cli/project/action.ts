@@ -1,0 +1,20 @@
+import { holdProcess, Project } from '../../base/index.ts';
+import { printError } from '../../launch/index.ts';
+
+export const NOT_RUNNING = 'Ottla is not running for this project.';
+
+/** The action of a command on the project of the working directory. `run` resolves to the exit code. */
+export const onProject =
+  <Options>(run: (project: Project | undefined, options: Options) => Promise<number>) =>
+  async (options: Options): Promise<void> => {
+    // As after `| head`.
+    process.stdout.on('error', () => process.exit());
+    try {
+      process.exitCode = await holdProcess(run(await Project.nearest(process.cwd(), process.env), options));
+    } catch (error) {
+      printError(error as Error);
+      process.exitCode = 1;
+    }
+  };
+
+export const say = (...lines: string[]): void => void process.stdout.write(`${lines.join('\n')}\n`);

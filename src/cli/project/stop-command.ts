@@ -1,0 +1,61 @@
+import { resolve } from 'node:path';
+import { Command } from 'commander';
+import { diskFileSystem, Project, realPath, sleep, systemClock, type ProjectRecord } from '../../base/index.ts';
+import { DEFAULT_DATA_DIR, ownFoldersOf } from '../../launch/index.ts';
+import { NOT_RUNNING, onProject, say } from './action.ts';
+import { wipeFolders } from './wipe.ts';
+
+const CHECK_MS = 20;
+/** Compose gives each service ten seconds. */
+const STOP_MS = 120_000;
+
+export const stopCommand = (): Command =>
+  new Command('stop')
+    .description("stop the project's broker, and return when its ports are free")
+    .option('--wipe', 'also delete its data, so that the next start begins with the contents and init scripts')
+    .action(onProject(stop));
+
+async function stop(project: Project | undefined, { wipe = false }: { readonly wipe?: boolean }): Promise<number> {
+  const record = await project?.running();
+  if (project !== undefined) await untilStopped(project, record);
+  const ended = project?.read();
+  const hasFailed = record?.isReady === true && ended?.startedMs === record.startedMs && ended.exitCode !== 0;
+  if (hasFailed) process.stderr.write('ottla: the broker has ended, but not cleanly; see `ottla logs --tail 20`\n');
+  else say(record === undefined ? NOT_RUNNING : `Stopped Ottla for ${record.folder}.`);
+  if (wipe) await wipeData(project);
+  return hasFailed && !wipe ? 1 : 0;
+}
+
+/** @param record undefined if the broker has ended already; some of its processes may still be stopping */
+async function untilStopped(project: Project, record: ProjectRecord | undefined): Promise<void> {
+  const { pid, startedMs } = record ?? project.read() ?? {};
+  if (record !== undefined) diskFileSystem.open(project.stopPath(record), { create: true }).close();
+  const untilMs = systemClock.elapsed() + STOP_MS;
+  while ((await project.hasProcesses()) && project.read()?.startedMs === startedMs) {
+    if (systemClock.elapsed() > untilMs)
+      throw new Error(
+        `the broker, process ${pid}, has not stopped within ${STOP_MS / 1000} s; the request stays in force`,
+      );
+    await sleep(systemClock, CHECK_MS);
+  }
+  if (record !== undefined) diskFileSystem.remove(project.stopPath(record));
+}
+
+async function wipeData(project: Project | undefined): Promise<void> {
+  const record = project?.read();
+  if (project === undefined || record === undefined) return wipeFolders([realPath(resolve(DEFAULT_DATA_DIR))]);
+  const folders = ownFoldersOf(record);
+  const other = record.dataFolders.find((path) => !folders.includes(path));
+  if (other !== undefined)
+    throw new Error(
+      `nothing was deleted, because ${other} is outside the project, and the last start was not detached`,
+    );
+  // A start waits for this lock.
+  const claimed = await project.claim((before) => ({ ...(before ?? record), exitCode: before?.exitCode ?? 1 }));
+  if (claimed === undefined) throw new Error('nothing was deleted, because the broker has been started again');
+  wipeFolders(folders);
+  const inputs = record.service?.inputs ?? {};
+  if ('--with-services' in inputs)
+    say('The other services keep their data; `docker compose down --volumes` deletes it.');
+  if ('--remote-storage' in inputs) say('The remote storage keeps its files.');
+}

@@ -1,0 +1,48 @@
+/** Deletes data folders, but only those that Ottla has created and that have nothing else. */
+import { join } from 'node:path';
+import { diskFileSystem as fs, GIT_IGNORE, isFileError, readFileIfThere } from '../../base/index.ts';
+import { ownNamesIn } from '../../storage/index.ts';
+import { say } from './action.ts';
+
+const LOCK = '.lock';
+
+const isCreated = (folder: string): boolean =>
+  fs.info(folder)?.isDirectory === true &&
+  readFileIfThere(fs, join(folder, GIT_IGNORE.name))?.toString() === GIT_IGNORE.text;
+
+const refuse = (reason: string): never => {
+  throw new Error(`nothing was deleted, because ${reason}`);
+};
+
+/** Throws if the folder, or that of a node in it, is in use or has a file of the user. */
+function check(folder: string): void {
+  if (!isCreated(folder)) refuse(`Ottla has not created ${folder}; empty it yourself`);
+  try {
+    fs.lock(folder).release();
+  } catch (error) {
+    if (!isFileError(error) || error.code !== 'ELOCKED') throw error;
+    refuse(`${folder} is in use by another broker`);
+  }
+  const own = new Set([...ownNamesIn(fs, folder), GIT_IGNORE.name, LOCK, '.DS_Store']);
+  for (const path of fs.list(folder).flatMap((name) => (own.has(name) ? [] : join(folder, name))))
+    if (isCreated(path)) check(path);
+    // A kill can leave the folder of a partition without files.
+    else if (fs.info(path)?.isDirectory !== true || fs.list(path).length > 0)
+      refuse(`${path} is no file of a broker; move it away`);
+}
+
+/** Checks all folders before it deletes the first. */
+export function wipeFolders(folders: readonly string[]): void {
+  const existing = folders.filter((folder) => fs.info(folder) !== undefined);
+  existing.forEach(check);
+  say(
+    existing.length === 0
+      ? 'There is no data to delete.'
+      : `Deleting all topics, records, schemas, groups and users in ${existing.join(', ')}`,
+  );
+  // Renamed first, so that no start finds half of the data after a kill. The next wipe removes what is left.
+  const doomed = (folder: string): string => `${folder}.ottla-wiped`;
+  for (const folder of folders) fs.removeTree(doomed(folder));
+  for (const folder of existing) if (fs.info(folder) !== undefined) fs.rename(folder, doomed(folder));
+  for (const folder of folders) fs.removeTree(doomed(folder));
+}

@@ -1,0 +1,50 @@
+/** `ottla run --compose` beside `ottla start --compose`: the tests have the addresses of the file, so they get that cluster. */
+import type { ProjectService } from '../../base/index.ts';
+import { UnusableConfigError } from '../../broker/index.ts';
+import type { LaunchOptions } from '../plan/start-options.ts';
+import { printError } from '../process/print-error.ts';
+import type { TestKit } from '../running.ts';
+import { differences, flagInputs } from './inputs.ts';
+import { runningProjects } from './occupant.ts';
+import { askedInputs } from './registration.ts';
+
+/** These do not concern the brokers. */
+const OF_COMMAND = /^--(no-client-variables|repeat|finding-kinds-file)$/;
+
+const say = (...lines: string[]): void => printError(new Error(lines.join('\n')));
+
+/** Undefined if no start has these files as they are now. Rejects with UnusableConfigError for a flag that its cluster does not have. */
+export async function runningCompose(options: LaunchOptions, testKit: TestKit): Promise<ProjectService | undefined> {
+  if (options.compose === undefined) return undefined;
+  const flags = flagInputs(options);
+  const [record] = await runningProjects(({ service }) => service?.inputs['--compose'] === flags['--compose']);
+  if (record?.service === undefined) return undefined;
+  const { service, folder } = record;
+  const cluster = `the cluster that \`ottla start\` runs in ${folder}`;
+  const refused = Object.keys(flags).filter((name) => !OF_COMMAND.test(name) && flags[name] !== service.inputs[name]);
+  const asked = await askedInputs(options, testKit);
+  const names = Object.keys(asked).filter((name) => !(name in flags));
+  // The names that only one side has follow from flags, unless the flags agree.
+  const changed = differences(
+    service.inputs,
+    asked,
+    names.filter((name) => refused.length === 0 || name in service.inputs),
+  );
+  if (changed.length > 0) {
+    // With other variables, the file may publish other ports.
+    say(`This run starts its own brokers, because ${cluster} differs:`, ...changed);
+    return undefined;
+  }
+  if (refused.length > 0)
+    throw new UnusableConfigError(
+      refused.map((name) => ({
+        name,
+        message: `${name} cannot apply to ${cluster} with this compose file: leave it out, or run \`ottla stop\` there first`,
+      })),
+    );
+  say(
+    `Using ${cluster}, on ${service.bootstrapServers}. It keeps running afterwards.`,
+    'Its data is not fresh, and this run reports no findings. For a new cluster, run `ottla stop` there first.',
+  );
+  return service;
+}

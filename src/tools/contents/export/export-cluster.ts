@@ -1,0 +1,58 @@
+/** `ottla export`: the contents of any cluster as a file. A bundle of its own. */
+import { resolve } from 'node:path';
+import { counted, writeReport } from '../../../base/index.ts';
+import { MAX_JSON_BYTES } from '../../../services/input/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC } from '../../../services/serde/index.ts';
+import { allSucceeded, describeTopics, SENT_BACK_TOPIC } from '../../../client/index.ts';
+import type { Session } from '../../commands/index.ts';
+import { MAX_YAML_BYTES } from '../files/contents-input.ts';
+import { exportedRecords } from './records.ts';
+import { exportedSchemas } from './schemas.ts';
+import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
+
+export interface ExportOptions {
+  readonly records?: number;
+}
+
+/** A start creates these itself. */
+const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metadata'];
+
+/** Writes nothing unless it has read everything. */
+export async function exportCluster(session: Session, file: string | undefined, options: ExportOptions): Promise<void> {
+  const { output, terminal } = session;
+  const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
+  const note = (text: string): void => output.note(text);
+  const client = await session.client();
+  const described = allSucceeded(await describeTopics(client));
+  const topics = described.filter(({ name, isInternal }) => !isInternal && !OF_CLUSTER.includes(name));
+  const parts = {
+    topics: await exportedTopics(client, topics, note),
+    schemas: await exportedSchemas(session),
+    acls: await exportedAcls(client, note),
+    quotas: await exportedQuotas(client),
+    records: await exportedRecords(client, topics, options.records ?? 0, note),
+  };
+  // An empty list of ACLs would turn on the authorizer.
+  const filled = Object.entries(parts).filter(([name, part]) => name === 'topics' || Object.keys(part).length > 0);
+  const contents = Object.fromEntries(filled);
+  const text = isJson
+    ? `${JSON.stringify(contents, undefined, 2)}\n`
+    : (await import('../../../adapters/yaml/index.ts')).yamlText(contents);
+  const limit = isJson ? MAX_JSON_BYTES : MAX_YAML_BYTES;
+  if (Buffer.byteLength(text) > limit)
+    throw new Error(
+      `a start reads up to ${limit / 1024 / 1024} MiB, and these contents have more: lower --records${isJson ? '' : ', or name a .json file'}`,
+    );
+  if (file === undefined) return void (await output.write(text));
+  writeReport(resolve(terminal.cwd(), file), text);
+  const counts = {
+    topic: parts.topics.length,
+    subject: Object.keys(parts.schemas).length,
+    ACL: parts.acls.length,
+    quota: parts.quotas.length,
+    record: Object.values(parts.records).flat().length,
+  };
+  const listed = Object.entries(counts).map(([noun, count]) => counted(count, noun));
+  const json = Object.fromEntries(Object.entries(counts).map(([noun, count]) => [`${noun.toLowerCase()}s`, count]));
+  await output.result({ file, ...json }, `Wrote ${listed.join(', ')} to ${file}.`);
+}
