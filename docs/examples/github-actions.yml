@@ -13,4 +13,7 @@ jobs:
         with:
           node-version: 26
       - run: npm ci
-      - run: npx --no-install ottla run --topics orders --fail-on-findings --findings-junit findings.xml -- npm test
+      - run: npx --no-install ottla run --topics orders --evidence ottla-evidence -- npm test
+      - uses: actions/upload-artifact@v7
+        if: failure()
+        with: { name: ottla-evidence, path: ottla-evidence }

@@ -10,7 +10,7 @@ export function exportCommand({ defineOn, wholeNumber }: typeof Commands, termin
     .description('write the topics, configs, schemas, ACLs and quotas as a contents file, without passwords')
     .argument(
       '[file]',
-      'a .yaml or .json file, which is replaced; by default, YAML is printed (docs/starting/export.md)',
+      'a .yaml or .json file, which is replaced; by default, YAML is printed (docs/starting/local-cluster.md)',
     )
     .option('--records <count>', 'also write this many of the last records of each topic', wholeNumber(0, MAX_RECORDS));
   return defineOn(terminal)(command, exportCluster);

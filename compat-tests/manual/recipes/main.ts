@@ -17,7 +17,7 @@ const EXAMPLES = {
   'testing/testing.md': ['vitest/vitest.config.ts', 'vitest/orders.test.ts'],
   'testing/python.md': ['pytest/test_orders.py'],
   'testing/go.md': ['go/orders_test.go'],
-  'testing/ci.md': ['github-actions.yml'],
+  'testing/ci.md': ['', '-go', '-python', '-maven'].map((name) => `github-actions${name}.yml`),
   'testing/java.md': [
     'spring-kafka/src/main/java/shop/Kitchen.java',
     'spring-kafka/src/test/java/shop/KitchenTest.java',
@@ -48,10 +48,11 @@ async function runJobs(): Promise<void> {
   assert.equal(ofGitLab, command);
   writeFileSync(join(home, 'suite.cjs'), SUITE);
   writeFileSync(join(home, 'package.json'), JSON.stringify({ scripts: { test: 'node suite.cjs' } }));
-  const exitCode = (acks: number): Promise<string> =>
-    run(['sh', '-c', `ACKS=${acks} ${command}; echo "exit $?"`], home);
-  assert.match(await exitCode(-1), /^exit 0$/m);
-  assert.match(await exitCode(1), /^exit 3$/m);
+  const exitCode = (flags: string): Promise<string> =>
+    run(['sh', '-c', `ACKS=1 ${command.replace(' -- ', ` ${flags} -- `)}; echo "exit $?"`], home);
+  assert.match(await exitCode(''), /^exit 0$/m);
+  assert.match(readFileSync(join(home, 'ottla-evidence/findings.txt'), 'utf8'), /unsafe-acks/);
+  assert.match(await exitCode('--fail-on-findings --findings-junit findings.xml'), /^exit 3$/m);
   assert.match(readFileSync(join(home, 'findings.xml'), 'utf8'), /<failure/);
 }
 
@@ -73,7 +74,7 @@ try {
       const outdated = examples.filter((example) => !read(page).includes(`\n${read(`examples/${example}`)}\`\`\``));
       assert.deepEqual(outdated, []);
     });
-  await tally.check('the jobs of ci.md pass, and fail with a finding', runJobs);
+  await tally.check('the first jobs of ci.md only report a finding, and fail for it with a flag', runJobs);
 } finally {
   rmSync(home, { recursive: true, force: true });
 }

@@ -20,8 +20,11 @@ const home = mkdtempSync(join(tmpdir(), 'ottla-tutorial-'));
 const folder = join(home, 'shop');
 const programs = join(folder, 'node_modules/.bin');
 
-/** The broker or cluster in the reader's first terminal, and the variables that lead commands to its ports. */
+/** A broker in the foreground of another terminal, and the variables that lead commands to its ports. */
 let running: { program: Program; env: { KAFKA_BOOTSTRAP_SERVERS: string; SCHEMA_REGISTRY_URL: string } } | undefined;
+
+/** Only for clients. Ottla's commands find a detached broker by themselves. */
+let detachedAddress = '';
 
 async function install(): Promise<void> {
   mkdirSync(programs, { recursive: true });
@@ -39,7 +42,7 @@ function startShell(script: string, onLine?: (line: string) => void): Program {
   return program;
 }
 
-/** Presses Ctrl-C in the first terminal, and runs `ottla start` there. Returns the output until the ready message ends. */
+/** Presses Ctrl-C in the other terminal, and runs `ottla start` there. Returns the output until the ready message ends. */
 async function restart(command: string): Promise<string> {
   await running?.program.stop();
   running = undefined;
@@ -59,9 +62,12 @@ async function restart(command: string): Promise<string> {
 }
 
 async function run(script: string, exitCode = 0): Promise<string> {
-  const firstBroker = running?.env.KAFKA_BOOTSTRAP_SERVERS.split(',')[0] ?? assert.fail('no broker has run');
-  const program = startShell(script.replaceAll('localhost:9092', firstBroker));
+  const firstBroker = running?.env.KAFKA_BOOTSTRAP_SERVERS.split(',')[0] ?? detachedAddress;
+  const program = startShell(
+    script.replaceAll('localhost:9092', firstBroker).replace('--detach', `--detach ${FREE_PORTS}`),
+  );
   assert.equal(await program.ended(COMMAND_MS), exitCode, program.lastOutput);
+  detachedAddress = /^Ottla is ready.* on ([^\s,]+)/m.exec(program.lastOutput)?.[1] ?? detachedAddress;
   return program.lastOutput;
 }
 
@@ -81,7 +87,7 @@ async function follow(blocks: readonly RegExpMatchArray[]): Promise<void> {
   let output = '';
   for (const [, language, block = ''] of blocks) {
     const text = block.trimEnd();
-    if (language === 'sh') output = await (text.startsWith('ottla start') ? restart(text) : run(text));
+    if (language === 'sh') output = await (/^ottla start(?! --detach)/.test(text) ? restart(text) : run(text));
     else if (language === 'text') assertPrinted(output, text);
     else writeFileSync(join(folder, /^\/\/ (\S+)\n/.exec(text)?.[1] ?? assert.fail(`no file name in ${text}`)), text);
   }
@@ -135,6 +141,7 @@ try {
   await tally.check(secured, async () => follow(await beginWith('operating/security', secured)));
 } finally {
   await running?.program.stop();
+  await run('ottla stop');
   rmSync(home, { recursive: true, force: true });
 }
 tally.close();

@@ -39,6 +39,9 @@ export const packageChecks: Checks = {
   'actionlint accepts the workflows': async (folder) => {
     const workflows = join(repository, '.github/workflows');
     const files = readdirSync(workflows).map((name) => join(workflows, name));
-    await run([await actionlint(), ...files, join(repository, 'docs/examples/github-actions.yml')], folder);
+    const examples = ['', '-go', '-python', '-maven'].map((name) =>
+      join(repository, `docs/examples/github-actions${name}.yml`),
+    );
+    await run([await actionlint(), ...files, ...examples], folder);
   },
 };

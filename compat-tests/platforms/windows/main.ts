@@ -118,6 +118,25 @@ await tally.check('Ctrl-C stops each broker cleanly', async () => {
     assert.ok(namesIn(`data/broker${number}`).includes('.kafka_cleanshutdown'), broker.output().slice(-500));
 });
 
+await tally.check('a detached broker is found, has a log, stops cleanly, and is wiped', async () => {
+  const run = (line: string, code = 0, input = ''): Promise<string> =>
+    outputOf(windows.launch(line.split(' '), input), code);
+  const start = 'start -d --data-dir day --host 127.0.0.1 --port 0 --no-metrics --no-schema-registry --no-console';
+  try {
+    assert.match(await run(start), /^Ottla is ready/m);
+    assert.match(await run(start), /^Ottla runs already/);
+    await run('produce orders', 0, 'tea');
+    const { bootstrapServers: servers } = JSON.parse(await run('status --json')) as { bootstrapServers: string };
+    assert.equal(await withKcat({ ...broker, servers }, '-C -e -t orders -X fetch.wait.max.ms=50'), 'tea\n');
+    await run('stop');
+    assert.ok(namesIn('day').includes('.kafka_cleanshutdown'));
+    assert.match(await run('logs --tail 5'), /Stopping: ottla stop was called/);
+  } finally {
+    await run('stop --wipe');
+  }
+  assert.ok(!namesIn('.').includes('day'));
+});
+
 if (isLong)
   await tally.check('a folder as remote storage keeps apart the topics of a broker in memory', async () => {
     broker = await windows.start(FLAGS.replace('-d data --remote-storage remote', '--memory --remote-storage shared'));

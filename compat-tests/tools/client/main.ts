@@ -10,6 +10,7 @@ import { brokerConfig, Stage } from '../../../test/client/stage.ts';
 import { Broker } from '../../support/brokers.ts';
 import { Tally } from '../../support/tally.ts';
 import { commandChecks } from './commands.ts';
+import { exportCheck } from './export.ts';
 
 const { values: options } = parseArgs({ options: { only: { type: 'string', default: '' } } });
 const tally = new Tally('client');
@@ -17,10 +18,16 @@ const tally = new Tally('client');
 const broker = await Broker.start('apache', { ...brokerConfig, ...accountConfig });
 try {
   const transport = networkTransport([{ host: '127.0.0.1', port: broker.port }], connectTcp);
-  for (const [what, run] of [...adminChecks, ...recordChecks, ...accountChecks, ...commandChecks(broker.address)]) {
+  for (const [what, run] of [
+    ...adminChecks,
+    ...recordChecks,
+    ...accountChecks,
+    ...commandChecks(broker.address),
+    exportCheck(broker.address),
+  ]) {
     if (!what.includes(options.only)) continue;
     const stage = new Stage(new Client({ transport, clock: systemClock }));
-    await tally.check(what, () => run(stage), 90_000);
+    await tally.check(what, () => run(stage), 180_000);
     await stage.close();
   }
 } finally {

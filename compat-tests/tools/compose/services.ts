@@ -14,6 +14,8 @@ interface Project {
   readonly compose: (...args: string[]) => Promise<unknown>;
   /** `start` is stopped as soon as it is ready. */
   readonly ottla: (command: 'run' | 'start') => Promise<{ code: unknown; output: string; readyMs: number }>;
+  /** Resolves to the exit code. */
+  readonly exitCode: (line: string) => Promise<unknown>;
 }
 
 const service = (image: string, behaviour = '', more: object = {}): object => ({
@@ -46,6 +48,17 @@ const CHECKS: Record<string, (project: Project) => Promise<void>> = {
       [engine.containers, countsOf(engine), engine.removedWithVolumes],
       [['postgres:17 exited'], [1, 1, 1], []],
     );
+  },
+  async 'a detached start keeps the services running, and `ottla stop` returns after they have stopped'({
+    engine,
+    write,
+    exitCode,
+  }) {
+    write({ db });
+    const code = await exitCode('start -d --compose compose.yaml --with-services --no-console');
+    const running = engine.containers;
+    assert.deepEqual([code, running, await exitCode('stop')], [0, ['postgres:17 running'], 0]);
+    assert.deepEqual(engine.containers, ['postgres:17 exited']);
   },
   async 'a run accepts services that end with code 0, and removes all that it has added'({ engine, write, ottla }) {
     write({ db, app, buckets: service('mc', 'exit 0'), migrate: service('flyway', 'exit 0', { depends_on: ['db'] }) });
@@ -107,7 +120,11 @@ export async function checkServices(tally: Tally, program: string, root: string)
       child.stdout.once('data', () => ((result.readyMs = Date.now()), child.kill('SIGINT')));
       return Object.assign(result, { code: (await once(child, 'close'))[0] as unknown });
     };
-    await check({ engine, write, compose, ottla }).then(
+    const exitCode: Project['exitCode'] = async (line) => {
+      const args = [join(repository, 'dist/cli/main.js'), ...line.split(' ')];
+      return (await once(spawn(process.execPath, args, { cwd, env, stdio: 'ignore' }), 'exit'))[0] as unknown;
+    };
+    await check({ engine, write, compose, ottla, exitCode }).then(
       () => tally.ok(name),
       (error: unknown) => tally.fail(name, error),
     );

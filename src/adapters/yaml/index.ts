@@ -127,12 +127,9 @@ const WRITTEN = DEFAULT_SCHEMA.extend({
   implicit: [new Type('!number', { kind: 'scalar', resolve: (text: string) => /^[-+]?[\d.][\w.+-]*_/.test(text) })],
 });
 
-/** Quotes what YAML 1.1 would not read as text. `{ '!reset': null }` is written as that tag. */
+/** Quotes what YAML 1.1 would not read as text. */
 export const yamlText = (value: object): string =>
-  dump(value, { schema: WRITTEN, lineWidth: -1, noRefs: true, quotingType: '"' }).replace(
-    /\n +"!reset": null$/gm,
-    ' !reset null',
-  );
+  dump(value, { schema: WRITTEN, lineWidth: -1, noRefs: true, quotingType: '"' });
 
 const isCollection = (node: unknown): node is Readonly<Record<string, unknown>> =>
   typeof node === 'object' && node !== null && !(node instanceof Literal) && !(node instanceof Uint8Array);

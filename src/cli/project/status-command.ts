@@ -26,7 +26,7 @@ interface StatusOptions {
 
 export const statusCommand = (): Command =>
   new Command('status')
-    .description("show the project's broker; the exit code is 0 only if it answers (docs/starting/background.md)")
+    .description("show the project's broker; the exit code is 0 only if it answers (docs/starting/local-cluster.md)")
     .option('--json', 'print JSON')
     .addOption(
       new Option('--env', 'print the variables of `ottla run`, for eval or a .env file').conflicts(['json', 'all']),

@@ -166,7 +166,7 @@ export async function overrideFile(
   }
   const content = { services: Object.fromEntries(changed), ...(Object.keys(volumes).length > 0 && { volumes }) };
   return {
-    text: `# Written by \`ottla compose-override\`. Give it to Compose after the other files.\n${yamlText(content)}`,
+    text: `# Written by \`ottla compose-override\`. Give it to Compose after the other files.\n${withResetTags(yamlText(content))}`,
     warnings,
   };
 }
@@ -234,3 +234,6 @@ async function brokerChanges(
     ...(!keepsCheck && healthCheck(`${SCRIPTS}/health-check`)),
   };
 }
+
+/** Writes `{ '!reset': null }` as that tag. */
+const withResetTags = (yaml: string): string => yaml.replace(/\n +"!reset": null$/gm, ' !reset null');

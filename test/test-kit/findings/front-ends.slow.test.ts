@@ -73,7 +73,7 @@ test('keeps 1,000 findings of a kind, says that there are more, and fails a test
     { kind: 'incomplete', count: 20, evidence: { kind: 'unsafe-acks' } },
   ]);
   const text = await started.assertNoFindings().then(() => '', String);
-  expect(text).toContain('This is one of 1000 findings of this kind, for 1 client, 1000 topics.');
+  expect(text).toMatch(/2 findings [^]*, 1000 times\n.*\n {2}The same for 1000 topics: orders-\d+, /);
   expect(text.split('\n').length).toBeLessThan(20);
 });
 
@@ -117,7 +117,7 @@ test('the console shows the findings', async () => {
     { flags: [], kinds: ['fails-on-kafka', 'unsafe-acks'], ending: 'To see each finding, add --all-findings' },
     {
       flags: ['--all-findings'],
-      kinds: ['unsafe-acks', 'unsafe-acks', 'unsafe-acks', 'fails-on-kafka'],
+      kinds: ['unsafe-acks', 'unsafe-acks', 'fails-on-kafka'],
       ending: 'Request:',
     },
   ])(
@@ -129,6 +129,8 @@ test('the console shows the findings', async () => {
       (async () => {
         await producer.connect();
         for (const topic of ['a', 'b', 'c']) await producer.send({ topic, acks: 1, messages: [{ value: 'tea' }] });
+        const other = new (require('kafkajs').Kafka)({ clientId: 'other', brokers: [process.env.KAFKA_BROKERS], logLevel: 0 }).producer();
+        await other.connect().then(() => other.send({ topic: 'a', acks: 1, messages: [{ value: 'tea' }] }));
         for (const topic of ['declared', 'missing']) await consumer.subscribe({ topic });
         process.exit();
       })()`;

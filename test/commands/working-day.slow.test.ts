@@ -1,0 +1,272 @@
+/** `ottla start --detach`, `status`, `logs` and `stop`, and the commands that find the project's broker. */
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { parseEnv } from 'node:util';
+import { describe, expect, test } from '@jest/globals';
+import { probePort, Project } from '../../src/base/index.ts';
+import { startBroker } from '../../src/test-kit/index.ts';
+import { COMMAND, ottla, printed, SHELL } from '../support/command.ts';
+import { Clients, disconnectAll } from '../support/kafkajs-clients.ts';
+import { composeFile, FREE_PORTS, freePort, INIT_SCRIPT, TestProject } from '../support/project.ts';
+import { eventually, until } from '../support/until.ts';
+
+const START = `start -d ${FREE_PORTS}`;
+const NOT_RUNNING = 'Ottla is not running for this project.\n';
+
+const stateOf = ({ folder }: TestProject): Project => Project.at(folder, process.env) as Project;
+
+/** A stock client that has only what `ottla status --env` prints. */
+async function clientsOf(project: TestProject): Promise<Clients> {
+  const env = parseEnv(await project.output('status --env')) as Record<string, string>;
+  const { KAFKA_SASL_USERNAME: username = '', KAFKA_SASL_PASSWORD: password, KAFKA_SSL_CA_LOCATION: ca = '' } = env;
+  return new Clients(
+    { addresses: env['KAFKA_BOOTSTRAP_SERVERS']?.split(',') ?? [] },
+    password === undefined ? {} : { ssl: { ca: [readFileSync(ca)] }, sasl: { mechanism: 'plain', username, password } },
+  );
+}
+
+async function write(project: TestProject, value: string): Promise<void> {
+  await (await (await clientsOf(project)).producer()).send({ topic: 'orders', messages: [{ value }] });
+  await disconnectAll();
+}
+
+async function expectRecords(project: TestProject, expected: readonly string[]): Promise<void> {
+  const clients = await clientsOf(project);
+  const admin = await clients.admin();
+  expect(await admin.fetchTopicOffsets('orders')).toMatchObject([{ high: String(expected.length) }]);
+  const { received } = await clients.consumer(['orders'], { autoCommit: false });
+  await eventually(() => expect(received).toEqual(expected));
+  await disconnectAll();
+}
+
+const isFree = (address: string): Promise<unknown> => probePort({ host: '', port: Number(address.split(':').at(-1)) });
+
+test.each([
+  ['one broker', FREE_PORTS],
+  ['three brokers', `${FREE_PORTS} --brokers 3`],
+  ['--secure', `${FREE_PORTS} --secure`],
+  ['a compose file', '--compose compose.yaml --no-console'],
+])(
+  'a day with %s: start, write, stop, start, read, kill, start, wipe',
+  async (_, flags) => {
+    const project = new TestProject({
+      'kafka.yaml': 'records: { orders: [water] }',
+      'compose.yaml': composeFile(await freePort()),
+      'init.sh': INIT_SCRIPT.replace('orders', 'bills'),
+    });
+    const start = `start -d ${flags} --contents kafka.yaml -c group.initial.rebalance.delay.ms=0 offsets.topic.num.partitions=1`;
+    expect(await project.output(start)).toMatch(/^Ottla is ready.*, data in .*ottla project/m);
+    await write(project, 'coffee');
+    const { bootstrapServers, dataFolders } = await project.status();
+    await project.output('stop');
+    for (const address of bootstrapServers.split(',')) await isFree(address);
+
+    await project.output(start);
+    await expectRecords(project, ['water', 'coffee']);
+    await write(project, 'tea');
+    process.kill((await project.status()).pid, 'SIGKILL');
+    await eventually(async () => expect(await project.output('status', 1)).toBe(NOT_RUNNING));
+
+    await project.output(start);
+    await expectRecords(project, ['water', 'coffee', 'tea']);
+    expect(await project.output('stop --wipe')).toContain(`groups and users in ${dataFolders.join(', ')}\n`);
+    expect(dataFolders.filter(existsSync)).toEqual([]);
+    await project.output(start);
+    expect(await project.output('consume orders')).toMatch(/^Using the broker of the project in .*\nwater\n$/);
+    expect((await project.output('topics')).includes('bills')).toBe(flags.includes('--compose'));
+  },
+  180_000,
+);
+
+describe('start --detach', () => {
+  test('twice at the same moment gives one broker', async () => {
+    const project = new TestProject();
+    const outputs = await Promise.all([1, 2, 3].map(() => project.output(START)));
+    expect(outputs.filter((output) => output.startsWith('Ottla runs already'))).toHaveLength(2);
+    const { bootstrapServers } = await project.status();
+    for (const output of outputs) expect(output).toContain(`Ottla is ready on ${bootstrapServers}, data`);
+  });
+
+  test('names the flags, variables and files that differ, but no secret', async () => {
+    const project = new TestProject({ 'kafka.yaml': 'records: { orders: { file: orders.txt } }', 'orders.txt': 'tea' });
+    const start = (password: string): string => `${START} --contents kafka.yaml -c ssl.key.password=${password}`;
+    await project.output(`${start('first-secret')} --as 3.9`);
+    project.write('orders.txt', 'coffee');
+    const output = await project.output(`${start('second-secret')} --as 3.8`, 1, {
+      env: { KAFKA_NUM_PARTITIONS: '2' },
+    });
+    expect(output.split('\n').slice(1, -2).sort()).toEqual([
+      'ottla:   --config ssl.key.password has changed',
+      `ottla:   ${project.path('orders.txt')} has changed`,
+      'ottla:   it runs with --as 3.9, not 3.8',
+      'ottla:   it runs without the variable KAFKA_NUM_PARTITIONS',
+    ]);
+    expect(output).toContain('To restart it, run `ottla stop`');
+    const { state } = stateOf(project);
+    expect(statSync(state).mode & 0o077).toBe(0);
+    for (const name of ['record.json', 'log']) expect(readFileSync(join(state, name), 'utf8')).not.toContain('-secret');
+  });
+
+  test('that fails exits as in the foreground, names the project that has the port, and leaves nothing running', async () => {
+    const [first, second] = [new TestProject(), new TestProject({ 'kafka.yaml': 'topics: [a b]' })];
+    await first.output(START);
+    const port = (await first.status()).bootstrapServers.split(':')[1];
+    expect(await second.output(`${START} --port ${port}`, 1)).toContain(`the project in ${first.folder} has it`);
+    expect(await second.output(`${START} --brokers 2 --contents kafka.yaml`, 1)).toContain('a b');
+    expect(await second.output(`${START} --acls`, 2)).toBe(await second.output(`start ${FREE_PORTS} --acls`, 2));
+    expect(await stateOf(second).hasProcesses()).toBe(false);
+    const all = JSON.parse(await second.output('status --all --json')) as object[];
+    expect(all).toMatchObject([{ project: first.folder, state: 'running' }]);
+  });
+
+  test('outlives its terminal and the script of npm, but not an interruption of the start', async () => {
+    const project = new TestProject();
+    const script = `"$0" "$1" ${START} && kill -s HUP 0`;
+    const env = { ...process.env, npm_lifecycle_script: 'ottla start -d' };
+    const options = { cwd: project.folder, env, detached: true };
+    await once(spawn(SHELL, ['-c', script, process.execPath, COMMAND], options), 'close');
+    expect(await project.output('topics create orders')).toContain('Created orders');
+    expect((await project.status()).state).toBe('running');
+    await project.output('stop --wipe');
+
+    const interrupted = ottla(`${START} --brokers 2`.split(' '), { cwd: project.folder });
+    await printed(interrupted, /registered as broker/);
+    interrupted.process.kill('SIGINT');
+    await until(async () => !(await stateOf(project).hasProcesses()));
+    expect(await project.output('logs')).toContain('Stopping: the start was interrupted');
+  });
+
+  test('takes the variables of status --env for those of clients', async () => {
+    const project = new TestProject();
+    await project.output(`${START} --secure`);
+    const exports = await project.output('status --env');
+    const ofShell = execFileSync(SHELL, ['-c', `${exports}\nprintf %s "$KAFKA_SASL_JAAS_CONFIG"`]).toString();
+    const env = parseEnv(exports) as Record<string, string>;
+    expect(env['KAFKA_SASL_JAAS_CONFIG']).toBe(ofShell);
+    expect(await project.output(`${START} --secure`, 0, { env })).toMatch(/^Ottla runs already/);
+    for (const line of ['status', 'status --json', 'logs'])
+      expect(await project.output(line)).not.toContain(env['KAFKA_SASL_PASSWORD']);
+  });
+});
+
+test('status fails for a broker that does not answer', async () => {
+  const project = new TestProject();
+  await project.output(START);
+  const { pid, bootstrapServers } = await project.status();
+  process.kill(pid, 'SIGSTOP');
+  const { code, output } = await project.run('status').finally(() => process.kill(pid, 'SIGCONT'));
+  expect(code).toBe(1);
+  expect(output).toMatch(new RegExp(`^Ottla is not answering[^]*No answer from +${bootstrapServers}\n`));
+});
+
+test('logs has a tail, follows until the stop, and keeps the log small', async () => {
+  const project = new TestProject();
+  await project.output(START);
+  const following = ottla(['logs', '--follow', '--tail', '1'], { cwd: project.folder });
+  await printed(following, /The console is on/);
+  const { logPath } = stateOf(project);
+  appendFileSync(logPath, `${'x'.repeat(1023)}\n`.repeat(5 * 1024));
+  await until(() => existsSync(`${logPath}.1`));
+  expect(statSync(logPath).size).toBeLessThan(1024);
+  await project.output('stop');
+  expect(await following.ended).toBe(0);
+  expect(following.output().replaceAll(/^x+\n/gm, '')).toMatch(
+    /^The console is on .*\n.* Stopping: ottla stop was called\n$/,
+  );
+  expect(following.output().match(/^x+$/gm)).toHaveLength(5 * 1024);
+  expect(await project.output('logs --tail 1')).toMatch(/^\S+ Stopping: ottla stop was called\n$/);
+});
+
+describe('stop', () => {
+  test('leaves a process alone that has got the id of a killed broker', async () => {
+    const project = new TestProject();
+    await project.output(START);
+    process.kill((await project.status()).pid, 'SIGKILL');
+    const state = stateOf(project);
+    const record = state.read();
+    await until(async () => !(await state.hasProcesses()));
+    const stranger = spawn('sleep', ['60']);
+    writeFileSync(join(state.state, 'record.json'), JSON.stringify({ ...record, pid: stranger.pid }));
+    expect(await project.output('status', 1)).toBe(NOT_RUNNING);
+    expect(await project.output('stop')).toBe(NOT_RUNNING);
+    expect(await project.output(START)).toMatch(/^Ottla is ready/m);
+    stranger.kill('SIGUSR2');
+    expect(await once(stranger, 'exit')).toEqual([null, 'SIGUSR2']);
+  });
+
+  test("--wipe deletes neither a folder of the user, nor the user's file, nor data in use", async () => {
+    const project = new TestProject();
+    mkdirSync(project.path('mine'));
+    await project.output(`${START} --data-dir mine`);
+    expect(await project.output('stop --wipe', 1)).toContain(`Ottla has not created ${project.path('mine')}`);
+    expect(readdirSync(project.path('mine'))).toContain('meta.properties');
+
+    await project.output(START);
+    project.write('data/sales.csv', '1');
+    expect(await project.output('stop --wipe', 1)).toContain('sales.csv is no file of a broker');
+    await printed(ottla(`start ${FREE_PORTS}`.split(' '), { cwd: project.folder }), /Ottla is ready/);
+    expect(await project.output('stop --wipe', 1)).toContain('is in use by another broker');
+    expect(readdirSync(project.path('data'))).toEqual(expect.arrayContaining(['meta.properties', 'sales.csv']));
+  });
+});
+
+test("commands use the project's broker below its folder, unless anything names another cluster", async () => {
+  const project = new TestProject({ 'src/deep/a': '', 'other/.git/HEAD': '', 'a.avsc': '"int"' });
+  await using other = await startBroker({ topics: ['elsewhere'] });
+  await project.output(`${START} --secure --topics here`);
+  const { bootstrapServers } = await project.status();
+  const cwd = project.path('src/deep');
+  const note = `Using the broker of the project in ${project.folder}: ${bootstrapServers}.\n`;
+  expect(await project.output('topics', 0, { cwd })).toMatch(new RegExp(`^${note}[^]*here`));
+  expect(await project.output('schemas register a-value ../../a.avsc', 0, { cwd })).toContain(note);
+
+  const address = other.bootstrapServers;
+  const env = { XDG_CONFIG_HOME: project.path('config') };
+  project.write('other.properties', `bootstrap.servers=${address}`);
+  const expectOther = async (line: string, variables = {}): Promise<void> =>
+    expect(await project.output(line, 0, { env: { ...env, ...variables } })).toMatch(/^NAME.*\nelsewhere/);
+  await Promise.all([
+    expectOther(`topics -b ${address}`),
+    expectOther(`topics -X metadata.broker.list=${address}`),
+    expectOther('topics -F other.properties'),
+    expectOther('topics', { KAFKA_BOOTSTRAP_SERVERS: address }),
+  ]);
+  await project.output(`profiles set other -b ${address}`, 0, { env });
+  await project.output('profiles use other', 0, { env });
+  await expectOther('topics');
+
+  expect(await project.output('status', 1, { cwd: project.path('other') })).toBe(NOT_RUNNING);
+  await project.output('stop', 0, { cwd });
+  expect(await project.output('topics', 1)).toContain(`The broker of the project in ${project.folder} is not running`);
+});
+
+test('run --compose uses the cluster of a start, refuses what that cannot do, and takes no stranger for it', async () => {
+  const port = await freePort();
+  const project = new TestProject({ 'compose.yaml': composeFile(port), 'init.sh': INIT_SCRIPT });
+  const run = (...flags: string[]): string[] => [
+    ...['run', '--compose', './compose.yaml', ...flags, '--'],
+    ...[SHELL, '-c', 'echo tea | "$0" "$1" produce orders; exit 7', process.execPath, COMMAND],
+  ];
+  const foreground = ottla(['start', '--compose', 'compose.yaml', '--no-console'], { cwd: project.folder });
+  await printed(foreground, /Taken: /);
+  expect(await project.output(run(), 7)).toContain('Its data is not fresh');
+  expect(await project.output('consume orders')).toMatch(/\ntea\n$/);
+  const refusal = await project.output(run('--strict', '--fail-on-findings'), 2);
+  expect(refusal).toMatch(/^ottla: --strict cannot apply.*\nottla: --fail-on-findings cannot apply/);
+  project.write('init.sh', `${INIT_SCRIPT}echo done`);
+  expect(await project.output(run(), 1, { env: { PARTITIONS: '2' } })).toMatch(
+    /init.sh has changed\n.*the service kafka has changed\n[^]*the port is in use.*\n.*the project in .* has it/,
+  );
+  await project.output('stop');
+  expect(await foreground.ended).toBe(0);
+
+  const stranger = createServer().listen(port, 'localhost');
+  await once(stranger, 'listening');
+  const output = await project.output(run(), 1).finally(() => stranger.close());
+  expect(output).toMatch(
+    /the port is in use; stop the program that holds it or publish another port in the compose file\n$/,
+  );
+}, 120_000);
