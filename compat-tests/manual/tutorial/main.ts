@@ -104,7 +104,7 @@ function sectionsOf(page: string): { title: string; blocks: RegExpMatchArray[] }
 /** Stops the broker, and removes its data. Returns the blocks of a section. */
 async function beginWith(page: string, title: string): Promise<RegExpMatchArray[]> {
   await running?.program.stop();
-  rmSync(join(folder, 'data'), { recursive: true, force: true });
+  await run('ottla stop --wipe');
   return sectionsOf(page).find((each) => each.title === title)?.blocks ?? assert.fail(`${page} has no "${title}"`);
 }
 
@@ -133,6 +133,7 @@ async function repairDamagedLog(): Promise<void> {
 const tally = new Tally('tutorial');
 try {
   for (const { title, blocks } of ['starting/tutorial', 'starting/sql'].flatMap(sectionsOf)) {
+    if (title === 'Query the values') await run('ottla start --detach');
     if (title === 'Install') await install();
     else if (blocks.length > 0 && !(await tally.check(title, () => follow(blocks)))) break;
   }
