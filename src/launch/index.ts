@@ -24,7 +24,6 @@ export { MAX_CONTROLLERS, TEST_CONTROLLER } from './plan/test-nodes.ts';
 export { consoleLogger, LOG_FORMATS, openLog } from './process/open-log.ts';
 export { printError } from './process/print-error.ts';
 export { UserCommand } from './process/user-command.ts';
-export { runningProjects } from './project/occupant.ts';
 export { ownFoldersOf } from './project/registration.ts';
 export { prepareStart, readStartPlan } from './start-plan.ts';
 export { repeatRuns } from './repeat.ts';

@@ -26,8 +26,14 @@ import { readTestBrokerReports, RUN_VARIABLE, type SurroundingRun } from './test
 const OF_APPLICATION = /^(KAFKA_|SCHEMA_REGISTRY_|CLUSTER_ID$)/;
 
 /** Starts the brokers, runs the command, stops the brokers, and exits with the code of the command. */
-export const runWithBrokers = (given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> =>
-  run(given, words, testKit).catch((error: Error) => (isUserError(error) ? exitWith(error) : Promise.reject(error)));
+export async function runWithBrokers(given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> {
+  try {
+    await run(given, words, testKit);
+  } catch (error) {
+    if (!isUserError(error)) throw error;
+    exitWith(error);
+  }
+}
 
 async function run(given: LaunchOptions, words: readonly string[], testKit: TestKit): Promise<void> {
   const inherited = { ...process.env };

@@ -38,7 +38,7 @@ const FAILING = `
   (async () => {
     await producer.connect();
     await producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'tea' }] });
-    await kafkaAs({ ...sasl, password: 'a-secret' }).admin().connect().catch(() => {});
+    await kafkaAs({ mechanism: 'plain', username: 'admin', password: 'a-secret' }).admin().connect().catch(() => {});
     const configEntries = [{ name: 'listener.name.sasl_ssl.ssl.key.password', value: 'a-secret' }];
     await admin.alterConfigs({ resources: [{ type: 4, name: '1', configEntries }] }).catch(() => {});
     process.exit(5);

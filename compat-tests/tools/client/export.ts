@@ -62,7 +62,9 @@ export function exportCheck(address: string): Check {
         await ottla(`acls create -b ${address} -u User:ada -o Read --topic shared. --prefixed`);
         await ottla(`quotas set -b ${address} --user ada --default client-id producer_byte_rate=1024`);
         await ottla(`produce shared.0 -b ${address} -K : --timeout 2m`, 'ada:tea\ngrace:coffee\nalan:007\n');
-        await eventually(() => ottla(`export kafka.yaml --records 5 -b ${address} --timeout 2m`));
+        // The broker learns of the quota only after it has opened the logs of all topics.
+        await eventually(async () => match(await ottla(`quotas -b ${address}`), /ada/), 120_000);
+        await ottla(`export kafka.yaml --records 5 -b ${address} --timeout 2m`);
         match(readFileSync(join(cwd, 'kafka.yaml'), 'utf8'), /user: ada\n +clientId: null\n +limits:/);
         const start = 'start -d --memory --port 0 --no-metrics --no-schema-registry --no-console --contents kafka.yaml';
         await ottla(

@@ -27,7 +27,7 @@ try {
   ]) {
     if (!what.includes(options.only)) continue;
     const stage = new Stage(new Client({ transport, clock: systemClock }));
-    await tally.check(what, () => run(stage), 180_000);
+    await tally.check(what, () => run(stage), 300_000);
     await stage.close();
   }
 } finally {

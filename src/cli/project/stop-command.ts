@@ -44,6 +44,7 @@ async function untilStopped(project: Project, record: ProjectRecord | undefined)
 async function wipeData(project: Project | undefined): Promise<void> {
   const record = project?.read();
   if (project === undefined || record === undefined) return wipeFolders([realPath(resolve(DEFAULT_DATA_DIR))]);
+  if (record.dataFolders.length === 0) return say('The last start had no data folder, so nothing was deleted.');
   const folders = ownFoldersOf(record);
   const other = record.dataFolders.find((path) => !folders.includes(path));
   if (other !== undefined)
