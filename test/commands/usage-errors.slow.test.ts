@@ -20,7 +20,9 @@ test.each([
   ['topics add-partitions orders --num 2', 'ottla topics grow'],
   ['groups seek kitchen --to start', 'ottla groups reset'],
   ['consumer-groups list', 'ottla groups'],
-  ['status', 'ottla cluster health'],
+  ['health', 'ottla cluster health'],
+  ['ps', 'ottla status'],
+  ['stop -v', 'Use --wipe'],
 ])('ottla %s says: %s', async (line, advice) => {
   const run = ottla(line.split(' '));
   expect([await run.ended, run.output()]).toEqual([2, expect.stringContaining(advice)]);

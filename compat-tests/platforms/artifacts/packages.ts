@@ -40,7 +40,7 @@ export const packageChecks: Checks = {
     const workflows = join(repository, '.github/workflows');
     const files = readdirSync(workflows).map((name) => join(workflows, name));
     const examples = ['', '-go', '-python', '-maven'].map((name) =>
-      join(repository, `docs/examples/github-actions${name}.yml`),
+      join(repository, 'docs/examples', `github-actions${name}.yml`),
     );
     await run([await actionlint(), ...files, ...examples], folder);
   },
