@@ -6,7 +6,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
 import { describe, expect, test } from '@jest/globals';
-import { probePort, Project } from '../../src/base/index.ts';
+import { GIT_IGNORE, probePort, Project } from '../../src/base/index.ts';
 import { startBroker } from '../../src/test-kit/index.ts';
 import { COMMAND, ottla, printed, SHELL } from '../support/command.ts';
 import { Clients, disconnectAll } from '../support/kafkajs-clients.ts';
@@ -199,6 +199,9 @@ describe('stop', () => {
 
   test("--wipe deletes neither a folder of the user, nor the user's file, nor data in use", async () => {
     const project = new TestProject();
+    expect(await project.output('stop --wipe')).toBe(`${NOT_RUNNING}There is no data to delete.\n`);
+    const unknown = new TestProject({ 'data/meta.properties': '', 'data/.gitignore': GIT_IGNORE.text });
+    expect(await unknown.output('stop --wipe', 1)).toContain('no start of this project on');
     mkdirSync(project.path('mine'));
     await project.output(`${START} --data-dir mine`);
     expect(await project.output('stop --wipe', 1)).toContain(`Ottla has not created ${project.path('mine')}`);

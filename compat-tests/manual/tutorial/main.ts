@@ -104,7 +104,8 @@ function sectionsOf(page: string): { title: string; blocks: RegExpMatchArray[] }
 /** Stops the broker, and removes its data. Returns the blocks of a section. */
 async function beginWith(page: string, title: string): Promise<RegExpMatchArray[]> {
   await running?.program.stop();
-  await run('ottla stop --wipe');
+  await run('ottla stop');
+  rmSync(join(folder, 'data'), { recursive: true, force: true });
   return sectionsOf(page).find((each) => each.title === title)?.blocks ?? assert.fail(`${page} has no "${title}"`);
 }
 

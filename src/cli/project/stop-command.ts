@@ -1,6 +1,6 @@
-import { resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import { Command } from 'commander';
-import { diskFileSystem, Project, realPath, sleep, systemClock, type ProjectRecord } from '../../base/index.ts';
+import { diskFileSystem, sleep, systemClock, type Project, type ProjectRecord } from '../../base/index.ts';
 import { DEFAULT_DATA_DIR, ownFoldersOf } from '../../launch/index.ts';
 import { NOT_RUNNING, onProject, say } from './action.ts';
 import { wipeFolders } from './wipe.ts';
@@ -43,7 +43,15 @@ async function untilStopped(project: Project, record: ProjectRecord | undefined)
 
 async function wipeData(project: Project | undefined): Promise<void> {
   const record = project?.read();
-  if (project === undefined || record === undefined) return wipeFolders([realPath(resolve(DEFAULT_DATA_DIR))]);
+  if (project === undefined || record === undefined) {
+    // It may be a clone or a backup, on which no broker of this project has run.
+    const folder = resolve(DEFAULT_DATA_DIR);
+    if (['meta.properties', 'controller/meta.properties'].some((name) => diskFileSystem.info(join(folder, name))))
+      throw new Error(
+        `nothing was deleted, because no start of this project on ${folder} is known; delete it yourself`,
+      );
+    return wipeFolders([]);
+  }
   if (record.dataFolders.length === 0) return say('The last start had no data folder, so nothing was deleted.');
   const folders = ownFoldersOf(record);
   const other = record.dataFolders.find((path) => !folders.includes(path));
