@@ -17,7 +17,7 @@ const EXAMPLES = {
   'testing/testing.md': ['vitest/vitest.config.ts', 'vitest/orders.test.ts'],
   'testing/python.md': ['pytest/test_orders.py'],
   'testing/go.md': ['go/orders_test.go'],
-  'testing/ci.md': ['', '-go', '-python', '-maven'].map((name) => `github-actions${name}.yml`),
+  'testing/ci.md': ['github-actions.yml'],
   'testing/java.md': [
     'spring-kafka/src/main/java/shop/Kitchen.java',
     'spring-kafka/src/test/java/shop/KitchenTest.java',
@@ -46,6 +46,8 @@ async function runJobs(): Promise<void> {
   const [command = assert.fail('no job'), ofGitLab] =
     read('testing/ci.md').match(/(?<=- (run: )?)npx --no-install ottla run .*/g) ?? [];
   assert.equal(ofGitLab, command);
+  for (const name of ['go', 'python', 'maven'])
+    assert.ok(read('testing/ci.md').includes(read(`examples/github-actions-${name}.yml`)), name);
   writeFileSync(join(home, 'suite.cjs'), SUITE);
   writeFileSync(join(home, 'package.json'), JSON.stringify({ scripts: { test: 'node suite.cjs' } }));
   const exitCode = (flags: string): Promise<string> =>
