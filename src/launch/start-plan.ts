@@ -166,7 +166,7 @@ async function planCluster(
   const newFolders = path === undefined || isAccessible(path) ? [] : [resolve(path)];
   const folders =
     path === undefined
-      ? newClusterFolders(undefined, options.brokers)
+      ? newClusterFolders(undefined, options.brokers, options.idsFromZero === true ? 0 : 1)
       : readClusterFolder(
           fs,
           path,

@@ -27,6 +27,7 @@ const CAN_SHARE: Readonly<Record<keyof LaunchOptions, boolean>> = {
   host: true,
   port: true,
   brokerPort: true,
+  idsFromZero: true,
   memory: true,
   from: true,
   remoteStorage: true,

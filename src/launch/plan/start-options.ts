@@ -72,6 +72,8 @@ export interface StartOptions extends ConsoleFlags, FindingFlags {
   readonly port?: number;
   /** The port of each broker of a test cluster, for ports that are not consecutive; 0 is a free one. */
   readonly brokerPort?: readonly number[] | undefined;
+  /** Whether the brokers of a cluster in memory are numbered from 0, as those of Spring are. */
+  readonly idsFromZero?: true;
   readonly dataDir?: string | undefined;
   readonly memory?: true | undefined;
   /** A data folder, of which the nodes get a copy in memory. */
