@@ -20,8 +20,20 @@
     <dependency>
       <groupId>com.grack</groupId>
       <artifactId>nanojson</artifactId>
-      <version>1.9</version>
-      <!-- The jar has a renamed copy, so that it changes no version in a project. -->
+      <version>1.10</version>
+      <!-- The jar has renamed copies of the optional libraries, so that they change no version in a project. -->
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>9.11.1</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy-agent</artifactId>
+      <version>1.18.18</version>
       <optional>true</optional>
     </dependency>
     <dependency>
@@ -124,7 +136,23 @@
               <pattern>com.grack.nanojson</pattern>
               <shadedPattern>ottla.nanojson</shadedPattern>
             </relocation>
+            <relocation>
+              <pattern>org.objectweb.asm</pattern>
+              <shadedPattern>ottla.asm</shadedPattern>
+            </relocation>
+            <relocation>
+              <pattern>net.bytebuddy.agent</pattern>
+              <shadedPattern>ottla.agent</shadedPattern>
+            </relocation>
           </relocations>
+          <filters>
+            <filter>
+              <artifact>net.bytebuddy:*</artifact>
+              <includes>
+                <include>net/**</include>
+              </includes>
+            </filter>
+          </filters>
         </configuration>
       </plugin>
       <plugin>

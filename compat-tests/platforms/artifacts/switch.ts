@@ -1,4 +1,4 @@
-/** The dependency ottla-switch, in a project whose tests use Spring's own broker and Testcontainers. */
+/** The dependency ottla-switch, in projects whose tests use Spring's own broker and Testcontainers. */
 import { deepEqual, match } from 'node:assert/strict';
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,22 +8,42 @@ import type { Checks } from './packages.ts';
 
 const OFF = '-Dottla.switch=off';
 
+/** Runs the tests of a project under `ottla run`, and returns its findings. */
+async function findingsOf(folder: string, flags: readonly string[], variables = {}): Promise<string> {
+  const { MAVEN_OPTS } = withoutNode();
+  const maven = ['mvn', '-q', '-B', 'test', `-DargLine=${MAVEN_OPTS}`, ...installJars(), ...flags];
+  const findings = join(folder, 'findings.xml');
+  const words = [installed.executable, 'run', '--findings-junit', findings, '--', ...maven];
+  await run(words, folder, { MAVEN_OPTS, ...variables });
+  return readFileSync(findings, 'utf8');
+}
+
+const copy = (project: string, folder: string): void =>
+  cpSync(join(repository, 'compat-tests/platforms/artifacts', project), folder, { recursive: true });
+
 const onBoot =
   (boot: string, ...flags: readonly string[]) =>
   async (folder: string): Promise<void> => {
-    cpSync(join(repository, 'compat-tests/platforms/artifacts/switch'), folder, { recursive: true });
+    copy('switch', folder);
     const pom = join(folder, 'pom.xml');
     writeFileSync(pom, readFileSync(pom, 'utf8').replace('BOOT', boot));
-    const { MAVEN_OPTS } = withoutNode();
-    const maven = ['mvn', '-q', '-B', 'test', `-DargLine=${MAVEN_OPTS}`, ...installJars(), ...flags];
-    const findings = join(folder, 'findings.xml');
-    await run([installed.executable, 'run', '--findings-junit', findings, '--', ...maven], folder, { MAVEN_OPTS });
     const expected = flags.includes(OFF) ? /no client has connected/ : /Test: WithContextTest.writesWithUnsafeAcks/;
-    match(readFileSync(findings, 'utf8'), expected);
+    match(await findingsOf(folder, flags), expected);
+  };
+
+const onTestcontainers =
+  (version: string) =>
+  async (folder: string): Promise<void> => {
+    copy('testcontainers', folder);
+    const flags = [`-Dtestcontainers.version=${version}`, ...(version.startsWith('1.') ? ['-Dprefix='] : [])];
+    const withoutEngine = { TESTCONTAINERS_DOCKER_CLIENT_STRATEGY: 'NoEngine', DOCKER_HOST: undefined };
+    match(await findingsOf(folder, flags, withoutEngine), /Test: AnnotatedTest.writesWithUnsafeAcks/);
   };
 
 export const switchChecks: Checks = {
   'ottla-switch on Spring Boot 3.5': onBoot('3.5.7'),
+  'ottla-switch on Testcontainers 1.21': onTestcontainers('1.21.4'),
+  'ottla-switch on Testcontainers 2': onTestcontainers('2.0.5'),
   'the jar has no classes of other projects, which could hide the versions of a project': async (folder) => {
     const names = (await run(['unzip', '-Z1', installed.jar], folder)).split('\n');
     deepEqual(
@@ -33,9 +53,11 @@ export const switchChecks: Checks = {
   },
 };
 
-/** Each downloads another Spring and another Apache Kafka, or starts that. */
+/** Each downloads other libraries, or starts Apache Kafka. */
 export const longSwitchChecks: Checks = {
   'ottla-switch on Spring Boot 3.0': onBoot('3.0.5'),
-  'ottla-switch on Spring Boot 4': onBoot('4.2.0'),
-  'ottla.switch=off runs Apache Kafka': onBoot('3.5.7', OFF, '-Dtest=WithContextTest,ImagesTest'),
+  'ottla-switch on Spring Boot 4': onBoot('4.2.1'),
+  'ottla-switch on Testcontainers 1.18': onTestcontainers('1.18.0'),
+  'ottla-switch on Testcontainers 1.19': onTestcontainers('1.19.8'),
+  'ottla.switch=off runs Apache Kafka': onBoot('3.5.7', OFF, '-Dtest=WithContextTest'),
 };

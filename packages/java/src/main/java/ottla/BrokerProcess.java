@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -37,6 +38,7 @@ final class BrokerProcess {
     private final Thread reader = new Thread(this::read, "ottla-output");
     /** The folder of --secure; null without it. */
     private final Path keys;
+    private final Consumer<String> follower;
     private final Deque<String> lines = new ArrayDeque<>();
     private final CountDownLatch settled = new CountDownLatch(1);
     private volatile String controlUrl;
@@ -45,19 +47,29 @@ final class BrokerProcess {
     private volatile boolean isStopped;
     private volatile boolean isKilled;
 
-    private BrokerProcess(Channel channel, Path keys) {
+    private BrokerProcess(Channel channel, Path keys, Consumer<String> follower) {
+        this.follower = follower;
         this.keys = keys;
         this.channel = channel;
     }
 
     /** Stands for the process of a broker that is already running. Stopping it only ends the use of the broker. */
     static BrokerProcess attached(String url, Path keys) {
-        BrokerProcess process = new BrokerProcess(null, keys);
+        BrokerProcess process = new BrokerProcess(null, keys, line -> {});
         process.controlUrl = (url.contains("://") ? url : "http://" + url).replaceFirst("/$", "");
         return process;
     }
 
-    static BrokerProcess start(List<String> flags, boolean isSecure) {
+    /** The variables of this JVM, without the settings of its application. */
+    static Map<String, String> variables() {
+        Map<String, String> variables = new ProcessBuilder().environment();
+        variables.keySet().removeIf(SETTINGS.asMatchPredicate());
+        return variables;
+    }
+
+    /** The follower gets each line of the output. */
+    static BrokerProcess start(
+            List<String> flags, boolean isSecure, Map<String, String> added, Consumer<String> follower) {
         Path keys = null;
         BrokerProcess process = null;
         try {
@@ -68,13 +80,14 @@ final class BrokerProcess {
                 keys = Files.createTempDirectory("ottla-");
                 words.add("--secure=" + keys);
             }
-            Map<String, String> variables = new ProcessBuilder().environment();
-            variables.keySet().removeIf(SETTINGS.asMatchPredicate());
-            Channel shared = SharedProcess.request(command, words, variables);
-            process = shared == null ? null : new BrokerProcess(shared, keys);
+            Map<String, String> variables = variables();
+            variables.putAll(added);
+            boolean mayShare = flags.stream().noneMatch(flag -> flag.startsWith("--compose"));
+            Channel shared = mayShare ? SharedProcess.request(command, words, variables) : null;
+            process = shared == null ? null : new BrokerProcess(shared, keys, follower);
             // A broker that ends before it is ready needs a process of its own, which also reports a failure.
             if (process == null || process.follow() && !process.isReady) {
-                process = new BrokerProcess(Channel.ofOwn(Channel.launch(command, words, variables)), keys);
+                process = new BrokerProcess(Channel.ofOwn(Channel.launch(command, words, variables)), keys, follower);
                 process.follow();
             }
             if (process.isReady) {
@@ -160,10 +173,11 @@ final class BrokerProcess {
         }
     }
 
-    private static void delete(Path keys) {
-        File[] files = keys == null ? null : keys.toFile().listFiles();
+    /** The folder can be null, and has only files. */
+    static void delete(Path folder) {
+        File[] files = folder == null ? null : folder.toFile().listFiles();
         if (files != null) {
-            Stream.concat(Stream.of(files), Stream.of(keys.toFile())).forEach(File::delete);
+            Stream.concat(Stream.of(files), Stream.of(folder.toFile())).forEach(File::delete);
         }
     }
 
@@ -178,6 +192,7 @@ final class BrokerProcess {
         try (BufferedReader output = channel.output()) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 keep(line);
+                follower.accept(line);
                 Matcher control = CONTROL.matcher(line);
                 if (control.lookingAt()) {
                     controlUrl = control.group(1);

@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -15,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  * @param socket the connection to a shared process; null for a process of its own
  */
 record Channel(BufferedReader output, Socket socket, Process owner) {
+    /** Names the JAAS file of a broker. */
+    static final String JAVA_OPTIONS = "KAFKA_OPTS";
     /** A process that does not react in this time is killed. Only tests change it. */
     static volatile int stopSeconds = 30;
 
@@ -28,6 +31,7 @@ record Channel(BufferedReader output, Socket socket, Process owner) {
         words.addAll(flags);
         ProcessBuilder builder = new ProcessBuilder(words).redirectErrorStream(true);
         builder.environment().keySet().retainAll(variables.keySet());
+        Optional.ofNullable(variables.get(JAVA_OPTIONS)).ifPresent(own -> builder.environment().put(JAVA_OPTIONS, own));
         return builder.start();
     }
 

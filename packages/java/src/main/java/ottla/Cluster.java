@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The operations that need {@link OttlaBuilder#brokers}. Node ids start at 1, those of controllers at 3000. */
+/**
+ * The operations that need {@link OttlaBuilder#brokers}. Node ids start at 1, or at 0 for an embedded broker of Spring.
+ * Those of controllers start at 3000.
+ */
 public final class Cluster {
     /** Stands for the active controller in {@link #cut}. */
     public static final int CONTROLLER = -1;

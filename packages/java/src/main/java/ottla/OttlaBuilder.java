@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 public final class OttlaBuilder {
     private final List<String> flags = new ArrayList<>();
     private final Map<String, Object> config = new LinkedHashMap<>();
+    private Map<String, String> variables = Map.of();
     private boolean hasSchemaRegistry;
     private boolean isSecure;
     private int port;
@@ -48,6 +49,12 @@ public final class OttlaBuilder {
     /** Requires TLS and a password, which {@link Ottla#clientProperties} has. */
     public OttlaBuilder security() {
         isSecure = true;
+        return this;
+    }
+
+    /** Reads the users of SASL listeners from the section {@code KafkaServer} of a JAAS file. */
+    public OttlaBuilder jaasFile(Path file) {
+        variables = Map.of(Channel.JAVA_OPTIONS, "-Djava.security.auth.login.config=\"" + file + "\"");
         return this;
     }
 
@@ -136,7 +143,7 @@ public final class OttlaBuilder {
         }
         config.forEach((name, value) -> words.add("--config=" + name + "=" + value));
         words.addAll(flags);
-        BrokerProcess process = BrokerProcess.start(words, isSecure);
+        BrokerProcess process = BrokerProcess.start(words, isSecure, variables, line -> {});
         try {
             Ottla ottla = new Ottla(process, new Control(process));
             ottla.logWarningsOfStart();

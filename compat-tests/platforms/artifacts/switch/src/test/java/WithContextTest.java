@@ -4,6 +4,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Configuration;
@@ -11,6 +12,7 @@ import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
 import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+import ottla.Ottla;
 
 @SpringJUnitConfig
 @EmbeddedKafka(topics = "orders", partitions = 3, controlledShutdown = true)
@@ -40,6 +42,13 @@ class WithContextTest {
             assertEquals("tea", KafkaTestUtils.getSingleRecord(consumer, "orders").value());
             assertEquals(3, consumer.assignment().size());
         }
+    }
+
+    @Test
+    @DisabledIfSystemProperty(named = "ottla.switch", matches = "off")
+    void theContextHasTheBeanOfItsBroker(@Autowired Ottla ottla) {
+        assertEquals(broker.getBrokersAsString().replaceAll(".*:", ""), ottla.bootstrapServers().replaceAll(".*:", ""));
+        ottla.waitForTopic("orders");
     }
 
     /** The check of this project expects the finding. */

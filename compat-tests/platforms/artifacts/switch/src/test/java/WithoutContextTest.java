@@ -3,11 +3,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.Node;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.BeanUtils;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.context.EmbeddedKafka;
@@ -20,10 +24,12 @@ class WithoutContextTest {
     private static final boolean IS_KAFKA_3 = ClassUtils.isPresent("kafka.server.KafkaServer", null);
     private static final boolean HAS_KRAFT = EmbeddedKafkaBroker.class.isInterface();
 
-    /** Loads Spring's broker before the switch, as an agent could. */
+    /** Like a test of JUnit 4 without a context: no hook runs before the broker's class is loaded. */
     public static void main(String[] arguments) throws Exception {
-        Class.forName(arguments[0], false, WithoutContextTest.class.getClassLoader());
-        new ottla.switching.Hooks.OfLauncher();
+        EmbeddedKafkaBroker broker = newBroker(HAS_KRAFT, 1);
+        broker.afterPropertiesSet();
+        System.out.println(Thread.getAllStackTraces().keySet().toString().contains("data-plane") ? "Kafka" : "Ottla");
+        broker.destroy();
     }
 
     @Test
@@ -99,13 +105,42 @@ class WithoutContextTest {
     }
 
     @Test
-    void aSwitchThatComesTooLateFails(EmbeddedKafkaBroker broker) throws Exception {
+    void theSwitchTakesHoldWithoutTheJUnitPlatform() throws Exception {
         String java = ProcessHandle.current().info().command().orElseThrow();
         String classPath = System.getProperty("java.class.path");
-        Process late = new ProcessBuilder(java, "-cp", classPath, getClass().getName(), broker.getClass().getName())
-                .start();
-        assertThat(new String(late.getErrorStream().readAllBytes())).contains("was loaded before the switch");
-        assertThat(late.waitFor()).isEqualTo(1);
+        Process late = new ProcessBuilder(java, "-XX:TieredStopAtLevel=1", "-cp", classPath, getClass().getName())
+                .redirectErrorStream(true).start();
+        assertThat(late.inputReader().lines()).contains("Ottla");
+    }
+
+    @Test
+    void aReplicaAssignmentHasTheNodeIdsOfSprings() throws Exception {
+        EmbeddedKafkaBroker broker = newBroker(HAS_KRAFT, 2);
+        broker.afterPropertiesSet();
+        try {
+            NewTopic assigned = new NewTopic("orders", Map.of(0, List.of(0, 1)));
+            assertThat(broker.addTopicsWithResults(assigned).get("orders")).isNull();
+        } finally {
+            broker.destroy();
+        }
+    }
+
+    @Test
+    void theUsersComeFromTheJaasFileOfTheJvm(@TempDir Path folder) throws Exception {
+        String module = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
+        Path file = Files.writeString(folder.resolve("my users"), "KafkaServer {" + module + "user_shop=\"tea\";};");
+        System.setProperty("java.security.auth.login.config", file.toString());
+        EmbeddedKafkaBroker broker = newBroker(HAS_KRAFT, 1).brokerProperties(Map.of(
+                "listeners", "SASL_PLAINTEXT://localhost:0,PLAINTEXT://localhost:0", "sasl.enabled.mechanisms", "PLAIN"));
+        broker.afterPropertiesSet();
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", broker.getBrokersAsString(),
+                "security.protocol", "SASL_PLAINTEXT", "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config", module + "username=\"shop\" password=\"tea\";"))) {
+            assertThat(admin.listTopics().names().get()).isEmpty();
+        } finally {
+            System.clearProperty("java.security.auth.login.config");
+            broker.destroy();
+        }
     }
 
     /** By reflection, because the classes differ between the releases of Spring Kafka. */

@@ -11,24 +11,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClient;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import ottla.Ottla;
-import ottla.OttlaException;
-import ottla.Topic;
-import ottla.UncheckedReads;
 
 /** Ottla as Spring's {@link EmbeddedKafkaBroker}. Its constructor has the parameters of EmbeddedKafkaKraftBroker. */
 public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
@@ -40,11 +31,10 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private final int count;
     private final int partitions;
     private final Set<String> topics = ConcurrentHashMap.newKeySet();
-    private final Map<String, String> configs;
+    private final Map<String, String> configs = new HashMap<>();
     private Runnable restoreProperties = () -> {};
     private boolean isOfAnnotation;
     private boolean hasSchemaRegistry;
-    private boolean isSecure;
     private int[] ports;
     /** The ports that were asked for, as opposed to free ones. */
     private volatile Set<Integer> fixedPorts = Set.of();
@@ -52,22 +42,23 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     private volatile CachedContext context;
     private String addressProperty = "spring.kafka.bootstrap-servers";
     private Duration adminTimeout = Duration.ofSeconds(DEFAULT_ADMIN_TIMEOUT);
-    private volatile Ottla ottla;
+    /** Null before the start and after the stop. */
+    private volatile EmbeddedBroker broker;
 
     public OttlaKafkaBroker(int count, int partitions, String... topics) {
         this.count = count;
         this.partitions = partitions;
         this.topics.addAll(List.of(topics));
-        configs = BrokerPlan.defaults(count, partitions);
         ports = new int[count];
     }
 
     /** For records, waits, faults and the clock. */
     public Ottla ottla() {
-        if (ottla == null) {
-            throw new IllegalStateException(BROKER_NEEDED);
-        }
-        return ottla;
+        return started().ottla();
+    }
+
+    private EmbeddedBroker started() {
+        return Optional.ofNullable(broker).orElseThrow(() -> new IllegalStateException(BROKER_NEEDED));
     }
 
     @Override
@@ -118,24 +109,15 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     /** Starts the broker, unless it runs. */
     @Override
     public synchronized void afterPropertiesSet() {
-        if (ottla != null) {
+        if (broker != null) {
             return;
         }
-        BrokerPlan plan = BrokerPlan.of(configs, ports);
-        fixedPorts = plan.fixedPorts();
-        isSecure = plan.isSecure();
+        EmbeddedBroker planned = new EmbeddedBroker(configs, ports, partitions, adminTimeout);
+        fixedPorts = planned.fixedPorts();
         freeFixedPorts();
-        if (hasSchemaRegistry) {
-            plan.options().schemaRegistry();
-        }
-        ottla = plan.options().start();
+        planned.start(topics, hasSchemaRegistry);
+        broker = planned;
         RUNNING.add(this);
-        try {
-            addTopics(topics.toArray(String[]::new));
-        } catch (RuntimeException error) {
-            destroy();
-            throw error;
-        }
         Map<String, String> properties = addressProperties();
         if (context != null) {
             // It would replace the URL in the properties of later contexts that have no registry.
@@ -146,19 +128,12 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
 
     @Override
     public synchronized void destroy() {
-        if (ottla == null) {
-            return;
-        }
-        restoreProperties.run();
-        RUNNING.remove(this);
-        Ottla started = ottla;
-        ottla = null;
-        try {
-            started.close();
-        } catch (OttlaException mistake) {
-            // Spring and JUnit only log the exception of a bean or a global broker.
-            UncheckedReads.keep(mistake);
-            throw mistake;
+        EmbeddedBroker stopped = broker;
+        if (stopped != null) {
+            restoreProperties.run();
+            RUNNING.remove(this);
+            broker = null;
+            stopped.stop();
         }
     }
 
@@ -187,7 +162,7 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     }
 
     Optional<Ottla> running() {
-        return Optional.ofNullable(ottla);
+        return Optional.ofNullable(broker).map(EmbeddedBroker::ottla);
     }
 
     Set<Integer> fixedPorts() {
@@ -239,17 +214,17 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
 
     @Override
     public void addTopics(String... names) {
-        throwFirst(addTopicsWithResults(names));
+        EmbeddedBroker.throwFirst(addTopicsWithResults(names));
     }
 
     @Override
     public void addTopics(NewTopic... added) {
-        throwFirst(addTopicsWithResults(added));
+        EmbeddedBroker.throwFirst(addTopicsWithResults(added));
     }
 
     @Override
     public Map<String, Exception> addTopicsWithResults(String... names) {
-        return create(Stream.of(names).distinct().map(name -> new NewTopic(name, partitions, (short) count)).toList());
+        return create(started().newTopics(List.of(names)));
     }
 
     @Override
@@ -307,7 +282,7 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
     }
 
     private void checkNotStarted(String method) {
-        if (ottla != null) {
+        if (broker != null) {
             Warnings.warn(method + " has no effect until the next start, because the broker already runs");
         }
     }
@@ -331,68 +306,9 @@ public final class OttlaKafkaBroker implements EmbeddedKafkaBroker {
         }
     }
 
-    /** Returns the failure of each topic, or null for it. */
     private Map<String, Exception> create(List<NewTopic> added) {
-        Map<String, Exception> failures = new HashMap<>();
-        if (added.isEmpty()) {
-            return failures;
-        }
-        if (isSecure) {
-            added.forEach(topic -> failures.put(topic.name(), createWithoutClient(topic)));
-            return failures;
-        }
-        try (Admin admin = Admin.create(Map.of("bootstrap.servers", getBrokersAsString()))) {
-            CreateTopicsOptions options = new CreateTopicsOptions().timeoutMs((int) adminTimeout.toMillis());
-            for (var result : admin.createTopics(added, options).values().entrySet()) {
-                topics.add(result.getKey());
-                try {
-                    result.getValue().get();
-                    failures.put(result.getKey(), null);
-                } catch (ExecutionException error) {
-                    failures.put(result.getKey(), error);
-                }
-            }
-        } catch (InterruptedException interruption) {
-            Thread.currentThread().interrupt();
-            throw new KafkaException(interruption);
-        }
+        Map<String, Exception> failures = started().create(added, false);
+        topics.addAll(failures.keySet());
         return failures;
-    }
-
-    /** The control API needs no credentials, but it cannot choose replicas. Returns the failure, or null. */
-    private Exception createWithoutClient(NewTopic added) {
-        var assignments = added.replicasAssignments();
-        String replicas = configs.get("default.replication.factor");
-        if (assignments != null || added.replicationFactor() > 0 && !replicas.equals("" + added.replicationFactor())) {
-            Warnings.warn("with TLS or SASL, " + added.name() + " gets default.replication.factor=" + replicas);
-        }
-        int size = assignments == null ? added.numPartitions() : assignments.size();
-        Topic topic = Topic.named(added.name()).config(added.configs() == null ? Map.of() : added.configs());
-        topics.add(added.name());
-        try {
-            ottla().createTopics(size == -1 ? topic : topic.partitions(size));
-            return null;
-        } catch (OttlaException error) {
-            return error;
-        }
-    }
-
-    private void throwFirst(Map<String, Exception> failures) {
-        for (Exception failure : failures.values()) {
-            if (failure != null) {
-                throw new KafkaException(failure + releaseAdvice(failure), failure);
-            }
-        }
-    }
-
-    /** Kafka 4 has removed topic configs, and has stricter limits for others. */
-    private String releaseAdvice(Exception failure) {
-        boolean mayHelp = failure.getCause() instanceof InvalidConfigurationException
-                && !configs.containsKey(ProjectRelease.CONFIG);
-        return ProjectRelease.find()
-                .filter(release -> mayHelp && !release.startsWith("4."))
-                .map(release -> "; these are the rules of Kafka 4, and the broker property " + ProjectRelease.CONFIG
-                        + "=" + release + " gives those of the release in this project")
-                .orElse("");
     }
 }

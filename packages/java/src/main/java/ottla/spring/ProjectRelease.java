@@ -10,7 +10,6 @@ import org.springframework.core.io.support.PropertiesLoaderUtils;
 
 /** The release of Apache Kafka that Spring's own broker is in this project. */
 final class ProjectRelease {
-    static final String CONFIG = "ottla.as";
     /** The releases that Ottla imitates, as 100 * major + minor. A newer one gets Ottla's default. */
     private static final int OLDEST = 208;
     private static final int NEWEST = 403;

@@ -1,12 +1,11 @@
 package ottla.spring;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.KafkaException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,13 +18,17 @@ class ProjectReleaseTest {
     }
 
     @Test
-    void aConfigThatKafka4RefusesGetsTheSettingForTheProjectsRelease() {
-        OttlaKafkaBroker broker = new OttlaKafkaBroker(1, 1);
+    void theBrokerHasTheRulesOfTheProjectsReleaseUnlessAPropertyNamesAnother() {
+        assertNull(failureOfSmallSegments(Map.of()));
+        assertNotNull(failureOfSmallSegments(Map.of("ottla.as", "4.0")));
+    }
+
+    private static Exception failureOfSmallSegments(Map<String, String> properties) {
+        OttlaKafkaBroker broker = new OttlaKafkaBroker(1, 1).brokerProperties(properties);
         broker.afterPropertiesSet();
         try {
             NewTopic small = new NewTopic("prices", 1, (short) 1).configs(Map.of("segment.bytes", "4096"));
-            String message = assertThrows(KafkaException.class, () -> broker.addTopics(small)).getMessage();
-            assertTrue(message.contains("ottla.as=3.9"), message);
+            return broker.addTopicsWithResults(small).get("prices");
         } finally {
             broker.destroy();
         }

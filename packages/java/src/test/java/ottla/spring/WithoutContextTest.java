@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Test;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import ottla.Cluster;
 import ottla.Ottla;
 
 @EmbeddedKafka(value = 2, topics = "orders", partitions = 3, bootstrapServersProperty = "shop.kafka")
@@ -20,7 +22,7 @@ class WithoutContextTest {
     @Test
     void theAttributesApply(EmbeddedKafkaBroker broker, Ottla ottla) {
         assertSame(broker, EmbeddedKafkaCondition.getBroker());
-        assertEquals(2, ottla.addresses().size());
+        assertEquals(List.of(0, 1), ottla.cluster().brokers().stream().map(Cluster.Broker::nodeId).toList());
         assertEquals(ottla.bootstrapServers(), System.getProperty("shop.kafka"));
         ottla.produce("orders", "before");
         Map<String, Object> configs = Map.of("bootstrap.servers", broker.getBrokersAsString(), "group.id", "kitchen");

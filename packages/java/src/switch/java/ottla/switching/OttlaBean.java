@@ -1,0 +1,49 @@
+package ottla.switching;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.MergedContextConfiguration;
+import ottla.ComposeService;
+import ottla.Ottla;
+import ottla.spring.SpringBrokers;
+
+/** Gives a context the bean {@link Ottla} of its switched broker. A record, so that Spring can reuse contexts. */
+record OttlaBean() implements ContextCustomizer {
+    private static final String EMBEDDED = "embeddedKafka";
+
+    @Override
+    public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
+        context.addBeanFactoryPostProcessor(beans -> {
+            if (beans.getBeanNamesForType(Ottla.class, true, false).length == 0) {
+                RootBeanDefinition definition = new RootBeanDefinition(Ottla.class, () -> find(context));
+                // Most contexts never ask for it, and the broker's owner stops it.
+                definition.setLazyInit(true);
+                definition.setDestroyMethodName("");
+                ((BeanDefinitionRegistry) beans).registerBeanDefinition("switchedOttla", definition);
+            }
+        });
+    }
+
+    /** Cached contexts keep their brokers running, so the one that this context names comes first. */
+    private static Ottla find(ConfigurableApplicationContext context) {
+        if (context.containsBean(EMBEDDED)) {
+            return SpringBrokers.of(context.getBean(EMBEDDED));
+        }
+        List<Ottla> all = Stream.concat(ComposeService.running().stream(), SpringBrokers.running().stream()).toList();
+        String named = SpringBrokers.addressesOf(context) + ",";
+        List<Ottla> own = all.stream().filter(each -> named.contains(":" + port(each) + ",")).toList();
+        if ((own.isEmpty() ? all : own).size() != 1) {
+            throw new IllegalStateException("ottla-switch runs " + all.size() + " brokers on the host, and the bean"
+                    + " Ottla needs one: name it in spring.kafka.bootstrap-servers, or with @ServiceConnection");
+        }
+        return (own.isEmpty() ? all : own).get(0);
+    }
+
+    private static String port(Ottla broker) {
+        return broker.addresses().get(0).replaceAll(".*:", "");
+    }
+}
