@@ -1,5 +1,6 @@
 /** Runs a broker inside a test process: in memory, on a free port. */
 import { parseAddress } from '../base/index.ts';
+import { surroundingRun } from '../launch/index.ts';
 import type {
   AttachedBroker,
   AttachOptions,
@@ -9,6 +10,7 @@ import type {
   TestCluster,
   TestClusterOptions,
 } from './api/index.ts';
+import { followNodeTests } from './access/test-runner.ts';
 import { attachedBroker } from './attach/attached-broker.ts';
 import { withControlUrl } from './control/controlled.ts';
 import { brokerSettings, clusterSettings } from './brokers/options.ts';
@@ -42,6 +44,9 @@ export type { Kit } from './assembly/kit.ts';
 /** @internal For the hunt. */
 export { OWN_BROKERS_VARIABLE } from './traffic/hunter.ts';
 export { matchers, type BrokerMatchers, type MatcherOptions } from './records/matchers.ts';
+
+// Only the findings of `ottla run` need the names.
+if (surroundingRun() !== undefined) followNodeTests();
 
 /**
  * Sends the requests of a file to another broker, `host:port`. Resolves to the differences between its answers and the recorded ones.

@@ -1,4 +1,5 @@
 /** Reads the name of the running test, and how long it may take, so that a wait can fail before its runner does, and say what is missing. */
+import { createRequire } from 'node:module';
 import { systemClock } from '../../base/index.ts';
 
 export interface TestLimit {
@@ -68,8 +69,30 @@ function vitestLimit(): TestLimit | undefined {
   return { ms, startedMs, runner: 'Vitest', howToRaise: 'set testTimeout and hookTimeout to 30_000 in its config' };
 }
 
-/** Undefined outside Jest and Vitest, and for concurrent tests. */
+/** The running tests of node:test, with their parents. */
+const nodeTests = new Set<{ readonly name: string; readonly fullName?: string }>();
+
+/** Call it before the tests are declared, because a suite copies the hooks that exist then. */
+export function followNodeTests(): void {
+  // A hook would start the runner, and its report, in a program that has no tests.
+  if ((process as { moduleLoadList?: string[] }).moduleLoadList?.includes('NativeModule test') !== true) return;
+  const { beforeEach } = createRequire(process.execPath)('node:test') as typeof import('node:test');
+  beforeEach((test) => {
+    nodeTests.add(test);
+    test.signal.addEventListener('abort', () => nodeTests.delete(test));
+  });
+}
+
+/** Empty for concurrent tests, which ends the name of the test before them. */
+function nodeTestName(): string {
+  const paths = [...nodeTests].map(({ name, fullName = name }) => fullName);
+  const innermost = paths.filter((path) => !paths.some((other) => other.startsWith(`${path} > `)));
+  return (innermost.length === 1 && innermost[0]) || '';
+}
+
+/** Undefined outside Jest, Vitest and node:test, and for concurrent tests of the first two. */
 export function testName(): string | undefined {
+  if (nodeTests.size > 0) return nodeTestName();
   const task = globals.__vitest_worker__?.current;
   if (task !== undefined) return task.concurrent === true ? undefined : task.name;
   const ofJest = globals[Symbol.for('$$jest-matchers-object')] as { state?: { currentTestName?: string } } | undefined;

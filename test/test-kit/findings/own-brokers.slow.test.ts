@@ -69,6 +69,30 @@ test('a finding has no name of a test once several tests run at a time', async (
   expect(output.match(/Test:/g)).toHaveLength(1);
 }, 120_000);
 
+test('under node:test, a finding names its test, unless several run at a time', async () => {
+  const script = `const { describe, test } = require('node:test'); ${PRELUDE}
+    const starting = start();
+    const writes = (client) => async () => send(await starting, client, 1);
+    describe('the till', () => test('pays a bill', writes('first')));
+    test('skips itself', (t) => t.skip());
+    test('the kitchen', (t) => t.test('makes tea', writes('second')));
+    describe('a rush', { concurrency: true }, () => {
+      let done;
+      test('waits', () => new Promise((resolve) => (done = resolve)));
+      test('orders', () => writes('third')().then(() => done()));
+    });
+    test('closes', async () => (await starting).stop());`;
+  const running = ottla(['run', '--all-findings', '--', process.execPath, '--eval', script]);
+  expect(await running.ended).toBe(0);
+  expect(running.output().match(/client "\w+"|Test: .*/g)).toEqual([
+    'client "first"',
+    'Test: the till > pays a bill',
+    'client "second"',
+    'Test: the kitchen > makes tea',
+    'client "third"',
+  ]);
+}, 120_000);
+
 test('a suite without findings passes', async () => {
   const suite = `const broker = await start(); await send(broker, 'shop', -1); await broker.stop();`;
   const { code, output } = await run(['--fail-on-findings'], suite);
