@@ -36,40 +36,41 @@
       <version>1.18.18</version>
       <optional>true</optional>
     </dependency>
+    <!-- The jar also runs with Spring Boot 3, so it is compiled against that generation of JUnit, Kafka and Spring. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>5.13.4</version>
+      <version>5.14.5</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
-      <version>1.13.4</version>
+      <version>1.14.5</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
-      <version>3.9.1</version>
+      <version>3.9.2</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-context</artifactId>
-      <version>6.2.12</version>
+      <version>6.2.19</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-test</artifactId>
-      <version>6.2.12</version>
+      <version>6.2.19</version>
       <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.kafka</groupId>
       <artifactId>spring-kafka-test</artifactId>
-      <version>3.3.10</version>
+      <version>3.3.16</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
@@ -87,7 +88,7 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-autoconfigure</artifactId>
-      <version>3.5.7</version>
+      <version>3.5.16</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
@@ -95,7 +96,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <!-- Spring's classes have annotations whose classes are optional. -->
           <compilerArgs>
@@ -120,15 +121,15 @@
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.4.2</version>
+        <version>3.5.1</version>
       </plugin>
       <plugin>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.6.2</version>
         <configuration>
           <createDependencyReducedPom>false</createDependencyReducedPom>
           <relocations>
@@ -150,6 +151,7 @@
               <artifact>net.bytebuddy:*</artifact>
               <includes>
                 <include>net/**</include>
+                <include>META-INF/NOTICE</include>
               </includes>
             </filter>
           </filters>

@@ -67,7 +67,8 @@ public final class ComposeService implements AutoCloseable {
         try (ComposeService files = new ComposeService("")) {
             Path output = files.folder.resolve("output");
             Path errors = files.folder.resolve("errors");
-            ProcessBuilder builder = new ProcessBuilder(Stream.concat(Command.find().stream(), words.stream()).toList());
+            List<String> command = Stream.concat(Command.find().stream(), words.stream()).toList();
+            ProcessBuilder builder = new ProcessBuilder(command);
             builder.environment().keySet().retainAll(BrokerProcess.variables().keySet());
             Process child = builder.redirectOutput(output.toFile()).redirectError(errors.toFile()).start();
             try {

@@ -3,6 +3,7 @@ package ottla.switching;
 import java.lang.reflect.Constructor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -25,7 +26,7 @@ final class ContainerCommand {
         boolean isShell = given.size() == 3 && given.get(0).matches("(.*/)?(ba)?sh") && given.get(1).matches("-\\w*c");
         List<String> words = isShell ? split(given.get(2)) : given;
         Matcher script = SCRIPT.matcher(words.isEmpty() ? "" : words.get(0));
-        if (!script.matches()) {
+        if (!script.matches() || Members.optional(command, "envVars") instanceof Map<?, ?> set && !set.isEmpty()) {
             throw Switch.refusal("execInContainer of " + given + ": on the host, it runs one of Kafka's scripts,"
                     + " without pipes or variables");
         }
@@ -46,7 +47,7 @@ final class ContainerCommand {
         if (flag.equals("--zookeeper")) {
             return service.innerAddress();
         }
-        if (flag.matches("--(bootstrap-servers?|broker-list)") || value.startsWith("bootstrap.servers=")) {
+        if (flag.matches("--(boot.*|broker-list)") || value.startsWith("bootstrap.servers=")) {
             return ADDRESS.matcher(value).replaceAll(address -> service.address(Integer.parseInt(address.group(1)))
                     .orElseThrow(() -> Switch.refusal(address.group() + ", which is no listener of the container")));
         }

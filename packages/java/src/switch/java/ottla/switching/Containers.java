@@ -28,7 +28,7 @@ public final class Containers {
     private static final String BUILT_IMAGE = "ottla:8.0.0";
     /** A mirror puts its own path in front. */
     private static final String REPLACED = "(.*/)?(apache/kafka(-native)?|confluentinc/cp-kafka)";
-    private static final String NOT_REPLACED = ".*(/kafka|/cp-server|/confluent-local|/redpanda)";
+    private static final String OTHER = ".*/(kafka|cp-server|confluent-local|redpanda)([:@].*)?";
     /** Has the name of the image that Ottla's has replaced. */
     private static final String LABEL = "ottla.replaces";
 
@@ -40,7 +40,7 @@ public final class Containers {
         }
         // A switch that the search for an engine has applied has missed start().
         if (method.matches("start|tryStart") && isUndecided(container) && container.getContainerId() == null) {
-            decide(container);
+            decide(container, method.equals("tryStart"));
         }
         HostContainer onHost = HostContainer.of(container);
         if (onHost != null) {
@@ -71,8 +71,11 @@ public final class Containers {
 
     private static boolean isKafka(GenericContainer<?> container) throws IllegalAccessException {
         DockerImageName image = imageOf(container);
-        return image != null && (isKafkaClass(container.getClass()) || image.getRepository().matches(REPLACED)
-                || ImageNameSubstitutor.instance().apply(image).getRepository().matches(REPLACED));
+        return image != null && (isKafkaClass(container.getClass()) || isKafka(image));
+    }
+
+    private static boolean isKafka(DockerImageName image) {
+        return image.getRepository().matches(REPLACED);
     }
 
     /** Null for an image that is still to be built. */
@@ -81,10 +84,11 @@ public final class Containers {
         return name instanceof CompletableFuture<?> known ? (DockerImageName) known.getNow(null) : null;
     }
 
-    private static void decide(GenericContainer<?> container) throws IOException, IllegalAccessException {
+    private static void decide(GenericContainer<?> container, boolean isFinal) throws Exception {
         DockerImageName image = imageOf(container);
-        if (!isKafka(container)) {
-            if (isKafkaClass(container.getClass()) || image != null && image.getRepository().matches(NOT_REPLACED)) {
+        // The team's substitutor can turn a short name into Kafka's.
+        if (image == null || !isKafka(container) && !isKafka(ImageNameSubstitutor.instance().apply(image))) {
+            if (isFinal && (isKafkaClass(container.getClass()) || String.valueOf(image).matches(OTHER))) {
                 Switch.log(Level.WARNING, "ottla-switch does not replace " + (image == null ? "a built image" : image));
             }
             return;

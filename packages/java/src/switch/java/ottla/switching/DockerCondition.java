@@ -8,7 +8,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.extension.ConditionEvaluationResult;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.Type;
@@ -24,6 +23,7 @@ public final class DockerCondition {
     private static final int TEXT = 1;
     private static final int METHOD = 10;
     private static final Pattern CLASS_NAME = Pattern.compile("(?:^|L)([\\w/$]+)(?:;|$)");
+    private static final ThreadLocal<Class<?>> EVALUATED = new ThreadLocal<>();
     private static final ClassValue<Boolean> HAS_ONLY_KAFKA = new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> test) {
@@ -42,10 +42,13 @@ public final class DockerCondition {
         this.loader = loader;
     }
 
+    /** The condition asks for Docker only if its annotation says so, but without naming the class. */
     public static Object intercept(Object condition, String method, Object[] arguments) {
-        return Switch.isOn() && ((ExtensionContext) arguments[0]).getTestClass().map(HAS_ONLY_KAFKA::get).orElse(false)
-                ? ConditionEvaluationResult.enabled("ottla-switch runs Kafka without Docker")
-                : Switch.PROCEED;
+        if (!method.equals("isDockerAvailable")) {
+            EVALUATED.set(((ExtensionContext) arguments[0]).getRequiredTestClass());
+            return Switch.PROCEED;
+        }
+        return Switch.isOn() && HAS_ONLY_KAFKA.get(EVALUATED.get()) ? Boolean.TRUE : Switch.PROCEED;
     }
 
     private void read(String name, boolean isAlsoInJar) {
@@ -63,7 +66,10 @@ public final class DockerCondition {
                     String text = new String(code, at + 2, pool.readUnsignedShort(at), StandardCharsets.UTF_8);
                     needsDocker |= text.contains("jdbc:tc:");
                     for (Matcher named = CLASS_NAME.matcher(text); named.find(); ) {
-                        read(named.group(1), false);
+                        // Most words without a package are names of members.
+                        if (named.group(1).contains("/") || !name.contains("/")) {
+                            read(named.group(1), false);
+                        }
                     }
                 } else if (at > 0 && code[at - 1] == METHOD
                         && pool.readUTF8(pool.getItem(pool.readUnsignedShort(at + 2)), buffer).equals("<init>")) {

@@ -2,8 +2,7 @@ package ottla.switching;
 
 import java.util.List;
 import java.util.stream.Stream;
-import org.springframework.beans.factory.support.BeanDefinitionRegistry;
-import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.MergedContextConfiguration;
@@ -19,13 +18,22 @@ record OttlaBean() implements ContextCustomizer {
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
         context.addBeanFactoryPostProcessor(beans -> {
             if (beans.getBeanNamesForType(Ottla.class, true, false).length == 0) {
-                RootBeanDefinition definition = new RootBeanDefinition(Ottla.class, () -> find(context));
-                // Most contexts never ask for it, and the broker's owner stops it.
-                definition.setLazyInit(true);
-                definition.setDestroyMethodName("");
-                ((BeanDefinitionRegistry) beans).registerBeanDefinition("switchedOttla", definition);
+                beans.registerSingleton("switchedOttla", new Factory(context));
             }
         });
+    }
+
+    /** Spring asks a factory only if a test needs the bean, and does not close its product. */
+    private record Factory(ConfigurableApplicationContext context) implements FactoryBean<Ottla> {
+        @Override
+        public Ottla getObject() {
+            return find(context);
+        }
+
+        @Override
+        public Class<?> getObjectType() {
+            return Ottla.class;
+        }
     }
 
     /** Cached contexts keep their brokers running, so the one that this context names comes first. */

@@ -62,7 +62,7 @@ final class Switch {
         for (String name : new String[] {"ContainerState", "Container", "GenericContainer"}) {
             patchIfPresent(new Patches("Containers", Containers.METHODS), CONTAINERS + name, CONTAINERS + "BindMode");
         }
-        Patches conditions = new Patches("DockerCondition", "evaluateExecutionCondition");
+        Patches conditions = new Patches("DockerCondition", "evaluateExecutionCondition|isDockerAvailable");
         patchIfPresent(conditions, JUPITER + "TestcontainersExtension", JUPITER + "Container");
         patchIfPresent(conditions, JUPITER + "EnabledIfDockerAvailableCondition", JUPITER + "Container");
     }
