@@ -18,11 +18,7 @@ const EXAMPLES = {
   'testing/python.md': ['pytest/test_orders.py'],
   'testing/go.md': ['go/orders_test.go'],
   'testing/ci.md': ['github-actions.yml'],
-  'testing/java.md': [
-    'spring-kafka/src/main/java/shop/Kitchen.java',
-    'spring-kafka/src/test/java/shop/KitchenTest.java',
-    'junit5/src/test/java/shop/OrdersTest.java',
-  ],
+  'testing/java.md': ['spring-switch/src/test/java/shop/WaitingTest.java', 'junit5/src/test/java/shop/OrdersTest.java'],
 };
 /** The suite of a project in CI, which reads the address of its broker from a variable. */
 const SUITE = `
