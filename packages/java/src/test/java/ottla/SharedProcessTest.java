@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -72,7 +73,8 @@ class SharedProcessTest {
 
     @Test
     void aStopThatTheProcessHasGivenUpFails() {
-        BrokerProcess process = BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false);
+        BrokerProcess process =
+                BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false, Map.of(), line -> {});
         Ottla ottla = new Ottla(process, new Control(process));
         process.keep("ottla: the broker has not stopped in 20000 ms; its ports may still be open");
         assertTrue(assertThrows(OttlaException.class, ottla::close).getMessage().contains("ports may still be open"));
@@ -80,7 +82,8 @@ class SharedProcessTest {
 
     @Test
     void aClosedBrokerDoesNotControlTheNextOneOnItsPort() {
-        BrokerProcess process = BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false);
+        BrokerProcess process =
+                BrokerProcess.start(List.of("--memory", "--port=0", "--no-metrics"), false, Map.of(), line -> {});
         Ottla old = new Ottla(process, new Control(process));
         old.close();
         try (Ottla next = Ottla.builder().flags(process.controlUrl().replace("http://", "--control=")).start()) {
