@@ -127,6 +127,8 @@ class WithoutContextTest {
 
     @Test
     void theUsersComeFromTheJaasFileOfTheJvm(@TempDir Path folder) throws Exception {
+        // The client of Spring Boot 3.0 cannot sign in on Java 25.
+        assumeTrue(HAS_KRAFT);
         String module = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
         Path file = Files.writeString(folder.resolve("my users"), "KafkaServer {" + module + "user_shop=\"tea\";};");
         System.setProperty("java.security.auth.login.config", file.toString());
