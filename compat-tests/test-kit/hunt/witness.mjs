@@ -50,8 +50,8 @@ for (const input of [child.stdout, child.stderr])
     console.log(printed);
   });
 setInterval(() => saveRequests().catch(() => {}), SAVE_MS);
-// The service gets the signal too, and may outlast the time that it has to stop.
-process.on('SIGTERM', () => saveAll().catch(() => {}));
+// The service gets the signal too, and may outlast the time that it has to stop. The pause keeps the brokers free for its last requests.
+process.on('SIGTERM', () => setTimeout(() => saveAll().catch(() => {}), SAVE_MS));
 child.on('close', (code, signal) => {
   const exitCode = code ?? 128 + constants.signals[signal];
   note({ ...instance, exitCode });
