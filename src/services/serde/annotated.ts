@@ -10,6 +10,9 @@ const PLAIN = Symbol.for('ottla.plain');
 /** The member of a Protobuf message that has the fields which its schema lacks, in Base64. */
 export const UNKNOWN_FIELDS = '@unknown';
 
+/** The member that has the bytes of a Protobuf message which has no exact JSON, or of the payload of an Any. */
+export const UNDECODED_BYTES = '@base64';
+
 export const annotated = (fields: object, plain: unknown): object =>
   Object.defineProperty(fields, PLAIN, { value: plain });
 

@@ -1,5 +1,5 @@
 /** Records with schemas, in Confluent's wire format. The library of a schema type is loaded on its first use. */
-export { inFormOf, isAnnotated, isSameContent, plainOf } from './annotated.ts';
+export { inFormOf, isAnnotated, isSameContent, plainOf, UNDECODED_BYTES } from './annotated.ts';
 export { checkerOf } from './checker.ts';
 export { isUndecided, schemaTypeOf, type Checker, type SchemaSource, type SchemaType } from './codec.ts';
 export {

@@ -1,11 +1,10 @@
 /** Converts Protobuf's bytes to users' values, from which `toMessage` restores every field. */
 import protobuf, { type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
-import { annotated, UNKNOWN_FIELDS } from '../annotated.ts';
+import { annotated, UNDECODED_BYTES, UNKNOWN_FIELDS } from '../annotated.ts';
 import { decimalBytes, decimalText, floatValue, markedText, narrowed } from '../scalars.ts';
 import { attempt, cached, hasFields, mapValues, setField, type Fields } from './objects.ts';
 import {
-  BYTES,
   DECIMAL,
   hasNull,
   hasOwnForm,
@@ -55,7 +54,7 @@ const readerOf = cached((type: Type): Read => {
   return (value, form) => {
     const message = value as Fields;
     const json = unknownOf(message) === undefined ? read(wrapped ? message['value'] : message, form) : undefined;
-    return json === undefined ? { [BYTES]: base64Of(bytesOf(type, message)) } : json;
+    return json === undefined ? { [UNDECODED_BYTES]: base64Of(bytesOf(type, message)) } : json;
   };
 });
 
@@ -67,7 +66,7 @@ function specialReader(type: Type): Read {
       const json: unknown = protojson.toJson(type, message as object);
       if (isFlat) return json;
       const isExact = bytesOf(type, protojson.fromJson(type, json)).equals(bytesOf(type, message as object));
-      return isExact && !(hasFields(json) && Object.hasOwn(json, BYTES)) ? json : undefined;
+      return isExact && !(hasFields(json) && Object.hasOwn(json, UNDECODED_BYTES)) ? json : undefined;
     });
 }
 
@@ -82,7 +81,7 @@ function anyReader(any: Type): Read {
     depth++;
     const json = type && attempt(() => fromBytes(type, bytes, 'payload'));
     depth--;
-    if (type === undefined || json === undefined) return { '@type': url, [BYTES]: base64Of(bytes) };
+    if (type === undefined || json === undefined) return { '@type': url, [UNDECODED_BYTES]: base64Of(bytes) };
     return hasOwnForm(type) ? { '@type': url, value: json } : { '@type': url, ...(json as Fields) };
   };
 }

@@ -8,9 +8,6 @@ const WRAPPER = /^\.google\.protobuf\.(Double|Float|U?Int(32|64)|Bool|String|Byt
 /** The other types that have a form of their own in ProtoJSON. */
 export const SPECIAL = /^\.google\.protobuf\.(Timestamp|Duration|FieldMask|Struct|Value|ListValue)$/;
 
-/** The member that has the bytes of a message which has no exact JSON, or of the payload of an Any. */
-export const BYTES = '@base64';
-
 export const isLong = (type: string): boolean => Object.hasOwn(protobuf.types.long, type);
 export const isUnsigned = (type: string): boolean => /^(uint|fixed)/.test(type);
 

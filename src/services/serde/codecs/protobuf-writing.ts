@@ -2,7 +2,7 @@
 import { types } from 'node:util';
 import protobuf, { type Enum, type Field, type MapField, type Type } from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
-import { UNKNOWN_FIELDS } from '../annotated.ts';
+import { UNDECODED_BYTES, UNKNOWN_FIELDS } from '../annotated.ts';
 import { isSameNumber, numberText, parseExactJson, signedJson, tryExactJson } from '../exact-json.ts';
 import {
   bytesOfBase64,
@@ -19,7 +19,6 @@ import { checkFields } from './protobuf-check.ts';
 import { FROM_ENTRIES } from './protobuf-maps.ts';
 import {
   ANY,
-  BYTES,
   DECIMAL,
   hasNull,
   hasOwnForm,
@@ -40,8 +39,8 @@ const writerOf = cached((type: Type): Write => {
   if (!hasOwnForm(type)) return fieldsWriter(type);
   const wrapped = wrappedFieldOf(type);
   return (value) => {
-    if (hasFields(value) && Object.hasOwn(value, BYTES) && Object.keys(value).length === 1)
-      return { $unknowns: [checkedBytes(type, value[BYTES])] };
+    if (hasFields(value) && Object.hasOwn(value, UNDECODED_BYTES) && Object.keys(value).length === 1)
+      return { $unknowns: [checkedBytes(type, value[UNDECODED_BYTES])] };
     if (wrapped !== undefined) return { value: singleWriterOf(wrapped)(value) };
     if (type.fullName === ANY) return anyOf(type, value);
     return protojson.fromJson(type, withDoubles(parseExactJson(signedJson(value))));
@@ -72,9 +71,10 @@ function anyOf(any: Type, value: unknown): object {
   if (given === undefined) throw new Error('the field @type is missing');
   const url = inField('@type', () => checkedText(given));
   const names = Object.keys(rest).join();
-  if (names === BYTES) return { type_url: url, value: bytesOfBase64(rest[BYTES]) };
+  if (names === UNDECODED_BYTES) return { type_url: url, value: bytesOfBase64(rest[UNDECODED_BYTES]) };
   const type = payloadTypeOf(any, url);
-  if (type === undefined) throw new Error(`the schema does not import ${url}: give the payload as "${BYTES}"`);
+  if (type === undefined)
+    throw new Error(`the schema does not import ${url}: give the payload as "${UNDECODED_BYTES}"`);
   if (hasOwnForm(type) && names !== 'value') throw misfit(value, 'an object with the fields @type and value');
   const bytes = type.encode(toMessage(type, hasOwnForm(type) ? rest['value'] : rest)).finish();
   return { type_url: url.includes('/') ? url : `/${url}`, value: bytes };

@@ -1,8 +1,15 @@
 /** The tests of single words and comparisons. */
 import { compileJavaPattern, unlessTimeout } from '../../../adapters/regex/index.ts';
-import { compareNumbers, exactJson, nanosecondsOf, numberText, plainOf } from '../../../services/serde/index.ts';
+import {
+  compareNumbers,
+  exactJson,
+  isPlainObject,
+  nanosecondsOf,
+  numberText,
+  plainOf,
+} from '../../../services/serde/index.ts';
 import { contentOf, type ShownRecord } from '../shown-record.ts';
-import { elementsOf, FilterError, mayPass, valuesAt, type FieldPath } from './field-path.ts';
+import { elementsOf, FilterError, mayPass, undecodedAt, valuesAt, type FieldPath } from './field-path.ts';
 import type { Probe, RawRecord } from './sieve.ts';
 
 export interface Test {
@@ -26,6 +33,7 @@ const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?([eE][+-]?\d{1,3})?$/;
 const DATE = /^\d{4}-\d\d/;
 /** A date, with or without a time of day, or only the latter. */
 const TIME = /^(\d{4}-\d\d-\d\d(T|$)|\d\d:\d\d(:|$))/;
+const DAY_LENGTH = '2026-03-01'.length;
 const MAX_SHOWN_LENGTH = 60;
 
 const keyOf = ({ key, decodedKey }: ShownRecord): Buffer | null => contentOf(key, decodedKey);
@@ -79,10 +87,15 @@ export function markTest(mark: string): Test {
   throw new FilterError(`is:${mark} is unknown: use is:tombstone or is:aborted, or put the text in quotes`);
 }
 
-export const hasTest =
-  (path: FieldPath): Test =>
-  (record) =>
-    valuesAt(record, path).length > 0;
+export function hasTest(path: FieldPath): Test {
+  const test: Test = (record) => valuesAt(record, path).length > 0;
+  return Object.assign(test, {
+    misfit: (record: ShownRecord) => (test(record) ? undefined : shown(undecodedAt(record, path))),
+  });
+}
+
+const shown = (value: unknown): string | undefined =>
+  value === undefined ? undefined : (textOf([value]) ?? '').slice(1, -1).slice(0, MAX_SHOWN_LENGTH);
 
 /** What a comparison is about: a field, the whole key or value, or the headers with a name. */
 export type Subject = FieldPath | 'key' | 'value' | { readonly header: string };
@@ -116,10 +129,11 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
     return probed(probe, (record) => test(read(record)));
   }
   const { part } = subject;
+  const isAlike = isEquality || operator === '!=' ? alikeTo(operand) : () => false;
   const needed = isEquality && isSpelledOut(operand.text) ? operand.text : '';
   const isCandidate = operator.startsWith('!')
     ? undefined
-    : mayPass(subject, (value) => passes(value) !== false, needed);
+    : mayPass(subject, (value) => isAlike(value, false) || passes(value) !== false, needed);
   // The record of the last test, and its value that could not be compared.
   let [tested, misfit]: [ShownRecord?, unknown?] = [];
   const test: Test = (record) => {
@@ -129,12 +143,13 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
     if (!isDecoded && isCandidate?.(record[part]?.toString('latin1') ?? '') === false) return false;
     const values = read(record);
     for (const value of elementsOf(values)) {
-      const result = passes(plainOf(value));
+      const result = isAlike(plainOf(value), isDecoded) || passes(plainOf(value));
       if (result === undefined) misfit = value;
       if (result !== true) continue;
       misfit = undefined;
       return !operator.startsWith('!');
     }
+    misfit ??= undecodedAt(record, subject);
     return operator.startsWith('!') && values.length > 0;
   };
   return Object.assign(test, {
@@ -143,7 +158,7 @@ export function comparison(subject: Subject, operator: Operator, operand: Operan
       isCandidate === undefined || operator === '=~' ? undefined : (record: RawRecord) => isCandidate(record[part]),
     misfit(record: ShownRecord) {
       if (record !== tested) test(record);
-      return misfit === undefined ? undefined : (textOf([misfit]) ?? '').slice(1, -1).slice(0, MAX_SHOWN_LENGTH);
+      return shown(misfit);
     },
   });
 }
@@ -173,6 +188,23 @@ function comparingTo(digits: string): (value: unknown) => number | undefined {
   };
 }
 
+/** Whether one text is a date, and the other a time on that day. */
+const isSameDay = (day: string, time: string): boolean =>
+  day.length === DAY_LENGTH && time.startsWith(day) && nanosecondsOf(time) !== undefined;
+
+/** Whether the time is the start of the day, in its own zone. */
+const isMidnightOf = (day: string, time: string): boolean =>
+  isSameDay(day, time) && /^00:00(:00(\.0+)?)?([Z+-]|$)/.test(time.slice(DAY_LENGTH + 1));
+
+/** A field equals the operand in two more ways: a date and a time on that day, and a number and the decimal of a schema, such as "19.90". */
+function alikeTo({ text, isQuoted }: Operand): (value: unknown, isDecoded: boolean) => boolean {
+  if (DATE.test(text))
+    return (value) => typeof value === 'string' && (isSameDay(text, value) || isSameDay(value, text));
+  if (isQuoted || !NUMBER.test(text)) return () => false;
+  return (value, isDecoded) =>
+    isDecoded && typeof value === 'string' && NUMBER.test(value) && compareNumbers(value, text) === 0;
+}
+
 /** Returns the sign of a text minus this one. Two times are compared as instants, so `12:00:00` equals `12:00:00.000`. */
 function comparingToText(text: string): (value: string) => number {
   const [time, isDated] = [nanosecondsOf(text), DATE.test(text)];
@@ -188,6 +220,8 @@ function equalTo(wanted: string): Passes {
   const [compare, compareText] = [comparingTo(wanted), comparingToText(wanted)];
   return (value) => {
     if (typeof value === 'string') return isNumber && TIME.test(value) ? undefined : compareText(value) === 0;
+    // Such as a google.type.Date.
+    if (isTime && isPlainObject(value)) return undefined;
     if (numberText(value) === undefined) return textOf(value) === wanted;
     return isTime ? undefined : isNumber && compare(value) === 0;
   };
@@ -195,12 +229,14 @@ function equalTo(wanted: string): Passes {
 
 function ordered(operator: Operator, { text, isQuoted }: Operand): Passes {
   const isNumber = NUMBER.test(text);
-  if (!isNumber && !isQuoted && !DATE.test(text))
-    throw new FilterError(`${operator} needs a number, a date or text in quotes, and ${text} is none of them`);
+  if (!isNumber && !isQuoted && !DATE.test(text) && nanosecondsOf(text) === undefined)
+    throw new FilterError(`${operator} needs a number, a date, a time or text in quotes, and ${text} is none of them`);
   const [compare, compareText] = [comparingTo(text), comparingToText(text)];
+  const isTimeOfDay = !isQuoted && !isNumber && !DATE.test(text);
   const signOf = (value: unknown): number | undefined => {
     if (typeof value !== 'string') return isNumber ? compare(value) : undefined;
-    if (!isNumber) return compareText(value);
+    if (isTimeOfDay && (DATE.test(value) || !TIME.test(value))) return undefined;
+    if (!isNumber) return isMidnightOf(text, value) || isMidnightOf(value, text) ? 0 : compareText(value);
     // Decimals, infinities and the long numbers of ProtoJSON are text.
     return NUMBER.test(value)
       ? compareNumbers(value, text)

@@ -1,5 +1,5 @@
 /** Paths of fields in a value or key, such as `$.items[0].sku` and `$key.id`. */
-import { isPlainObject, mayBeJson, plainOf, tryExactJson } from '../../../services/serde/index.ts';
+import { isPlainObject, mayBeJson, plainOf, tryExactJson, UNDECODED_BYTES } from '../../../services/serde/index.ts';
 import type { ShownRecord } from '../shown-record.ts';
 
 /** A search, or a list of columns, is malformed. */
@@ -74,8 +74,15 @@ export function hasUnreadFields(record: ShownRecord, part: FieldPath['part']): b
   );
 }
 
-/** The values at a path. A name after a list applies to each of its elements. */
-export function valuesAt(record: ShownRecord, { part, steps }: FieldPath): unknown[] {
+/**
+ * The values at a path. A name after a list applies to each of its elements.
+ * @param onMissing gets each object that lacks the next name
+ */
+export function valuesAt(
+  record: ShownRecord,
+  { part, steps }: FieldPath,
+  onMissing?: (holder: Readonly<Record<string, unknown>>) => void,
+): unknown[] {
   let values = [jsonOf(record, part)];
   for (const step of steps) {
     const next: unknown[] = [];
@@ -84,12 +91,24 @@ export function valuesAt(record: ShownRecord, { part, steps }: FieldPath): unkno
     } else {
       for (const value of elementsOf(values)) {
         const holder = isPlainObject(value) && Object.hasOwn(value, step) ? value : plainOf(value);
-        if (isPlainObject(holder) && Object.hasOwn(holder, step)) next.push(holder[step]);
+        if (!isPlainObject(holder)) continue;
+        if (Object.hasOwn(holder, step)) next.push(holder[step]);
+        else onMissing?.(holder);
       }
     }
     values = next;
   }
   return values.includes(undefined) ? values.filter((value) => value !== undefined) : values;
+}
+
+/** A message on a path that lacks the next field because it is only bytes, such as an Any of a type that the schema does not import. */
+export function undecodedAt(record: ShownRecord, path: FieldPath): unknown {
+  if ((path.part === 'key' ? record.decodedKey : record.decodedValue) === undefined) return undefined;
+  let found: unknown;
+  valuesAt(record, path, (holder) => {
+    if (Object.hasOwn(holder, UNDECODED_BYTES)) found = holder;
+  });
+  return found;
 }
 
 /** Lists in lists count down to this depth. */

@@ -72,6 +72,55 @@ test.each<[string, number[]]>([
   expect(found(search)).toEqual(expected);
 });
 
+describe('times, decimals and undecoded payloads', () => {
+  const value = {
+    day: '2026-03-01',
+    noon: '2026-03-01T12:00:00.000Z',
+    midnight: '2026-03-01T00:00:00.000Z',
+    opens: '10:30:00.000',
+    due: { year: 2026, month: 3, day: 1 },
+    price: '19.90',
+    payload: { '@type': 'shop/Invoice', '@base64': 'CAU=' },
+  };
+  const plain = record(null, JSON.stringify(value));
+  const decoded = { ...plain, decodedValue: { schemaId: 1, value, normalize: (each: unknown) => each } } as ShownRecord;
+  const resultOf = (search: string, of: ShownRecord): boolean | 'undecided' => {
+    const { passes, isUndecided } = parseFilter(search);
+    return isUndecided(of) ? 'undecided' : passes(of);
+  };
+
+  test.each<[string, boolean | 'undecided']>([
+    ['$.noon == 2026-03-01', true],
+    ['$.noon != 2026-03-01', false],
+    ['$.noon == 2026-03-02', false],
+    ['$.noon > 2026-03-01', true],
+    ['$.midnight > 2026-03-01', false],
+    ['$.midnight <= 2026-03-01', true],
+    ['$.day == 2026-03-01T00:00:00Z', true],
+    ['$.day >= 2026-03-01T00:00:00Z', true],
+    ['$.day >= 2026-03-01T00:00:01Z', false],
+    ['$.opens > 09:45', true],
+    ['$.opens > 10:30', false],
+    ['$.noon > 09:45', 'undecided'],
+    ['$.due == 2026-03-01', 'undecided'],
+  ])('%s is %s, with and without a schema', (search, expected) => {
+    expect([resultOf(search, plain), resultOf(search, decoded)]).toEqual([expected, expected]);
+  });
+
+  test.each<[string, boolean | 'undecided']>([
+    ['$.price == 19.9', true],
+    ['$.price != 19.900', false],
+    ['$.price == 19.91', false],
+    ['$.price == "19.9"', false],
+    ['$.payload.total == 5', 'undecided'],
+    ['has:$.payload.total', 'undecided'],
+    ['$.payload["@type"] =~ Refund and $.payload.total == 5', false],
+    ['$.due.hour == 5', false],
+  ])('%s is %s with a schema', (search, expected) => {
+    expect(resultOf(search, decoded)).toBe(expected);
+  });
+});
+
 test.each([
   ['$.total', 'needs a comparison'],
   ['$.total >', 'needs a value'],
