@@ -7,7 +7,7 @@ export { LogCleaner, type LogCleanerConfig, type LogCleanerFigures } from './com
 export { wasStoppedCleanly } from './directories/clean-shutdown.ts';
 export { asLogDirectoryError } from './directories/directory-claim.ts';
 export { diskNameProblem, diskNameRule, type DiskNameRule } from './directories/folder-names.ts';
-export { hasLogFiles, ownNamesIn } from './directories/own-files.ts';
+export { hasLogFiles, isPartitionFile, ownNamesIn } from './directories/own-files.ts';
 export { LogDirectoryError } from './directories/log-directory-error.ts';
 export { checkMetaProperties, identityOf, readMetaFields, writeMetaProperties } from './directories/meta-properties.ts';
 export { LogDirectory } from './directories/log-directory.ts';

@@ -1,7 +1,16 @@
 /** `ottla start --detach`, `status`, `logs` and `stop`, and the commands that find the project's broker. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
@@ -207,7 +216,11 @@ describe('stop', () => {
     expect(await project.output('stop --wipe', 1)).toContain(`Ottla has not created ${project.path('mine')}`);
     expect(readdirSync(project.path('mine'))).toContain('meta.properties');
 
-    await project.output(START);
+    await project.output(`${START} --topics orders`);
+    await write(project, 'tea');
+    project.write('data/orders-0/dump.txt', '1');
+    expect(await project.output('stop --wipe', 1)).toContain('dump.txt is no file of a broker');
+    rmSync(project.path('data/orders-0/dump.txt'));
     project.write('data/sales.csv', '1');
     expect(await project.output('stop --wipe', 1)).toContain('sales.csv is no file of a broker');
     await printed(ottla(`start ${FREE_PORTS}`.split(' '), { cwd: project.folder }), /Ottla is ready/);

@@ -1,10 +1,11 @@
 /** Deletes data folders, but only those that Ottla has created and that have nothing else. */
 import { join } from 'node:path';
 import { diskFileSystem as fs, GIT_IGNORE, isFileError, readFileIfThere } from '../../base/index.ts';
-import { ownNamesIn } from '../../storage/index.ts';
+import { isPartitionFile, ownNamesIn } from '../../storage/index.ts';
 import { say } from './action.ts';
 
 const LOCK = '.lock';
+const OF_FINDER = '.DS_Store';
 
 const isCreated = (folder: string): boolean =>
   fs.info(folder)?.isDirectory === true &&
@@ -14,21 +15,28 @@ const refuse = (reason: string): never => {
   throw new Error(`nothing was deleted, because ${reason}`);
 };
 
+const refuseFile = (path: string): never => refuse(`${path} is no file of a broker; move it away`);
+
 /** Throws if the folder, or that of a node in it, is in use or has a file of the user. */
 function check(folder: string): void {
-  if (!isCreated(folder)) refuse(`Ottla has not created ${folder}; empty it yourself`);
+  if (!isCreated(folder)) refuse(`Ottla has not created ${folder}; delete the broker's files in it yourself`);
   try {
     fs.lock(folder).release();
   } catch (error) {
     if (!isFileError(error) || error.code !== 'ELOCKED') throw error;
     refuse(`${folder} is in use by another broker`);
   }
-  const own = new Set([...ownNamesIn(fs, folder), GIT_IGNORE.name, LOCK, '.DS_Store']);
-  for (const path of fs.list(folder).flatMap((name) => (own.has(name) ? [] : join(folder, name))))
-    if (isCreated(path)) check(path);
+  const own = new Set([...ownNamesIn(fs, folder), GIT_IGNORE.name, LOCK, OF_FINDER]);
+  for (const name of fs.list(folder)) {
+    const path = join(folder, name);
+    const names = fs.info(path)?.isDirectory === true ? fs.list(path) : undefined;
+    if (own.has(name)) {
+      const other = names?.find((each) => !isPartitionFile(each) && each !== OF_FINDER);
+      if (other !== undefined) refuseFile(join(path, other));
+    } else if (isCreated(path)) check(path);
     // A kill can leave the folder of a partition without files.
-    else if (fs.info(path)?.isDirectory !== true || fs.list(path).length > 0)
-      refuse(`${path} is no file of a broker; move it away`);
+    else if (names?.length !== 0) refuseFile(path);
+  }
 }
 
 /** Checks all folders before it deletes the first. */
