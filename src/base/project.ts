@@ -115,14 +115,20 @@ export class Project {
     return root === undefined ? undefined : new Project(join(root, `${name}-${hashOf(path)}`));
   }
 
-  /** That of this folder or the nearest above it. The search does not leave a git repository. */
-  static async nearest(start: string, variables: Variables): Promise<Project | undefined> {
+  /**
+   * That of this folder or the nearest above it. The search does not leave a git repository. A first start that has failed may have been
+   * in the wrong folder, so a project above it comes first.
+   * @param isForData the data that such a start has left come first
+   */
+  static async nearest(start: string, variables: Variables, isForData = false): Promise<Project | undefined> {
+    let failed: Project | undefined;
     for (let folder = realPath(start); ; folder = dirname(folder)) {
       const project = Project.at(folder, variables);
       const record = project?.read();
-      // A first start that has failed may have been in the wrong folder.
-      if (record && (record.service ?? record.dataFolders[0] ?? (await project?.running()))) return project;
-      if (project === undefined || dirname(folder) === folder || existsSync(join(folder, '.git'))) return undefined;
+      if (record && (record.service ?? (await project?.running()))) return project;
+      if (record?.dataFolders[0] !== undefined) failed ??= project;
+      if (failed !== undefined && isForData) return failed;
+      if (project === undefined || dirname(folder) === folder || existsSync(join(folder, '.git'))) return failed;
     }
   }
 

@@ -131,6 +131,17 @@ describe('start --detach', () => {
     expect(all).toMatchObject([{ project: first.folder, state: 'running' }]);
   });
 
+  test("that fails in a subfolder does not hide the project's broker, and a wipe there leaves its data", async () => {
+    const project = new TestProject({ 'src/a': '' });
+    await project.output(`${START} --topics here`);
+    const port = (await project.status()).bootstrapServers.split(':')[1];
+    const below = { cwd: project.path('src') };
+    await project.output(`${START} --port ${port}`, 1, below);
+    expect(await project.output('status', 0, below)).toContain(`running for ${project.folder}\n`);
+    expect(await project.output('stop --wipe', 0, below)).toContain(`users in ${project.path('src/data')}\n`);
+    expect(await project.output('topics', 0, below)).toContain('here');
+  });
+
   test('outlives its terminal and the script of npm, but not an interruption of the start', async () => {
     const project = new TestProject();
     const script = `"$0" "$1" ${START} && kill -s HUP 0`;

@@ -13,7 +13,7 @@ export const stopCommand = (): Command =>
   new Command('stop')
     .description("stop the project's broker, and return when its ports are free")
     .option('--wipe', 'also delete its data, so that the next start begins with the contents and init scripts')
-    .action(onProject(stop));
+    .action(onProject(stop, ({ wipe }) => wipe === true));
 
 async function stop(project: Project | undefined, { wipe = false }: { readonly wipe?: boolean }): Promise<number> {
   const record = await project?.running();
