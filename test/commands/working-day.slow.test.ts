@@ -14,6 +14,7 @@ import {
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { parseEnv } from 'node:util';
+import { runInNewContext } from 'node:vm';
 import { describe, expect, test } from '@jest/globals';
 import { GIT_IGNORE, probePort, Project } from '../../src/base/index.ts';
 import { startBroker } from '../../src/test-kit/index.ts';
@@ -170,6 +171,18 @@ describe('start --detach', () => {
     for (const line of ['status', 'status --json', 'logs'])
       expect(await project.output(line)).not.toContain(env['KAFKA_SASL_PASSWORD']);
   });
+});
+
+test('the printed variables and commands keep a path with a space and an apostrophe', async () => {
+  const project = new TestProject();
+  const keys = project.path("bob's keys");
+  const output = await project.output([...START.split(' '), '--secure', keys]);
+  const inShell = (script: string): string => execFileSync(SHELL, ['-c', script]).toString();
+  expect(inShell(`printf '%s;' ${/kcat -F (.*)/.exec(output)?.[1]}`)).toBe(`${keys}/librdkafka.conf;-L;`);
+  expect(runInNewContext(/require\((.*)\)\)/.exec(output)?.[1] ?? '')).toBe(`${keys}/kafkajs.cjs`);
+  const exports = await project.output('status --env');
+  expect(parseEnv(exports)['KAFKA_SSL_CA_LOCATION']).toBe(join(keys, 'ca.pem'));
+  expect(inShell(`${exports}\nprintf %s "$KAFKA_SSL_CA_LOCATION"`)).toBe(join(keys, 'ca.pem'));
 });
 
 test('status fails for a broker that does not answer', async () => {

@@ -48,10 +48,14 @@ async function status(project: Project | undefined, { json, env, all }: StatusOp
   return isFine ? 0 : 1;
 }
 
+/** The readers of .env files do not join quoted parts, as the shell's form of an apostrophe needs. */
+const quoted = (value: string): string =>
+  /^[^"$`\\!]*$/.test(value) && value.includes("'") ? `"${value}"` : shellWord(value);
+
 /** Shells and the readers of .env files understand this form. */
 const exportsOf = (service: ProjectService): string[] =>
   Object.entries(clientVariables({}, service)).flatMap(([name, value]) =>
-    value === undefined ? [] : `export ${name}=${shellWord(value)}`,
+    value === undefined ? [] : `export ${name}=${quoted(value)}`,
   );
 
 /** Has no secret. */

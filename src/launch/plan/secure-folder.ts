@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { STANDARD_AUTHORIZER } from '../../security/authorization/index.ts';
-import { diskFileSystem, systemClock, systemRandom, writePrivateFiles } from '../../base/index.ts';
+import { diskFileSystem, shellWord, systemClock, systemRandom, writePrivateFiles } from '../../base/index.ts';
 import { UnusableConfigError, type NodeSettings } from '../../broker/index.ts';
 import { jaasText, listenerProtocol, NODE_LISTENER, readPropertiesFile, type Properties } from '../../config/index.ts';
 import { propertiesText } from './properties-text.ts';
@@ -105,15 +105,19 @@ export async function readSecureFolder(path: string, host: string | undefined): 
         ...clientFiles(options),
         ...(registryUrl && { 'schema-registry.cjs': registryModule(options) }),
       });
+      const inShell = (name: string): string => shellWord(`${folder}/${name}`);
+      const inCode = (name: string): string => `'${folder.replace(/['\\]/g, '\\$&')}/${name}'`;
       return [
         `${clients} need TLS and a password. Their settings for user ${USER} are in ${folder}:`,
-        `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${folder}/client.properties --list`,
-        `  librdkafka, kcat                 kcat -F ${folder}/librdkafka.conf -L`,
-        `  kafkajs                          new Kafka(require('${folder}/kafkajs.cjs'))`,
-        `  Python                           Producer(runpy.run_path('${folder}/client.py')['config'])`,
+        `  Java, and Apache Kafka's tools   kafka-topics.sh --bootstrap-server ${bootstrapServers} --command-config ${inShell('client.properties')} --list`,
+        `  librdkafka, kcat                 kcat -F ${inShell('librdkafka.conf')} -L`,
+        `  kafkajs                          new Kafka(require(${inCode('kafkajs.cjs')}))`,
+        `  Python                           Producer(runpy.run_path(${inCode('client.py')})['config'])`,
         ...(registryUrl === undefined
           ? []
-          : [`  schema registry                  curl --cacert ${folder}/ca.pem -u ${USER} ${registryUrl}/subjects`]),
+          : [
+              `  schema registry                  curl --cacert ${inShell('ca.pem')} -u ${USER} ${registryUrl}/subjects`,
+            ]),
       ].join('\n');
     },
   };
