@@ -142,3 +142,11 @@ test('apply sets the quotas that differ, and a start refuses one that the broker
     'the quota of user ada',
   );
 });
+
+test('replaces no file that has another ending than .yaml or .json', async () => {
+  await using source = await startBroker();
+  const path = join(folder, 'Makefile');
+  writeFileSync(path, 'up:');
+  expect((await exported(source, [path])).err).toContain('Makefile must end in .yaml or .json');
+  expect(readFileSync(path, 'utf8')).toBe('up:');
+});

@@ -20,6 +20,9 @@ const OF_CLUSTER = [DEFAULT_SCHEMAS_TOPIC, SENT_BACK_TOPIC, '__remote_log_metada
 /** Writes nothing unless it has read everything. */
 export async function exportCluster(session: Session, file: string | undefined, options: ExportOptions): Promise<void> {
   const { output, terminal } = session;
+  // A topic's name or a slip of the shell's completion would replace another file.
+  if (file !== undefined && !/\.(ya?ml|json)$/i.test(file))
+    throw new Error(`${file} must end in .yaml or .json; without a file, the contents are printed`);
   const isJson = file === undefined ? output.isJson : !/\.ya?ml$/i.test(file);
   const note = (text: string): void => output.note(text);
   const client = await session.client();
