@@ -283,6 +283,22 @@ test("commands use the project's broker below its folder, unless anything names 
   expect(await project.output('topics', 1)).toContain(`The broker of the project in ${project.folder} is not running`);
 });
 
+test("a topic of an init script gets the contents' records once, also after a failed start, and a warning if it differs", async () => {
+  const project = new TestProject({
+    'kafka.yaml': 'records: { orders: [{ value: water, partition: 5 }] }',
+    'compose.yaml': composeFile(await freePort()),
+    'init.sh': INIT_SCRIPT,
+  });
+  const start = 'start -d --compose compose.yaml --contents kafka.yaml --no-console';
+  await project.output(start, 1);
+  project.write('kafka.yaml', '{ topics: [{ name: orders, partitions: 2 }], records: { orders: [water] } }');
+  for (const stop of ['stop', 'stop --wipe', 'stop']) {
+    expect(await project.output(start)).toContain('the data differ from kafka.yaml: topic orders: grow from 1 to 2');
+    expect(await project.output('consume orders')).toMatch(/^Using .*\nwater\n$/);
+    await project.output(stop);
+  }
+}, 120_000);
+
 test('run --compose uses the cluster of a start, refuses what that cannot do, and takes no stranger for it', async () => {
   const port = await freePort();
   const project = new TestProject({ 'compose.yaml': composeFile(port), 'init.sh': INIT_SCRIPT });

@@ -142,7 +142,8 @@ async function compareContents(
 ): Promise<void> {
   const { contents = [], secure } = plan.options;
   const isNew = plan.isInMemory ? plan.isPreloaded !== true : plan.newFolders.length === plan.folders.length;
-  if (contents.length === 0 || isNew) return;
+  // The init scripts of a compose file come first, and may create a topic or subject of the contents in another way.
+  if (contents.length === 0 || (isNew && plan.compose === undefined)) return;
   const { bootstrapServers, registryUrl, isSecured } = clientAddresses(plan, running);
   const flags = [
     ...['-b', bootstrapServers],

@@ -15,7 +15,15 @@ import { EarlierTransactions } from '../nodes/earlier-transactions.ts';
 import { targetOf } from '../nodes/http-target.ts';
 import { clearCommitted, type LogEnd } from '../nodes/logs.ts';
 import { Nodes, type SavedNodes } from '../nodes/nodes.ts';
-import { balance, letReplicasCatchUp, logEnds, missingReplicas, outageOf, uncommitted } from '../nodes/replication.ts';
+import {
+  balance,
+  letReplicasCatchUp,
+  logEnds,
+  missingReplicas,
+  outageOf,
+  uncommitted,
+  usedTopics,
+} from '../nodes/replication.ts';
 import { forkSettings, hasMemoryStore, staticProperties, type KitSettings } from '../nodes/settings.ts';
 import { tellHunt, type Hunter } from '../traffic/hunter.ts';
 import { Traffic } from '../traffic/traffic.ts';
@@ -85,9 +93,11 @@ export class Kit {
       this.traffic.findings.noteOldRecords((this.#endsAtStart = logEnds(nodes)));
       this.earlierTransactions.note(this.#endsAtStart);
       if (saved === undefined) await nodes.prepare();
+      // A topic that only the init scripts of a compose file have created or written gets the records of the contents too.
+      const keptTopics = nodes.settings.addContents && usedTopics(nodes);
       if (saved === undefined) await nodes.settings.addContents?.(nodes.current);
       const onWarning = this.#hunter?.onContentsWarning ?? ((text: string) => warn(nodes.settings.logger, text));
-      for (const warning of await fill(nodes, contents, foldersOnDisk(nodes.settings))) onWarning(warning);
+      for (const warning of await fill(nodes, contents, foldersOnDisk(nodes.settings), keptTopics)) onWarning(warning);
       await balance(nodes);
       this.#missing = await missingApis(staticProperties(nodes.first.settings), nodes.current.request);
       this.#initial = await this.save();

@@ -51,6 +51,12 @@ export function logEnds(nodes: Nodes): LogEnd[] {
   });
 }
 
+/** The topics that have had a record, or have a partition without a leader. */
+export function usedTopics(nodes: Nodes): Set<string> {
+  const used = allPartitions(nodes.image()).filter((each) => leaderOf(nodes, each)?.log.logEndOffset !== 0);
+  return new Set(used.map(({ topic }) => topic));
+}
+
 /** A follower has the records at once, but learns the high watermark only after `replica.fetch.wait.max.ms`. */
 type FollowerOffset = 'writtenEndOffset' | 'highWatermark';
 

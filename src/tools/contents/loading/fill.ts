@@ -46,11 +46,13 @@ import { withTargetOf } from './running-target.ts';
  * Adds contents to a broker. Existing topics, with their records, and existing subjects and groups are not changed, unless a killed
  * start has left them incomplete. If a step fails, the earlier ones are taken back. Resolves to warnings.
  * @param folders the data folders on the disk, in which a load that is killed leaves a mark
+ * @param keptTopics the topics that get no records. By default all that exist
  */
 export async function fill(
   target: Target,
   all: readonly Contents[],
   folders: readonly string[] = [],
+  keptTopics?: ReadonlySet<string>,
 ): Promise<string[]> {
   const mark = folders.length === 0 ? undefined : new LoadMark(diskFileSystem, folders);
   const undo: Undo = [];
@@ -59,7 +61,7 @@ export async function fill(
     const warnings = [...wanted.warnings];
     const onWarning = (text: string): void => void warnings.push(text);
     await addSubjects(target, wanted.subjects, all, undo, mark);
-    await addTopics(target, wanted.topics, all, undo, onWarning, mark);
+    await addTopics(target, wanted.topics, all, undo, onWarning, mark, keptTopics);
     for (const [groupId, offsets] of wanted.groups) await addGroup(target, groupId, offsets, undo);
     await addAcls(target, wanted.acls ?? [], undo);
     await addQuotas(target, wanted.quotas, undo);
@@ -122,6 +124,7 @@ async function addTopics(
   undo: Undo,
   onWarning: (text: string) => void,
   mark: LoadMark | undefined,
+  keptTopics: ReadonlySet<string> | undefined,
 ): Promise<void> {
   const exists = (name: string): boolean => target.image().topics.byName(name) !== undefined;
   // Not one replica on each broker, because the other brokers of a new cluster may be about to join.
@@ -132,8 +135,8 @@ async function addTopics(
   const encoded: { readonly topic: string; readonly records: CheckedRecords; readonly parts: Part[] }[] = [];
   const begun = new Map<string, (record: RecordToAppend) => boolean>();
   for (const [topic, given] of all.flatMap((contents) => Object.entries(contents.records ?? {}))) {
-    if (exists(topic) && mark?.topics.has(topic) !== true) continue;
-    if (mark !== undefined && exists(topic) && !begun.has(topic))
+    if (exists(topic) && (keptTopics?.has(topic) ?? true) && mark?.topics.has(topic) !== true) continue;
+    if (mark?.topics.has(topic) === true && exists(topic) && !begun.has(topic))
       begun.set(topic, await missingRecordsOf(target, topic, () => refuseOtherRecords(topic, mark)));
     const records = new CheckedRecords((place) =>
       isRecordFile(given) ? `${given.file}, line ${place}` : placeInList(topic, given, place),
@@ -143,7 +146,8 @@ async function addTopics(
     const parts = isRecordFile(given) ? [...records.partsWithoutSchemaId].sort() : unencodedParts(given);
     encoded.push({ topic, records, parts });
   }
-  if (missing.length > 0) mark?.begin({ topics: encoded.map(({ topic }) => topic) });
+  const ofScripts = encoded.map(({ topic }) => topic).filter((topic) => exists(topic) && !begun.has(topic));
+  if (missing.length + ofScripts.length > 0) mark?.begin({ topics: encoded.map(({ topic }) => topic) });
   undo.push(async () => {
     const created = missing.map(({ name }) => name).filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
@@ -155,6 +159,9 @@ async function addTopics(
     await refuseUnencoded(target, topic, parts);
     await refuseExpired(target, topic, records.oldestMs);
   }
+  // These topics stay after a failure, and with them the mark, so that the next start loads the rest.
+  if (mark !== undefined && ofScripts.length > 0)
+    undo.push(() => Promise.reject(new Error(`any records that were loaded into ${ofScripts.join(', ')}`)));
   for (const { topic, records } of encoded)
     for (const some of records.take())
       await appendRecords(target, topic, some, (at) => records.nameOf(some[at]?.place ?? 0));
