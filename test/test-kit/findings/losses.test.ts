@@ -102,12 +102,12 @@ test.each([
   60_000,
 );
 
-test('equal findings of several clients are printed once', async () => {
+test('equal findings of clients that differ only in their number are printed once', async () => {
   const started = await broker({ topics });
-  for (const clientId of ['shop', 'kiosk']) {
+  for (const clientId of ['shop-1', 'shop-2', 'kiosk']) {
     const producer = await new Clients(started, { clientId }).producer();
     await producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'tea' }] });
   }
   const text = await started.assertNoFindings().then(() => '', String);
-  expect([text.match(/Fix:/g)?.length, text]).toEqual([1, expect.stringContaining('1 other client: "kiosk"')]);
+  expect([text.match(/Fix:/g)?.length, text]).toEqual([2, expect.stringContaining('2 clients: shop-1, shop-2')]);
 });
