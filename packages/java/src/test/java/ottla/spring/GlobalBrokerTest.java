@@ -90,4 +90,9 @@ class GlobalBrokerTest {
         Launch.of(Map.of(ENABLED, "true"), WithClient.class);
         assertTrue(Client.hasFlushed);
     }
+
+    @Test
+    void aProjectCompilesAgainstItWithoutTheLauncherOfJUnit() {
+        assertEquals(List.of(), List.of(GlobalBroker.class.getInterfaces()));
+    }
 }
