@@ -29,6 +29,7 @@ class AnnotatedTest {
         assertEquals("PLAINTEXT://" + KAFKA.getHost() + ":" + KAFKA.getMappedPort(9093), KAFKA.getBootstrapServers());
         assertEquals("confluentinc/cp-kafka:7.4.0", KAFKA.getDockerImageName());
         assertTrue(KAFKA.getLogs().contains("as Apache Kafka 3.4"), KAFKA.getLogs());
+        assertTrue(KAFKA.toString().contains(KAFKA.getContainerId()));
         assertTrue(LOG.toUtf8String().contains("Ottla is ready"));
     }
 
@@ -53,11 +54,22 @@ class AnnotatedTest {
     }
 
     @Test
+    void shortFlagsAndDefaultsMeanTheContainerAndNotTheHost() throws Exception {
+        KAFKA.copyFileToContainer(Transferable.of("client.id=script"), "/client.properties");
+        var id = KAFKA.execInContainer("kafka-cluster", "cluster-id", "-blocalhost:9092", "-c", "/client.properties");
+        assertTrue(id.getStdout().startsWith("Cluster ID: "), id.toString());
+        var reset = KAFKA.execInContainer("kafka-streams-application-reset", "--application-id", "shop", "--dry-run");
+        assertEquals(0, reset.getExitCode(), reset.toString());
+    }
+
+    @Test
     void whatNeedsAContainerFailsByName() {
         Map<String, Executable> calls = Map.of(
                 "pauseContainerCmd", () -> KAFKA.getDockerClient().pauseContainerCmd(KAFKA.getContainerId()),
                 "ZooKeeper", () -> KAFKA.getMappedPort(2181),
                 "hostname", () -> KAFKA.execInContainer("hostname"),
+                "kafka-storage", () -> KAFKA.execInContainer("kafka-storage", "info", "-c", "/absent"),
+                "localhost:2,", () -> KAFKA.execInContainer("kafka-cluster", "cluster-id", "-b", "localhost:2"),
                 "pipes", () -> KAFKA.execInContainer("sh", "-c", "kafka-topics --list | wc"),
                 "localhost:1,", () -> KAFKA.execInContainer("kafka-topics", "--bootstrap-server", "localhost:1"),
                 "/absent", () -> KAFKA.execInContainer("kafka-topics", "--command-config", "/absent"));

@@ -83,6 +83,7 @@ class ClassesTest {
     void aStartThatCannotBeHonouredNamesTheCause() {
         assertStartFails(new KafkaContainer(CONFLUENT).withExternalZookeeper("zoo:2181"), "withExternalZookeeper");
         assertStartFails(new KafkaContainer(CONFLUENT).withEnv("KAFKA_NUM_PARTITIONS", "$many"), "$many");
+        assertStartFails(new GenericContainer<>(CONFLUENT), "use a KafkaContainer");
     }
 
     private static void assertStartFails(GenericContainer<?> container, String cause) {

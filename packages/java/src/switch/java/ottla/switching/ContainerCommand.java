@@ -15,7 +15,10 @@ import ottla.ComposeService;
 final class ContainerCommand {
     /** A part of a word that a shell would not expand. */
     private static final String PART = "'([^']*+)'|\"([^\"$`\\\\]*+)\"|([^\\s'\"$`\\\\|&;<>()#]++)";
-    private static final Pattern SCRIPT = Pattern.compile("(?:.*/)?(kafka-(?!server-|run-class)[a-z-]+)(?:\\.sh)?");
+    /** Not those that would use the processes or the data folders of the host. */
+    private static final Pattern SCRIPT =
+            Pattern.compile("(?:.*/)?(kafka-(?!server-|run-class|storage)[a-z-]+)(?:\\.sh)?");
+    private static final String ADDRESS_FLAG = "--?(boot.*|broker-list)|-[bC]";
     private static final Pattern ADDRESS = Pattern.compile("(?:[\\w-]+://)?[\\w.-]*:(\\d{1,5})");
 
     private ContainerCommand() {}
@@ -27,14 +30,12 @@ final class ContainerCommand {
         List<String> words = isShell ? split(given.get(2)) : given;
         Matcher script = SCRIPT.matcher(words.isEmpty() ? "" : words.get(0));
         if (!script.matches() || Members.optional(command, "envVars") instanceof Map<?, ?> set && !set.isEmpty()) {
-            throw Switch.refusal("execInContainer of " + given + ": on the host, it runs one of Kafka's scripts,"
-                    + " without pipes or variables");
+            throw Switch.refusal("execInContainer of " + given + ": on the host, it runs one of Kafka's client"
+                    + " scripts, without pipes or variables");
         }
         List<String> onHost = new ArrayList<>(List.of(script.group(1)));
-        for (String word : words.subList(1, words.size())) {
-            for (String part : word.startsWith("--") ? word.split("=", 2) : new String[] {word}) {
-                onHost.add(translated(service, onHost.get(onHost.size() - 1), part));
-            }
+        for (String part : arguments(script.group(1), words.subList(1, words.size()))) {
+            onHost.add(translated(service, onHost.get(onHost.size() - 1), part));
         }
         onHost.replaceAll(word -> word.equals("--zookeeper") ? "--bootstrap-server" : word);
         ComposeService.Result result = ComposeService.run(onHost);
@@ -43,11 +44,28 @@ final class ContainerCommand {
         return create.newInstance(result.status(), result.output(), result.errors());
     }
 
+    /** Each address and file follows its flag as a word of its own. One that is missed would be that of the host. */
+    private static List<String> arguments(String script, List<String> words) {
+        Stream<String> parts = words.stream()
+                .flatMap(word -> Stream.of(word.split("=", word.matches("(?s)-(-|boot|broker).*") ? 2 : 1)));
+        if (script.equals("kafka-cluster")) {
+            parts = parts.flatMap(word -> Stream.of(word.split("(?<=^-[bCc])=?")))
+                    .map(word -> word.matches("-c|--config") ? "--command-config" : word);
+        }
+        List<String> all = new ArrayList<>(parts.toList());
+        boolean hasAddress = all.stream().anyMatch(word -> word.matches(ADDRESS_FLAG));
+        if (script.equals("kafka-streams-application-reset") && !hasAddress) {
+            // The default of this script.
+            all.addAll(List.of("--bootstrap-server", "localhost:9092"));
+        }
+        return all;
+    }
+
     private static String translated(ComposeService service, String flag, String value) {
         if (flag.equals("--zookeeper")) {
             return service.innerAddress();
         }
-        if (flag.matches("--(boot.*|broker-list)") || value.startsWith("bootstrap.servers=")) {
+        if (flag.matches(ADDRESS_FLAG) || value.startsWith("bootstrap.servers=")) {
             return ADDRESS.matcher(value).replaceAll(address -> service.address(Integer.parseInt(address.group(1)))
                     .orElseThrow(() -> Switch.refusal(address.group() + ", which is no listener of the container")));
         }

@@ -98,6 +98,8 @@ public final class Containers {
         if (isKafkaClass(container.getClass())
                 && !(isShared(container) && DockerClientFactory.instance().isDockerAvailable())) {
             HostContainer.adopt(container, image.asCanonicalNameString());
+        } else if (!DockerClientFactory.instance().isDockerAvailable()) {
+            throw Switch.refusal("a GenericContainer of " + image + " without Docker: use a KafkaContainer");
         } else if (isRedpanda(container)) {
             throw Switch.refusal("withNetwork or withListener of a RedpandaContainer: use a KafkaContainer");
         } else {

@@ -82,7 +82,8 @@ final class HostContainer implements InvocationHandler {
     }
 
     private static RuntimeException needsDocker(String call) {
-        return Switch.refusal(call + " of Docker, because Ottla runs on the host. withNetwork gives it a container");
+        return Switch.refusal(call + " of Docker, because Ottla runs on the host. If Docker runs, withNetwork gives"
+                + " a Kafka, but not a Redpanda, a container");
     }
 
     @SuppressWarnings("unchecked")
@@ -260,6 +261,12 @@ final class HostContainer implements InvocationHandler {
             @Override
             public NetworkSettings getNetworkSettings() {
                 throw needsDocker("getNetworkSettings");
+            }
+
+            /** The container's toString calls this one, which would call each getter. */
+            @Override
+            public String toString() {
+                return id;
             }
         };
         Members.set(info, "id", id);
