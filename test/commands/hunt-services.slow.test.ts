@@ -365,7 +365,7 @@ const LIMIT_MS = 300_000;
 
   test.concurrent.each([
     [['--app', 'true'], 2, 'name a service and its input'],
-    [['--app', 'true', ...input, '--only', 'kil'], 2, 'kil is no kind of fault. The kinds are kill-after-commit,'],
+    [['--app', 'true', ...input, '--only', 'kil'], 2, 'kil is no kind of fault. The kinds are dependency-outage,'],
     [['--input', 'orders=x'], 2, '--input needs the service'],
     [['--app', 'true', '--input', `orders=${saved('empty.txt', '\n')}`], 1, 'has no records'],
     [['--app', 'true', '--input', saved('lines.txt', 'tea')], 1, 'name the topic: --input TOPIC='],
