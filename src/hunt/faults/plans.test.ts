@@ -46,10 +46,15 @@ test('each dependency has a run of its own', () => {
 
 const FRAMED = Buffer.of(0, 0, 0, 0, 1, 2);
 const [LOOKUP, REGISTRATION] = ['GET /schemas/ids/1 HTTP/1.1', 'POST /subjects/bills-value/versions HTTP/1.1'];
+const ASSOCIATIONS = 'GET /associations/resources/-/orders HTTP/1.1';
+const LATEST = 'GET /subjects/bills-value/versions/latest HTTP/1.1';
 const NEW_SCHEMA = { topic: 'orders', newSchema: 3 };
 
 test.each([
   ['looks up and registers', FRAMED, [LOOKUP, REGISTRATION], [NEW_SCHEMA, { call: 2 }]],
+  ['first asks for the subject of its input', FRAMED, [ASSOCIATIONS, LOOKUP, REGISTRATION], [NEW_SCHEMA, { call: 3 }]],
+  ['loads the latest version', FRAMED, [ASSOCIATIONS, LOOKUP, LATEST], [NEW_SCHEMA, { call: 3 }]],
+  ['only reads', FRAMED, [ASSOCIATIONS, LOOKUP], [NEW_SCHEMA, { call: 1 }]],
   ['only registers, as with generated code', FRAMED, [REGISTRATION], [{ call: 1 }]],
   ['asks only at its start', FRAMED, [], [NEW_SCHEMA]],
   ['looks up the schema of other records', TEXT, [LOOKUP], [{ call: 1 }]],

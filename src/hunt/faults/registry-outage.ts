@@ -100,6 +100,14 @@ function atFirst({ second }: Aim, fits: (request: RelayedRequest) => boolean): R
   return call === 0 ? [] : [outage({ registryOutage: OUTAGE, call })];
 }
 
+/** A deserializer asks for more than its schema, and does so first. So a registration comes first, and each round takes another sort. */
+function atSubject(aim: Aim): RegistryOutage[] {
+  const sorts = [/^POST \/subjects\/[^/ ]+\/versions/, /^\w+ \/subjects\//, /^(?!GET \/schemas\/)/];
+  const all = sorts.flatMap((sort) => atFirst(aim, ({ text: request }) => sort.test(request)));
+  const distinct = [...new Map(all.map((each) => [each.rule.call, each])).values()];
+  return distinct.filter((_, index) => index === aim.round % distinct.length);
+}
+
 /** A new version in the middle of the input reaches also a service that loads its schemas at its start. */
 function atLookup(aim: Aim): RegistryOutage[] {
   const { registry } = aim.second;
@@ -136,7 +144,7 @@ export const REGISTRY_OUTAGE: FaultKind<RegistryOutage> = {
       name: 'an outage of the schema registry at a request for a subject',
       needs: 'an --app that registers or loads a subject during its work',
       place: [1, 3],
-      plan: (aim) => atFirst(aim, (request) => !isLookup(request)),
+      plan: atSubject,
     },
   ],
 };
