@@ -3,6 +3,7 @@ import { systemClock } from '../../base/index.ts';
 import { check, closedObject, text, whole } from '../../services/input/index.ts';
 import { stepsOf } from '../service/input.ts';
 import { QUIET } from '../service/pauses.ts';
+import type { RelayedRequest } from '../service/relay.ts';
 import { earlyCalls, readInput, type Aim, type Observed } from './aim.ts';
 import { failure, type DependencyFailure } from './dependency-failure.ts';
 import { checkChoice, type Effect, type FaultKind, type FaultOf, type Stage } from './fault.ts';
@@ -59,8 +60,8 @@ const brokenConnection = (rule: Rule): BrokenConnection => ({
   arm: (stage) => arm(rule, stage),
 });
 
-const requestsFor = ({ dependencies }: Observed, name: string): number =>
-  dependencies.find((each) => each.name === name)?.requests.length ?? 0;
+const requestsFor = ({ dependencies }: Observed, name: string): readonly RelayedRequest[] =>
+  dependencies.find((each) => each.name === name)?.requests ?? [];
 
 /** Each record gets the break with the lowest position that is left. A position that no record reaches has no effect. */
 function plan(aim: Aim): (BrokenConnection | DependencyFailure)[] {
@@ -70,26 +71,36 @@ function plan(aim: Aim): (BrokenConnection | DependencyFailure)[] {
     if (input.length === 0)
       return [0, 5, 11, 18, 26].map((more) => failure({ dependency, call: call + more, fail: 'cut' }));
     // A record on its own can cause as many requests as a whole step of the calm run.
-    const most = Math.min(Math.ceil(requestsFor(aim.second, dependency) / stepsOf(input)), stepsOf(input, true));
+    const most = Math.min(Math.ceil(requestsFor(aim.second, dependency).length / stepsOf(input)), stepsOf(input, true));
     return Array.from({ length: most }, (_, at) => at + 1).flatMap((position) =>
       (['before', 'after'] as const).map((when) => brokenConnection({ dependency, position, break: when })),
     );
   });
 }
 
-/** For the report of a pass. */
+/** Such as `requests 1 to 3, 5`. */
+function spansOf(positions: readonly number[]): string {
+  const [firsts = [], lasts = []] = [-1, 1].map((step) => positions.filter((each) => !positions.includes(each + step)));
+  const spans = firsts.map((first, index) => (first === lasts[index] ? first : `${first} to ${lasts[index]}`));
+  return `${positions.length > 1 ? 'requests' : 'request'} ${spans.join(', ')}`;
+}
+
+/** For the report of a pass. A break after a request replaces its response, so a request that closes a connection has none. */
 export function positionsTried(rules: readonly Rule[], dependency: string, calm: Observed): string {
-  const lastOf = (when: Rule['break']): number =>
-    Math.max(0, ...rules.filter((rule) => rule.break === when).map(({ position }) => position));
-  const [before, after] = [lastOf('before'), lastOf('after')];
   const records = calm.input.reduce((sum, [, { length }]) => sum + length, 0);
-  const usual = Math.floor(requestsFor(calm, dependency) / records);
-  const span = (last: number): string => (last > 1 ? `requests 1 to ${last}` : 'request 1');
-  const tried = before === after ? `before and after ${span(after)}` : `before ${span(before)}`;
-  const partly = before !== after && after > 0 ? `, and after ${span(after)}` : '';
-  const rest =
-    after < usual ? ` Not tried: the rest of the ${usual} in a calm run. A longer --input has more room.` : '';
-  return `Broken: the connection to ${dependency}, ${tried}${partly} of a record.${rest}`;
+  const requests = requestsFor(calm, dependency);
+  const usual = Math.floor(requests.length / records);
+  const answered = Math.floor(requests.filter(({ isAnswered }) => isAnswered).length / records);
+  const [before = [], after = []] = ['before', 'after'].map((when) =>
+    rules.filter((rule) => rule.break === when).map(({ position }) => position),
+  );
+  const sides = Object.entries(before.join() === after.join() ? { 'before and after': before } : { before, after });
+  const tried = sides.flatMap(([when, positions]) => (positions.length > 0 ? `${when} ${spansOf(positions)}` : []));
+  const lines = [`Broken: the connection to ${dependency}, ${tried.join(', and ')} of a record.`];
+  if (before.length < usual || after.length < answered)
+    lines.push(`Not tried: the rest of the ${usual} in a calm run. A longer --input has more room.`);
+  else if (after.length < usual) lines.push('A request without a response has no break after it.');
+  return lines.join(' ');
 }
 
 export const BROKEN_CONNECTION: FaultKind<BrokenConnection | DependencyFailure> = {
