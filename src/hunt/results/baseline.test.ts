@@ -26,3 +26,10 @@ test('results that only the first calm run has point to --reset', () => {
   const options = { app: 'service', results: 'query', words: [] as readonly string[] } as HuntOptions;
   expect(calmFailureOf(second, options, false)?.join(' ')).toMatch(/after the first calm run.*--reset must delete/);
 });
+
+test('an application that has fetched in the first calm run gets no advice about its topics', () => {
+  const plan = { name: 'calm', faults: [], first: runOf(historyOf(['a'])) };
+  expect(calmFailureOf(runOf(historyOf([]), { ending: 'deaf', plan }), {} as HuntOptions, false)).toEqual([
+    'the application has fetched in the first calm run, but not in the second',
+  ]);
+});

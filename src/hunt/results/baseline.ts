@@ -74,6 +74,8 @@ export function calmFailureOf(
       '--app must keep running, and wait for records.',
       ...ofAddress,
     ];
+  if (ending === 'deaf' && run.plan.first !== undefined)
+    return ['the application has fetched in the first calm run, but not in the second'];
   if (ending === 'deaf') {
     const topics = run.input.map(([topic]) => topic).join(', ');
     const advice = run.hasClient

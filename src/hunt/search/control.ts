@@ -90,13 +90,16 @@ export async function controlValue(session: Session, baseline: Baseline): Promis
   for (const { what, value } of changedValues(target.record, readRecords(second.history))) {
     const run = await runWith({ ...target, value }, session, baseline);
     if (run.ending === 'late') return TOO_LATE;
-    if (!run.hasTampered || run.resultsFailure !== undefined) continue;
+    const change = `${what} in ${titleOf(target)}`;
+    if (!run.hasTampered || run.resultsFailure !== undefined) {
+      lines.push(`Not compared: the control with ${change}: ${run.resultsFailure ?? 'no consumer asked for it'}.`);
+      continue;
+    }
     const all = differences(expected, run.history);
     const sign = signIn(
       run,
       all.find((each) => hasValues(each.topic) && !isRight(each)),
     );
-    const change = `${what} in ${titleOf(target)}`;
     session.say(`control, with ${change}: ${sign ?? 'nothing noticed it'}`);
     if (sign !== undefined) return { lines: [...lines, `Control: with ${change}, ${sign}.`] };
     lines.push(`Control: with ${change}, nothing that is compared changed. The hunt would not see such a wrong value.`);

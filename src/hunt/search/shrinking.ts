@@ -30,9 +30,16 @@ export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> 
   const hasProblem = (each: Verdict): boolean =>
     each.problem?.kind === found.problem?.kind || (isOfValues(each.problem) && isOfValues(found.problem));
 
+  /** A run in which the application has not begun to fetch says nothing about the faults. */
+  const replayOf = async (some: readonly Fault[]): Promise<Verdict | undefined> => {
+    const replay = await replays.run(some);
+    if (replay?.run.ending !== 'deaf') return replay;
+    return replays.hasTimeFor(1, verdict) ? replayOf(some) : undefined;
+  };
+
   const reduceTo = async (fewer: readonly Fault[]): Promise<boolean> => {
     for (let attempt = 1; attempt <= ATTEMPTS && fewer.length > 0 && fewer.length < faults.length; attempt++) {
-      const replay = replays.hasTimeFor(1 + RESERVED_RUNS, verdict) ? await replays.run(fewer) : undefined;
+      const replay = replays.hasTimeFor(1 + RESERVED_RUNS, verdict) ? await replayOf(fewer) : undefined;
       isSmallest &&= replay !== undefined;
       if (replay === undefined) return false;
       if (!hasProblem(replay)) continue;
@@ -48,7 +55,7 @@ export async function shrink(found: Verdict, replays: Replays): Promise<Shrunk> 
       if (!(await reduceTo(faults.toSpliced(from, size)))) from += size;
 
   while (runs < FINAL_RUNS && replays.hasTimeFor(1, verdict)) {
-    const replay = await replays.run(faults);
+    const replay = await replayOf(faults);
     if (replay === undefined) break;
     runs++;
     if (hasProblem(replay)) [verdict, failures] = [replay, failures + 1];
