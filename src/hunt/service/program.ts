@@ -86,12 +86,15 @@ export class Program implements Life {
   }
 
   async #stop(graceMs: number): Promise<boolean> {
-    if (this.exitCode === undefined) this.#command.signal('SIGTERM');
+    const isRunning = this.exitCode === undefined;
+    if (isRunning) this.#command.signal('SIGTERM');
     // A frozen process handles SIGTERM only after this.
-    if (this.exitCode === undefined && process.platform !== 'win32') this.signal('SIGCONT');
+    if (isRunning && process.platform !== 'win32') this.signal('SIGCONT');
     const isInTime = (await within(systemClock, graceMs, this.#command.closed, false)) !== false;
     this.#command.signal('SIGKILL');
     await this.ended;
+    // A launcher such as npm can end at SIGTERM, while its service still works.
+    if (isRunning) this.endMs = systemClock.elapsed();
     return isInTime;
   }
 }
