@@ -29,6 +29,8 @@ let wire: WireClient;
 let mostInTurn: number;
 /** The time of one call for a log file. */
 let accessMs: number;
+/** The time that passes between two looks at the clock, whatever the speed of this machine. */
+let stepMs: number;
 /** Starts a broker on the same disk. */
 let start: (configs?: Record<string, string>) => Promise<void>;
 
@@ -37,6 +39,7 @@ beforeEach(async () => {
   const used = new Set<string>();
   let diskMs = 0;
   accessMs = 0.1;
+  stepMs = 0;
   mostInTurn = 0;
   fs.fault = (_, path) => {
     if (!path.endsWith('.log')) return;
@@ -46,7 +49,7 @@ beforeEach(async () => {
   };
   start = async (configs) => {
     running = await startBrokerIn(
-      { fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + diskMs } },
+      { fs, clock: { ...systemClock, elapsed: () => systemClock.elapsed() + (diskMs += stepMs) } },
       configs,
     );
     wire = await client(running);
@@ -84,6 +87,8 @@ async function fetchFrom(indexes: readonly number[], maxBytes: number): Promise<
 }
 
 test('a Produce request writes in several turns, before the next one of its connection', async () => {
+  // An append uses no file before the end of its turn.
+  stepMs = 0.1;
   const [offsets, next] = await Promise.all([
     produceToAll(),
     produceTo(wire, name, batchOf(['next']), { partition: PARTITIONS - 1 }),
