@@ -40,6 +40,8 @@ export interface Offer extends Place {
   /** From the handler's response, which the client may not have got. */
   baseOffset?: number;
   isAcknowledged: boolean;
+  /** When the response was sent, or lost. */
+  endedMs?: number;
 }
 
 /** A movement of a consumer in a partition, from one offset up to another. */
@@ -80,6 +82,8 @@ export interface Application {
 
 export interface Event {
   readonly atMs: number;
+  /** For a request: when it has ended. */
+  readonly untilMs?: number | undefined;
   readonly text: string;
 }
 

@@ -208,7 +208,9 @@ export class Recorder implements Check {
         }
       },
       ended: (isDelivered, ofFault) => {
-        for (const { offer, entryIn } of isDelivered ? offers : []) {
+        for (const { offer, entryIn } of offers) {
+          offer.endedMs = systemClock.elapsed();
+          if (!isDelivered) continue;
           const answer = entryIn(changed ?? ofFault);
           const { errorCode = ErrorCode.NONE } = answer ?? {};
           if (errorCode !== ErrorCode.NONE) offer.error = errorName(errorCode);

@@ -46,7 +46,7 @@ export const attemptEvents = (attempts: readonly Offer[], what: string, run: Run
     const number = attempts.length > 1 ? `, attempt ${attempts.indexOf(offer) + 1}` : '';
     const sequence = producer && ` (producer ${producer.id}, epoch ${producer.epoch}, sequence ${producer.sequence})`;
     const sends = `${senderOf(request, run, isOfApplication)} sends ${what} to ${placeName(offer)}${number}${sequence ?? ''}`;
-    return { atMs: request.arrivedMs, text: `${sends}: ${outcomeOf(offer)}` };
+    return { atMs: request.arrivedMs, untilMs: offer.endedMs, text: `${sends}: ${outcomeOf(offer)}` };
   });
 
 export function traceEvents(traces: readonly Trace[], run: Run): Event[] {
@@ -186,7 +186,7 @@ export function spanOf(events: readonly Event[], run: Run): readonly [number, nu
 
 /** Adds the faults and the lives of the instances to the events of a record. All times are from one clock, and give the order. */
 export function timelineOf(events: readonly Event[], printed: readonly Event[], run: Run): string[] {
-  const times = events.map(({ atMs }) => atMs);
+  const times = events.flatMap(({ atMs, untilMs = atMs }) => [atMs, untilMs]);
   const faults = faultEvents(run, Math.min(...times), events.length === 0 ? Infinity : Math.max(...times));
   return [...events, ...printed, ...faults, ...run.history.events, ...instanceEvents(run)]
     .sort((one, other) => one.atMs - other.atMs)
