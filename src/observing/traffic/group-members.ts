@@ -91,8 +91,7 @@ export class GroupMembers {
     if (!API_KEYS.has(exchange.api.apiKey) || exchange.body === undefined) return undefined;
     const { groupId, memberId } = exchange.body as OfMember;
     const leaving = leavingOf(exchange);
-    for (const each of leaving ?? []) this.#members.delete(memberKey(groupId, each.memberId));
-    if (leaving !== undefined) return undefined;
+    if (leaving !== undefined) return this.#leaves(leaving.flatMap((each) => this.get(groupId, each.memberId) ?? []));
     for (const topic of subscribedIn(exchange, (topicId) => this.#stored.anyTopicOf({ topicId })?.name))
       this.#groupOf(groupId).topics.add(topic);
     let member = memberId ? (this.get(groupId, memberId) ?? this.#add(groupId, memberId, request)) : undefined;
@@ -129,6 +128,23 @@ export class GroupMembers {
 
   changed({ groupId, reason }: GroupEvent): void {
     for (const memberId of removedIn(reason)) this.#members.delete(memberKey(groupId, memberId));
+  }
+
+  /** A member stays in its group if its request is lost or refused, and can still commit. */
+  #leaves(members: readonly Member[]): Outcome {
+    const keyOf = ({ groupId, memberId }: Member): string => memberKey(groupId, memberId);
+    for (const member of members) this.#members.delete(keyOf(member));
+    let hasLeft = false;
+    return {
+      answered: (result) => {
+        const { errorCode = ErrorCode.NONE } = result as OfMember;
+        hasLeft = errorCode === ErrorCode.NONE || errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
+      },
+      ended: () => {
+        // It no longer waits for anything, so its timeout is no finding.
+        for (const member of hasLeft ? [] : members) this.#members.set(keyOf(member), { ...member, isServed: false });
+      },
+    };
   }
 
   #add(groupId: string, memberId: string, request: SeenRequest, joining?: Joining): Member {

@@ -1,6 +1,7 @@
 /** The findings about lost and doubled records, each with a twin that must have none. */
 import { describe, expect, test } from '@jest/globals';
 import type { TestBroker } from '../../../src/test-kit/index.ts';
+import { LeaveGroup } from '../../../src/wire/messages/index.ts';
 import { batchOf, client, produceTo } from '../../support/broker.ts';
 import { Clients, send } from '../../support/kafkajs-clients.ts';
 import { eventually } from '../../support/until.ts';
@@ -110,4 +111,15 @@ test('equal findings of clients that differ only in their number are printed onc
   }
   const text = await started.assertNoFindings().then(() => '', String);
   expect([text.match(/Fix:/g)?.length, text]).toEqual([2, expect.stringContaining('2 clients: shop-1, shop-2')]);
+});
+
+test('the commit of a member whose request to leave was refused makes no finding incomplete', async () => {
+  const started = await broker({ topics });
+  const { consumer } = await new Clients(started).consumer(['orders']);
+  const members = (await consumer.describeGroup()).members.map(({ memberId }) => ({ memberId }));
+  started.addFault({ api: 'LeaveGroup', error: 'NOT_COORDINATOR', times: 1 });
+  await (await client(started)).request(LeaveGroup, 3, { groupId: 'kitchen', members });
+  await started.produce('orders', 'tea');
+  await started.waitForZeroLag('kitchen');
+  expect(await kindsOf(started)).toEqual([]);
 });
