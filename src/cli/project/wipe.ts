@@ -5,7 +5,7 @@ import { isPartitionFile, ownNamesIn } from '../../storage/index.ts';
 import { say } from './action.ts';
 
 const LOCK = '.lock';
-const OF_FINDER = '.DS_Store';
+const MACOS_FINDER_FILE = '.DS_Store';
 
 const isCreated = (folder: string): boolean =>
   fs.info(folder)?.isDirectory === true &&
@@ -26,12 +26,12 @@ function check(folder: string): void {
     if (!isFileError(error) || error.code !== 'ELOCKED') throw error;
     refuse(`${folder} is in use by another broker`);
   }
-  const own = new Set([...ownNamesIn(fs, folder), GIT_IGNORE.name, LOCK, OF_FINDER]);
+  const own = new Set([...ownNamesIn(fs, folder), GIT_IGNORE.name, LOCK, MACOS_FINDER_FILE]);
   for (const name of fs.list(folder)) {
     const path = join(folder, name);
     const names = fs.info(path)?.isDirectory === true ? fs.list(path) : undefined;
     if (own.has(name)) {
-      const other = names?.find((each) => !isPartitionFile(each) && each !== OF_FINDER);
+      const other = names?.find((each) => !isPartitionFile(each) && each !== MACOS_FINDER_FILE);
       if (other !== undefined) refuseFile(join(path, other));
     } else if (isCreated(path)) check(path);
     // A kill can leave the folder of a partition without files.

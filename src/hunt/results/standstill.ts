@@ -56,18 +56,18 @@ function isLooping(history: History): boolean {
   return [...counts.values()].some((count) => count >= REPEATS_OF_LOOP);
 }
 
-/** Whether the application has committed records that it got after one that is still uncommitted, and has done that since this time. */
+/** Whether the application has committed records that it got after `sinceMs`, and after a record that is still uncommitted. */
 export function hasGoneOn({ deliveries, commits }: History, sinceMs: number): boolean {
   const ends = new Map(commits.map((each) => [placeKey(each), each]));
   const isOpen = (delivery: Move): boolean => (ends.get(placeKey(delivery))?.offset ?? 0) < delivery.to;
   const open = deliveries.filter(isOpen);
   // A record that comes again is still being tried.
-  const openMs = Math.max(...[...groupBy(open, placeKey).values()].map((each) => lastOfFirst(each).atMs));
+  const openMs = Math.max(...[...groupBy(open, placeKey).values()].map((each) => latestAttempt(each).atMs));
   return open.length > 0 && deliveries.some((each) => !isOpen(each) && each.atMs > Math.max(openMs, sinceMs));
 }
 
-/** The last delivery of the first one's records. */
-const lastOfFirst = (moves: readonly Move[]): Move =>
+/** Of the uncommitted deliveries of a partition, the last one that has records of the first. */
+const latestAttempt = (moves: readonly Move[]): Move =>
   moves.findLast(({ from }) => from < (moves[0] as Move).to) as Move;
 
 /** The time of the last progress. The results that a loop writes again are no progress. */

@@ -32,7 +32,7 @@ const STOP_CHECK_MS = 200;
 const WAIT_MS = 20;
 const NOTE_AFTER_MS = 3_000;
 
-/** What the start has come to. */
+/** The result of a completed start. */
 export interface Started {
   readonly plan: StartPlan;
   readonly running: Running;
@@ -90,7 +90,7 @@ class Registration {
   }
 }
 
-/** The callback takes the error of a closed channel. */
+/** With a callback, `process.send` gives it the error of a closed channel instead of emitting that error. */
 const signalReady = (text: string, then = (): void => {}): void =>
   void process.send?.({ text } satisfies ReadySignal, then);
 
@@ -117,8 +117,8 @@ async function claim(project: Project, isDetached: boolean, stopping: Stopping):
 export async function registerForeground(options: LaunchOptions, started: Started, stopping: Stopping): Promise<void> {
   const { control, image, startedBy, stopWithStdin } = options;
   // The brokers of tests run side by side in one folder.
-  const isOfTest = (control ?? startedBy ?? stopWithStdin) !== undefined || options.port === 0;
-  if (isOfTest || image !== undefined || !('brokers' in started.running)) return;
+  const isTestBroker = (control ?? startedBy ?? stopWithStdin) !== undefined || options.port === 0;
+  if (isTestBroker || image !== undefined || !('brokers' in started.running)) return;
   try {
     const project = Project.at('.', process.env);
     (project && (await claim(project, false, stopping)))?.ready(options, started);

@@ -141,7 +141,7 @@ export class GroupMembers {
         hasLeft = errorCode === ErrorCode.NONE || errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
       },
       ended: () => {
-        // It no longer waits for anything, so its timeout is no finding.
+        // The client has tried to leave, so a later session timeout is no finding.
         for (const member of hasLeft ? [] : members) this.#members.set(keyOf(member), { ...member, isServed: false });
       },
     };

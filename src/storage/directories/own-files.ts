@@ -7,7 +7,7 @@ import { CLUSTER_METADATA_TOPIC, parsePartitionDirectoryName } from '../segments
 const OF_PARTITION = /^partition\.metadata$|^leader-epoch-checkpoint$|^(former-)?\d{20}\./;
 
 /** Compaction, the metadata log and a stray folder add these. */
-const ALSO_OF_PARTITION =
+const EXTRA_PARTITION_FILES =
   /^(compaction|partition\.metadata|leader-epoch-checkpoint)\.tmp$|^(quorum-state|store-epoch|loss)(\.tmp)?$/;
 
 const OF_DIRECTORY = [
@@ -21,7 +21,7 @@ export const hasLogFiles = (fs: FileSystem, path: string): boolean =>
   fs.info(path)?.isDirectory === true && fs.list(path).some((name) => OF_PARTITION.test(name));
 
 /** Whether a node writes a file of this name into the folder of a partition. */
-export const isPartitionFile = (name: string): boolean => OF_PARTITION.test(name) || ALSO_OF_PARTITION.test(name);
+export const isPartitionFile = (name: string): boolean => OF_PARTITION.test(name) || EXTRA_PARTITION_FILES.test(name);
 
 /** The entries of a log directory that a node has written, without its lock. @throws FileError */
 export function ownNamesIn(fs: FileSystem, directory: string): string[] {
