@@ -40,12 +40,12 @@ export class Skips implements Check {
     if (skipped !== undefined) this.#lateStarts.set(readerKey(groupId, start), { ...start, groupId, skipped });
   }
 
-  accepted(commit: Commit, { memberId, member, before }: CommitSource): void {
+  accepted(commit: Commit, { isFromMember, member, before }: CommitSource): void {
     const { account, report } = this.#context;
     const { groupId, topic, partition, offset, request } = commit;
     const joined = member?.joined?.request;
     // Such a member has joined before a restore, or an earlier run of the broker.
-    if (joined === undefined && memberId !== '')
+    if (joined === undefined && isFromMember)
       for (const kind of KINDS_OF_MEMBERS)
         report.blind(kind, `the join of a member of ${JSON.stringify(groupId)} was not seen`);
     if (joined === undefined || before === 'unknown') return;

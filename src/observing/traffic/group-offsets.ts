@@ -33,8 +33,8 @@ export interface Commit extends Place {
 
 /** Who has sent a commit, and what it replaces. */
 export interface CommitSource {
-  /** Empty for a tool, which sets offsets without being a member. */
-  readonly memberId: string;
+  /** False for a tool, and for a removed consumer of Java: it commits with its id but no epoch, which an empty group accepts. */
+  readonly isFromMember: boolean;
   readonly member: Member | undefined;
   /** Includes an offset of the same open transaction. `unknown` if the account is full. */
   readonly before: number | undefined | 'unknown';
@@ -130,7 +130,8 @@ export class GroupOffsets {
     request: SeenRequest,
   ): void {
     const { stored } = this.#sources;
-    const { groupId, memberId } = body;
+    const { groupId } = body;
+    const isFromMember = body.memberId !== '' && body.generationIdOrMemberEpoch >= 0;
     const accepted = new Set<string>();
     for (const named of (result as Input<typeof OffsetCommit.response>).topics ?? []) {
       const topic = stored.topicOf(named);
@@ -145,7 +146,7 @@ export class GroupOffsets {
         const commit = { topic, partition, request, groupId, offset };
         const known = pending?.get(readerKey(groupId, commit))?.offset ?? this.committedAt(commit).get(groupId);
         const before = known ?? (this.#committedCount < MAX_POSITIONS ? undefined : 'unknown');
-        this.#listener.accepted(commit, { memberId, member, before });
+        this.#listener.accepted(commit, { isFromMember, member, before });
         if (pending === undefined) this.#commit(commit);
         else pending.set(readerKey(groupId, commit), commit);
       }

@@ -1,7 +1,7 @@
 /** The findings about lost and doubled records, each with a twin that must have none. */
 import { describe, expect, test } from '@jest/globals';
 import type { TestBroker } from '../../../src/test-kit/index.ts';
-import { LeaveGroup } from '../../../src/wire/messages/index.ts';
+import { LeaveGroup, OffsetCommit } from '../../../src/wire/messages/index.ts';
 import { batchOf, client, produceTo } from '../../support/broker.ts';
 import { Clients, send } from '../../support/kafkajs-clients.ts';
 import { eventually } from '../../support/until.ts';
@@ -121,5 +121,23 @@ test('the commit of a member whose request to leave was refused makes no finding
   await (await client(started)).request(LeaveGroup, 3, { groupId: 'kitchen', members });
   await started.produce('orders', 'tea');
   await started.waitForZeroLag('kitchen');
+  expect(await kindsOf(started)).toEqual([]);
+});
+
+test("a commit with a member id but no epoch, as Java's consumer sends after its removal, makes no finding incomplete", async () => {
+  const started = await broker({ topics });
+  const { consumer } = await new Clients(started).consumer(['orders']);
+  const [member] = (await consumer.describeGroup()).members;
+  await consumer.disconnect();
+  await started.produce('orders', 'tea');
+  const commit = await (
+    await client(started)
+  ).request(OffsetCommit, 9, {
+    groupId: 'kitchen',
+    memberId: member?.memberId,
+    generationIdOrMemberEpoch: -1,
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }],
+  });
+  expect(commit).toMatchObject({ topics: [{ partitions: [{ errorCode: 0 }] }] });
   expect(await kindsOf(started)).toEqual([]);
 });
