@@ -143,7 +143,7 @@ describe('start --detach', () => {
     expect(await project.output('topics', 0, below)).toContain('here');
   });
 
-  test('outlives its terminal and the script of npm, but not an interruption of the start', async () => {
+  test('outlives its terminal and the script of npm', async () => {
     const project = new TestProject();
     const script = `"$0" "$1" ${START} && kill -s HUP 0`;
     const env = { ...process.env, npm_lifecycle_script: 'ottla start -d' };
@@ -151,13 +151,24 @@ describe('start --detach', () => {
     await once(spawn(SHELL, ['-c', script, process.execPath, COMMAND], options), 'close');
     expect(await project.output('topics create orders')).toContain('Created orders');
     expect((await project.status()).state).toBe('running');
-    await project.output('stop --wipe');
+  });
 
-    const interrupted = ottla(`${START} --brokers 2`.split(' '), { cwd: project.folder });
-    await printed(interrupted, /registered as broker/);
-    interrupted.process.kill('SIGINT');
+  test('that is interrupted leaves nothing running', async () => {
+    // Broker 2 waits for the file `go`, so that the start cannot be complete before the signal.
+    const project = new TestProject({
+      'hold.cjs': `while (process.env.OTTLA_BROKER_OF_CLUSTER === '2' && !require('node:fs').existsSync(__dirname + '/go'))
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10);`,
+    });
+    const env = { NODE_OPTIONS: `--require ${JSON.stringify(project.path('hold.cjs'))}` };
+    const interrupted = ottla(`${START} --brokers 2`.split(' '), { cwd: project.folder, env });
+    try {
+      await printed(interrupted, /registered as broker/);
+      interrupted.process.kill('SIGINT');
+      await eventually(async () => expect(await project.output('logs')).toContain('the start was interrupted'));
+    } finally {
+      project.write('go', '');
+    }
     await until(async () => !(await stateOf(project).hasProcesses()));
-    expect(await project.output('logs')).toContain('Stopping: the start was interrupted');
   });
 
   test('takes the variables of status --env for those of clients', async () => {
