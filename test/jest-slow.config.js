@@ -1,3 +1,8 @@
 import all from '../jest.config.js';
 
-export default { ...all, rootDir: '..', testMatch: ['**/*.slow.test.ts'] };
+export default {
+  ...all,
+  rootDir: '..',
+  testMatch: ['**/*.slow.test.ts'],
+  testSequencer: '<rootDir>/test/support/jest-sequencer.cjs',
+};
