@@ -41,7 +41,7 @@ const onTestcontainers =
   };
 
 export const switchChecks: Checks = {
-  'ottla-switch on Spring Boot 3.5': onBoot('3.5.7'),
+  'ottla-switch on Spring Boot 3.5': onBoot('3.5.16'),
   'ottla-switch on Testcontainers 1.21': onTestcontainers('1.21.4'),
   'ottla-switch on Testcontainers 2': onTestcontainers('2.0.5'),
   'the jar has no classes of other projects, which could hide the versions of a project': async (folder) => {
@@ -59,5 +59,5 @@ export const longSwitchChecks: Checks = {
   'ottla-switch on Spring Boot 4': onBoot('4.2.1'),
   'ottla-switch on Testcontainers 1.18': onTestcontainers('1.18.0'),
   'ottla-switch on Testcontainers 1.19': onTestcontainers('1.19.8'),
-  'ottla.switch=off runs Apache Kafka': onBoot('3.5.7', OFF, '-Dtest=WithContextTest'),
+  'ottla.switch=off runs Apache Kafka': onBoot('3.5.16', OFF, '-Dtest=WithContextTest'),
 };

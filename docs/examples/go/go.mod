@@ -3,7 +3,7 @@ module shop
 go 1.27
 
 require (
-	github.com/twmb/franz-go v1.22.2
+	github.com/twmb/franz-go v1.22.6
 	ottla v0.0.0
 )
 
@@ -11,7 +11,7 @@ require (
 replace ottla => ../ottla-go
 
 require (
-	github.com/klauspost/compress v1.20.3 // indirect
-	github.com/pierrec/lz4/v4 v4.1.33 // indirect
-	github.com/twmb/franz-go/pkg/kmsg v1.15.0 // indirect
+	github.com/klauspost/compress v1.21.0 // indirect
+	github.com/pierrec/lz4/v4 v4.2.1 // indirect
+	github.com/twmb/franz-go/pkg/kmsg v1.15.3 // indirect
 )

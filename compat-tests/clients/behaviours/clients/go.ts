@@ -47,7 +47,7 @@ export const oldSaramaClient = (address: string): Promise<Client> =>
     lacks: [
       ...saramaLacks,
       ...(['topicId', 'static membership', 'deleteCommitted', 'removeMember', 'reassign', 'reassignments'] as const),
-      ...(['setQuota', 'quotas', 'setScram', 'scram'] as const),
+      ...(['setQuota', 'quotas', 'setScram', 'scram', 'electLeader'] as const),
     ],
   });
 
