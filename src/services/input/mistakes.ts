@@ -68,6 +68,9 @@ function textOf({ path, issues }: Found, name: string): string {
   const [{ kind, type, input, message, expected, received, requirement }] = issues;
   const place = placeOf(path);
   if (type === 'raw_check') return `${expected || placeOf(path.slice(0, -1))} has no ${path.at(-1)}${message}`;
+  // The objects of valibot accept a list, and find its items unknown.
+  if (expected === 'never' && Array.isArray(issues[0].path?.at(-1)?.input))
+    return `${placeOf(path.slice(0, -1))} must be of type object, not array`;
   if (expected === 'never') return `${placeOf(path.slice(0, -1))} has no ${path.at(-1)}`;
   if (input === undefined && path.length > 0) {
     const noun = (type === 'loose_object' && message) || (path.length === 1 ? name : '');
@@ -92,7 +95,7 @@ function alternativesOf(issues: Found['issues']): string {
   const [{ input, message }] = issues;
   if (issues.length === 1 && message !== '' && !message.startsWith('of type ')) return message;
   const all = issues.flatMap(({ message: own, expected }) =>
-    (own === '' ? (expected ?? '') : own).replace(/^of type |^\(|\)$/g, '').split(' | '),
+    (own === '' ? (expected ?? '').replace(/[()]/g, '') : own.replace(/^of type /, '')).split(' | '),
   );
   const typeIn = (each: string): string =>
     each.startsWith('"') ? 'string' : /^(true|false)$/.test(each) ? 'boolean' : each.toLowerCase();

@@ -17,7 +17,12 @@ export const text = v.string();
 export const boolean = v.boolean();
 export const number = v.pipe(v.number(), v.finite());
 export const integer = v.pipe(v.number(), v.integer(), v.metadata({ format: 'int64' }));
-export const whole = v.pipe(integer, v.minValue(0));
+/** Larger numbers are rounded. The limit is no `v.maxValue`, to keep it out of each number in OpenAPI. */
+export const whole = v.pipe(
+  integer,
+  v.minValue(0),
+  v.check((value) => value <= Number.MAX_SAFE_INTEGER, `at most ${Number.MAX_SAFE_INTEGER}`),
+);
 export const between = (min: number, max: number): Schema<number> =>
   v.pipe(integer, v.minValue(min, `from ${min} to ${max}`), v.maxValue(max, `from ${min} to ${max}`));
 
