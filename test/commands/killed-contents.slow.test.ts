@@ -121,6 +121,8 @@ test.each([
   ['too large', { value: 'x'.repeat(1_500_000), key: 'k' }],
   ['without the key that compaction needs', { value: 'tea', key: null }],
   ['for a partition that does not exist', { value: 'tea', key: 'k', partition: 7 }],
+  ['for a negative partition', { value: 'tea', key: 'k', partition: -2 }],
+  ['dated ambiguously', { value: 'tea', key: 'k', timestamp: '03/04/2026' }],
 ])('a record that is %s is refused with its place', async (_, record) => {
   const records = [{ key: 'a', value: 'tea' }, record, { key: 'b', value: 'tea' }];
   const [file, topics] = [

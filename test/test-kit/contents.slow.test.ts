@@ -47,7 +47,7 @@ describe('a contents file', () => {
   test.each([
     [
       '{"records": {"o": ["a", {"value": 1, "timestamp": "03/04/2026"}]}}',
-      /kafka.json: 03.04.2026 is ambiguous.*record 2 for o/,
+      /kafka.json: records.o, record 2: 03.04.2026 is ambiguous/,
     ],
     ['{"records": {"o": [{"value": 1, "timestamp": "2026-03-04 12:00"}]}}', /has no time zone/],
     ['{\n"topics": []\n"users": {}}', /kafka.json is not JSON.*line 3/],

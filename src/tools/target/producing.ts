@@ -27,11 +27,15 @@ type WholeRecord = Exclude<RecordToProduce, string | Uint8Array>;
 /** A count instead of a time, so that small calls never pause. */
 const RECORDS_PER_TURN = 1_000;
 
-/** Converts records to bytes. Rejects with an error that has the number of an invalid record. */
+/**
+ * Converts records to bytes. Rejects with an error that has the place of an invalid record.
+ * @param nameOf names the record with a number, from 1
+ */
 export async function encodeRecords(
   target: Target,
   topic: string,
   records: readonly RecordToProduce[],
+  nameOf?: (place: number) => string,
 ): Promise<RecordToAppend[]> {
   const now = target.clock.now();
   const encoderOf = encoders(target, topic);
@@ -49,7 +53,8 @@ export async function encodeRecords(
       encoded.push(encodeRecord(record, now, { key, value }));
     }
   } catch (cause) {
-    throw new Error(`${(cause as Error).message} (record ${encoded.length + 1} for ${topic})`, { cause });
+    const [reason, place] = [(cause as Error).message, encoded.length + 1];
+    throw new Error(nameOf ? `${nameOf(place)}: ${reason}` : `${reason} (record ${place} for ${topic})`, { cause });
   }
   return encoded;
 }

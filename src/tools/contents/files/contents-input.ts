@@ -21,7 +21,7 @@ import type { SchemaFile } from '../../../services/registry/index.ts';
 import { contentsFile } from './contents-schema.ts';
 import { withPasswords, type Variables } from './passwords.ts';
 import type { Contents, RecordFile } from '../../target/index.ts';
-import { keepSource } from './record-places.ts';
+import { keepSource, placeInList } from './record-places.ts';
 import { withImports } from './schema-imports.ts';
 import { wantedBy } from './wanted.ts';
 
@@ -135,13 +135,13 @@ async function contentsOf(
   const textOf = ({ path: place, text }: Mistake): string => `${sourceOf(place)}: ${text}`;
   const repeated = isSmallJson ? repeatedProperty(path, decodeTextFile(bytes, path)) : [];
   const contents = checked(given, [...found.map(textOf), ...repeated]);
+  const { records = {}, schemas = {} } = contents;
+  for (const [topic, list] of Object.entries(records)) {
+    if (isRecordFile(list)) continue;
+    keepSource(list, (index) => sourceOf(['records', topic, index]));
+    checkTimes(topic, list);
+  }
   try {
-    const { records = {}, schemas = {} } = contents;
-    for (const [topic, list] of Object.entries(records)) {
-      if (isRecordFile(list)) continue;
-      checkTimes(topic, list);
-      keepSource(list, (index) => sourceOf(['records', topic, index]));
-    }
     keepWrittenNumbers(records, document);
     for (const part of [...Object.values<unknown>(schemas).flat(), ...Object.values(records)])
       if (isPlainObject(part) && typeof part['file'] === 'string')
@@ -183,7 +183,7 @@ function checkTimes(topic: string, records: readonly unknown[]): void {
     try {
       if (isPlainObject(record) && typeof record['timestamp'] === 'string') checkedTime(record['timestamp']);
     } catch (cause) {
-      throw new Error(`${(cause as Error).message} (record ${i + 1} for ${topic})`, { cause });
+      throw new Error(`${placeInList(topic, records, i + 1)}: ${(cause as Error).message}`, { cause });
     }
   }
 }

@@ -21,6 +21,7 @@ import {
 } from '../../target/index.ts';
 import { readFile } from '../../../services/input/index.ts';
 import { isRecordFile } from './contents-input.ts';
+import { placeInList } from './record-places.ts';
 
 export interface PlacedRecord extends RecordToAppend {
   /** Its line in a file, or its number in a list. */
@@ -35,7 +36,10 @@ export async function* recordsInSteps(
   onWarning: (text: string) => void,
 ): AsyncGenerator<PlacedRecord[]> {
   if (isRecordFile(given)) yield* readRecordFile(target, topic, given, onWarning);
-  else yield (await encodeRecords(target, topic, given)).map((record, at) => Object.assign(record, { place: at + 1 }));
+  else {
+    const encoded = await encodeRecords(target, topic, given, (place) => placeInList(topic, given, place));
+    yield encoded.map((record, at) => Object.assign(record, { place: at + 1 }));
+  }
 }
 
 export async function recordsOf(...args: Parameters<typeof recordsInSteps>): Promise<RecordToAppend[]> {
