@@ -45,10 +45,11 @@ describe('registering', () => {
     ['BACKWARD_TRANSITIVE', 409],
     ['FULL', 200],
     ['FULL_TRANSITIVE', 409],
-  ])('under %s, a schema that fits only the latest version gets %d', async (compatibility, status) => {
+  ])('under %s, a schema that fits all versions but the first gets %d', async (compatibility, status) => {
     await send('PUT', `/config/${compatibility}`, { compatibility });
     await register(compatibility, order());
     await register(compatibility, order(note));
+    expect((await register(compatibility, order({ ...note, default: 'none' }))).body).toMatchObject({ version: 3 });
     expect((await register(compatibility, order({ name: 'note', type: 'string' }))).status).toBe(status);
   });
 

@@ -34,6 +34,12 @@ describe('retention', () => {
     expect(bySize.log.deleteOldSegments(bySize.kit.clock.now())).toBe(5);
   });
 
+  test('keeps a segment whose age is exactly retention.ms', () => {
+    const { kit, log } = segments({ retentionMs: 500 });
+    expect(log.deleteOldSegments(kit.clock.now())).toBe(0);
+    expect(log.deleteOldSegments(kit.clock.now() + 1)).toBe(1);
+  });
+
   test('applies a changed config at the next check', () => {
     const { kit, log } = segments({ retentionMs: -1 });
     expect(log.deleteOldSegments(kit.clock.now())).toBe(0);
