@@ -134,9 +134,9 @@ test("a commit with a member id but no epoch, as Java's consumer sends after its
     await client(started)
   ).request(OffsetCommit, 9, {
     groupId: 'kitchen',
-    memberId: member?.memberId,
+    memberId: member!.memberId,
     generationIdOrMemberEpoch: -1,
-    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 1 }] }],
+    topics: [{ name: 'orders', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: '' }] }],
   });
   expect(commit).toMatchObject({ topics: [{ partitions: [{ errorCode: 0 }] }] });
   expect(await kindsOf(started)).toEqual([]);
