@@ -170,6 +170,17 @@ func (r row) act(ctx context.Context, broker *ottla.Broker) (offsets []int64, fa
 		if active.NodeID == killed || !slices.Contains(must(broker.Controllers(ctx)), active) {
 			panic(active)
 		}
+		reaches := func(state string, err error) {
+			check(err)
+			all := must(broker.Controllers(ctx))
+			if !slices.ContainsFunc(all, func(c ottla.ClusterController) bool { return c.NodeID == killed && c.State == state }) {
+				panic(all)
+			}
+		}
+		reaches("running", broker.RestartController(ctx, killed))
+		reaches("paused", broker.PauseController(ctx, killed))
+		reaches("running", broker.ResumeController(ctx, killed))
+		reaches("stopped", broker.StopController(ctx, killed))
 	}
 	if r.TopicConfig != nil {
 		check(broker.CreateTopics(ctx, ottla.Topic{Name: "orders", Config: r.TopicConfig}))

@@ -114,6 +114,8 @@ func TestAFaultChangesARequest(t *testing.T) {
 	check(fault.Remove(ctx))
 	equal(t, must(broker.Requests(ctx, 1))[0].ClientID, "a")
 	equal(t, strings.Contains(must(broker.Transcript(ctx, 0)), "ApiVersions"), true)
+	check(broker.ClearRequests(ctx))
+	equal(t, len(must(broker.Requests(ctx, 1))), 0)
 }
 
 func TestAClusterSurvivesItsLeader(t *testing.T) {

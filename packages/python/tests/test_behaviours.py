@@ -61,9 +61,11 @@ def act(broker: Broker, row: Any) -> list[int] | None:
         url = broker.proxy_url if http["of"] == "proxy" else broker.schema_registry_url
         assert http["has"] in response_to(f"{url}{http['path']}", http.get("body"))
     if "killsController" in row:
-        broker.kill_controller(broker.active_controller(timeout="1 m").node_id)
+        killed = broker.kill_controller(broker.active_controller(timeout="1 m").node_id).node_id
         assert broker.active_controller(timeout=timedelta(milliseconds=row["killsController"]["timeoutMs"])).is_active
         assert [each.state for each in broker.controllers()].count("stopped") == 1
+        changes = (broker.restart_controller, broker.pause_controller, broker.resume_controller, broker.stop_controller)
+        assert [change(killed).state for change in changes] == ["running", "paused", "running", "stopped"]
     if "topicConfig" in row:
         broker.create_topics(Topic("orders", config=row["topicConfig"]))
     if "records" in row:

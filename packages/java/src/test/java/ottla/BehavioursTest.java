@@ -108,10 +108,15 @@ class BehavioursTest {
         }
         if (row.has("killsController")) {
             Cluster cluster = ottla.cluster();
-            cluster.killController(cluster.activeController(Wait.timeout(Duration.ofMinutes(1))).nodeId());
+            int killed = cluster.activeController(Wait.timeout(Duration.ofMinutes(1))).nodeId();
+            cluster.killController(killed);
             Wait limit = Wait.timeout(Duration.ofMillis(row.getObject("killsController").getInt("timeoutMs")));
             assertTrue(cluster.activeController(limit).isActive());
             assertEquals(1, cluster.controllers().stream().filter(it -> it.state() == Cluster.State.STOPPED).count());
+            assertEquals(Cluster.State.RUNNING, cluster.restartController(killed).state());
+            assertEquals(Cluster.State.PAUSED, cluster.pauseController(killed).state());
+            assertEquals(Cluster.State.RUNNING, cluster.resumeController(killed).state());
+            assertEquals(Cluster.State.STOPPED, cluster.stopController(killed).state());
         }
         if (row.has("topicConfig")) {
             ottla.createTopics(Topic.named("orders").config(row.getObject("topicConfig")));
