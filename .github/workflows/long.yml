@@ -53,6 +53,8 @@ jobs:
           OTTLA_COMMANDS_SEEDS: 20
           OTTLA_RANDOM_USE_SEEDS: 1000
           OTTLA_REPLICAS_SEEDS: 20
+          OTTLA_ACCOUNT_SEEDS: 20
+          OTTLA_SCRIPT_SEEDS: 1000
 
   compat:
     runs-on: ubuntu-latest
