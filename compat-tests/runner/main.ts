@@ -1,7 +1,7 @@
 /**
  * Runs the compat suites, several at a time, because most of them wait half of the time.
  *   compat-tests/run                       runs all suites that need no Docker engine
- *   compat-tests/run robustness main-job   runs some suites; `--list` prints the names of all
+ *   compat-tests/run robustness crash      runs some suites; `--list` prints the names of all
  *   compat-tests/run --long [SUITE..]      runs all suites, or some, in their long forms
  *   compat-tests/run --record [SUITE..]    records the results of Apache Kafka anew, with which some suites compare
  *   compat-tests/run --prepare             only downloads and compiles what the suites need
