@@ -55,10 +55,9 @@ export class PendingBatch {
 
   /** Takes values as long as they fit. */
   addValues(values: Values, timestampMs: number, receipt: Receipt, maxBytes: number): void {
-    for (let end; !this.isSealed && (end = values.endOfNext()) !== -1; values.skip(end)) {
-      if (!this.builder.addValue(values.bytes, values.start, end, timestampMs, maxBytes)) return;
-      this.receipts.push(receipt);
-      this.tags.push(values.tag);
+    for (let end; (end = values.endOfNext()) !== -1; values.skip(end)) {
+      const value = values.bytes.subarray(values.start, end);
+      if (!this.add({ key: null, value, timestampMs }, receipt, values.tag, maxBytes)) return;
     }
   }
 

@@ -1,7 +1,7 @@
 import { writeInt64 } from '../int64.ts';
 import { FIELD } from './batch.ts';
 import { buildBatch, sizeOfBody, withRecords, writeBody, type BatchInput, type RecordInput } from './build-batch.ts';
-import { sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts';
+import { sizeOfVarint, writeVarint } from './varint.ts';
 
 type Header = Pick<BatchInput, 'compressionType' | 'producerId' | 'producerEpoch' | 'baseSequence' | 'isTransactional'>;
 
@@ -34,25 +34,6 @@ export class BatchBuilder {
       writeVarint(this.#buffer, size, this.#end),
     );
     this.#maxTimestamp = Math.max(this.#maxTimestamp, record.timestampMs);
-    return true;
-  }
-
-  /** Like `add` for a record that has only a value, which is a part of `source`. The batch must have a record already. */
-  addValue(source: Buffer, from: number, to: number, timestampMs: number, maxBytes: number): boolean {
-    const length = to - from;
-    const timestampDelta = timestampMs - this.#baseTimestamp;
-    // The attributes, the null key and the count of headers have one byte each.
-    const size = 3 + sizeOfVarlong(timestampDelta) + sizeOfVarint(this.#count) + sizeOfVarint(length) + length;
-    const end = this.#end + sizeOfVarint(size) + size;
-    if (end > maxBytes) return false;
-    // The rest of the source is likely to follow.
-    if (end > this.#buffer.length) this.#reserve(Math.min(end + source.length - to, maxBytes), maxBytes);
-    const buffer = this.#buffer;
-    let at = writeVarint(buffer, 0, writeVarint(buffer, size, this.#end));
-    at = writeVarint(buffer, this.#count++, writeVarlong(buffer, timestampDelta, at));
-    source.copy(buffer, writeVarint(buffer, length, writeVarint(buffer, -1, at)), from, to);
-    this.#end = writeVarint(buffer, 0, end - 1);
-    this.#maxTimestamp = Math.max(this.#maxTimestamp, timestampMs);
     return true;
   }
 
