@@ -73,9 +73,9 @@ export async function launch(
     };
     const announce = (brokers: RunningBrokers, message: string): void =>
       onReady === undefined ? print(message) : onReady(plan, brokers, stopping, message);
-    const webConsole = await finishStart(plan, running, host, supervisor, announce, print);
+    const { webConsole, proxyUrl } = await finishStart(plan, running, host, supervisor, announce, print);
     if (readyMessage === undefined || stopping.isRequested) return;
-    const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, files };
+    const started = { plan, running, readyMessage, consoleUrl: webConsole?.url, proxyUrl, files };
     if (registration === undefined) await registerForeground(options, started, stopping);
     else registration.ready(options, started);
   } catch (error) {

@@ -196,6 +196,13 @@ test('the printed variables and commands keep a path with a space and an apostro
   expect(inShell(`${exports}\nprintf %s "$KAFKA_SSL_CA_LOCATION"`)).toBe(join(keys, 'ca.pem'));
 });
 
+test('status has the URL of the proxy', async () => {
+  const project = new TestProject({});
+  await project.output(`${START} --proxy-port 0`);
+  const { OTTLA_PROXY_URL: url } = parseEnv(await project.output('status --env'));
+  expect(await (await fetch(`${url}/topics`)).json()).toEqual([]);
+});
+
 test('status fails for a broker that does not answer', async () => {
   const project = new TestProject();
   await project.output(START);

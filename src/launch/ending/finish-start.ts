@@ -18,8 +18,14 @@ import { clientAddresses, controllerReadyMessage, readyMessage } from './ready-m
 import { startConsole, type StartedConsole } from './start-console.ts';
 import { proxyEndpointOf, proxyLines, startProxy } from './start-proxy.ts';
 
+/** What a start has opened beside its nodes. */
+export interface Opened {
+  readonly webConsole?: OpenConsole | undefined;
+  readonly proxyUrl?: string | undefined;
+}
+
 /**
- * Resolves to the console, if one is open. Closes the nodes if a step fails.
+ * Closes the nodes if a step fails.
  * @param supervisor gets a message instead of the user, if this process is a broker of a local cluster
  * @param onReady called when clients can connect
  */
@@ -30,7 +36,7 @@ export async function finishStart(
   supervisor: Supervisor | undefined,
   onReady: (running: RunningBrokers, readyMessage: string) => void,
   onControllerReady = (readyMessage: string): void => void process.stdout.write(readyMessage),
-): Promise<OpenConsole | undefined> {
+): Promise<Opened> {
   const { settings, container } = plan;
   const { logger, stopping, startedMs } = host;
   if (!('brokers' in running)) {
@@ -38,28 +44,29 @@ export async function finishStart(
     container?.started(settings, undefined);
     if (container !== undefined && running.hasProblem !== undefined)
       followController(process.env, running.hasProblem, { fs: diskFileSystem, clock: systemClock, logger });
-    return undefined;
+    return {};
   }
   const { single } = running;
   let webConsole: StartedConsole | undefined;
+  let proxy: ServedProxy | undefined;
   try {
     // Empty if the test kit has loaded them.
     const sources = plan.contents?.splice(0) ?? [];
     await loadContents(plan, sources, running, host);
-    if (stopping.isRequested) return undefined;
+    if (stopping.isRequested) return {};
     await compareContents(plan, sources, running, host);
     sources.length = 0;
     if (single !== undefined && supervisor !== undefined) supervisor.ready(single);
     else {
       if (single !== undefined) warnOfLowerMinIsr(single.image(), settings.config, logger);
-      const ofProxy = await serveProxy(plan, running, host);
+      proxy = await serveProxy(plan, running, host);
       webConsole = await startConsole(plan, running, logger);
       onReady(
         running,
         await readyMessage(
           plan,
           running,
-          [...ofProxy, ...(webConsole?.lines ?? [])],
+          [...(proxy?.lines ?? []), ...(webConsole?.lines ?? [])],
           systemClock.elapsed() - startedMs,
         ),
       );
@@ -69,6 +76,7 @@ export async function finishStart(
     await running.close();
     throw error;
   }
+  const opened = { webConsole, proxyUrl: proxy?.url };
   const { clusterId, config } = settings;
   // The plan of a cluster has the id of its folder.
   const keptId = single?.clusterId ?? plan.newClusterId;
@@ -77,7 +85,7 @@ export async function finishStart(
   if (single === undefined) {
     if (plan.options.image !== undefined)
       writeImageState(process.env, settings, running.brokers, { fs: diskFileSystem, logger });
-    return webConsole;
+    return opened;
   }
   container?.started(settings, single);
   // Without a file or this config, the advertised host is localhost.
@@ -87,21 +95,29 @@ export async function finishStart(
     (plan.options.properties !== undefined || config.isSet('advertised.listeners'))
   )
     void warnOfUnreachable(single, logger);
-  return webConsole;
+  return opened;
 }
 
-/** Resolves to its lines for the ready message. */
+interface ServedProxy {
+  readonly url: string;
+  /** For the ready message. */
+  readonly lines: readonly string[];
+}
+
 async function serveProxy(
   { options, settings }: StartPlan,
   running: RunningBrokers,
   { stopping, logger }: Host,
-): Promise<string[]> {
+): Promise<ServedProxy | undefined> {
   const endpoint = proxyEndpointOf(options);
-  if (endpoint === undefined) return [];
-  if (running.proxyUrl !== undefined) return proxyLines(endpoint, settings, running, running.proxyUrl);
-  const proxy = await startProxy(endpoint, settings, running, logger);
-  stopping.closeFirst(proxy);
-  return proxyLines(endpoint, settings, running, proxy.url);
+  if (endpoint === undefined) return undefined;
+  let url = running.proxyUrl;
+  if (url === undefined) {
+    const proxy = await startProxy(endpoint, settings, running, logger);
+    stopping.closeFirst(proxy);
+    url = proxy.url;
+  }
+  return { url, lines: proxyLines(endpoint, settings, running, url) };
 }
 
 type Sources = InitialContents['sources'];

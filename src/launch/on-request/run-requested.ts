@@ -128,7 +128,7 @@ export async function runRequested(requested: Requested): Promise<boolean> {
       stopping: { started: () => {}, closeFirst: () => {}, waitFor: () => {}, isRequested: false },
     };
     const running = await runControlled(plan, host);
-    const webConsole = await finishStart(plan, running, host, undefined, (_running, message) => print(message));
+    const { webConsole } = await finishStart(plan, running, host, undefined, (_running, message) => print(message));
     isReady = true;
     await inputEnded;
     logger.info('Stopping: the test has closed the broker');

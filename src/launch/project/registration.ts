@@ -38,6 +38,7 @@ export interface Started {
   readonly running: Running;
   readonly readyMessage: string;
   readonly consoleUrl: string | undefined;
+  readonly proxyUrl: string | undefined;
   /** From `filesOfContents`. */
   readonly files: readonly string[];
 }
@@ -206,7 +207,7 @@ function dataFoldersOf(plan: StartPlan): string[] {
 }
 
 function serviceOf(options: LaunchOptions, started: Started): ProjectService {
-  const { plan, running, readyMessage, consoleUrl, files } = started;
+  const { plan, running, readyMessage, consoleUrl, proxyUrl, files } = started;
   const inputs = inputsOf(options, files, plan.compose?.composition);
   if (!('brokers' in running))
     return { readyMessage, inputs, bootstrapServers: '', brokers: [], listeners: [], registries: [] };
@@ -221,7 +222,6 @@ function serviceOf(options: LaunchOptions, started: Started): ProjectService {
       return all.find(({ hasTls }) => !hasTls) ?? all.slice(0, 1);
     }),
   );
-  const proxyUrl = /^The HTTP proxy is on (\S+)/m.exec(readyMessage)?.[1];
   return {
     readyMessage,
     inputs,
