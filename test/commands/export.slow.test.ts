@@ -58,6 +58,8 @@ test.each(['kafka.yaml', 'kafka.json'])(
     await registry(source, 'POST', '/subjects/orders-value/versions', { schema: record('Order', 'Price'), references });
     const proto = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message A { int32 a = 1; }' };
     await registry(source, 'POST', '/subjects/a%2Fb/versions', proto);
+    await registry(source, 'POST', '/subjects/gone/versions', { schema: '"long"' });
+    await registry(source, 'DELETE', '/subjects/gone');
     const orders = ['old', 'tea', 'cake'].map(
       (field) => ({ value: { field: { field } }, schema: true, partition: 1 }) as const,
     );
@@ -65,7 +67,8 @@ test.each(['kafka.yaml', 'kafka.json'])(
 
     const { code, err } = await exported(source, [file, '--records', '2']);
     expect([code, err]).toEqual([0, expect.stringContaining('Left out: the records of connect-configs')]);
-    expect(readFileSync(file, 'utf8')).not.toContain('a-secret');
+    expect(err).toContain('Left out: the soft-deleted schemas version 1 of gone (id 6), version 1 of price (id 1).');
+    expect(readFileSync(file, 'utf8')).not.toMatch(/a-secret|gone/);
     await using copy = await startBroker({ config, files: [file] });
     for (const each of [source, copy])
       expect(await apply(each, [file, '--json'])).toMatchObject({

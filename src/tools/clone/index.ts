@@ -6,5 +6,6 @@ export { planClone, type CloneSource } from './plan.ts';
 export { omissionSections, previewSections, section, summarize } from './preview.ts';
 export { partFlags, type Selection } from './selection.ts';
 export { MAX_LAST } from './source/sample.ts';
+export { readVersions, type SchemaVersion } from './source/schemas.ts';
 export type { TransferOptions } from './transfer.ts';
 export { verifyClone } from './verify.ts';

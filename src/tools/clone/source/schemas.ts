@@ -31,7 +31,7 @@ const MAX_ID = v.object({ maxId: v.nullish(v.number()) });
 const CONFIG = v.looseObject({});
 const MODE = v.object({ mode: v.string() });
 
-export async function readSchemas(registry: RegistryClient): Promise<RegistrySchemas> {
+function requestsTo(registry: RegistryClient) {
   const slots = new Slots(CONCURRENT_REQUESTS);
   const get = async <T>(path: string, schema: v.GenericSchema<unknown, T>): Promise<T> => {
     const parsed = v.safeParse(schema, await slots.run(() => registry.request('GET', path)));
@@ -43,14 +43,14 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
       if (isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND) return undefined;
       throw error;
     });
-  const settingsOf = async (subject: string | null) => {
-    const path = subject === null ? '' : `/${encodeURIComponent(subject)}`;
-    return {
-      subject,
-      config: await optional(`/config${path}`, CONFIG),
-      mode: (await optional(`/mode${path}`, MODE))?.mode,
-    };
-  };
+  return { get, optional };
+}
+
+export type SchemaVersion = v.InferOutput<typeof VERSION> & { readonly deleted: boolean };
+
+/** All versions of the subjects of all contexts, also the soft-deleted ones, in the order of the subjects' names. */
+export async function readVersions(registry: RegistryClient): Promise<SchemaVersion[]> {
+  const { get, optional } = requestsTo(registry);
   /** The versions that the list of all schemas has. Not all registries have it, so it only saves requests. */
   const listedVersions = async (): Promise<Map<string, v.InferOutput<typeof VERSION>>> => {
     const found = new Map<string, v.InferOutput<typeof VERSION>>();
@@ -79,10 +79,24 @@ export async function readSchemas(registry: RegistryClient): Promise<RegistrySch
   // Only a registry that has contexts understands the prefix.
   const lists = ['', '&subjectPrefix=:*:'].map((prefix) => get(`/subjects?deleted=true${prefix}`, v.array(v.string())));
   const subjects = [...new Set((await Promise.all(lists)).flat())].sort();
+  return (await Promise.all(subjects.map(versionsOf))).flat();
+}
+
+export async function readSchemas(registry: RegistryClient): Promise<RegistrySchemas> {
+  const { optional } = requestsTo(registry);
+  const settingsOf = async (subject: string | null) => {
+    const path = subject === null ? '' : `/${encodeURIComponent(subject)}`;
+    return {
+      subject,
+      config: await optional(`/config${path}`, CONFIG),
+      mode: (await optional(`/mode${path}`, MODE))?.mode,
+    };
+  };
+  const versions = await readVersions(registry);
+  const subjects = new Set(versions.map(({ subject }) => subject));
   const listed = await optional('/contexts', v.array(v.string()));
   // The global context has only settings, so no registry lists it.
   const contexts = [...new Set(listed && [...listed, GLOBAL_CONTEXT])].filter((name) => name !== '.');
-  const versions = (await Promise.all(subjects.map(versionsOf))).flat();
   // Records can also have the id of a permanently deleted schema, so the clone must not give it out again.
   const byId = versions.toSorted((one, other) => one.id - other.id);
   const newestByContext = new Map(byId.map((each) => [parseSubject(each.subject).context, each]));
