@@ -32,6 +32,22 @@ const changed = { orderId: 2n ** 53n, price: 2.51, at: new Date(2), mark: Buffer
 const countOf = async (started: RecordMethods, match: RecordMatch): Promise<number> =>
   (await started.waitForRecords('o', match, { count: 0, exact: false })).length;
 
+const MICROS = { type: 'long', logicalType: 'timestamp-micros' };
+
+test.each([
+  ['string', '2026-03-01T13:00:00+01:00'],
+  [['null', 'string'], '2026-03-01T12:00:00Z'],
+  [['string', MICROS], { string: '2026-03-01T12:00:00.000000Z' }],
+  [['string', MICROS], { long: 1_772_366_400_000_000 }],
+])('a date matches its instant in Avro: %j with %j', async (type, at) => {
+  const started = await broker({
+    schemas: { 'o-value': avro({ at: type }) },
+    records: { o: [{ value: { at }, schema: true }] },
+  });
+  expect(await countOf(started, { value: { at: new Date('2026-03-01T12:00:00.000Z') } })).toBe(1);
+  expect(await countOf(started, { value: { at: new Date('2026-03-01T12:00:00.001Z') } })).toBe(0);
+});
+
 describe.each(Object.entries(SCHEMAS))('%s', (_, schema) => {
   const record = { key: 7, keySchema: true, value, schema: true } as const;
   const contents = { schemas: { 'o-value': schema, 'o-key': { schema: '"long"' } }, records: { o: [record] } };

@@ -1,6 +1,7 @@
 /** Converts between users' values and those of avsc. */
+import { isDate } from 'node:util/types';
 import type { Type, types } from 'avsc';
-import { annotated } from '../annotated.ts';
+import { annotated, plainOf } from '../annotated.ts';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { parseJsonWithFractions } from '../exact-json.ts';
 import { checkedText, misfit } from '../scalars.ts';
@@ -169,13 +170,19 @@ function unionReader(union: Union): Convert {
   };
 }
 
+const takesText = (type: Type): boolean =>
+  kindOf(type) === 'string' ||
+  (kindOf(type) === 'union' && unionOf(type).branches.some((each) => takesText(each.type)));
+
 function normalized(type: Type, part: unknown): unknown {
   const kind = kindOf(type);
   if (kind === 'union' && (hasFields(part) || Array.isArray(part))) return normalizedUnion(unionOf(type), part);
   if (kind === 'array' && Array.isArray(part)) return part.map((each) => normalized(elementTypeOf(type), each));
   if (kind === 'map' && hasFields(part)) return mapValues(part, (each) => normalized(elementTypeOf(type), each));
   if (kind === 'record' && hasFields(part)) return mapValues(part, (each, name) => normalizedField(type, name, each));
-  return attempt(() => fromAvro(type, toAvro(type, part))) ?? part;
+  const value = attempt(() => fromAvro(type, toAvro(type, part))) ?? part;
+  // A date names no branch, and matches any ISO text for its instant.
+  return isDate(part) && takesText(type) && String(plainOf(value)).endsWith('Z') ? part : value;
 }
 
 /** Undefined stands for the default of the field. */
