@@ -28,7 +28,7 @@ export {
 } from './registry-client.ts';
 export { registryTls } from './registry-tls.ts';
 export { bytesOfBase64 } from './scalars.ts';
-export { hasSchemaId, PREFIX_BYTES, schemaHeaderName, schemaHeaderOf, unframe, type Part } from './schema-id.ts';
+export { hasSchemaId, PREFIX_BYTES, schemaHeaderOf, unframe, withoutOutdatedIds, type Part } from './schema-id.ts';
 export {
   bareSerde,
   decodedJson,

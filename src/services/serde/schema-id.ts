@@ -1,7 +1,8 @@
 /** Where Confluent's serializers put the id of a schema: before the data, or from version 8 in a header (SchemaId). */
 import type { RecordHeader } from '../../wire/records/index.ts';
 
-export type Part = 'key' | 'value';
+const PARTS = ['key', 'value'] as const;
+export type Part = (typeof PARTS)[number];
 
 /** The byte 0 and the id as an int32. */
 export const PREFIX_BYTES = 5;
@@ -15,13 +16,22 @@ export interface Framed {
   readonly payload: Buffer;
 }
 
-export const schemaHeaderName = (part: Part): string => `__${part}_schema_id`;
+const schemaHeaderName = (part: Part): string => `__${part}_schema_id`;
 
 /** The value of the header that names the schema of a key or value. */
 export const schemaHeaderOf = (headers: readonly RecordHeader[], part: Part): Buffer | undefined =>
   headers.length === 0
     ? undefined
     : (headers.findLast(({ key }) => key === schemaHeaderName(part))?.value ?? undefined);
+
+/** Newly encoded bytes start with their schema id. A deserializer would prefer the one in a header. */
+export const withoutOutdatedIds = <Header extends { readonly key: string }>(
+  headers: readonly Header[],
+  isEncoded: Readonly<Record<Part, boolean | undefined>>,
+): readonly Header[] =>
+  isEncoded.key || isEncoded.value
+    ? headers.filter(({ key }) => !PARTS.some((part) => isEncoded[part] && key === schemaHeaderName(part)))
+    : headers;
 
 const startsWithId = (bytes: Buffer): boolean =>
   bytes.length >= PREFIX_BYTES && bytes[0] === 0 && bytes.readInt32BE(1) > 0;

@@ -9,8 +9,8 @@ import {
   isSameContent,
   membersOf,
   parseExactJson,
-  schemaHeaderName,
   schemaHeaderOf,
+  withoutOutdatedIds,
   type Encoder,
   type Part,
   type SchemaChoice,
@@ -83,15 +83,13 @@ export function readJsonRecord(
 
 function recordOf({ fields, headers }: GivenRecord, key: PartBytes, value: PartBytes): JsonRecord {
   const { timestamp } = fields;
-  // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
-  const outdated = [key.isEncoded && schemaHeaderName('key'), value.isEncoded && schemaHeaderName('value')];
   return {
     partition: wholeNumberIn(fields, 'partition', 0),
     // Records of the oldest format have the timestamp -1.
     timestampMs: typeof timestamp === 'string' ? checkedTime(timestamp) : wholeNumberIn(fields, 'timestamp', -1),
     key: key.bytes,
     value: value.bytes,
-    headers: key.isEncoded || value.isEncoded ? headers.filter((header) => !outdated.includes(header.key)) : headers,
+    headers: withoutOutdatedIds(headers, { key: key.isEncoded, value: value.isEncoded }),
     isCopy: fields['offset'] !== undefined,
   };
 }

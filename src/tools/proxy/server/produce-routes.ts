@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { mapInSlices, systemClock } from '../../../base/index.ts';
 import type { PartitionOffset, ProducerRecord } from '../../../client/index.ts';
 import type { PlainResponse } from '../../../adapters/http/index.ts';
-import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
+import { bytesOfBase64, withoutOutdatedIds, type Part } from '../../../services/serde/index.ts';
 import { answerPieces, int32, integer, listText, shaped, V2, type Call, type Routes } from './call.ts';
 import { encodeAll } from './encoding.ts';
 import { checking, CODE, errorBody, ProxyError, statusOf } from './errors.ts';
@@ -92,7 +92,8 @@ function encoded({ held }: Call, record: ProducerRecord, schemas: Schemas, at: n
     });
   const [key, value] = [bytesOf('key'), bytesOf('value')];
   held.add((key?.length ?? 0) + (value?.length ?? 0));
-  return { ...record, key, value };
+  const headers = withoutOutdatedIds(record.headers ?? [], { key: key !== null, value: value !== null });
+  return { ...record, key, value, headers };
 }
 
 /** A function of its own, so that the body is released before the wait for the brokers. */

@@ -2,7 +2,7 @@
 import * as v from 'valibot';
 import { isoTime, mapInSlices, pauseIfDue, systemClock } from '../../../base/index.ts';
 import type { ProducerRecord } from '../../../client/index.ts';
-import { bytesOfBase64, type Part } from '../../../services/serde/index.ts';
+import { bytesOfBase64, withoutOutdatedIds, type Part } from '../../../services/serde/index.ts';
 import { int32, parsed, shaped, time, type Call } from './call.ts';
 import type { Caller } from './caller.ts';
 import { encodeAll } from './encoding.ts';
@@ -46,6 +46,7 @@ const RECORD = v.strictObject({
 
 interface Encoded {
   readonly bytes: Buffer | null;
+  readonly hasSchema?: true;
   /** For the answer. */
   readonly description?: object;
 }
@@ -80,11 +81,12 @@ class Encoding {
     const given = shaped(RECORD, parsed(text, this.#held), CODE.badData);
     const { partition_id: partition, timestamp: timestampMs = systemClock.now() } = given;
     this.#held.add(RECORD_BYTES * (given.headers?.length ?? 0));
-    const headers = given.headers?.map(({ name, value }) => headerOf(name, value));
+    const all = given.headers?.map(({ name, value }) => headerOf(name, value)) ?? [];
     const encodeKey = await this.#data('key', given.key, text);
     const encodeValue = await this.#data('value', given.value, text);
     return () => {
       const [key, content] = [encodeKey(), encodeValue()];
+      const headers = withoutOutdatedIds(all, { key: key.hasSchema, value: content.hasSchema });
       return {
         record: { topic: this.#topic, partition, key: key.bytes, value: content.bytes, headers, timestampMs },
         description: { timestamp: isoTime(timestampMs), key: key.description, value: content.description },
@@ -128,6 +130,7 @@ class Encoding {
       this.#held.add(bytes.length);
       return {
         bytes,
+        hasSchema: true,
         description: { type: schema.type === 'JSON' ? 'JSONSCHEMA' : schema.type, ...ofSchema, size: bytes.length },
       };
     };

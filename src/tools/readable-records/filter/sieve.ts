@@ -16,7 +16,7 @@ export type Probe = (record: RawRecord) => boolean;
 const MAX_RECORD_BYTES = 2 * 1024;
 /** The bytes that become text at once. */
 const WINDOW_BYTES = 32 * 1024;
-/** Both names of `schemaHeaderName` end so. */
+/** The names of both headers with a schema id end so. */
 const SCHEMA_HEADER = '_schema_id';
 
 /** Returns the `sieve` of a reader. It keeps records that may have a schema, because a filter sees them decoded. */

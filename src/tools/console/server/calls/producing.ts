@@ -15,8 +15,8 @@ import {
 import {
   bytesOfBase64,
   hasSchemaId,
-  schemaHeaderName,
   schemaHeaderOf,
+  withoutOutdatedIds,
   type Part,
 } from '../../../../services/serde/index.ts';
 import type { CheckedImport, ImportStep, NewContent, RecordPlace } from '../../api.ts';
@@ -60,9 +60,8 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
     const client = session.actionClient;
     const [topic, schemas] = [await unprotected(client, input.topic), session.schemas(new Set())];
     const headers = [];
-    // Newly encoded bytes start with their schema id. A deserializer would prefer the one in the header.
-    const outdated = (['key', 'value'] as const).filter((part) => 'json' in (input[part] ?? {})).map(schemaHeaderName);
-    for (const header of input.headers.filter(({ key }) => !outdated.includes(key)))
+    const isEncoded = { key: 'json' in (input.key ?? {}), value: 'json' in (input.value ?? {}) };
+    for (const header of withoutOutdatedIds(input.headers, isEncoded))
       headers.push({ key: header.key, value: await bytesOf(header.value, 'value', schemas) });
     const [key, value] = [await bytesOf(input.key, 'key', schemas), await bytesOf(input.value, 'value', schemas)];
     // A producer would create a missing topic.
