@@ -6,6 +6,7 @@ import { afterAll, describe, expect, test } from '@jest/globals';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';
 import { callsTo } from '../support/console.ts';
+import { mediaType, proxyAt, refusal } from '../support/proxy.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-edits-'));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -91,6 +92,95 @@ describe.each([
       code: 1,
       err: expect.stringContaining('differs'),
     });
+  });
+});
+
+describe('a later Protobuf message', () => {
+  const schema = `syntax = "proto3"; package hotel;
+    message Opened { string room = 1; } message Closed { string room = 1; } message Paid { int32 sum = 1; }`;
+  const closed = (room: string): Buffer => Buffer.from(`000000000102020a04${hex(room)}`, 'hex');
+  const paid = Buffer.from('000000000102040807', 'hex');
+  /** The same record from a serializer that puts the schema id and the indexes into a header. */
+  const headers = { __value_schema_id: closed('hall').subarray(0, 7), trace: 'a' };
+  async function started() {
+    const own = await broker({
+      proxy: true,
+      schemas: { 'rooms-value': { schemaType: 'PROTOBUF', schema } },
+      records: { rooms: [{ value: closed('hall').subarray(7), headers }, { value: paid }] },
+    });
+    const last = async () => {
+      const record = (await own.records('rooms')).at(-1);
+      return [Buffer.from(record?.valueBytes ?? []), record?.headers];
+    };
+    return { own, last, ...commandsFor(own.bootstrapServers, own.schemaRegistryUrl) };
+  }
+
+  test('is named if it has the fields of the first, and is written back by that name', async () => {
+    const { run, last } = await started();
+    const { out } = await run('consume rooms');
+    expect(out).toBe('{"@type":"hotel.Closed","room":"hall"}\n{"sum":7}\n');
+    expect(await run('produce rooms --value-schema', { input: out })).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/line 2: .* add "@type": "hotel.Paid"/),
+    });
+    expect(await last()).toEqual([closed('hall'), {}]);
+    expect(await run('produce rooms --value-schema --value-message Opened', { input: out })).toMatchObject({
+      code: 1,
+      err: expect.stringContaining('its @type is hotel.Closed, but the chosen message is Opened'),
+    });
+  });
+
+  test('keeps its type in the proxy, which drops the header with the former schema id', async () => {
+    const { own, last } = await started();
+    const http = proxyAt(own.proxyUrl);
+    const { body } = await http.send('GET /topics/rooms/partitions/0/records?offset=0&timeout=5000', undefined, {
+      accept: mediaType('protobuf'),
+    });
+    type Read = { value: object; headers: { key: string; value: string }[] };
+    const [first, second] = body as [Read, Read];
+    const send = (record: object) => http.produce('rooms', { value_schema_id: 1, records: [record] }, 'protobuf');
+    await send({ value: { ...first.value, room: 'roof' }, headers: first.headers });
+    expect(await last()).toEqual([closed('roof'), { trace: 'a' }]);
+    expect(await send({ value: second.value })).toMatchObject(refusal(400));
+    await send({ value: { '@type': 'hotel.Paid', ...second.value } });
+    expect(await last()).toEqual([paid, {}]);
+    await http.send(`POST /v3/clusters/${own.clusterId}/topics/rooms/records`, {
+      value: { data: first.value },
+      headers: first.headers.map(({ key, value }) => ({ name: key, value })),
+    });
+    expect(await last()).toEqual([closed('hall'), { trace: 'a' }]);
+  });
+
+  test('keeps its type in the test kit, and matches without its name', async () => {
+    const { own, last } = await started();
+    const [record] = await own.waitForRecords('rooms', { value: { room: 'hall' } });
+    await own.produce('rooms', { value: { ...(record?.decodedValue as object), room: 'roof' }, schema: true });
+    expect(await last()).toEqual([closed('roof'), {}]);
+  });
+
+  test('is copied from a file that lacks its name', async () => {
+    const { run, last } = await started();
+    const input = JSON.stringify({
+      value: { room: 'hall' },
+      valueSchemaId: 1,
+      valueBase64: closed('hall').toString('base64'),
+    });
+    await run('produce rooms --json', { input });
+    expect(await last()).toEqual([closed('hall'), {}]);
+  });
+
+  test('is named beside its value if that is no object', async () => {
+    const wrappers = `syntax = "proto3"; package google.protobuf;
+      message DoubleValue { double value = 1; } message Int32Value { int32 value = 1; }`;
+    const five = Buffer.from('000000000102020805', 'hex');
+    const own = await broker({
+      schemas: { 'sums-value': { schemaType: 'PROTOBUF', schema: wrappers } },
+      records: { sums: [{ value: five }] },
+    });
+    const [record] = await own.waitForRecords('sums', { value: 5 });
+    expect(record?.decodedValue).toEqual({ '@type': 'google.protobuf.Int32Value', value: 5 });
+    await own.produce('sums', { value: record?.decodedValue as object, schema: true });
+    expect(Buffer.from((await own.records('sums'))[1]?.valueBytes ?? [])).toEqual(five);
   });
 });
 

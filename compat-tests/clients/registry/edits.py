@@ -363,8 +363,7 @@ def check_edits(rng, topic, kind, cases, proxy_format):
     records = []
     for schema, pairs, read in cases(rng):
         schema_id = register(f"{topic}-value", kind, schema)
-        # The proxy writes only the first message of a schema.
-        records += [(schema_id, *pair, read) for pair in pairs if not (proxy_format == "protobuf" and pair[0][0] != 0)]
+        records += [(schema_id, *pair, read) for pair in pairs]
     produce(topic, [struct.pack(">bi", 0, schema_id) + before for schema_id, before, _, _ in records])
     ids = [each[0] for each in records]
     if proxy_format is None:

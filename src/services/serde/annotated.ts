@@ -13,6 +13,9 @@ export const UNKNOWN_FIELDS = '@unknown';
 /** The member that has the bytes of a Protobuf message which has no exact JSON, or of the payload of an Any. */
 export const UNDECODED_BYTES = '@base64';
 
+/** The member that names the message of a Protobuf value. */
+export const MESSAGE_NAME = '@type';
+
 export const annotated = (fields: object, plain: unknown): object =>
   Object.defineProperty(fields, PLAIN, { value: plain });
 
@@ -36,6 +39,6 @@ export function isSameContent(decoded: unknown, given: unknown): boolean {
   return Object.keys({ ...one, ...other }).every((name) =>
     Object.hasOwn(other, name)
       ? Object.hasOwn(one, name) && isSameContent(one[name], other[name])
-      : name === UNKNOWN_FIELDS,
+      : name === UNKNOWN_FIELDS || name === MESSAGE_NAME,
   );
 }

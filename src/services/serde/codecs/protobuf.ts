@@ -3,12 +3,15 @@
  * The count 0 stands for the first message (Confluent's MessageIndexes).
  */
 import protobuf, { type Field, type NamespaceBase, type Reader, type ReflectionObject, type Type } from 'protobufjs';
+import { MESSAGE_NAME } from '../annotated.ts';
 import type { Codec, Normalize, SchemaSource } from '../codec.ts';
+import { hasFields } from './objects.ts';
 import { checkFields } from './protobuf-check.ts';
 import { mayBeGroup, withGroupsAsMessages, withoutGroupsInOneofs } from './protobuf-groups.ts';
 import { addImports } from './protobuf-imports.ts';
 import { restoreMaps } from './protobuf-maps.ts';
 import { normalizedMessage } from './protobuf-matches.ts';
+import { hasFieldsOf, nameOf, withName, withoutName } from './protobuf-naming.ts';
 import { fromBytes } from './protobuf-reading.ts';
 import { toMessage } from './protobuf-writing.ts';
 
@@ -40,7 +43,7 @@ function messageNamed(messages: readonly Message[], name: string | undefined): M
   const exact = name === undefined ? messages[0] : messages.find(({ type }) => type.fullName === suffix);
   const [found, second] = exact === undefined ? messages.filter(({ type }) => type.fullName.endsWith(suffix)) : [exact];
   if (found !== undefined && second === undefined) return found;
-  const names = messages.map(({ type }) => type.fullName.slice(1)).join(', ');
+  const names = messages.map(({ type }) => nameOf(type)).join(', ');
   throw new Error(
     name === undefined ? 'the schema has no message' : `the message must be one of ${names}, not ${name}`,
   );
@@ -92,14 +95,24 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
     if (message === undefined) throw new Error(`no message has the indexes ${indexes}`);
     return [message, payload.subarray(reader.pos)];
   };
+  const byName = new Map<unknown, Message>(messages.map((message) => [nameOf(message.type), message]));
+  const encode = ({ type, indexes }: Message, value: unknown): Uint8Array => {
+    const writer = protobuf.Writer.create();
+    if (bare === undefined)
+      for (const number of type === messages[0]?.type ? [0] : [indexes.length, ...indexes]) writer.sint32(number);
+    return type.encode(toMessage(type, value), writer).finish();
+  };
   return {
     decode: (payload, isStandardJson) => {
       const [{ type, normalize }, bytes] = open(payload);
+      const value = fromBytes(type, readable(type, bytes), isStandardJson === true ? 'standard' : 'plain');
+      const first = bareMessage?.type ?? messages[0]?.type ?? type;
+      const isLaterMessage = type !== first;
       return {
-        value: fromBytes(type, readable(type, bytes), isStandardJson === true ? 'standard' : 'plain'),
+        value: isLaterMessage ? withName(type, value, first) : value,
         normalize,
-        message: type.fullName.slice(1),
-        isLaterMessage: bare === undefined && type !== messages[0]?.type,
+        message: nameOf(type),
+        isLaterMessage,
       };
     },
     checker: () => ({
@@ -110,15 +123,24 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
         // For maps, groups, packed numbers and required fields.
         type.decode(bytes);
       },
-      recordName: (payload) => open(payload)[0].type.fullName.slice(1),
+      recordName: (payload) => nameOf(open(payload)[0].type),
     }),
     encoder: (name) => {
-      const { type, indexes } = messageNamed(messages, name);
-      const prefix = bare !== undefined ? [] : indexes.join() === '0' ? indexes : [indexes.length, ...indexes];
+      const usual = messageNamed(messages, name);
       return (value) => {
-        const writer = protobuf.Writer.create();
-        for (const number of prefix) writer.sint32(number);
-        return type.encode(toMessage(type, value), writer).finish();
+        const named = hasFields(value) ? byName.get(value[MESSAGE_NAME]) : undefined;
+        if (named !== undefined && named !== usual && name !== undefined)
+          throw new Error(`its ${MESSAGE_NAME} is ${nameOf(named.type)}, but the chosen message is ${name}`);
+        if (named !== undefined) return encode(named, withoutName(named.type, value as object));
+        try {
+          return encode(usual, value);
+        } catch (error) {
+          const fitting = name === undefined ? messages.find(({ type }) => hasFieldsOf(type, value)) : undefined;
+          if (fitting !== undefined && fitting !== usual)
+            (error as Error).message +=
+              `; if it is the message ${nameOf(fitting.type)}, add "${MESSAGE_NAME}": "${nameOf(fitting.type)}"`;
+          throw error;
+        }
       };
     },
   };
