@@ -154,8 +154,8 @@ describe('a later Protobuf message', () => {
   test('keeps its type in the test kit, and matches without its name', async () => {
     const { own, last } = await started();
     const [record] = await own.waitForRecords('rooms', { value: { room: 'hall' } });
-    await own.produce('rooms', { value: { ...(record?.decodedValue as object), room: 'roof' }, schema: true });
-    expect(await last()).toEqual([closed('roof'), {}]);
+    await own.produce('rooms', { value: { ...(record?.decodedValue as object), room: 'roof' }, headers, schema: true });
+    expect(await last()).toEqual([closed('roof'), { trace: 'a' }]);
   });
 
   test('is copied from a file that lacks its name', async () => {

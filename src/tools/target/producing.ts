@@ -1,6 +1,6 @@
 import { types } from 'node:util';
 import { nextTurn, systemClock } from '../../base/index.ts';
-import { exactJson, Serde, type Encoder } from '../../services/serde/index.ts';
+import { exactJson, Serde, withoutOutdatedIds, type Encoder } from '../../services/serde/index.ts';
 import type { RecordToAppend } from './appending.ts';
 import type { Target } from './target.ts';
 import type { RecordProperties, RecordSchema, RecordToProduce } from './api/index.ts';
@@ -80,14 +80,16 @@ function encodeRecord(
   const value = contentOf(record.value, record.valueBytes);
   if (value === undefined) throw new Error('a record has no value; null is a tombstone');
   if (partition !== undefined) check(whole, partition, 'partition');
+  const key = contentOf(record.key, record.keyBytes) ?? null;
+  const headers = headersOf(record).flatMap(([name, content]) =>
+    content === undefined ? [] : { key: name, value: bytesOf(content) },
+  );
   return {
     partition,
     timestampMs: timestamp === undefined ? now : timestampOf(timestamp),
-    key: bytesOf(contentOf(record.key, record.keyBytes) ?? null, encode.key),
+    key: bytesOf(key, encode.key),
     value: bytesOf(value, encode.value),
-    headers: headersOf(record).flatMap(([key, content]) =>
-      content === undefined ? [] : { key, value: bytesOf(content) },
-    ),
+    headers: withoutOutdatedIds(headers, { key: encode.key && key !== null, value: encode.value && value !== null }),
   };
 }
 
