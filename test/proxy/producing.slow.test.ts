@@ -234,6 +234,18 @@ describe('v3', () => {
     ]);
   });
 
+  test('RECORD_NAME takes the subject from the Protobuf message that the value names', async () => {
+    const schema = 'syntax = "proto3"; package till; message Paid { int32 id = 1; } message Refunded { int32 id = 1; }';
+    const values = [{}, { '@type': 'till.Refunded' }, { '@type': 'till.Lost' }].map((name) => ({
+      value: { type: 'PROTOBUF', schema, subject_name_strategy: 'RECORD_NAME', data: { ...name, id: 1 } },
+    }));
+    expect(await lines('named', ...values)).toMatchObject([
+      { error_code: 200, value: { subject: 'till.Paid' } },
+      { error_code: 200, value: { subject: 'till.Refunded' } },
+      { message: expect.stringContaining('must be one of till.Paid, till.Refunded') },
+    ]);
+  });
+
   test('a batch has successes and failures', async () => {
     const entries = [
       { id: 'a', value: { type: 'JSON', data: 1 } },

@@ -1,6 +1,7 @@
 import { isError } from '../../base/index.ts';
+import { MESSAGE_NAME } from './annotated.ts';
 import type { Codec, Normalize, SchemaSource, SchemaType } from './codec.ts';
-import { signedJson } from './exact-json.ts';
+import { isPlainObject, signedJson } from './exact-json.ts';
 import { compactJson } from './json-text.ts';
 import { subjectPath, type RegistryClient, type RegistryRequestError } from './registry-client.ts';
 import { PREFIX_BYTES, unframe } from './schema-id.ts';
@@ -172,15 +173,21 @@ export class Serde {
     return encoderWith(name, prefix, encode);
   }
 
-  /** The name by which RecordNameStrategy calls the subject of a schema; for Protobuf that of its first message. */
+  /** The name by which RecordNameStrategy calls the subject of a schema; for Protobuf that of the value's message. */
   async recordName(
     of: { readonly id: number } | { readonly type: SchemaType; readonly text: string },
+    value: unknown,
   ): Promise<string | undefined> {
     const schema =
       'id' in of
         ? await this.#registry.request<Registered>('GET', `/schemas/ids/${of.id}`)
         : { schema: of.text, schemaType: of.type };
-    return (await this.#compile(schema)).codec.checker().recordName(Buffer.of(0));
+    const { codec } = await this.#compile(schema);
+    const named = schema.schemaType === 'PROTOBUF' && isPlainObject(value) ? value[MESSAGE_NAME] : undefined;
+    if (typeof named !== 'string') return codec.checker().recordName(Buffer.of(0));
+    // Throws if the schema has no such message.
+    codec.encoder(named);
+    return named;
   }
 
   #withId(id: number | string): Promise<Identified | undefined> {

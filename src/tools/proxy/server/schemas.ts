@@ -66,9 +66,12 @@ export class Schemas {
   }
 
   /** The name by which RecordNameStrategy calls the subject of a schema. */
-  async recordName({ text, type = 'AVRO', id }: Omit<SchemaQuery, 'subject'>): Promise<string | undefined> {
+  async recordName(
+    { text, type = 'AVRO', id }: Omit<SchemaQuery, 'subject'>,
+    value: unknown,
+  ): Promise<string | undefined> {
     const { serde } = await this.#current();
-    return serde.recordName(text === undefined ? { id: id ?? 0 } : { type, text }).catch(asBadSchema);
+    return serde.recordName(text === undefined ? { id: id ?? 0 } : { type, text }, value).catch(asBadSchema);
   }
 
   /** Resolves to the JSON of a key or value, or to the reason why it has none. Rejects if the registry fails. */

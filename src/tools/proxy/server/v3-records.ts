@@ -138,11 +138,12 @@ class Encoding {
 
   async #subject(
     part: Part,
-    { subject_name_strategy: strategy = 'TOPIC_NAME' }: Data,
+    { subject_name_strategy: strategy = 'TOPIC_NAME', data }: Data,
     query: Omit<SchemaQuery, 'subject'>,
   ): Promise<string> {
     if (strategy === 'TOPIC_NAME') return `${this.#topic}-${part}`;
-    const name = (query.text ?? query.id) === undefined ? undefined : await this.#caller.schemas.recordName(query);
+    const name =
+      (query.text ?? query.id) === undefined ? undefined : await this.#caller.schemas.recordName(query, data);
     if (name === undefined)
       throw new ProxyError(CODE.badData, `${part}: ${strategy} needs the schema or schema_id of a named record`);
     return strategy === 'RECORD_NAME' ? name : `${this.#topic}-${name}`;
