@@ -1,4 +1,5 @@
 /** Decides when the next step of `--input` is due. */
+import type { History } from '../history/history.ts';
 import { QUIET } from '../service/pauses.ts';
 
 /** In ms. */
@@ -13,8 +14,11 @@ const PAUSE = {
 } as const;
 /** Longer than the 5 s after which most clients commit, so that work remains after the first commit. */
 const SLOW_SPAN_MS = 6_000;
-/** An application that commits later than this has a timer. */
-export const PROMPT_COMMIT_MS = 1_500;
+/** If the first commit comes later than this, a fault that aims at it slows the input down. */
+export const LATE_COMMIT_MS = 1_500;
+
+/** A timer commits far less often than there are steps. */
+export const commitsPromptly = ({ commits }: History, steps: number): boolean => commits.length > steps / 4;
 
 export interface Step {
   /** From 1, because the first step is sent at once. */
@@ -26,7 +30,7 @@ export interface Step {
   readonly sinceFetchMs: number | undefined;
   readonly sinceCommitMs: number | undefined;
   readonly commitsPromptly: boolean;
-  /** From the start of the input to the commit that a fault aims at, if that comes from a timer. */
+  /** From the start of the input to the commit that a fault aims at, if that is late. */
   readonly lateCommitMs: number | undefined;
   /** How many of the faults that wait for a request have begun. With turbulence, it is never all. */
   readonly begun: 'none planned' | 'none' | 'some' | 'all';

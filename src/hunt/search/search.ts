@@ -13,7 +13,7 @@ import { outputOf } from '../results/wording.ts';
 import { QUIET } from '../service/pauses.ts';
 import { controlLoss, controlValue, withoutFalseSerials, type Control } from './control.ts';
 import { learnAgain } from './learning.ts';
-import { PROMPT_COMMIT_MS } from './pace.ts';
+import { LATE_COMMIT_MS } from './pace.ts';
 import { runTrial } from './trial.ts';
 
 const RUNS_OF_FILE = 5;
@@ -212,7 +212,7 @@ export class Search {
     }
     // A fault that waits for a late commit slows the input, which a plain calm run would not show.
     const isUnusual =
-      run.faults.length === 0 || (commitMs > PROMPT_COMMIT_MS && run.faults.some(({ aimsAtCommit }) => aimsAtCommit));
+      run.faults.length === 0 || (commitMs > LATE_COMMIT_MS && run.faults.some(({ aimsAtCommit }) => aimsAtCommit));
     if (isUnusual && run.faults.length > 0 && isClean(await this.#calmRunLike(run))) return suspect;
     const baseline = await learnAgain(this.#session, first, this.baseline);
     if ('outcome' in baseline) return baseline;

@@ -5,7 +5,7 @@ import type { OpenHistory } from '../history/history.ts';
 import type { Baseline, Plan } from '../results/run.ts';
 import { sendInput, stepsOf, type Input } from '../service/input.ts';
 import { Program } from '../service/program.ts';
-import { isDue, PROMPT_COMMIT_MS, type Step } from './pace.ts';
+import { commitsPromptly, isDue, LATE_COMMIT_MS, type Step } from './pace.ts';
 import type { Site } from './site.ts';
 
 const POLL_MS = 10;
@@ -60,8 +60,7 @@ export class Workload {
     const commitMs = (plan.pacedFor ?? plan.faults).some(({ aimsAtCommit }) => aimsAtCommit)
       ? (baseline?.commitMs ?? 0)
       : 0;
-    // A timer commits far less often than there are steps.
-    const commitsEachStep = (baseline?.second.history.commits.length ?? 0) > count / 4;
+    const awaited = baseline && commitsPromptly(baseline.second.history, count) ? 'commit' : 'fetch';
     let fetchedMs: number | undefined;
     let committedMs: number | undefined;
     while (index > 0 && !isOver()) {
@@ -79,12 +78,10 @@ export class Workload {
         sinceStepMs: now() - stepMs,
         sinceFetchMs: fetchedMs && now() - fetchedMs,
         sinceCommitMs: committedMs && now() - committedMs,
-        commitsPromptly: history.commits.some(
-          ({ request: { arrivedMs } }) => arrivedMs > this.startMs && arrivedMs < this.startMs + PROMPT_COMMIT_MS,
-        ),
-        lateCommitMs: commitMs > PROMPT_COMMIT_MS ? commitMs : undefined,
+        commitsPromptly: commitsPromptly(history, index),
+        lateCommitMs: commitMs > LATE_COMMIT_MS ? commitMs : undefined,
         begun: this.#begun(),
-        awaited: countsByRecord(plan) ? (commitsEachStep ? 'commit' : 'fetch') : undefined,
+        awaited: countsByRecord(plan) ? awaited : undefined,
         isInOutage: now() < faults.outageEndMs,
       };
       if (!faults.holdsInput(count - index) && isDue(step)) break;
