@@ -1,3 +1,6 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { until } from '../../../test/support/until.ts';
 import { Program } from './program.ts';
@@ -13,3 +16,23 @@ testWithShell('a program ends with its service, not with its launcher', async ()
   expect(last?.text).toBe('stopped');
   expect(program.endMs).toBeGreaterThanOrEqual(last?.atMs ?? Infinity);
 });
+
+/** Prints each signal, and then stays for a second one. */
+const COUNTER = `trap 'echo SIGTERM; stops=1' TERM; echo ready; until [ "$stops" ]; do sleep 0.05; done; sleep 0.3; sleep 0.05`;
+
+testWithShell.each(['sh service.sh; exit', 'exec sh service.sh'])(
+  'a service gets one SIGTERM from npm start with "%s"',
+  async (start) => {
+    const folder = mkdtempSync(join(tmpdir(), 'ottla-npm-'));
+    writeFileSync(join(folder, 'service.sh'), COUNTER);
+    writeFileSync(join(folder, 'package.json'), JSON.stringify({ scripts: { start } }));
+    const program = new Program(
+      ['/bin/sh', '-c', `cd ${folder}; npm start --silent --no-update-notifier`],
+      process.env,
+    );
+    await until(() => program.output.length > 0);
+    await program.stop(60_000);
+    rmSync(folder, { recursive: true });
+    expect(program.output.map(({ text }) => text)).toEqual(['ready', 'SIGTERM']);
+  },
+);

@@ -42,7 +42,7 @@ export class Service {
   #isStopped = false;
 
   constructor({ app: line, kill }: ServiceCommands, variables: NodeJS.ProcessEnv, hooks: ServiceHooks) {
-    // With the trap, the shell outlasts SIGTERM until the service has ended. Otherwise the service would get a second SIGTERM.
+    // With the trap, the shell outlasts SIGTERM until the service has ended, and has its exit code.
     this.#words = ['/bin/sh', '-c', `trap 'exit $?' TERM\n${line}`];
     this.#killLine = kill;
     this.#variables = variables;

@@ -1,5 +1,5 @@
 /** The command of `ottla run` or `ottla hunt`, as a child process. */
-import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
@@ -16,6 +16,23 @@ const spawner = (): typeof spawn =>
     ? (createRequire(import.meta.url)('./windows-spawn.cjs') as typeof Windows).spawn
     : spawn;
 
+function send(signal: NodeJS.Signals, target: number | undefined): void {
+  try {
+    if (target !== undefined) process.kill(target, signal);
+  } catch (error) {
+    // All processes have ended, or belong to another user.
+    if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+  }
+}
+
+/** npm passes SIGTERM on to its script. Undefined if the process group has no npm, or the system no `ps`. */
+function membersBesideNpm(group: number | undefined): number[] | undefined {
+  const { stdout } = spawnSync('ps', ['-A', '-o', 'pgid=', '-o', 'pid=', '-o', 'args='], { encoding: 'utf8' });
+  const members = [...String(stdout).matchAll(new RegExp(`^ *${group} +(\\d+) +(npm )?`, 'gm'))];
+  const others = members.filter(([, , npm]) => npm === undefined);
+  return others.length < members.length ? others.map(([, pid]) => Number(pid)) : undefined;
+}
+
 export class UserCommand {
   /** Resolves to the exit code. */
   readonly ended: Promise<number>;
@@ -27,6 +44,7 @@ export class UserCommand {
    * because it would lose prompts and job control.
    */
   readonly #hasGroup: boolean;
+  #isTerminated = false;
 
   /** @param onOutput gets the output in place of the terminal; the command then has no input */
   constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, onOutput?: (text: string) => void) {
@@ -43,23 +61,25 @@ export class UserCommand {
         resolve(code === 'ENOENT' ? EXIT.notFound : EXIT.notExecutable);
       });
       this.#child.once('exit', (code, signal) => {
-        if (this.#hasGroup) this.signal('SIGTERM');
+        if (this.#hasGroup && !this.#isTerminated) this.signal('SIGTERM');
         guard?.kill('SIGKILL');
         resolve(signal === null ? (code ?? 1) : EXIT.bySignal + constants.signals[signal]);
       });
     });
   }
 
+  /** Gives each process one SIGTERM, because many take a second one as the order to exit at once. The caller kills what remains. */
+  terminate(): void {
+    this.#isTerminated = true;
+    const mentionsNpm = /\bnp[mx]\b/.test(this.#child.spawnargs.join(' '));
+    const targets = (mentionsNpm && membersBesideNpm(this.#child.pid)) || [this.#target];
+    for (const target of targets) send('SIGTERM', target);
+  }
+
   signal(signal: NodeJS.Signals): void {
     // The terminal has sent these to the command too, and a second one would interrupt its clean-up.
     if (!this.#hasGroup && (signal === 'SIGINT' || signal === 'SIGQUIT')) return;
-    if (this.#target === undefined) return;
-    try {
-      process.kill(this.#target, signal);
-    } catch (error) {
-      // All processes have ended, or belong to another user.
-      if (!['ESRCH', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-    }
+    send(signal, this.#target);
   }
 
   /** The argument of kill(2); undefined if the command did not start. */
