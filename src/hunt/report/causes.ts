@@ -19,6 +19,8 @@ export interface Facts {
   /** Whether an instance has ended, has run beside another, or has woken up from a freeze. */
   readonly instances: readonly ('ended' | 'overlapped' | 'woke')[];
   readonly isRedelivered?: boolean;
+  /** Whether the application has repeated each broken request of the input with success, and has left out none of the usual ones. */
+  readonly hasResumed?: boolean;
   /** Whether a commit has passed the input, and when: before the end of the last instance that got it, or with no end after it. */
   readonly commit?: 'before an end' | 'lasting' | undefined;
   /** What a consumer had when it began at the end of the partition, behind the input. */
@@ -72,6 +74,7 @@ const lacks = (facts: Facts): boolean => isMissing(facts) || (facts.mayLack === 
 const repeats = ({ outcome, mayRepeat }: Facts): boolean => outcome === 'duplicated' || mayRepeat === true;
 const had = ({ faults, instances }: Facts, ...events: (Facts['faults'] | Facts['instances'])[number][]): boolean =>
   events.some((event) => [...faults, ...instances].includes(event));
+const mayLackResponse = (facts: Facts): boolean => had(facts, 'dependency') && !facts.hasResumed;
 
 /** `fits` says that the events admit no other cause. The first one that does counts. */
 export const CAUSES = {
@@ -253,7 +256,7 @@ export const MISTAKES = {
   },
   ignoredFailure: {
     text: 'A failed write is logged, or given up after some retries, and the application goes on.',
-    fits: (facts) => lacks(facts) && had(facts, 'dependency'),
+    fits: (facts) => lacks(facts) && mayLackResponse(facts),
   },
   droppedSend: {
     text: 'The application or its producer drops a record after a failed send.',
@@ -266,11 +269,11 @@ export const MISTAKES = {
   },
   fallback: {
     text: 'A failed lookup is replaced by a default value.',
-    fits: (facts) => isWrong(facts) && !facts.isTotal && had(facts, 'dependency', 'registry'),
+    fits: (facts) => isWrong(facts) && !facts.isTotal && (mayLackResponse(facts) || had(facts, 'registry')),
   },
   markedEarly: {
     text: 'A record is marked as seen before its result is stored, and so is skipped when it is tried again.',
-    fits: (facts) => lacks(facts) && (facts.isRedelivered === true || had(facts, 'dependency', 'registry')),
+    fits: (facts) => lacks(facts) && (facts.isRedelivered === true || mayLackResponse(facts) || had(facts, 'registry')),
   },
   forgottenState: {
     text: 'The result depends on state in memory, which a new instance does not have.',

@@ -39,12 +39,13 @@ function reportOf(
   actual: string,
   changes: Partial<Run>,
   seen: Partial<History>,
+  ofCalmRun: Partial<Run> = {},
 ): string {
   const historyWith = (results: string): History => {
     const [bills, lines] = results.includes('=') ? [results.split(','), []] : [[], results.split(',')];
     return { ...historyOf([], lines), stored: [...recordsOf('orders', input), ...recordsOf('bills', bills)] };
   };
-  const baseline = baselineWith(historyWith(calm));
+  const baseline = { ...baselineWith(historyWith(calm)), second: runOf(historyWith(calm), ofCalmRun) };
   const run = runOf({ ...historyWith(actual), ...seen }, { startMs: 0, ...changes });
   const { problem } = judge(run, baseline, { app: 'service', time: 0, wait: 0, seed: 1, save: '' });
   return describeProblem(problem as Problem, run, baseline).join('\n');
@@ -71,7 +72,7 @@ test('tells each delivery with its instance, the batch, the output and the commi
   ]);
 });
 
-test.each<[string, ...Parameters<typeof reportOf>, RegExp, RegExp]>([
+test.each<[string, string[], string, string, Partial<Run>, Partial<History>, RegExp, RegExp]>([
   [
     'a lower sum',
     DEPOSITS,
@@ -177,6 +178,56 @@ test.each([
 ])('tells the exit code %i of a shell as "%s"', (exitCode, text) => {
   const instances = RESTART.instances.with(0, { startMs: 0, endMs: 2_000, exitCode, output: [] });
   expect(reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-3', { instances }, TWICE)).toContain(`2.00 s  ${text}\n`);
+});
+
+/** One request each 100 ms from 1.1 s on. The connection breaks at those with `!`. */
+function asking(list: string): Partial<Run> {
+  const requests = list.split(',').map((text, at) => ({
+    atMs: 1_100 + 100 * at,
+    text: text.replace('!', ''),
+    isAnswered: !text.includes('!'),
+    ...(text.includes('!') && { isCut: true as const }),
+  }));
+  return { dependencies: [{ name: 'DB', requests, isUsed: true, namesItself: false, failure: undefined }] };
+}
+
+/** The report on `o-2`, whose delivery at 1 s is followed by another one at 1.85 s. */
+function reportOfBreak(requests: string): string {
+  const run = { ...asking(requests), faults: faultsOf({ dependency: 'DB', position: 1, break: 'before' }) };
+  const seen = { ...ONCE, deliveries: [delivery(1_000, 1, 2), delivery(1_850, 2, 3)] };
+  return reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-3', run, seen, asking('MARK o-2,BEGIN,PUT o-2,COMMIT'));
+}
+
+test.each([
+  ['before COMMIT', 'MARK o-2,BEGIN,PUT o-2,COMMIT!,LOGIN,COMMIT'],
+  ['within a transaction', 'MARK o-2,BEGIN,PUT o-2!,PUT o-2,COMMIT'],
+])('lists no possibility if the application goes on with the request that broke %s', (_, requests) => {
+  expect(reportOfBreak(requests)).toMatch(
+    /request to DB is sent again, and gets a response\n[^]*The cause is unsure\.$/,
+  );
+});
+
+test.each([
+  [
+    'gives up, and sends COMMIT for the next record',
+    'MARK o-2,BEGIN,PUT o-2,COMMIT!,LOGIN,MARK o-3,BEGIN,PUT o-3,COMMIT',
+  ],
+  ['finds its own mark, and skips the write', 'MARK o-2!,MARK o-2'],
+  ['begins again, and skips the write', 'MARK o-2,BEGIN,PUT o-2,COMMIT!,MARK o-2,COMMIT'],
+  ['gets no response to its repeat', 'MARK o-2,BEGIN,PUT o-2,COMMIT!,COMMIT!'],
+])('lists a failed and a skipped write if the application %s', (_, requests) => {
+  expect(reportOfBreak(requests)).toMatch(/A failed write is logged.*\n.*marked as seen/);
+});
+
+test.each([
+  [4, /^(.*contains "o-2".*\n){4}The input/m],
+  [
+    7,
+    /^(.*contains "o-2".*\n){2} +1\.30 s {2}not shown: 3 further requests to DB with "o-2"\n(.*contains.*\n){2}The input/m,
+  ],
+])('accounts for each of %i requests that name the record', (count, lines) => {
+  const run = asking(Array(count).fill('PUT o-2').join());
+  expect(reportOf(DEPOSITS, 'o-1,o-2,o-3', 'o-1,o-3', run, { deliveries: ONCE.deliveries })).toMatch(lines);
 });
 
 const STANDSTILL = { ...OUTAGE, ending: 'stuck', durationMs: 72_000 } as const;

@@ -14,6 +14,7 @@ import { lastLinesOf } from '../service/program.ts';
 import { accountFor, directionOf, totalOf, type Total } from './amounts.ts';
 import { explain, explanationOf, type Facts } from './causes.ts';
 import { allAttempts, factsOfInput, factsOfRun, retryOf, sendOf, SEQUENCE_GAP, wasStored } from './facts.ts';
+import { resumedRequests } from './resumption.ts';
 import {
   attemptEvents,
   attemptsOf,
@@ -145,10 +146,15 @@ function inputAccountOf(
         ),
       ];
   const summary = only ? `The input ${fateOf(only, baseline)}` : `Of the ${group}, ${counts.join(' and ')}`;
-  const { skippedWith, ...facts } = factsOfInput(traces, total, run);
+  const resumed = word === undefined ? [] : resumedRequests(word, traces, run, baseline.second);
+  const { skippedWith, ...facts } = { ...factsOfInput(traces, total, run), hasResumed: resumed.length > 0 };
   return {
     opening: inputs.length === 0 ? [] : opening,
-    events: [...events, ...(word === undefined ? [] : dependencyEvents(word, run, span))],
+    events: [
+      ...events,
+      ...(word === undefined ? [] : dependencyEvents(word, run, span)),
+      ...resumed.filter(({ atMs }) => span[0] <= atMs && atMs <= span[1]),
+    ],
     closing: [
       inputs.length === 0 ? `${ending.replace(/^./, (letter) => letter.toUpperCase())}.` : `${summary}; ${ending}.`,
     ],

@@ -103,7 +103,7 @@ export function repeatedRequests(run: Run): (Event & { readonly isRefused: boole
 }
 
 /** `order-1` is not in `order-10`. */
-const hasWord = (text: string, word: string): boolean =>
+export const hasWord = (text: string, word: string): boolean =>
   text
     .split(word)
     .slice(1)
@@ -111,15 +111,18 @@ const hasWord = (text: string, word: string): boolean =>
 
 /** The requests to dependencies that name the record, within a span of time. */
 export function dependencyEvents(word: string, run: Run, [fromMs, toMs]: readonly [number, number]): Event[] {
-  const events = run.dependencies.flatMap(({ name, requests }) =>
-    requests
+  const quoted = JSON.stringify(word);
+  return run.dependencies.flatMap(({ name, requests }) => {
+    const events = requests
       .filter(({ atMs, text }) => fromMs <= atMs && atMs <= toMs && hasWord(text, word))
       .map(({ atMs, isAnswered }) => ({
         atMs,
-        text: `a request to ${name} contains ${JSON.stringify(word)}, and gets ${isAnswered ? 'a' : 'no'} response`,
-      })),
-  );
-  return [...excerpt(events)];
+        text: `a request to ${name} contains ${quoted}, and gets ${isAnswered ? 'a' : 'no'} response`,
+      }));
+    const leftOut = events.slice(SHOWN / 2, -SHOWN / 2);
+    const text = `not shown: ${counted(leftOut.length, 'further request')} to ${name} with ${quoted}`;
+    return excerpt(events).toSpliced(SHOWN / 2, 0, ...leftOut.slice(0, 1).map(({ atMs }) => ({ atMs, text })));
+  });
 }
 
 /** The lines that name the record, or that the calm run has not printed, apart from their numbers. */
