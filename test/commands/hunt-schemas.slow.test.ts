@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { endAll, ottla } from '../support/command.ts';
+import { bundled, endHunts, runHunt } from '../support/hunts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-schemas-'));
 afterAll(async () => {
-  await endAll();
+  await endHunts();
   rmSync(folder, { recursive: true });
 });
 
@@ -20,16 +20,17 @@ const FIELDS = Object.entries({ id: 'string', amount: 'int', at: 'long' }).map((
 const schema = { type: 'record', name: 'Order', fields: FIELDS };
 const library = (name: string): string => `require(${JSON.stringify(join(process.cwd(), 'node_modules', name))})`;
 
-const program = saved(
-  'billing.cjs',
-  `const { Kafka } = ${library('kafkajs')};
+const program = bundled(
+  saved(
+    'billing.cjs',
+    `const { Kafka } = ${library('kafkajs')};
   const { Type } = ${library('avsc')};
   const { setTimeout: sleep } = require('node:timers/promises');
   const mode = process.argv[2];
   const kafka = new Kafka({ clientId: 'billing', brokers: [process.env.KAFKA_BROKERS], logLevel: 0, connectionTimeout: 30000, retry: { retries: 20 } });
   const [consumer, producer] = [kafka.consumer({ groupId: 'billing' }), kafka.producer()];
   const types = {};
-  const load = (id) => fetch(process.env.SCHEMA_REGISTRY_URL + '/schemas/ids/' + id).then((response) => response.json());
+  const load = (id) => new Promise((done, fail) => require('node:http').get(process.env.SCHEMA_REGISTRY_URL + '/schemas/ids/' + id, done).on('error', fail)).then(require('node:stream/consumers').json);
   const insist = (id) => load(id).catch(() => sleep(100).then(() => insist(id)));
   let total = 0;
   async function eachMessage({ message: { value } }) {
@@ -45,6 +46,7 @@ const program = saved(
     await producer.send({ topic: 'bills', messages: [{ key: order.id, value: framed }] });
   }
   producer.connect().then(() => consumer.subscribe({ topic: 'orders', fromBeginning: true })).then(() => consumer.run({ eachMessage }));`,
+  ),
 );
 
 const orders = Array.from({ length: 6 }, (_, at) => ({
@@ -83,8 +85,8 @@ const KILL = { api: 'OffsetCommit', call: 1, kill: 'after' };
     '%s',
     async (_, mode, rule, code, text) => {
       const faults = ['--faults', saved(`${mode}.json`, JSON.stringify([rule])), '--runs', '1', '--wait', '1s'];
-      const run = ottla(['hunt', '--app', `${process.execPath} ${program} ${mode}`, '--input', input, ...faults]);
-      expect([await run.ended, run.output()]).toEqual([code, expect.stringMatching(text)]);
+      const result = await runHunt(['--app', `${process.execPath} ${program} ${mode}`, '--input', input, ...faults]);
+      expect(result).toEqual([code, expect.stringMatching(text)]);
     },
     300_000,
   );

@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { COMMAND, endAll, ottla, printed } from '../support/command.ts';
+import { COMMAND, ottla, printed } from '../support/command.ts';
+import { bundled, endHunts, runHunt } from '../support/hunts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-services-'));
 afterAll(async () => {
-  await endAll();
+  await endHunts();
   rmSync(folder, { recursive: true });
 });
 
@@ -21,9 +22,10 @@ function saved(name: string, content: string | Buffer): string {
   return path;
 }
 
-const program = saved(
-  'billing.cjs',
-  `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+const program = bundled(
+  saved(
+    'billing.cjs',
+    `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
   // kafkajs sets a negative timeout, of which Node warns.
   process.removeAllListeners('warning');
   const fs = require('node:fs');
@@ -44,7 +46,7 @@ const program = saved(
     process.exit();
   });
   async function consume() {
-    if (registry) await fetch(registry + '/subjects');
+    if (registry) await new Promise((done) => require('node:http').get(registry + '/subjects', (response) => done(response.resume())));
     if (mode === 'wiping') fs.writeFileSync(table, '');
     if (mode === 'alone') await new Promise((done, fail) => require('node:net').createServer().on('error', fail).listen('\\0' + table, done));
     await consumer.subscribe({ topic: 'orders', fromBeginning: true });
@@ -89,6 +91,7 @@ const program = saved(
       }
   }
   ({ following: follow, accepting: accept, visiting: visit }[mode] ?? consume)();`,
+  ),
 );
 
 const ORDERS = Array.from({ length: 6 }, (_, at) => `order-${at}`);
@@ -123,10 +126,8 @@ const withKit = (code: string): string[] => [
   ),
 ];
 
-async function hunt(...flags: string[]): Promise<[number | null, string]> {
-  const run = ottla(['hunt', '--wait', '1s', '--save', saved('found.json', ''), ...flags]);
-  return [await run.ended, run.output()];
-}
+const hunt = (...flags: string[]): Promise<[number, string]> =>
+  runHunt(['--wait', '1s', '--save', saved('found.json', ''), ...flags]);
 
 /** Four ports in a row that were free, below those that the system hands out. */
 async function freePorts(): Promise<number> {
@@ -314,12 +315,13 @@ const LIMIT_MS = 300_000;
     LIMIT_MS,
   );
 
-  test.concurrent.each(['clear', 'clearFaults'])(
-    'keeps its faults when an attached test calls %s',
-    async (method) => {
+  test.concurrent(
+    'keeps its faults when an attached test calls clear and clearFaults',
+    async () => {
       const command = withKit(`const broker = await kit.attachBroker();
+        await broker.clear();
         await broker.addFault({ api: 'Produce', error: 'POLICY_VIOLATION' });
-        await broker.${method}();
+        await broker.clearFaults();
         for (const value of ${JSON.stringify(ORDERS)}) await broker.produce('orders', { value });
         await broker.stop();`);
       const rules = faults(

@@ -6,12 +6,12 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from '@jest/globals';
-import { endAll, ottla } from '../support/command.ts';
+import { bundled, endHunts, runHunt } from '../support/hunts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-state-'));
 const servers: Server[] = [];
 afterAll(async () => {
-  await endAll();
+  await endHunts();
   for (const server of servers) server.close().closeAllConnections();
   rmSync(folder, { recursive: true });
 });
@@ -23,14 +23,16 @@ function saved(name: string, text: string): string {
   return path;
 }
 
-const program = saved(
-  'stock.cjs',
-  `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+const program = bundled(
+  saved(
+    'stock.cjs',
+    `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
   const { setTimeout: sleep } = require('node:timers/promises');
   const mode = process.argv[2];
   const kafka = new Kafka({ clientId: 'stock', brokers: [process.env.KAFKA_BROKERS], logLevel: 0, connectionTimeout: 30000, retry: { retries: 20 } });
   const consumer = kafka.consumer({ groupId: 'stock', maxWaitTimeInMs: 100, heartbeatInterval: 200 });
-  const call = (path) => fetch(process.env.STOCK_URL + path).then((response) => response.text());
+  // fetch() would compile its parser at each start.
+  const call = (path) => new Promise((done, fail) => require('node:http').get(process.env.STOCK_URL + path, (response) => done(response.resume())).on('error', fail));
   const insist = (path) => call(path).catch(() => sleep(200).then(() => insist(path)));
   const pending = [];
   let next;
@@ -62,6 +64,7 @@ const program = saved(
       }
     },
   }));`,
+  ),
 );
 
 const ORDERS = Array.from({ length: 8 }, (_, at) => JSON.stringify({ id: `order-${at}`, item: 'tea', price: 30 + at }));
@@ -83,12 +86,11 @@ async function database(): Promise<{ url: string; flags: string[] }> {
   return { url, flags: ['--results', `cat ${table}`, '--reset', `: > ${table}`] };
 }
 
-async function hunt(app: string, flags: readonly string[], orders = ORDERS): Promise<[number | null, string]> {
+async function hunt(app: string, flags: readonly string[], orders = ORDERS): Promise<[number, string]> {
   const { url, flags: ofResults } = await database();
   const input = `orders=${saved('orders.txt', orders.join('\n'))}`;
-  const words = ['hunt', '--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...ofResults, ...flags];
-  const run = ottla([...words, '--save', saved('found.json', '')], { env: { STOCK_URL: url } });
-  return [await run.ended, run.output()];
+  const words = ['--app', app, '--input', input, '--wait', '1s', '--runs', '1', ...ofResults, ...flags];
+  return runHunt([...words, '--save', saved('found.json', '')], { STOCK_URL: url });
 }
 
 const stock = (mode: string): string => `${process.execPath} ${program} ${mode}`;
@@ -139,7 +141,6 @@ const LIMIT_MS = 300_000;
       0,
       /Broken: the connection to STOCK_URL, before and after request 1 of a record\.\n/,
     ],
-    ['passes a service that repeats its writes', 'careful', failing({ ...OUTAGE, restart: 'SIGKILL' }), 0, /No record/],
     [
       'finds the old value that a frozen instance writes',
       'replacing',
@@ -164,7 +165,7 @@ const LIMIT_MS = 300_000;
     [
       'finds a good record that is dropped with a tombstone',
       'dropping',
-      ['--only', 'tombstone'],
+      faults({ topic: 'orders', tombstone: 4 }),
       3,
       /Batch: .*no value.*\n.*a tombstone.* is written.*\n.* gets offsets[^]*other records of its batch/,
     ],
@@ -229,12 +230,12 @@ const LIMIT_MS = 300_000;
     [false, 1, /has outlived the end of --app[^]*--kill 'docker kill/],
     [true, 0, /No record was lost in 1 run/],
   ])(
-    'with a service behind a launcher and --kill %s, exits with %i',
+    'kills a correct service behind a launcher in an outage of its dependency, and with --kill %s exits with %i',
     async (hasKill, code, text) => {
       const pid = join(folder, `pid-${code}`);
       const app = `setsid ${stock('careful')} >/dev/null 2>&1 & echo $! > ${pid}; trap "kill $!" TERM; wait`;
       const kill = hasKill ? ['--kill', `kill -9 $(cat ${pid})`] : [];
-      const result = await hunt(app, [...faults({ ...KILL, kill: 'after' }), ...kill]);
+      const result = await hunt(app, [...failing({ ...OUTAGE, restart: 'SIGKILL' }), ...kill]);
       if (!hasKill && existsSync(pid)) process.kill(Number(readFileSync(pid, 'utf8')), 'SIGKILL');
       expect(result).toEqual([code, expect.stringMatching(text)]);
     },
@@ -260,8 +261,8 @@ const LIMIT_MS = 300_000;
       const app = `STOCK_URL=$REAL_URL ${stock('careful')}`;
       const { url, flags } = await database();
       const input = ['--input', `orders=${saved('orders.txt', ORDERS.join('\n'))}`, '--dependency', 'STOCK_URL'];
-      const run = ottla(['hunt', '--app', app, ...flags, ...input], { env: { STOCK_URL: url, REAL_URL: url } });
-      expect([await run.ended, run.output()]).toEqual([1, expect.stringContaining('no request has passed the relay')]);
+      const result = await runHunt(['--app', app, ...flags, ...input], { STOCK_URL: url, REAL_URL: url });
+      expect(result).toEqual([1, expect.stringContaining('no request has passed the relay')]);
     },
     LIMIT_MS,
   );

@@ -4,12 +4,15 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, describe, expect, test } from '@jest/globals';
-import { endAll, ottla } from '../support/command.ts';
+import { afterAll, describe, expect, test } from '@jest/globals';
+import { ottla } from '../support/command.ts';
+import { bundled, endHunts, runHunt } from '../support/hunts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ottla-hunt-'));
-afterEach(endAll);
-afterAll(() => rmSync(folder, { recursive: true }));
+afterAll(async () => {
+  await endHunts();
+  rmSync(folder, { recursive: true });
+});
 
 function saved(name: string, text: string): string {
   writeFileSync(join(folder, name), text);
@@ -17,9 +20,10 @@ function saved(name: string, text: string): string {
 }
 
 const contents = saved('topics.json', '{ "topics": ["orders", "bills"] }');
-const program = saved(
-  'shop.cjs',
-  `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
+const program = bundled(
+  saved(
+    'shop.cjs',
+    `const { Kafka } = require(${JSON.stringify(join(process.cwd(), 'node_modules/kafkajs'))});
   const mode = process.argv[2];
   const isService = mode === 'billing' || mode === 'filing';
   const fs = require('node:fs');
@@ -58,23 +62,11 @@ const program = saved(
     } });
   }
   isService ? billing() : shop();`,
+  ),
 );
 
-async function hunt(flags: readonly string[], ...words: string[]): Promise<[number | null, string]> {
-  const run = ottla([
-    'hunt',
-    '--wait',
-    '1s',
-    '--contents',
-    contents,
-    '--save',
-    join(folder, 'found.json'),
-    ...flags,
-    '--',
-    ...words,
-  ]);
-  return [await run.ended, run.output()];
-}
+const hunt = (flags: readonly string[], ...words: string[]): Promise<[number, string]> =>
+  runHunt(['--wait', '1s', '--contents', contents, '--save', join(folder, 'found.json'), ...flags, '--', ...words]);
 
 const shop = (mode: string): string[] => [process.execPath, program, mode];
 const faults = (...rules: object[]): string[] => [
