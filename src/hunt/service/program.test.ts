@@ -18,16 +18,18 @@ testWithShell('a program ends with its service, not with its launcher', async ()
 });
 
 /** Prints each signal, and then stays for a second one. */
-const COUNTER = `trap 'echo SIGTERM; stops=1' TERM; echo ready; until [ "$stops" ]; do sleep 0.05; done; sleep 0.3; sleep 0.05`;
+const COUNTER = `process.on('SIGTERM', () => (console.log('SIGTERM'), setTimeout(process.exit, 500)));
+  setInterval(() => {}, 1000);
+  console.log('ready');`;
 
-testWithShell.each(['sh service.sh; exit', 'exec sh service.sh'])(
+testWithShell.each(['node service.js; exit', 'exec node service.js'])(
   'a service gets one SIGTERM from npm start with "%s"',
   async (start) => {
     const folder = mkdtempSync(join(tmpdir(), 'ottla-npm-'));
-    writeFileSync(join(folder, 'service.sh'), COUNTER);
+    writeFileSync(join(folder, 'service.js'), COUNTER);
     writeFileSync(join(folder, 'package.json'), JSON.stringify({ scripts: { start } }));
     const program = new Program(
-      ['/bin/sh', '-c', `cd ${folder}; npm start --silent --no-update-notifier`],
+      ['/bin/sh', '-c', `trap 'exit $?' TERM; cd ${folder}; npm start --silent --no-update-notifier`],
       process.env,
     );
     await until(() => program.output.length > 0);
