@@ -319,10 +319,12 @@ const LIMIT_MS = 300_000;
     'keeps its faults when an attached test calls clear and clearFaults',
     async () => {
       const command = withKit(`const broker = await kit.attachBroker();
-        await broker.clear();
-        await broker.addFault({ api: 'Produce', error: 'POLICY_VIOLATION' });
-        await broker.clearFaults();
-        for (const value of ${JSON.stringify(ORDERS)}) await broker.produce('orders', { value });
+        for (const [at, value] of ${JSON.stringify(ORDERS)}.entries()) {
+          const method = ['clear', 'clearFaults'][at];
+          if (method) await broker.addFault({ api: 'Produce', error: 'POLICY_VIOLATION' });
+          if (method) await broker[method]();
+          await broker.produce('orders', { value });
+        }
         await broker.stop();`);
       const rules = faults(
         { api: 'Produce', clientId: 'billing', call: 2, kill: 'before' },
