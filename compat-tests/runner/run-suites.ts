@@ -33,7 +33,7 @@ const LAST_LINES = 15;
 /** Long enough for a new suite to show its load. */
 const SAMPLE_MS = 4_000;
 /** The idle time, in cores, from which a further suite starts. */
-const IDLE_CORES = 0.2;
+const IDLE_CORES = 0.35;
 
 /** Runs each suite once, in the given order, and prints its result. The last line is `N passed, N failed`. */
 export async function runSuites(suites: readonly Suite[], options: RunOptions): Promise<Counts> {
