@@ -15,14 +15,13 @@ const MIN_CHECK_MS = 500;
 /** The limits of `untilDone`, ms. `inOutage` is below `MIN_CHECK_MS`, so that the caller's check can still finish. */
 const WORK_MS = { healthy: 30_000, impaired: 2_000, inOutage: 200 } as const;
 
-/** The schema of a wait's options. It refuses unknown ones, because a wait without the intended one could pass. */
-export const waitOptions = (others: Properties): v.GenericSchema =>
-  closedObject({}, { ...others, timeout: v.union([text, v.number()]) });
-
-const ONLY_TIMEOUT = waitOptions({});
-
-export function checkWaitOptions(method: string, options: unknown, schema = ONLY_TIMEOUT): void {
-  check(schema, options, `the last argument of ${method}`);
+/** Refuses unknown options, because a wait without the intended one could pass. */
+export function checkWaitOptions(method: string, options: unknown, others: Properties = {}): void {
+  check(
+    closedObject({}, { ...others, timeout: v.union([text, v.number()]) }),
+    options,
+    `the last argument of ${method}`,
+  );
 }
 
 /** The brokers on which a test waits. */

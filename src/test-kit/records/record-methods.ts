@@ -24,18 +24,18 @@ import type { RecordMethods, RecordWaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
 import { untilMarkersAreWritten } from '../access/ending-transactions.ts';
 import { noteLogEnds, type Unreplicated } from '../access/replicating.ts';
-import { checkWaitOptions, waitOptions } from '../access/waiting.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
 import { missingOutput, obstacles } from '../waits/obstacles.ts';
 import { describeMatch } from './describing.ts';
 import { expectation, expectsNone } from './expectations.ts';
 import { decodeRecords, received, type ReadRecord } from './received.ts';
 
-const WAIT_OPTIONS = waitOptions({
+const WAIT_OPTIONS: PropertiesOf<Omit<RecordWaitOptions, 'timeout'>> = {
   count: whole,
   exact: boolean,
   ordered: boolean,
   during: duration,
-} satisfies PropertiesOf<Omit<RecordWaitOptions, 'timeout'>>);
+};
 
 const UNDECODED = `Some values start with the id of a schema, but ${NO_REGISTRY}`;
 

@@ -10,10 +10,8 @@ import type { Kit } from '../assembly/kit.ts';
 import { withCheckedNames } from './misspelt-names.ts';
 import { obstacles } from './obstacles.ts';
 import { ownsAllPartitions, untilMembersHaveStarted } from './starting-members.ts';
-import { checkWaitOptions, waitOptions } from '../access/waiting.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
 import { waitForZeroLag } from './zero-lag.ts';
-
-const GROUP_OPTIONS = waitOptions({ members: whole });
 
 export const waitMethods = (kit: Kit): WaitMethods => ({
   waitForTopic: (topic, options = {}) => withCheckedNames(kit, { topics: [topic] }, waitForTopic(kit, topic, options)),
@@ -39,7 +37,7 @@ async function waitForGroup(
   options: WaitOptions & { readonly members?: number },
 ): Promise<readonly GroupMember[]> {
   check(text, groupId, 'group');
-  checkWaitOptions('waitForGroup', options, GROUP_OPTIONS);
+  checkWaitOptions('waitForGroup', options, { members: whole });
   const { nodes, activity, traffic } = kit;
   const { members, timeout } = options;
   const size = members === undefined ? 'members' : `${members} ${members === 1 ? 'member' : 'members'}`;

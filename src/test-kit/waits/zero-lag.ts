@@ -16,12 +16,10 @@ import { withCheckedNames } from './misspelt-names.ts';
 import { obstacles } from './obstacles.ts';
 import { shareLag } from './share-lag.ts';
 import { subscribedBy } from './subscriptions.ts';
-import { checkWaitOptions, waitOptions } from '../access/waiting.ts';
+import { checkWaitOptions } from '../access/waiting.ts';
 
 /** The default of `auto.commit.interval.ms` in the Java client and in librdkafka. */
 const AUTO_COMMIT_MS = 5_000;
-
-const OPTIONS = waitOptions({ topics: listOf(text) });
 
 interface Progress {
   readonly group: GroupDescription | undefined;
@@ -37,7 +35,7 @@ export async function waitForZeroLag(
   options: WaitOptions & { readonly topics?: readonly string[] },
 ): Promise<void> {
   check(text, groupId, 'group');
-  checkWaitOptions('waitForZeroLag', options, OPTIONS);
+  checkWaitOptions('waitForZeroLag', options, { topics: listOf(text) });
   const { topics, timeout } = options;
   if (topics?.length === 0) throw new Error('topics is an empty list');
   let progress: Progress;
