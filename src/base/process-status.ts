@@ -4,6 +4,8 @@ export interface ProcessStatus {
   /** File name of the program, truncated to 15 characters. */
   readonly name: string;
   readonly parent: number;
+  /** The id of its process group. */
+  readonly group: number;
   /** Start time in clock ticks since boot. */
   readonly started: string;
   /** Whether the process has ended and its parent has not waited for it (a zombie). */
@@ -26,6 +28,7 @@ export function processStatus(pid: number): ProcessStatus | undefined {
   return {
     name: stat.slice(stat.indexOf('(') + 1, end),
     parent: Number(fields[1]),
+    group: Number(fields[2]),
     started: fields[19] ?? '',
     isDead: fields[0] === 'Z' || fields[0] === 'X',
   };

@@ -5,6 +5,8 @@ import { processStatus } from './process-status.ts';
 export interface RunningProcess {
   readonly pid: number;
   readonly parent: number;
+  /** The id of its process group. */
+  readonly group: number;
   /** The program and its arguments. Outside Linux they are split at spaces. */
   readonly words: readonly string[];
   /** A path to its working directory; only on Linux. */
@@ -25,7 +27,8 @@ const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException).code
 function inProc(pid: number): RunningProcess | [] {
   try {
     const words = readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1);
-    return { pid, parent: processStatus(pid)?.parent ?? 0, words, folder: `/proc/${pid}/cwd` };
+    const { parent = 0, group = 0 } = processStatus(pid) ?? {};
+    return { pid, parent, group, words, folder: `/proc/${pid}/cwd` };
   } catch {
     // It has ended.
     return [];
@@ -37,7 +40,7 @@ export const systemProcesses: Processes = {
     // Small container images have no ps.
     if (process.platform === 'linux') return readdirSync('/proc').map(Number).filter(Number.isInteger).flatMap(inProc);
     const { spawnSync } = await import('node:child_process');
-    const { error, stdout } = spawnSync('ps', ['-Aww', '-o', 'pid=,ppid=,args='], {
+    const { error, stdout } = spawnSync('ps', ['-Aww', '-o', 'pid=,ppid=,pgid=,args='], {
       encoding: 'utf8',
       maxBuffer: Infinity,
     });
@@ -46,8 +49,8 @@ export const systemProcesses: Processes = {
       .trim()
       .split('\n')
       .map((line) => {
-        const [pid, parent, ...words] = line.trim().split(/ +/);
-        return { pid: Number(pid), parent: Number(parent), words };
+        const [pid, parent, group, ...words] = line.trim().split(/ +/);
+        return { pid: Number(pid), parent: Number(parent), group: Number(group), words };
       });
   },
 

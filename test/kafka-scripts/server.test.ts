@@ -64,8 +64,8 @@ test('the stop chooses only servers of Ottla, and not the children of a cluster'
     `node /srv/app.js start --properties ${broker}`,
     `vim /usr/bin/kafka-server-start ${broker}`,
     'node /usr/bin/ottla kafka-server-stop',
-  ].map((line, at) => ({ pid: at + 1, parent: 0, words: line.split(' ') }));
-  running.push({ pid: 9, parent: 4, words: running[1]?.words ?? [] });
+  ].map((line, at) => ({ pid: at + 1, parent: 0, group: 1, words: line.split(' ') }));
+  running.push({ pid: 9, parent: 4, group: 1, words: running[1]?.words ?? [] });
   expect((await stop(running, [])).signals).toEqual(['1 15', '2 15', '3 15', '4 15']);
   expect((await stop(running, ['--node-id=2'], { SIGNAL: 'KILL' })).signals).toEqual(['2 9']);
   expect((await stop(running, ['--process-role=controller'])).signals).toEqual(['3 15']);

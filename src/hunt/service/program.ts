@@ -87,7 +87,7 @@ export class Program implements Life {
 
   async #stop(graceMs: number): Promise<boolean> {
     const isRunning = this.exitCode === undefined;
-    if (isRunning) this.#command.terminate();
+    if (isRunning) await this.#command.terminate();
     // A frozen process handles SIGTERM only after this.
     if (isRunning && process.platform !== 'win32') this.signal('SIGCONT');
     const isInTime = (await within(systemClock, graceMs, this.#command.closed, false)) !== false;

@@ -1,8 +1,9 @@
 /** The command of `ottla run` or `ottla hunt`, as a child process. */
-import { spawn, spawnSync, type ChildProcess, type StdioOptions } from 'node:child_process';
+import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
 import { createRequire } from 'node:module';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
+import { systemProcesses } from '../../base/index.ts';
 import { printError } from './print-error.ts';
 import type * as Windows from './windows-spawn.ts';
 
@@ -25,12 +26,11 @@ function send(signal: NodeJS.Signals, target: number | undefined): void {
   }
 }
 
-/** npm passes SIGTERM on to its script. Undefined if the process group has no npm, or the system no `ps`. */
-function membersBesideNpm(group: number | undefined): number[] | undefined {
-  const { stdout } = spawnSync('ps', ['-A', '-o', 'pgid=', '-o', 'pid=', '-o', 'args='], { encoding: 'utf8' });
-  const members = [...String(stdout).matchAll(new RegExp(`^ *${group} +(\\d+) +(npm )?`, 'gm'))];
-  const others = members.filter(([, , npm]) => npm === undefined);
-  return others.length < members.length ? others.map(([, pid]) => Number(pid)) : undefined;
+/** npm passes SIGTERM on to its script. Undefined if the process group has no npm, or the processes cannot be listed. */
+async function membersBesideNpm(group: number | undefined): Promise<number[] | undefined> {
+  const members = (await systemProcesses.list().catch(() => [])).filter((each) => each.group === group);
+  const others = members.filter(({ words }) => !words.join(' ').startsWith('npm '));
+  return others.length < members.length ? others.map(({ pid }) => pid) : undefined;
 }
 
 export class UserCommand {
@@ -69,10 +69,10 @@ export class UserCommand {
   }
 
   /** Gives each process one SIGTERM, because many take a second one as the order to exit at once. The caller kills what remains. */
-  terminate(): void {
+  async terminate(): Promise<void> {
     this.#isTerminated = true;
     const mentionsNpm = /\bnp[mx]\b/.test(this.#child.spawnargs.join(' '));
-    const targets = (mentionsNpm && membersBesideNpm(this.#child.pid)) || [this.#target];
+    const targets = (mentionsNpm && (await membersBesideNpm(this.#child.pid))) || [this.#target];
     for (const target of targets) send('SIGTERM', target);
   }
 
