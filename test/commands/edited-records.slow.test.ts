@@ -124,6 +124,10 @@ describe('a later Protobuf message', () => {
       err: expect.stringMatching(/line 2: .* add "@type": "hotel.Paid"/),
     });
     expect(await last()).toEqual([closed('hall'), {}]);
+    expect(await run('produce rooms --value-schema', { input: out.replace('Closed', 'Closd') })).toMatchObject({
+      code: 1,
+      err: expect.stringMatching(/line 1: .* @type must be one of .*hotel\.Closed/),
+    });
     expect(await run('produce rooms --value-schema --value-message Opened', { input: out })).toMatchObject({
       code: 1,
       err: expect.stringContaining('its @type is hotel.Closed, but the chosen message is Opened'),

@@ -11,7 +11,7 @@ import { mayBeGroup, withGroupsAsMessages, withoutGroupsInOneofs } from './proto
 import { addImports } from './protobuf-imports.ts';
 import { restoreMaps } from './protobuf-maps.ts';
 import { normalizedMessage } from './protobuf-matches.ts';
-import { hasFieldsOf, nameOf, withName, withoutName } from './protobuf-naming.ts';
+import { nameOf, namingAdvice, withName, withoutName } from './protobuf-naming.ts';
 import { fromBytes } from './protobuf-reading.ts';
 import { toMessage } from './protobuf-writing.ts';
 
@@ -135,10 +135,11 @@ export function protobufCodec({ text, references, bare }: SchemaSource): Codec {
         try {
           return encode(usual, value);
         } catch (error) {
-          const fitting = name === undefined ? messages.find(({ type }) => hasFieldsOf(type, value)) : undefined;
-          if (fitting !== undefined && fitting !== usual)
-            (error as Error).message +=
-              `; if it is the message ${nameOf(fitting.type)}, add "${MESSAGE_NAME}": "${nameOf(fitting.type)}"`;
+          if (name === undefined)
+            (error as Error).message += namingAdvice(
+              messages.map(({ type }) => type),
+              value,
+            );
           throw error;
         }
       };
