@@ -118,16 +118,16 @@ export class Project {
   /**
    * That of this folder or the nearest above it. The search does not leave a git repository. A first start that has failed may have been
    * in the wrong folder, so a project above it comes first.
-   * @param isForData the data that such a start has left come first
+   * @param prefersFailedStart returns the project of such a start instead, so that a wipe deletes the data that it has left
    */
-  static async nearest(start: string, variables: Variables, isForData = false): Promise<Project | undefined> {
+  static async nearest(start: string, variables: Variables, prefersFailedStart = false): Promise<Project | undefined> {
     let failed: Project | undefined;
     for (let folder = realPath(start); ; folder = dirname(folder)) {
       const project = Project.at(folder, variables);
       const record = project?.read();
       if (record && (record.service ?? (await project?.running()))) return project;
       if (record?.dataFolders[0] !== undefined) failed ??= project;
-      if (failed !== undefined && isForData) return failed;
+      if (failed !== undefined && prefersFailedStart) return failed;
       if (project === undefined || dirname(folder) === folder || existsSync(join(folder, '.git'))) return failed;
     }
   }

@@ -100,7 +100,7 @@ function atFirst({ second }: Aim, fits: (request: RelayedRequest) => boolean): R
   return call === 0 ? [] : [outage({ registryOutage: OUTAGE, call })];
 }
 
-/** A deserializer asks for more than its schema, and does so first. So a registration comes first, and each round takes another sort. */
+/** A deserializer also asks for subjects, before the serializer does. So the first round aims at a registration, and later ones at the other requests. */
 function atSubject(aim: Aim): RegistryOutage[] {
   const sorts = [/^POST \/subjects\/[^/ ]+\/versions/, /^\w+ \/subjects\//, /^(?!GET \/schemas\/)/];
   const all = sorts.flatMap((sort) => atFirst(aim, ({ text: request }) => sort.test(request)));

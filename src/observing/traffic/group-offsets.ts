@@ -33,7 +33,7 @@ export interface Commit extends Place {
 
 /** Who has sent a commit, and what it replaces. */
 export interface CommitSource {
-  /** False for a tool, and for a removed consumer of Java: it commits with its id but no epoch, which an empty group accepts. */
+  /** False for a tool, and for a Java consumer after its removal: it commits with its member id and the epoch -1, which an empty group accepts. */
   readonly isFromMember: boolean;
   readonly member: Member | undefined;
   /** Includes an offset of the same open transaction. `unknown` if the account is full. */

@@ -13,6 +13,7 @@ export async function exportedSchemas(session: Session): Promise<Record<string, 
   const note = (text: string): void => session.output.note(text);
   const registry = await session.registry();
   try {
+    // Only a failure of this first request means that the cluster has no registry.
     await registry.request('GET', '/subjects');
   } catch (error) {
     const isDenied = isError<RegistryRequestError>(error, 'RegistryRequestError') && DENIED.includes(error.status);

@@ -146,8 +146,8 @@ async function addTopics(
     const parts = isRecordFile(given) ? [...records.partsWithoutSchemaId].sort() : unencodedParts(given);
     encoded.push({ topic, records, parts });
   }
-  const ofScripts = encoded.map(({ topic }) => topic).filter((topic) => exists(topic) && !begun.has(topic));
-  if (missing.length + ofScripts.length > 0) mark?.begin({ topics: encoded.map(({ topic }) => topic) });
+  const initScriptTopics = encoded.map(({ topic }) => topic).filter((topic) => exists(topic) && !begun.has(topic));
+  if (missing.length + initScriptTopics.length > 0) mark?.begin({ topics: encoded.map(({ topic }) => topic) });
   undo.push(async () => {
     const created = missing.map(({ name }) => name).filter(exists);
     if (created.length > 0) allSucceeded(await deleteTopics(target.client, created));
@@ -160,8 +160,8 @@ async function addTopics(
     await refuseExpired(target, topic, records.oldestMs);
   }
   // These topics stay after a failure, and with them the mark, so that the next start loads the rest.
-  if (mark !== undefined && ofScripts.length > 0)
-    undo.push(() => Promise.reject(new Error(`any records that were loaded into ${ofScripts.join(', ')}`)));
+  if (mark !== undefined && initScriptTopics.length > 0)
+    undo.push(() => Promise.reject(new Error(`any records that were loaded into ${initScriptTopics.join(', ')}`)));
   for (const { topic, records } of encoded)
     for (const some of records.take())
       await appendRecords(target, topic, some, (at) => records.nameOf(some[at]?.place ?? 0));
