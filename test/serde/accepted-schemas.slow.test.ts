@@ -33,7 +33,7 @@ async function registered(type: SchemaType, schema: unknown, referenced: Record<
   const serde = new Serde(registry);
   const checker = await checkerOf({ type, text, references: texts }, (work) => work());
   const decode = async (payload: Buffer) =>
-    (await serde.decode(Buffer.concat([Buffer.of(0, 0, 0, 0, id), payload])))?.value;
+    (await serde.decode(Buffer.concat([Buffer.of(0, 0, 0, 0, id), payload]), undefined, ''))?.value;
   return { checker, decode, encode: await serde.encoder({ id }) };
 }
 

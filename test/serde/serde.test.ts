@@ -39,7 +39,7 @@ async function register(schemaType: string, schema: unknown, referenced: Record<
 
 const encoderOf = async (...schema: Parameters<typeof register>) =>
   serde.encoder({ subject: await register(...schema) });
-const valueOf = async (bytes: Buffer): Promise<unknown> => (await serde.decode(bytes))?.value;
+const valueOf = async (bytes: Buffer): Promise<unknown> => (await serde.decode(bytes, undefined, ''))?.value;
 const record = (name: string, fields: Record<string, unknown>) => ({
   type: 'record',
   name,
@@ -109,7 +109,7 @@ describe('Avro', () => {
   ])('case %#: a field of type %j', async (type, given, hex, read) => {
     const bytes = (await encoderOf('AVRO', record('R', { f: type })))({ f: given });
     expect(bytes.toString('hex', 5)).toBe(hex);
-    const decoded = await serde.decode(bytes);
+    const decoded = await serde.decode(bytes, undefined, '');
     expect(exactJson(decoded?.value)).toBe(exactJson({ f: read }));
     expect(exactJson(decoded?.normalize({ f: given }))).toBe(exactJson({ f: read }));
   });

@@ -41,7 +41,7 @@ export async function checkSameBytes(bootstrapServers: string, url: string): Pro
       ends.map((each) => ({ ...each, offset: 0, end: each.offset })),
     )) {
       for (const { topic, value } of records) {
-        const decoded = value === null ? undefined : await serde.decode(value);
+        const decoded = value === null ? undefined : await serde.decode(value, undefined, '');
         if (value === null || decoded === undefined) throw new Error(`a value in ${topic} has no schema`);
         const encode = await serde.encoder({ id: decoded.schemaId, message: decoded.message });
         // Libraries differ in the spaces and escapes of JSON.

@@ -13,6 +13,7 @@ import { connectTasks } from './connect-tasks.ts';
 import { groupKindsTask } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
 import { accessibilityTask, accidentsTask, compactionTask, OTTLA_TASKS } from './ottla-tasks.ts';
+import { schemaTasks } from './schema-tasks.ts';
 import { asFlags, BROKERS, clientAt, CONTROL, kafkaAt, post, REGISTRY, serve, startOttla } from './served.ts';
 import { statementTasks } from './statement-tasks.ts';
 import { MARKUP, TASKS, type Task } from './tasks.ts';
@@ -178,6 +179,12 @@ async function changes(setup: string): Promise<void> {
   await ottla.stop();
 }
 
+async function schemas(setup: string): Promise<void> {
+  const ottla = await startOttla('--memory');
+  await perform(setup, ottla.url, ottla.printed(BROKERS), schemaTasks(ottla.url));
+  await ottla.stop();
+}
+
 async function operating(setup: string): Promise<void> {
   const ottla = await startOttla(...CONTROLLED, '--brokers', '3');
   await perform(setup, ottla.url, ottla.printed(BROKERS), [MOVING, offlineTask(ottla.printed(CONTROL), 3)]);
@@ -313,6 +320,7 @@ const LANES = [
   {
     'three brokers': threeBrokers,
     operating,
+    schemas,
     'on call': onCall,
     'mock worker': mockWorker,
     ...((options.long || options.only !== '') && WITH_JAVA),

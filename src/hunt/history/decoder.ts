@@ -44,10 +44,11 @@ export class Decoder {
   }
 
   async #decode(written: Written, [key, keyId]: Framed, [value, valueId]: Framed): Promise<void> {
-    const decodedKey = await this.#schemas.decode(key, keyId);
-    const decoded = await this.#schemas.decode(value, valueId);
+    const decodedKey = await this.#schemas.decode(key, keyId, `${written.topicName}-key`);
+    const usedIn = `${written.topicName}-value`;
+    const decoded = await this.#schemas.decode(value, valueId, usedIn);
     Object.assign(written, partsOf(contentOf(key, decodedKey), contentOf(value, decoded)));
-    const choice = decoded && { id: decoded.schemaId, message: decoded.message };
+    const choice = decoded && { id: decoded.schemaId, usedIn, message: decoded.message };
     const encoder = choice && (await this.#schemas.encoder(choice).catch(() => undefined));
     if (encoder === undefined) return;
     const encode: Written['encode'] = (json) =>

@@ -8,7 +8,7 @@ export { recordsOfRegistry, type RegistryContents, type SchemasRecord } from './
 export { RegistryServer } from './registry-server.ts';
 export { isRegistryConfig, readRegistrySettings, registryConfigs } from './settings.ts';
 export { SchemasLog, type SchemasLogOptions } from './schemas-log.ts';
-export { aliased, type RegistryState, type Version } from './state.ts';
+export { aliased, withId, type RegistryState, type Version } from './state.ts';
 export { RegistryStore, type HighestIds } from './store.ts';
 export { GLOBAL_CONTEXT, parseSubject, subjectInContextOf } from './subject.ts';
 export { SCHEMAS_TOPIC } from './topic.ts';

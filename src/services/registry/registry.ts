@@ -25,17 +25,10 @@ import {
 import { errors, RegistryError } from './registry-error.ts';
 import { storedSource, type SchemaParser } from './schema-parser.ts';
 import type { SchemaTag } from './schemas/schema-type.ts';
-import { aliased, inScope, type RegistryState, type Version } from './state.ts';
+import { aliased, inScope, withId, type RegistryState, type Version } from './state.ts';
 import type { RegistryStore } from './store.ts';
 import { changeTags, type TagRequest } from './tagging.ts';
-import {
-  ANY_CONTEXT,
-  canonicalSubject,
-  contextPrefix,
-  DEFAULT_CONTEXT,
-  GLOBAL_CONTEXT,
-  parseSubject,
-} from './subject.ts';
+import { ANY_CONTEXT, contextPrefix, DEFAULT_CONTEXT, GLOBAL_CONTEXT, parseSubject } from './subject.ts';
 
 /** The newest version. */
 export const LATEST = -1;
@@ -320,20 +313,4 @@ const matches = (isDeleted: boolean, { deleted, deletedOnly }: Filter): boolean 
 function hasPrefix(subject: string, prefix: string): boolean {
   if (prefix.startsWith(ANY_CONTEXT)) return parseSubject(subject).name.startsWith(prefix.slice(ANY_CONTEXT.length));
   return subject.startsWith(prefix) && (prefix.startsWith(':') || !subject.startsWith(':'));
-}
-
-/** Versions of the subject with an id. In the default context, other contexts and then other subjects are searched too. */
-function withId(state: RegistryState, id: number, requested: string | undefined): readonly Version[] {
-  const subject = aliased(state, canonicalSubject(requested ?? ''));
-  const { context, name } = parseSubject(subject);
-  const own = state.withId(context, id);
-  if (name === '') return own;
-  const ofSubject = own.filter((version) => version.subject === subject);
-  if (ofSubject.length > 0) return ofSubject;
-  if (context !== DEFAULT_CONTEXT) return [];
-  for (const other of state.contexts.slice(1)) {
-    const found = state.withId(other, id).filter((version) => version.subject === contextPrefix(other) + name);
-    if (found.length > 0) return found;
-  }
-  return own;
 }

@@ -276,3 +276,19 @@ export function aliased(state: RegistryState, subject: string): string {
   const alias = subject === '' ? undefined : state.config(subject)?.alias;
   return alias ? subjectInContextOf(subject, alias) : subject;
 }
+
+/** Versions of the subject with an id. In the default context, other contexts and then other subjects are searched too. */
+export function withId(state: RegistryState, id: number, requested: string | undefined): readonly Version[] {
+  const subject = aliased(state, canonicalSubject(requested ?? ''));
+  const { context, name } = parseSubject(subject);
+  const own = state.withId(context, id);
+  if (name === '') return own;
+  const ofSubject = own.filter((version) => version.subject === subject);
+  if (ofSubject.length > 0) return ofSubject;
+  if (context !== DEFAULT_CONTEXT) return [];
+  for (const other of state.contexts.slice(1)) {
+    const found = state.withId(other, id).filter((version) => version.subject === contextPrefix(other) + name);
+    if (found.length > 0) return found;
+  }
+  return own;
+}

@@ -18,6 +18,7 @@ export { compactJson, JsonScanner, membersOf } from './json-text.ts';
 export {
   DEFAULT_SCHEMAS_TOPIC,
   httpTransport,
+  idPath,
   latestVersions,
   type RegisteredVersion,
   RegistryClient,

@@ -26,6 +26,10 @@ export function subjectPath(subject: string, { below = 'subjects', refusal = Err
   return `/${below}/${part}`;
 }
 
+/** Each context counts its own ids. Like Confluent's deserializers, this names the subject of the topic, by which the registry finds the context. */
+export const idPath = (id: number, subject = '', below: '' | '/versions' = ''): string =>
+  `/schemas/ids/${id}${below}?subject=${encodeURIComponent(subject)}`;
+
 /** Not a whole `Response`, because Node takes longer to load that class than to run a short command. */
 export type RegistryResponse = Pick<Response, 'status' | 'text'>;
 

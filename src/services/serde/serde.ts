@@ -3,24 +3,24 @@ import { MESSAGE_NAME } from './annotated.ts';
 import type { Codec, Normalize, SchemaSource, SchemaType } from './codec.ts';
 import { isPlainObject, signedJson } from './exact-json.ts';
 import { compactJson } from './json-text.ts';
-import { subjectPath, type RegistryClient, type RegistryRequestError } from './registry-client.ts';
+import { idPath, subjectPath, type RegistryClient, type RegistryRequestError } from './registry-client.ts';
 import { PREFIX_BYTES, unframe } from './schema-id.ts';
 
 const NOT_FOUND = 404;
 /** Binary records without a schema can contain any number of apparent ids. */
 const MAX_CACHED_IDS = 10_000;
 
-/** A registered schema. `message` names a Protobuf message; the default is the first of the schema. */
+/** A registered schema. `usedIn` is the subject of the topic, which selects the context of an id. `message` names a Protobuf message; the default is the first of the schema. */
 export type SchemaChoice = (
   | { readonly subject: string; readonly version?: number | 'latest' | undefined }
-  | { readonly id: number }
+  | { readonly id: number; readonly usedIn?: string }
 ) & { readonly message?: string | undefined };
 
 /**
  * Throws an error that names the field if the value does not fit the schema.
  * @param json the text of the value, which a JSON Schema keeps as it is written
  */
-export type Encoder = (value: unknown, json?: Buffer) => Buffer;
+export type Encoder = ((value: unknown, json?: Buffer) => Buffer) & { readonly type: SchemaType };
 
 export interface Decoded {
   /** 0 for the schema of a file. */
@@ -85,9 +85,8 @@ function decodedWith({ schemaId, type, codec, file }: Identified, payload: Buffe
   }
 }
 
-const encoderWith =
-  (name: string, prefix: Buffer, encode: ReturnType<Codec['encoder']>): Encoder =>
-  (value, json) => {
+function encoderWith(name: string, type: SchemaType, prefix: Buffer, encode: ReturnType<Codec['encoder']>): Encoder {
+  const encoder = (value: unknown, json?: Buffer): Buffer => {
     try {
       const payload = encode(value, json);
       const bytes = Buffer.allocUnsafe(prefix.length + payload.length);
@@ -98,6 +97,8 @@ const encoderWith =
       throw new Error(`the value does not fit ${name}: ${(cause as Error).message}`, { cause });
     }
   };
+  return Object.assign(encoder, { type });
+}
 
 /** For records without the id of a registered schema. */
 export interface BareSerde {
@@ -115,17 +116,17 @@ export async function bareSerde(file: string, source: SchemaSource, message: str
   const codec = await codecOf({ ...source, bare: { message } });
   const schema = { schemaId: 0, type, codec, file };
   return {
-    encode: encoderWith(file, Buffer.alloc(0), codec.encoder(message)),
+    encode: encoderWith(file, type, Buffer.alloc(0), codec.encoder(message)),
     decode: (bytes) => decodedWith(schema, bytes),
   };
 }
 
-/** Encodes and decodes keys and values. It remembers the schema of each id. */
+/** Encodes and decodes keys and values. It remembers the schema of each id in each subject. */
 export class Serde {
   readonly #registry: RegistryClient;
   readonly #isStandardJson: boolean;
-  readonly #byId = new Map<number | string, Promise<Identified | undefined>>();
-  readonly #loaded = new Map<number | string, Identified | undefined>();
+  readonly #byId = new Map<string, Promise<Identified | undefined>>();
+  readonly #loaded = new Map<string, Identified | undefined>();
 
   /** @param options.isStandardJson whether values have Avro's JSON encoding and ProtoJSON, as in Confluent's REST Proxy */
   constructor(registry: RegistryClient, { isStandardJson = false } = {}) {
@@ -137,23 +138,25 @@ export class Serde {
    * Resolves to undefined for bytes without the id of a registered schema. Rejects if the registry fails, and with an
    * error of the name `DecodeError` if the bytes do not fit their schema.
    * @param header from `schemaHeaderOf`
+   * @param subject `TOPIC-key` or `TOPIC-value`
    */
-  async decode(bytes: Buffer, header?: Buffer): Promise<Decoded | undefined> {
+  async decode(bytes: Buffer, header: Buffer | undefined, subject: string): Promise<Decoded | undefined> {
     const framed = unframe(bytes, header);
-    const schema = framed && (await this.#withId(framed.id));
+    const schema = framed && (await this.#withId(framed.id, subject));
     return framed && schema && decodedWith(schema, framed.payload, this.#isStandardJson);
   }
 
   /** Like `decode` without a promise, which would cost more than a small record; undefined also if the schema is not loaded yet. */
-  decodeKnown(bytes: Buffer, header?: Buffer): Decoded | undefined {
+  decodeKnown(bytes: Buffer, header: Buffer | undefined, subject: string): Decoded | undefined {
     const framed = unframe(bytes, header);
-    const schema = framed && this.#loaded.get(framed.id);
+    const schema = framed && this.#loaded.get(`${framed.id} ${subject}`);
     return framed && schema && decodedWith(schema, framed.payload, this.#isStandardJson);
   }
 
   /** Rejects with RegistryRequestError if the schema is not registered. */
   async encoder(choice: SchemaChoice): Promise<Encoder> {
-    const path = 'id' in choice ? `/schemas/ids/${choice.id}` : versionPath(choice.subject, choice.version ?? 'latest');
+    const path =
+      'id' in choice ? idPath(choice.id, choice.usedIn) : versionPath(choice.subject, choice.version ?? 'latest');
     const registered = await this.#registry.request<Registered>('GET', path);
     const name = 'id' in choice ? `schema ${choice.id}` : `the schema of ${choice.subject}`;
     const { domainRules, encodingRules } = registered.ruleSet ?? {};
@@ -170,7 +173,7 @@ export class Serde {
     const encode = codec.encoder(choice.message, this.#isStandardJson);
     const prefix = Buffer.alloc(PREFIX_BYTES);
     prefix.writeInt32BE('id' in choice ? choice.id : registered.id, 1);
-    return encoderWith(name, prefix, encode);
+    return encoderWith(name, type, prefix, encode);
   }
 
   /** The name by which RecordNameStrategy calls the subject of a schema; for Protobuf that of the value's message. */
@@ -190,21 +193,22 @@ export class Serde {
     return named;
   }
 
-  #withId(id: number | string): Promise<Identified | undefined> {
-    const known = this.#byId.get(id);
+  #withId(id: number | string, subject: string): Promise<Identified | undefined> {
+    const key = `${id} ${subject}`;
+    const known = this.#byId.get(key);
     if (known !== undefined) return known;
     if (this.#byId.size >= MAX_CACHED_IDS) for (const each of [this.#byId, this.#loaded]) each.clear();
-    const loading = this.#load(id);
-    this.#byId.set(id, loading);
+    const loading = this.#load(id, subject);
+    this.#byId.set(key, loading);
     loading.then(
-      (schema) => this.#loaded.set(id, schema),
-      () => this.#byId.delete(id),
+      (schema) => this.#loaded.set(key, schema),
+      () => this.#byId.delete(key),
     );
     return loading;
   }
 
-  async #load(id: number | string): Promise<Identified | undefined> {
-    const path = typeof id === 'number' ? `/schemas/ids/${id}` : `/schemas/guids/${id}`;
+  async #load(id: number | string, subject: string): Promise<Identified | undefined> {
+    const path = typeof id === 'number' ? idPath(id, subject) : `/schemas/guids/${id}`;
     const registered = await this.#registry.request<Registered>('GET', path).catch((error: unknown) => {
       if (isError<RegistryRequestError>(error, 'RegistryRequestError') && error.status === NOT_FOUND) return undefined;
       throw error;

@@ -1,7 +1,7 @@
 /** The rule for one key or value. Topics with validation and the finding `wrong-encoding` both use it. */
 import { messageOf } from '../../base/index.ts';
 import { isUndecided, unframe, type Checker, type Part } from '../serde/index.ts';
-import { aliased, parseSubject, type RegistryState, type Version } from '../registry/index.ts';
+import { aliased, parseSubject, withId, type RegistryState, type Version } from '../registry/index.ts';
 import type { CompiledSchemas } from './compiled.ts';
 
 export interface PartRule {
@@ -102,9 +102,15 @@ export class PartCheck {
   #versionsOf(id: number | string): readonly Version[] {
     let versions = this.#versions.get(id);
     if (versions === undefined) {
-      const { context } = parseSubject(this.#subject);
-      const number = typeof id === 'number' ? id : this.#state.idOf(context, id);
-      versions = number === undefined ? [] : this.#state.withId(context, number);
+      const [state, { context, name }] = [this.#state, parseSubject(this.#subject)];
+      // As for Confluent's deserializers, the subject of the topic can select another context than the default one.
+      const numbers = typeof id === 'number' ? [id] : state.contexts.flatMap((each) => state.idOf(each, id) ?? []);
+      const found = (this.rule.strategy === 'topic' ? numbers : [])
+        .flatMap((each) => withId(state, each, this.#subject))
+        .find((each) => parseSubject(each.subject).name === name && (each.id === id || each.guid === id));
+      const number = typeof id === 'number' ? id : state.idOf(context, id);
+      if (found !== undefined) versions = [found];
+      else versions = number === undefined ? [] : state.withId(context, number);
       // Unknown ids are not kept, because records can have any number of them.
       if (versions.length > 0) this.#versions.set(id, versions);
     }
@@ -114,7 +120,8 @@ export class PartCheck {
 
 /** The text names no other subject, because the producer may lack the right to see it. */
 function outsideOf(subject: string, versions: readonly Version[]): Misfit | undefined {
-  if (versions.some((version) => version.subject === subject)) return undefined;
+  if (versions.some((version) => version.subject === subject || parseSubject(version.subject).name === subject))
+    return undefined;
   const text = `its schema ${versions[0]?.id} is not registered under ${subject}`;
   return { kind: 'subject', text, subjects: versions.map((version) => version.subject) };
 }

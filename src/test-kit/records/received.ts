@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { forEachInSlices, isError, systemClock } from '../../base/index.ts';
 import { SCHEMAS_TOPIC } from '../../services/registry/index.ts';
-import { hasSchemaId, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
+import { hasSchemaId, idPath, schemaHeaderOf, Serde, type Decoded } from '../../services/serde/index.ts';
 import type { StoredRecord } from '../access/reading.ts';
 import { hasRegistry, registryOf, type Target } from '../../tools/target/index.ts';
 import type { ReceivedHeader, ReceivedRecord } from '../api/index.ts';
@@ -38,18 +38,19 @@ export async function decodeRecords(target: Target, records: readonly StoredReco
 function decoder(target: Target): (record: StoredRecord) => Promise<ReadRecord> {
   const registry = registryOf(target);
   const serde = new Serde(registry);
-  const versionsById = new Map<number, DecodedContent['versions']>();
+  const versionsById = new Map<string, DecodedContent['versions']>();
   return async (record) => {
     const decoded: ReadRecord['decoded'] = {};
     for (const side of ['key', 'value'] as const) {
-      const bytes = record[side];
+      const [bytes, subject] = [record[side], `${record.topic}-${side}`];
       try {
-        const content = bytes === null ? undefined : await serde.decode(bytes, schemaHeaderOf(record.headers, side));
+        const content =
+          bytes === null ? undefined : await serde.decode(bytes, schemaHeaderOf(record.headers, side), subject);
         if (content === undefined) continue;
         const { schemaId: id, type, value, message, normalize } = content;
-        if (!versionsById.has(id))
-          versionsById.set(id, await registry.request('GET', `/schemas/ids/${id}/versions?deleted=true`));
-        decoded[side] = { schemaId: id, type, value, message, normalize, versions: versionsById.get(id) ?? [] };
+        const path = `${idPath(id, subject, '/versions')}&deleted=true`;
+        if (!versionsById.has(path)) versionsById.set(path, await registry.request('GET', path));
+        decoded[side] = { schemaId: id, type, value, message, normalize, versions: versionsById.get(path) ?? [] };
       } catch (error) {
         if (!isError(error, 'DecodeError')) throw error;
         decoded.error = `${side}: ${(error as Error).message}`;

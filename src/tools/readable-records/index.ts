@@ -5,6 +5,7 @@ export { parseFilter } from './filter/filter.ts';
 export { KEY_HASHES, keyPartitionNote, partitionsOfKeys } from './filter/key-partitions.ts';
 export { sieveOf } from './filter/sieve.ts';
 export { MAX_FURTHER_READS } from './further-reads.ts';
+export { IdCheck } from './id-check.ts';
 export { checkText, isText, jsonIn, readJsonRecord, type JsonRecord, type PartSchema } from './json-record.ts';
 export { isBlank, JsonSplitter, type Item } from './json-splitter.ts';
 export { findLast, lastRecords, MAX_LAST, nextWindow, sizeOf, type RecordSource } from './last-records.ts';

@@ -10,6 +10,7 @@ import {
   membersOf,
   parseExactJson,
   schemaHeaderOf,
+  tryExactJson,
   withoutOutdatedIds,
   type Encoder,
   type Part,
@@ -41,6 +42,10 @@ const ADVICE = 'expected {"key": …, "value": …, "headers": …}; to send eac
 
 /** How a key or value is encoded. */
 export interface PartSchema {
+  /** `TOPIC-key` or `TOPIC-value` of the topic that gets the record. */
+  readonly subject: string;
+  /** Whether a copy may keep a schema id that means nothing in this registry. */
+  readonly keepsUnknownId?: boolean | undefined;
   /** That of the command line, which replaces the schema that a record names. */
   readonly encode: Encoder | undefined;
   /** The registered schema of `encode`. */
@@ -152,31 +157,67 @@ function plainPart({ fields, jsonOf }: GivenRecord, part: Part, { encode, choice
   if (content === undefined || (content === null && id === undefined))
     return { bytes: plainBytes(fields, part, jsonOf) };
   if (choice !== undefined && fields[MESSAGE[part]] !== undefined) return undefined;
-  if (encode !== undefined) return { bytes: encode(content, jsonOf(part)), isEncoded: true };
+  if (encode !== undefined) {
+    const isStoredText = fields['offset'] !== undefined && (id ?? fields[BASE64[part]]) === undefined;
+    const bytes = isStoredText && typeof content === 'string' ? encodedText(content, encode) : undefined;
+    return { bytes: bytes ?? encode(content, jsonOf(part)), isEncoded: true };
+  }
   return id === undefined ? { bytes: plainBytes(fields, part, jsonOf) } : undefined;
+}
+
+/** An export has stored JSON as text. Undefined if the text is no JSON, or is meant for a schema of strings. */
+function encodedText(text: string, encode: Encoder): Buffer | undefined {
+  const json = tryExactJson(text);
+  try {
+    return json === undefined ? undefined : encode(json, Buffer.from(text));
+  } catch (error) {
+    // A JSON Schema that does not state its type takes any string.
+    if (typeof json !== 'object' || (encode.type !== 'JSON' && fits(text, encode))) return undefined;
+    throw error;
+  }
+}
+
+function fits(text: string, encode: Encoder): boolean {
+  try {
+    encode(text);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The bytes of a copy do not mean its decoded form in this registry. */
+class OutdatedBytesError extends Error {
+  override name = 'OutdatedBytesError';
 }
 
 async function encodedPart(
   { fields, jsonOf, headers }: GivenRecord,
   part: Part,
   schemas: Schemas,
-  { choice, message: chosen = choice?.message }: PartSchema,
+  { subject, keepsUnknownId, choice, message: chosen = choice?.message }: PartSchema,
 ): Promise<PartBytes> {
   const [content, base64, id] = [fields[part], fields[BASE64[part]], fields[SCHEMA_ID[part]] as number];
   const message = chosen ?? fields[MESSAGE[part]] ?? undefined;
   if (message !== undefined && typeof message !== 'string') throw new Error(`"${MESSAGE[part]}" is not text`);
   if (base64 === undefined || choice !== undefined)
     return {
-      bytes: (await schemas.encoder({ ...(choice ?? { id }), message }))(content, jsonOf(part)),
+      bytes: (await schemas.encoder({ ...(choice ?? { id, usedIn: subject }), message }))(content, jsonOf(part)),
       isEncoded: true,
     };
   // The bytes make the copy exact, also without a registry. An edit of the decoded form must not get lost.
   const bytes = bytesOfBase64(base64);
-  const decoded = await schemas.decode(bytes, schemaHeaderOf(headers, part));
-  if (decoded === undefined || isSameContent(decoded.value, content)) return { bytes };
+  const decoded = await schemas.decode(bytes, schemaHeaderOf(headers, part), subject);
+  if (decoded === undefined) {
+    if (schemas.isUnavailable || keepsUnknownId === true) return { bytes };
+    throw new OutdatedBytesError(
+      `this registry has no schema ${id} that fits "${part}Base64", so consumers would misread it: import the schema with its id, or give --${part}-schema`,
+    );
+  }
+  if (isSameContent(decoded.value, content)) return { bytes };
   // Such as a date as its number, or the file of an earlier release.
   if (isSameContent(decoded.value, decoded.normalize(content))) return { bytes };
-  throw new Error(
+  throw new OutdatedBytesError(
     `"${part}" differs from "${part}Base64" under schema ${id}: remove the one that is outdated, or give --${part}-schema`,
   );
 }

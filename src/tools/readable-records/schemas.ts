@@ -23,16 +23,21 @@ export class Schemas {
     this.#onProblem = onProblem;
   }
 
+  /** Whether a request has failed, after which nothing is decoded. */
+  get isUnavailable(): boolean {
+    return this.#isUnavailable;
+  }
+
   /** @param header from `schemaHeaderOf` */
   mayDecode(bytes: Buffer | null, header: Buffer | undefined): bytes is Buffer {
     return bytes !== null && hasSchemaId(bytes, header) && !this.#isUnavailable;
   }
 
-  /** Undefined if the bytes cannot be decoded. Binary data may only look as if it had a schema. */
-  async decode(bytes: Buffer | null, header: Buffer | undefined): Promise<Decoded | undefined> {
+  /** Undefined if the bytes cannot be decoded. Binary data may only look as if it had a schema. @param subject `TOPIC-key` or `TOPIC-value` */
+  async decode(bytes: Buffer | null, header: Buffer | undefined, subject: string): Promise<Decoded | undefined> {
     if (!this.mayDecode(bytes, header)) return undefined;
     try {
-      return await (await this.#open()).decode(bytes, header);
+      return await (await this.#open()).decode(bytes, header, subject);
     } catch (error) {
       this.#isUnavailable = !isDecodeError(error as Error);
       this.#onProblem(error as Error);
@@ -41,12 +46,16 @@ export class Schemas {
   }
 
   /** Like `decode`, but returns a promise only while it must wait for the registry or report a problem. */
-  decodeSoon(bytes: Buffer | null, header: Buffer | undefined): Decoded | undefined | Promise<Decoded | undefined> {
+  decodeSoon(
+    bytes: Buffer | null,
+    header: Buffer | undefined,
+    subject: string,
+  ): Decoded | undefined | Promise<Decoded | undefined> {
     if (!this.mayDecode(bytes, header)) return undefined;
     try {
-      return this.#opened?.decodeKnown(bytes, header) ?? this.decode(bytes, header);
+      return this.#opened?.decodeKnown(bytes, header, subject) ?? this.decode(bytes, header, subject);
     } catch {
-      return this.decode(bytes, header);
+      return this.decode(bytes, header, subject);
     }
   }
 
@@ -66,8 +75,8 @@ export class Schemas {
 export const isDecodeError = (error: Error): boolean => isError(error, 'DecodeError');
 
 /** Reads `42` as an id, `name` as the latest version of a subject, and `name:3` as one of its versions. */
-export function schemaChoice(text: string): SchemaChoice {
-  if (/^\d+$/.test(text)) return { id: Number(text) };
+export function schemaChoice(text: string, usedIn: string): SchemaChoice {
+  if (/^\d+$/.test(text)) return { id: Number(text), usedIn };
   const [, subject = text, version = 'latest'] = /^(.+):(\d+|latest)$/.exec(text) ?? [];
   return { subject, version: version === 'latest' ? version : Number(version) };
 }

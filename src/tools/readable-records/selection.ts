@@ -72,11 +72,11 @@ async function decodeAll(
   for (const record of records) {
     const key = files.key
       ? files.key(record.key)
-      : schemas.decodeSoon(record.key, schemaHeaderOf(record.headers, 'key'));
+      : schemas.decodeSoon(record.key, schemaHeaderOf(record.headers, 'key'), `${record.topic}-key`);
     const decodedKey = key instanceof Promise ? await key : key;
     const value = files.value
       ? files.value(record.value)
-      : schemas.decodeSoon(record.value, schemaHeaderOf(record.headers, 'value'));
+      : schemas.decodeSoon(record.value, schemaHeaderOf(record.headers, 'value'), `${record.topic}-value`);
     const decodedValue = value instanceof Promise ? await value : value;
     // A spread takes several times as long.
     const { topic, partition, offset, timestampMs, timestampType, leaderEpoch, headers, isAborted } = record;

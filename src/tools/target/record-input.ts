@@ -113,12 +113,13 @@ export function timestampOf(time: unknown): number {
 }
 
 export function schemaChoice(schema: RecordSchema, topic: string, side: Side): SchemaChoice {
-  if (typeof schema === 'number') return { id: schema };
+  const usedIn = `${topic}-${side}`;
+  if (typeof schema === 'number') return { id: schema, usedIn };
   if (typeof schema === 'string') return { subject: schema };
   const given = schema === true ? {} : schema;
   check(SCHEMA, given, 'a schema');
   const { id, subject, version, message } = given;
-  if (id === undefined) return { subject: subject ?? `${topic}-${side}`, version, message };
+  if (id === undefined) return { subject: subject ?? usedIn, version, message };
   if (subject !== undefined || version !== undefined) throw new Error('a schema has an id, or a subject and version');
-  return { id, message };
+  return { id, usedIn, message };
 }

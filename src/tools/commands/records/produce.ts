@@ -53,7 +53,10 @@ export function produceCommand(define: Define): Command {
     .option('--key-schema [subject]', 'likewise for keys (default TOPIC-key)')
     .option('--value-message <name>', 'the Protobuf message (default: the first)')
     .option('--key-message <name>', 'likewise for keys')
-    .option('--without-schema', 'send keys and values as they are, although the topic has a schema')
+    .option(
+      '--without-schema',
+      'send keys and values as they are, without the schema of the topic or with an unknown schema id',
+    )
     .option('--allow-expired', 'send records whose timestamps are beyond the retention of the topic');
   for (const option of schemaFileOptions('encode'))
     command.addOption(option.conflicts(option.attributeName().replace('File', '')));

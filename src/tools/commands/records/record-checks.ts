@@ -1,6 +1,12 @@
 import { describeTopics, type ProducerRecord } from '../../../client/index.ts';
-import { DEFAULT_SCHEMAS_TOPIC, hasSchemaId, schemaHeaderOf, type Part } from '../../../services/serde/index.ts';
-import { expiryCheckOf, needsSchema, type ExpiryCheck } from '../../readable-records/index.ts';
+import {
+  DEFAULT_SCHEMAS_TOPIC,
+  hasSchemaId,
+  schemaHeaderOf,
+  type Part,
+  type RegistryClient,
+} from '../../../services/serde/index.ts';
+import { expiryCheckOf, IdCheck, needsSchema, type ExpiryCheck } from '../../readable-records/index.ts';
 import { REGISTRY_URL } from '../session/connection.ts';
 import type { Session } from '../session/session.ts';
 
@@ -18,12 +24,16 @@ export class RecordChecks {
   readonly #topic: string;
   /** The parts that may lack a schema id. */
   readonly #isFree: Record<Part, boolean>;
+  readonly #ids: IdCheck | undefined;
   #expiry: ExpiryCheck | undefined;
 
   constructor(session: Session, topic: string, { withoutSchema = false, allowExpired = false }: CheckOptions) {
     this.#session = session;
     this.#topic = topic;
     this.#isFree = { key: withoutSchema, value: withoutSchema };
+    const advice = (part: Part): string =>
+      `--${part}-schema encodes JSON with that subject, and --without-schema skips this check`;
+    this.#ids = withoutSchema ? undefined : new IdCheck(() => this.#registry(), topic, advice);
     this.#expiry = allowExpired ? () => undefined : undefined;
   }
 
@@ -36,6 +46,8 @@ export class RecordChecks {
   check(record: ProducerRecord): Promise<void> | undefined {
     if (this.#isUnchecked('key', record)) return this.#checkSchema('key').then(() => this.check(record));
     if (this.#isUnchecked('value', record)) return this.#checkSchema('value').then(() => this.check(record));
+    const asking = this.#ids?.check(record);
+    if (asking !== undefined) return asking.then(() => this.check(record));
     if (record.timestampMs === undefined) return undefined;
     if (this.#expiry === undefined) return this.#readRetention().then(() => this.check(record));
     const problem = this.#expiry(record.timestampMs);
@@ -64,12 +76,16 @@ export class RecordChecks {
   }
 
   async #hasSchema(part: Part): Promise<boolean> {
-    const client = await this.#session.client();
+    const registry = await this.#registry();
+    return registry !== undefined && needsSchema(await this.#session.client(), registry, this.#topic, part);
+  }
+
+  async #registry(): Promise<RegistryClient | undefined> {
     // The default address is only a guess, which is tried if a registry keeps its topic in this cluster.
     if (!(await this.#session.properties()).has(REGISTRY_URL)) {
-      const [topic] = await describeTopics(client, [DEFAULT_SCHEMAS_TOPIC]);
-      if (topic?.error !== undefined) return false;
+      const [topic] = await describeTopics(await this.#session.client(), [DEFAULT_SCHEMAS_TOPIC]);
+      if (topic?.error !== undefined) return undefined;
     }
-    return needsSchema(client, await this.#session.registry(LOOKUP_MS), this.#topic, part);
+    return this.#session.registry(LOOKUP_MS);
   }
 }

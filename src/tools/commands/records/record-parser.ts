@@ -28,6 +28,7 @@ export interface ParserOptions extends SchemaFileOptions {
   readonly header?: readonly Assignment[];
   readonly partition?: number;
   readonly repartition?: boolean;
+  readonly withoutSchema?: boolean;
   /** True for the subject of the topic. */
   readonly keySchema?: string | true;
   readonly valueSchema?: string | true;
@@ -64,13 +65,14 @@ export async function recordParser(session: Session, topic: string, options: Par
   );
   const files = await readSchemaFiles(session, options);
   const schemaOf = async (part: Part): Promise<PartSchema> => {
-    if (files[part] !== undefined) return { message: undefined, encode: files[part].encode };
+    const subject = `${topic}-${part}`;
+    if (files[part] !== undefined) return { subject, message: undefined, encode: files[part].encode };
     const [named, message] = [options[`${part}Schema`], options[`${part}Message`]];
     if (named === undefined && message !== undefined && options.json !== true)
       throw new UsageError(`--${part}-message needs --${part}-schema`);
-    const choice =
-      named === true ? { subject: `${topic}-${part}` } : named === undefined ? undefined : schemaChoice(named);
-    return { message, choice, encode: choice && (await schemas.encoder({ ...choice, message })) };
+    const choice = named === true ? { subject } : named === undefined ? undefined : schemaChoice(named, subject);
+    const encode = choice && (await schemas.encoder({ ...choice, message }));
+    return { subject, message, choice, encode, keepsUnknownId: options.withoutSchema };
   };
   const parts = { key: await schemaOf('key'), value: await schemaOf('value') };
   const common: ProducerRecord = {

@@ -1,6 +1,7 @@
 import { counted, messageOf } from '../../../base/index.ts';
 import { compactJson, type Part } from '../../../services/serde/index.ts';
 import {
+  IdCheck,
   itemsOfFile,
   jsonIn,
   readJsonRecord,
@@ -61,8 +62,18 @@ async function* readRecordFile(
   );
   const partOf = async (given: RecordSchema | undefined, part: Part): Promise<PartSchema> => {
     const choice = given === undefined ? undefined : schemaChoice(given, topic, part);
-    return { encode: choice && (await schemas.encoder(choice)), choice, message: undefined };
+    return {
+      subject: `${topic}-${part}`,
+      encode: choice && (await schemas.encoder(choice)),
+      choice,
+      message: undefined,
+    };
   };
+  const ids = new IdCheck(
+    async () => registryOf(target),
+    topic,
+    (part) => `${part === 'key' ? 'keySchema' : 'schema'}: true encodes JSON with that subject`,
+  );
   let line: number | undefined;
   let [count, malformed, firstMalformed] = [0, 0, 0];
   let stray: string[] = [];
@@ -82,6 +93,8 @@ async function* readRecordFile(
           item.kind === 'record'
             ? await readJsonRecord(item.bytes, schemas, parts, item.json)
             : { key: null, value: valueOf(item), isCopy: false };
+        const asking = ids.check({ key, value, headers });
+        if (asking !== undefined) await asking;
         records.push({
           place: item.line,
           key: key ?? null,
@@ -97,7 +110,9 @@ async function* readRecordFile(
     }
   } catch (cause) {
     // Contents have no flag for the encoding.
-    const reason = messageOf(cause).replace(', or name the encoding with --encoding', '');
+    const reason = messageOf(cause)
+      .replace(', or name the encoding with --encoding', '')
+      .replace(/--(key|value)-schema$/, (_, part) => `${part === 'key' ? 'keySchema' : 'schema'}: true`);
     throw new Error(`${file}${line === undefined ? '' : `, line ${line}`}: ${reason}`, { cause });
   }
   if (count === 0) onWarning(`${file} has no records`);

@@ -68,7 +68,7 @@ export async function recordJson(
         ? 'null'
         : format === 'json'
           ? checkedJson(bytes)
-          : await schemas.decode(bytes, schemaHeaderOf(headers, part));
+          : await schemas.decode(bytes, schemaHeaderOf(headers, part), `${topic}-${part}`);
     if (typeof json !== 'string') {
       const message = `the ${part} at offset ${offset} of ${topic}-${partition} does not have the format ${format}: ${json.message}`;
       return new ProxyError(CODE.undecodable, message, { record: binaryOf(record) });

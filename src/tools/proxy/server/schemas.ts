@@ -2,6 +2,7 @@
 import { isError, messageOf, systemClock } from '../../../base/index.ts';
 import {
   decodedJson,
+  idPath,
   parseExactJson,
   Serde,
   subjectPath,
@@ -34,6 +35,8 @@ export interface Schema {
 }
 
 interface Version {
+  /** With its context. */
+  readonly subject: string;
   readonly id: number;
   readonly version: number;
   readonly schemaType?: SchemaType;
@@ -75,9 +78,9 @@ export class Schemas {
   }
 
   /** Resolves to the JSON of a key or value, or to the reason why it has none. Rejects if the registry fails. */
-  async decode(bytes: Buffer, header: Buffer | undefined): Promise<string | Error> {
+  async decode(bytes: Buffer, header: Buffer | undefined, subject: string): Promise<string | Error> {
     try {
-      const decoded = await (await this.#current()).serde.decode(bytes, header);
+      const decoded = await (await this.#current()).serde.decode(bytes, header, subject);
       if (decoded !== undefined) return decodedJson(decoded);
     } catch (error) {
       if (isError(error, 'DecodeError')) return error;
@@ -106,10 +109,10 @@ function asBadSchema(error: unknown): never {
 
 async function load({ registry, serde }: Session, query: SchemaQuery): Promise<Schema> {
   const { subject } = query;
-  const { id, version, schemaType: type = 'AVRO' } = await versionOf(registry, query);
+  const { subject: qualified, id, version, schemaType: type = 'AVRO' } = await versionOf(registry, query);
   if (type !== (query.type ?? type))
     throw new ProxyError(CODE.badSchema, `schema ${id} has the type ${type}, not ${query.type}`);
-  const encoder = await serde.encoder({ subject, version }).catch(asBadSchema);
+  const encoder = await serde.encoder({ subject: qualified, version }).catch(asBadSchema);
   // A JSON Schema stores the text, and parses it itself.
   const encode = (json: Buffer): Buffer => encoder(type === 'JSON' ? undefined : parseExactJson(json.toString()), json);
   return { subject, id, version, type, encode };
@@ -130,9 +133,9 @@ async function versionOf(
     });
   }
   if (id === undefined) return registry.request<Version>('GET', `${path}/versions/${version ?? 'latest'}`);
-  const uses = await registry.request<{ subject: string; version: number }[]>('GET', `/schemas/ids/${id}/versions`);
-  const use = uses.find((each) => each.subject === subject);
+  const uses = await registry.request<{ subject: string; version: number }[]>('GET', idPath(id, subject, '/versions'));
+  const use = uses.find((each) => each.subject === subject || each.subject.endsWith(`:${subject}`));
   if (use === undefined)
     throw new ProxyError(CODE.registryRefused, `schema ${id} is no version of the subject ${subject}`);
-  return registry.request<Version>('GET', `${path}/versions/${use.version}`);
+  return registry.request<Version>('GET', `${subjectPath(use.subject)}/versions/${use.version}`);
 }

@@ -1,9 +1,10 @@
-import { counted, messageOf } from '../../../../base/index.ts';
+import { counted, isError, messageOf } from '../../../../base/index.ts';
 import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/index.ts';
 import {
   chunksOf,
   cleanText,
   expiryCheckOf,
+  IdCheck,
   jsonIn,
   JsonSplitter,
   readJsonRecord,
@@ -19,6 +20,7 @@ import {
   withoutOutdatedIds,
   type Part,
 } from '../../../../services/serde/index.ts';
+import type { RecordHeader } from '../../../../wire/records/index.ts';
 import type { CheckedImport, ImportStep, NewContent, RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Import } from '../inputs.ts';
@@ -30,21 +32,20 @@ import { hasSubject } from './schemas.ts';
 
 /** After this time, a step of an import reports its progress, ms. */
 const STEP_MS = 300;
-const AS_IN_RECORD = { encode: undefined, message: undefined };
+const PARTS = ['key', 'value'] as const;
 
-/** @param name of the content, for errors */
-async function bytesOf(content: NewContent, name: string, schemas: Schemas): Promise<Buffer | null> {
+async function bytesOf(content: NewContent, topic: string, part: Part, schemas: Schemas): Promise<Buffer | null> {
   if (content === null) return null;
   if ('text' in content) return Buffer.from(content.text);
   return checking(
     async () => {
       if ('base64' in content) return bytesOfBase64(content.base64.replace(/\s/g, ''));
       const { schema, message } = content;
-      const choice = typeof schema === 'number' ? { id: schema } : { subject: schema };
+      const choice = typeof schema === 'number' ? { id: schema, usedIn: `${topic}-${part}` } : { subject: schema };
       const json = Buffer.from(content.json);
       return (await schemas.encoder({ ...choice, message }))(jsonIn(json), json);
     },
-    () => `${name}: `,
+    () => `${part}: `,
   );
 }
 
@@ -59,11 +60,17 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
   async produce(session, input) {
     const client = session.actionClient;
     const [topic, schemas] = [await unprotected(client, input.topic), session.schemas(new Set())];
-    const headers = [];
+    const headers: RecordHeader[] = [];
     const isEncoded = { key: 'json' in (input.key ?? {}), value: 'json' in (input.value ?? {}) };
     for (const header of withoutOutdatedIds(input.headers, isEncoded))
-      headers.push({ key: header.key, value: await bytesOf(header.value, 'value', schemas) });
-    const [key, value] = [await bytesOf(input.key, 'key', schemas), await bytesOf(input.value, 'value', schemas)];
+      headers.push({ key: header.key, value: await bytesOf(header.value, topic, 'value', schemas) });
+    const [key, value] = [
+      await bytesOf(input.key, topic, 'key', schemas),
+      await bytesOf(input.value, topic, 'value', schemas),
+    ];
+    const advice = (part: Part): string => `Choose the ${part} format "JSON by a schema" with that subject`;
+    const ids = new IdCheck(() => session.registry(), topic, advice);
+    await checking(() => ids.check({ key, value, headers }));
     // A producer would create a missing topic.
     await partitionsOf(client, [topic]);
     const [place] = await new Producer(client).send([{ topic, partition: input.partition, key, value, headers }]);
@@ -71,27 +78,36 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
   },
 };
 
-/** Returns a function that reads a line again if its key or value lacks the schema that the topic has. */
-async function followingSchemas(
+/** @param follows whether a key or value is encoded with the schema of the topic if it has none, or one of another registry */
+async function recordReader(
   session: Session,
   topic: string,
   schemas: Schemas,
-): Promise<(record: JsonRecord, line: Buffer) => Promise<JsonRecord>> {
-  const schemaOf = async (part: Part): Promise<PartSchema> => {
-    const subject = `${topic}-${part}`;
-    return (await hasSubject(session, subject))
-      ? { encode: await schemas.encoder({ subject }), choice: { subject }, message: undefined }
-      : AS_IN_RECORD;
-  };
-  const ofTopic = { key: await schemaOf('key'), value: await schemaOf('value') };
-  return async (record, line) => {
-    const [key = AS_IN_RECORD, value = AS_IN_RECORD] = (['key', 'value'] as const).map((part) => {
-      const bytes = record[part];
-      return bytes === null || hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part))
-        ? AS_IN_RECORD
-        : ofTopic[part];
-    });
-    return key === AS_IN_RECORD && value === AS_IN_RECORD ? record : readJsonRecord(line, schemas, { key, value });
+  follows: boolean,
+): Promise<(item: Item) => Promise<JsonRecord>> {
+  const asGiven = (part: Part): PartSchema => ({ subject: `${topic}-${part}`, encode: undefined, message: undefined });
+  const given = { key: asGiven('key'), value: asGiven('value') };
+  const ofTopic = { ...given };
+  for (const part of follows ? PARTS : []) {
+    const choice = { subject: given[part].subject };
+    if (await hasSubject(session, choice.subject))
+      ofTopic[part] = { ...given[part], choice, encode: await schemas.encoder(choice) };
+  }
+  return async ({ bytes: line, json }) => {
+    try {
+      const record = await readJsonRecord(line, schemas, given, json);
+      const [key = given.key, value = given.value] = PARTS.map((part) => {
+        const bytes = record[part];
+        return (bytes === null || hasSchemaId(bytes, schemaHeaderOf(record.headers ?? [], part)) ? given : ofTopic)[
+          part
+        ];
+      });
+      if (key === given.key && value === given.value) return record;
+      return await readJsonRecord(line, schemas, { key, value }, json);
+    } catch (error) {
+      if (!isError(error, 'OutdatedBytesError')) throw error;
+      return readJsonRecord(line, schemas, ofTopic, json);
+    }
   };
 }
 
@@ -102,7 +118,9 @@ export async function importRecords(session: Session, options: Import, file: Buf
   const [keepsPartitions, keepsTimes] = [options.partitions === 'keep', options.timestamps === 'keep'];
   const partitions = (await partitionsOf(session.actionClient, [topic])).length;
   const [schemas, pace] = [session.schemas(new Set()), pacing()];
-  const withSchemas = options.schemas === 'follow' ? await followingSchemas(session, topic, schemas) : undefined;
+  const read = await recordReader(session, topic, schemas, options.schemas === 'follow');
+  const advice = (part: Part): string => `Remove "${part}SchemaId" and "${part}Base64" to encode it with that subject`;
+  const ids = new IdCheck(() => session.registry(), topic, advice);
   const expiry = keepsTimes ? await expiryCheckOf(session.actionClient, topic) : undefined;
   let line = 1;
   async function* items(): AsyncGenerator<Item> {
@@ -113,8 +131,8 @@ export async function importRecords(session: Session, options: Import, file: Buf
   async function* records(): AsyncGenerator<ProducerRecord> {
     for await (const item of items()) {
       line = item.line;
-      const given = await readJsonRecord(item.bytes, schemas, { key: AS_IN_RECORD, value: AS_IN_RECORD }, item.json);
-      const record = (await withSchemas?.(given, item.bytes)) ?? given;
+      const record = await read(item);
+      await ids.check(record);
       const partition = keepsPartitions && partitions > 1 ? record.partition : undefined;
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
       const expired = expiry?.(record.timestampMs);
@@ -172,7 +190,7 @@ function sending(
 
 /** The messages of `ottla produce` end with advice on its flags. */
 function withoutFlags(error: Error): never {
-  if (error.name !== 'Error') throw error;
+  if (!isError(error, 'Error', 'OutdatedBytesError')) throw error;
   throw new Refusal(
     'invalid',
     error.message

@@ -66,8 +66,8 @@ async function sampleOf(session: Session, subject: string): Promise<string | nul
         [schemaType === 'AVRO' ? ofAvro : () => ({})];
   for (const attempt of attempts)
     try {
-      const encode = await schemas.encoder({ id });
-      const decoded = await schemas.decode(encode(await attempt()), undefined);
+      const encode = await schemas.encoder({ id, usedIn: subject });
+      const decoded = await schemas.decode(encode(await attempt()), undefined, subject);
       if (decoded !== undefined) return decodedJson(decoded);
     } catch {
       // The schema has a rule that the sample does not follow, such as a pattern.
