@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-if (!existsSync(`${root}node_modules/esbuild`)) {
+if (!existsSync(`${root}node_modules/rolldown`)) {
   // For `npm install --global git+URL`, npm installs no dependencies in its clone. The package would have no command.
   if (process.env.npm_config_global === 'true' && !existsSync(`${root}dist`)) {
     console.error(
@@ -21,8 +21,6 @@ if (!existsSync(`${root}node_modules/esbuild`)) {
   console.log('ottla: the bundler is not installed (production install), so dist/ is not rebuilt');
   process.exit(0);
 }
-// esbuild is written in Go, and needs a sixth less CPU time if it collects garbage less often.
-process.env.GOGC ??= '400';
 const { MARK_EXTERNAL, writeBundles } = await import('./bundles.mjs');
 const { writeDeclarations } = await import('./declarations.mjs');
 const { bundledPackages, licencesText } = await import('./licences.mjs');
@@ -30,8 +28,8 @@ const { bundledPackages, licencesText } = await import('./licences.mjs');
 // Build in a separate directory and rename it at the end, so that a command that starts meanwhile finds a complete
 // dist/.
 const fresh = `${root}.dist-${process.pid}`;
-const metafiles = await writeBundles(fresh);
-writeFileSync(`${fresh}/LICENSES.txt`, licencesText(root, bundledPackages(metafiles)));
+const modules = await writeBundles(fresh);
+writeFileSync(`${fresh}/LICENSES.txt`, licencesText(root, bundledPackages(modules)));
 // The ES module and the CommonJS module share one instance of the code.
 const exported = Object.keys(createRequire(import.meta.url)(`${fresh}/testing/index.cjs`));
 writeFileSync(
@@ -47,14 +45,14 @@ const old = `${fresh}-old`;
 if (existsSync(`${root}dist`)) renameSync(`${root}dist`, old);
 renameSync(fresh, `${root}dist`);
 rmSync(old, { recursive: true, force: true });
-await makeCodeCache(`${root}dist/cli`);
+await makeCodeCache(`${root}dist`);
 
 /** Starts a broker until it has written V8's code cache. The cache contains the functions that this start has called. */
 async function makeCodeCache(folder) {
   const data = mkdtempSync(`${tmpdir()}/ottla-build-`);
   const ports = ['--port', '--metrics-port', '--schema-registry-port', '--console-port'].flatMap((flag) => [flag, '0']);
   const args = ['start', '--data-dir', data, '--host', 'localhost', ...ports];
-  const broker = spawn(process.execPath, [`${folder}/main.js`, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
+  const broker = spawn(process.execPath, [`${folder}/cli/main.js`, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
   broker.stdout.once('data', (readyMessage) => {
     const port = /localhost:(\d+)/.exec(readyMessage)?.[1];
     if (port !== undefined) sendFirstRequests(Number(port));
@@ -62,9 +60,10 @@ async function makeCodeCache(folder) {
   const ended = once(broker, 'exit');
   for (let tries = 0; tries < 100 && broker.exitCode === null; tries++) {
     await new Promise((done) => setTimeout(done, 100));
-    if (readdirSync(folder).some((name) => name.endsWith('.cache'))) break;
+    if (readdirSync(`${folder}/chunks`).some((name) => name.endsWith('.cache'))) break;
   }
-  broker.kill('SIGKILL');
+  // It handles the signal after it has written all caches.
+  broker.kill();
   await ended;
   rmSync(data, { recursive: true });
 }
@@ -75,7 +74,7 @@ function sendFirstRequests(port) {
   const apiVersions = '0000000a 0012 0000 00000000 0000';
   const metadata = '0000000e 0003 0000 00000001 0000 00000000';
   const socket = connect(port, '127.0.0.1');
-  // The broker is killed while the connection is open.
+  // The broker stops while the connection is open.
   socket.on('error', () => {}).resume();
   socket.write(Buffer.from((apiVersions + metadata).replaceAll(' ', ''), 'hex'));
 }

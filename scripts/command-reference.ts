@@ -82,7 +82,7 @@ async function scriptSection(script: string): Promise<string[]> {
 
 export async function commandLinePage(): Promise<string> {
   const program = new Command('ottla').addCommand(startCommand()).addCommand(runCommand());
-  await addOtherCommands(program);
+  addOtherCommands(program);
   const commands = subcommandsOf(program).flatMap(withDescendants);
   const connectionRows = commands
     .map((command) => flagsOf(command).filter(({ helpGroupHeading }) => helpGroupHeading === CONNECTION_HEADING))

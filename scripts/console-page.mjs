@@ -5,7 +5,7 @@ import { build } from 'esbuild';
 
 const PAGE = 'src/tools/console/page';
 
-/** Returns the text of each file by its path in dist/, and the metafile of esbuild. `options` are those of esbuild. */
+/** Returns the text of each file by its path in dist/, and the paths of the bundled modules. `options` are those of esbuild. */
 export async function consolePage(root, options = {}) {
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
@@ -24,5 +24,6 @@ export async function consolePage(root, options = {}) {
     ...outputFiles.map(({ path, text }) => [basename(path), text]),
     ...['index.html', 'icon.svg'].map((name) => [name, readFileSync(`${root}${PAGE}/${name}`, 'utf8')]),
   ];
-  return { files: Object.fromEntries(files.map(([name, text]) => [`console/${name}`, text])), metafile };
+  const modules = Object.values(metafile.outputs).flatMap(({ inputs }) => Object.keys(inputs));
+  return { files: Object.fromEntries(files.map(([name, text]) => [`console/${name}`, text])), modules };
 }

@@ -14,16 +14,14 @@ This product includes software developed at
 The Apache Software Foundation (https://www.apache.org/).
 `;
 
-/** Returns the sorted directories of the bundled packages. @param metafiles the metafiles of esbuild, one per bundle */
-export function bundledPackages(metafiles) {
-  // Every bundle contains helper functions of esbuild.
-  const folders = new Set(['node_modules/esbuild']);
-  for (const { outputs } of metafiles)
-    for (const { inputs } of Object.values(outputs))
-      for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
-        const match = PACKAGE.exec(path);
-        if (match !== null && bytesInOutput > 0) folders.add(path.slice(0, match.index + match[0].length - 1));
-      }
+/** Returns the sorted directories of the bundled packages. @param paths of the bundled modules, relative to the checkout */
+export function bundledPackages(paths) {
+  // The output contains helper functions of both bundlers.
+  const folders = new Set(['node_modules/esbuild', 'node_modules/rolldown']);
+  for (const path of paths) {
+    const match = PACKAGE.exec(path);
+    if (match !== null) folders.add(path.slice(0, match.index + match[0].length - 1));
+  }
   return [...folders].sort();
 }
 

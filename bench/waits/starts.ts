@@ -28,7 +28,7 @@ function inProject(title: string, rounds: number, file: string, args: readonly s
     async prepare(checkout) {
       const cwd = mkdtempSync(join(tmpdir(), 'ottla-waits-'));
       const installed = join(cwd, 'node_modules/ottla');
-      for (const path of ['package.json', 'dist/testing'])
+      for (const path of ['package.json', 'dist/testing', 'dist/chunks'])
         cpSync(join(checkout, path), join(installed, path), {
           recursive: true,
           filter: (name) => !name.endsWith('.cache'),

@@ -6,7 +6,6 @@ import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { build } from 'esbuild';
-import { CACHE, TEST_BROKER_CACHE } from '../../src/cli/code-cache.ts';
 import { pack } from './archive.ts';
 import { root, run, version } from './checkout.ts';
 import { runtimeFiles } from './runtime.ts';
@@ -29,12 +28,19 @@ function nodeLicence(given: string | undefined): Buffer {
 
 /** Runs a test broker until it has written V8's code caches, so that the first start of the executable has them. */
 async function makeCodeCaches(): Promise<void> {
-  const folder = join(root, 'dist/cli');
+  const folder = join(root, 'dist/chunks');
   const flags = '--memory --host localhost --port 0 --no-metrics --no-schema-registry --control 127.0.0.1:0';
-  const args = [join(folder, 'main.js'), 'start', '--stop-with-stdin', '--log-level', 'error', ...flags.split(' ')];
+  const args = [
+    join(root, 'dist/cli/main.js'),
+    'start',
+    '--stop-with-stdin',
+    '--log-level',
+    'error',
+    ...flags.split(' '),
+  ];
   const broker = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'inherit'] });
   const ended = once(broker, 'exit');
-  const areWritten = (): boolean => [CACHE, TEST_BROKER_CACHE].every((name) => existsSync(join(folder, name)));
+  const areWritten = (): boolean => existsSync(join(folder, `testing.start-${process.version}-${process.arch}.cache`));
   for (let tries = 0; tries < 600 && broker.exitCode === null && !areWritten(); tries++) await sleep(100);
   broker.kill();
   await ended;

@@ -37,7 +37,6 @@ import { dirname } from 'node:path';
 import { systemClock } from './clock.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { FileError, type File, type FileInfo, type FileSystem, type OpenOptions } from './file-system.ts';
-import { countRead } from './heavy-reading.ts';
 import { DIRECTORY_MODE, FILE_MODE, makeDataDirectory, makeDirectories } from './disk-directories.ts';
 import { Removals } from './removals.ts';
 import { Slots } from './slots.ts';
@@ -164,7 +163,6 @@ class DiskFile implements File {
         if (step === 0) break;
         filled += step;
       }
-      countRead(filled);
       return filled;
     });
   }
@@ -323,7 +321,6 @@ export const diskFileSystem: FileSystem = {
   },
   readFile(path) {
     const content = attempt('read', path, () => readFileSync(path));
-    countRead(content.length);
     return content;
   },
   replaceFile(path, content) {

@@ -1,4 +1,3 @@
-import { performance } from 'node:perf_hooks';
 import type { Clock, Timer } from './clock.ts';
 import { Histogram } from './histogram.ts';
 
@@ -60,6 +59,6 @@ export class EventLoopDelay {
 
 /** The time that the event loop has waited and worked since the start of the process. */
 export function eventLoopTimes(): { readonly idleMs: number; readonly busyMs: number } {
-  const { idle, active } = performance.eventLoopUtilization();
+  const { idle, active } = process.getBuiltinModule('node:perf_hooks').performance.eventLoopUtilization();
   return { idleMs: idle, busyMs: active };
 }

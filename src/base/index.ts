@@ -2,7 +2,7 @@ export { addressBytes, addressOfBytes, addressText, isLoopback, MAX_PORT, parseA
 export { AdvancingClock } from './advancing-clock.ts';
 export { assert, InvariantError, never } from './assert.ts';
 export { Backoff } from './backoff.ts';
-export { CachedScript, codeCacheName, moduleScript } from './cached-script.ts';
+export { ChunkLoader } from './chunk-loader.ts';
 export { systemClock, type Clock, type Timer } from './clock.ts';
 export { copyTree, inside, type Place } from './copy-tree.ts';
 export { counted } from './counted.ts';
@@ -56,7 +56,6 @@ export { isInside } from './is-inside.ts';
 export { countBefore } from './count-before.ts';
 export { bootId, bootTimeMs } from './boot.ts';
 export { holdProcess } from './hold-process.ts';
-export { onHeavyReading } from './heavy-reading.ts';
 export { Histogram } from './histogram.ts';
 export { nodeCrypto, nodeHttp, nodeHttps, nodeThreads, nodeZlib } from './lazy-modules.ts';
 export { KeptPorts } from './kept-ports.ts';

@@ -13,15 +13,9 @@ interface Fake {
   readonly clock?: Readonly<Record<string, unknown>>;
 }
 
-/**
- * Each bundle has a copy of this module, and those that are loaded on first use could find the fake timers of node:test,
- * which hide the originals. So all copies use what the first one has found.
- */
-const found = ((node as unknown as Record<symbol, Record<string, unknown>>)[Symbol.for('ottla.globals')] ??= {});
-
 function real<Owner, Name extends keyof Owner & string>(owner: Owner, name: Name): Owner[Name] {
   const current = owner[name];
-  return (found[name] ??= (current as Fake).clock?.[`_${name}`] ?? current) as Owner[Name];
+  return ((current as Fake).clock?.[`_${name}`] ?? current) as Owner[Name];
 }
 
 export const Date = real(node, 'Date');
@@ -38,7 +32,7 @@ function monotonicMs(): number {
   return time[0] * 1e3 + time[1] / 1e6;
 }
 
-const processStartMs = (found['processStartMs'] ??= monotonicMs() - nodeProcess.uptime() * 1e3) as number;
+const processStartMs = monotonicMs() - nodeProcess.uptime() * 1e3;
 
 /** Milliseconds since the start of the process; never goes back. `performance.now()` would load nine modules of Node. */
 export const elapsedMs = (): number => monotonicMs() - processStartMs;

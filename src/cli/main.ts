@@ -1,30 +1,51 @@
-import { createRequire } from 'node:module';
 import { Command } from 'commander';
+import manifest from '../../package.json' with { type: 'json' };
+import { detach, isDetaching } from './detach-call.ts';
 import { configureUsageErrors } from './misuse.ts';
-import { runCommand } from './run-command.ts';
-import { startCommand } from './start-command.ts';
+import { startScript } from './script-call.ts';
+import { unknownVariables } from './unknown-variables.ts';
 
-const { version } = createRequire(import.meta.url)('../../package.json') as { version: string };
+/** A command that is missing here works too, but starts later. */
+const CLIENT_COMMAND = /^(topics|produce|consume|groups|configs|acls|users|quotas|schemas|transactions|cluster)$/;
 
-const program = new Command('ottla')
-  .description("Apache Kafka's little sister: a Kafka-wire-compatible broker")
-  .version(version)
-  .addCommand(startCommand())
-  .addHelpText(
-    'after',
-    "\nApache Kafka's scripts run as `ottla kafka-topics` and so on; `ottla kafka-scripts` lists them.",
-  );
-
-async function run(): Promise<void> {
-  // The other commands would add to the start time and the memory of a broker.
-  const name = process.argv[2];
-  if (name !== 'start') program.addCommand(runCommand());
+/** Loads only the commands that the first argument can mean. */
+async function programFor(name: string): Promise<Command> {
+  if (CLIENT_COMMAND.test(name)) return (await import('../tools/commands/index.ts')).clientProgram(process);
+  const program = new Command('ottla')
+    .description("Apache Kafka's little sister: a Kafka-wire-compatible broker")
+    .version(manifest.version)
+    .addHelpText(
+      'after',
+      "\nApache Kafka's scripts run as `ottla kafka-topics` and so on; `ottla kafka-scripts` lists them.",
+    );
+  if (name === '--version' || name === '-V') return program;
+  if (name === 'status') return program.addCommand((await import('./project/status-command.ts')).statusCommand());
+  program.addCommand((await import('./start-command.ts')).startCommand());
+  if (name === 'start') return program;
+  program.addCommand((await import('./run-command.ts')).runCommand());
+  if (name !== 'run') (await import('./other-commands.ts')).addOtherCommands(program);
   // In `ottla run npm --version`, the flag is not ours.
-  program.enablePositionalOptions(name === 'run' || name === 'hunt');
-  if (name !== 'start' && name !== 'run') await (await import('./other-commands.ts')).addOtherCommands(program);
+  return program.enablePositionalOptions(name === 'run' || name === 'hunt');
+}
+
+export async function main(): Promise<void> {
+  // The first process of a container ignores each signal for which it has no handler.
+  if (process.pid === 1)
+    for (const [signal, code] of [
+      ['SIGINT', 130],
+      ['SIGTERM', 143],
+    ] as const)
+      process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(code));
+  // A broker writes these warnings to its log.
+  if (process.argv[2] !== 'start')
+    for (const warning of unknownVariables(process.env)) console.error(`ottla: ${warning}`);
+  if (isDetaching()) return detach();
+  if (await startScript()) return;
+
+  const name = process.argv[2] ?? '';
+  // Syncs and removals can occupy Node's four threads, and writes then wait for them. Node reads this at the pool's first use.
+  if (name === 'start') process.env['UV_THREADPOOL_SIZE'] ??= '12';
+  const program = await programFor(name);
   configureUsageErrors(program);
   await program.parseAsync();
 }
-
-// No `await`, because the build output is a script.
-void run();

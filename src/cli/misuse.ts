@@ -1,6 +1,5 @@
-import { createRequire } from 'node:module';
 import type { Command } from 'commander';
-import type * as Hints from './usage-hints.ts';
+import { withHint } from './usage-hints.ts';
 
 const MISUSED = 2;
 
@@ -8,7 +7,6 @@ const MISUSED = 2;
 export function configureUsageErrors(command: Command): void {
   command.configureOutput({
     outputError(text, write) {
-      const { withHint } = createRequire(import.meta.url)('./usage-hints.cjs') as typeof Hints;
       write(withHint(command, text).replace(/^error: /, 'ottla: '));
     },
   });

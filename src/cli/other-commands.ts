@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import * as commands from '../tools/commands/index.ts';
 import { applyCommand } from './apply-command.ts';
 import { cloneCommand } from './clone/clone-command.ts';
 import { composeOverrideCommand } from './compose-override-command.ts';
@@ -16,8 +17,7 @@ import { restoreCommand } from './restore/restore-command.ts';
 import { traceCommand } from './trace-command.ts';
 
 /** Adds all commands but `start` and `run`. */
-export async function addOtherCommands(program: Command): Promise<void> {
-  const commands = await import('../tools/commands/index.ts');
+export function addOtherCommands(program: Command): void {
   const add = (heading: string, ...all: Command[]): void => {
     for (const command of all) program.addCommand(command.helpGroup(heading));
   };

@@ -1,9 +1,7 @@
-import { createRequire } from 'node:module';
 import { basename } from 'node:path';
 import type * as Scripts from '../tools/kafka-scripts/index.ts';
 
-/** `require` starts faster than `import`, and health checks run the scripts every few seconds. */
-const scripts = (): typeof Scripts => createRequire(import.meta.url)('./kafka-scripts.cjs') as typeof Scripts;
+const scripts = (): Promise<typeof Scripts> => import('../tools/kafka-scripts/index.ts');
 
 const MISUSED = 2;
 const SERVER_START = /^kafka-server-start(\.sh)?$/;
@@ -22,18 +20,18 @@ function startArguments(name: string, args: readonly string[]): string[] | undef
  * Starts one of Apache Kafka's scripts if the name of this program or its first argument asks for it. Returns whether it did. For a
  * script that starts a broker, it only changes the arguments of this process.
  */
-export function startScript(): boolean {
+export async function startScript(): Promise<boolean> {
   const [, path = '', ...words] = process.argv;
   const link = basename(path);
   // With -daemon, a link calls itself with the name of the script.
   const isLink =
     link.startsWith('kafka-') &&
     words[0] !== 'kafka-server-start' &&
-    (SERVER_START.test(link) || scripts().isScript(link));
+    (SERVER_START.test(link) || (await scripts()).isScript(link));
   const [name = '', ...args] = isLink ? [link, ...words] : words;
   if (!name.startsWith('kafka-')) return false;
   const ofStart = startArguments(name, args);
-  if (ofStart === undefined) void scripts().runScript(name, args, process);
+  if (ofStart === undefined) void (await scripts()).runScript(name, args, process);
   else {
     process.argv.splice(2, Infinity, ...ofStart);
     // The original has no separate exit code for wrong flags and configs.

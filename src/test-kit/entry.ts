@@ -1,13 +1,9 @@
 /** The source of `dist/testing/index.cjs`. Every test file loads the broker anew, so it comes from V8's code cache. */
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { isContext, runInContext, runInThisContext, type Context } from 'node:vm';
-import { CachedScript, codeCacheName, isBun, moduleScript } from '../base/index.ts';
+import { ChunkLoader, isBun } from '../base/index.ts';
 import type * as Testing from './index.ts';
-
-/** The size of `broker.cjs`, and a function that loads it without a cache; set by scripts/bundles.mjs. */
-declare const BROKER_BYTES: number;
-declare const requireBroker: () => typeof Testing;
 
 /**
  * The context in which a test runner, such as Jest, runs this module. The broker must run there too, because tests compare its
@@ -27,27 +23,23 @@ function ownContext(): Context | undefined {
   return candidates.find((each) => isContext(each) && runInContext('globalThis', each) === globalThis);
 }
 
-/** Undefined if the file is changed or gone: a test has replaced `fs`, or a bundler has moved this module. */
-function compile(): CachedScript | undefined {
-  try {
-    const folder = fileURLToPath(new URL('.', import.meta.url).href);
-    return new CachedScript(join(folder, 'broker.cjs'), join(folder, codeCacheName('broker')), (source) => {
-      if (source.length !== BROKER_BYTES) throw new Error('the bundle has changed');
-      return moduleScript(source);
-    });
-  } catch {
-    return undefined;
-  }
-}
-
 const isMainRealm = runInThisContext('globalThis') === globalThis;
 const context = isMainRealm ? undefined : ownContext();
-const script = !isBun && (isMainRealm || context !== undefined) ? compile() : undefined;
-const broker = script === undefined ? requireBroker() : (script.runAsModule(context) as typeof Testing);
+const folder = join(__dirname, '../chunks');
 
-/** After a start, the cache has the functions that the next one needs. */
+function load(): { broker: typeof Testing; loader?: ChunkLoader } {
+  if (!isBun && (isMainRealm || context !== undefined)) {
+    const loader = new ChunkLoader(folder, 'testing', context);
+    if (loader.canRead('./testing.cjs')) return { broker: loader.require('./testing.cjs') as typeof Testing, loader };
+  }
+  return { broker: createRequire(__filename)(join(folder, 'testing.cjs')) as typeof Testing };
+}
+
+const { broker, loader } = load();
+
+/** After a start, the caches have the functions that the next one needs. */
 function keepCache<T>(started: T): T {
-  script?.keepCache();
+  loader?.keepCaches();
   return started;
 }
 

@@ -2,6 +2,7 @@
 const [node, , command] = process.argv;
 const EXIT = Symbol('exit');
 const inherited = process.env;
+const { main } = require(require('node:path').join(command, '../../chunks/command.cjs'));
 let output = '';
 
 for (const stream of [process.stdout, process.stderr])
@@ -24,6 +25,5 @@ process.on('message', ({ args, env }) => {
   output = '';
   process.argv = [node, command, ...args];
   process.env = { ...inherited, ...env };
-  delete require.cache[require.resolve(command)];
-  require(command);
+  void main();
 });

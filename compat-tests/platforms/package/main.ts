@@ -66,7 +66,8 @@ async function install(): Promise<void> {
  */
 function checkLicences(): void {
   const dist = join(projects, 'node_modules/ottla/dist');
-  const bundle = readFileSync(join(dist, 'testing/broker.cjs'), 'utf8');
+  const chunks = readdirSync(join(dist, 'chunks')).filter((name) => name.endsWith('.cjs'));
+  const bundle = chunks.map((name) => readFileSync(join(dist, 'chunks', name), 'utf8')).join('\n');
   const licences = readFileSync(join(dist, 'LICENSES.txt'), 'utf8');
   const names = new Set([...bundle.matchAll(/^ *\/\/ node_modules\/((?:@[^/]+\/)?[^/]+)\//gm)].map(([, name]) => name));
   if (names.size === 0) throw new Error('the bundle names no bundled package');
@@ -104,7 +105,7 @@ async function checkBundles(): Promise<void> {
         await build({ stdin, outfile, format, external, bundle: true, platform: 'node', logLevel: 'error' });
         return (await run(process.execPath, [outfile])).stderr;
       };
-      assert.match(await runBundle([]).catch(String), /(Error|Warning): .*--external:ottla/);
+      assert.match(await runBundle([]).catch(String), /Error: .*--external:ottla/);
       // esbuild cannot turn the `require` of any external package into an import.
       if (format === 'cjs' || load.startsWith('import')) assert.equal(await runBundle(['ottla']), '');
     }
@@ -114,7 +115,7 @@ async function checkBundles(): Promise<void> {
 async function checkCodeCache(node: string): Promise<void> {
   const folder = join(projects, 'node_modules/ottla/dist/cli');
   const version = execFileSync(node, ['--version'], { encoding: 'utf8' }).trim();
-  const cache = join(folder, `program-${version}-${process.arch}.cache`);
+  const cache = join(folder, `../chunks/command.start-${version}-${process.arch}.cache`);
   const start = (): Promise<Broker> =>
     Broker.startOther([node, join(folder, 'main.js'), 'start', '--memory', '--host', 'localhost', '--port', PORT]);
   const first = await start();

@@ -48,8 +48,8 @@ async function startAndCheck() {
 test.each(['writes', 'uses'])('the broker %s its code cache, and has the classes of the test', async () => {
   await startAndCheck();
   const folder = require('node:path').dirname(require.resolve('ottla/testing'));
-  expect(require('node:fs').readdirSync(folder)).toContain('broker-' + process.version + '-' + process.arch + '.cache');
-  expect(Object.keys(require.cache).filter((path) => path.endsWith('broker.cjs'))).toEqual([]);
+  expect(require('node:fs').readdirSync(folder + '/../chunks')).toContain('testing.testing-' + process.version + '-' + process.arch + '.cache');
+  expect(Object.keys(require.cache).filter((path) => path.endsWith('testing.cjs'))).toEqual([]);
 });
 
 test('the broker starts in a test that replaces readFileSync', async () => {

@@ -76,7 +76,7 @@ export function runOurs(each: Case, places: Places): Promise<Result> {
 /** Much faster than a process. */
 async function runInProcess(script: string, args: readonly string[]): Promise<Result> {
   const { runScript } = createRequire(import.meta.url)(
-    join(repository, 'dist/cli/kafka-scripts.cjs'),
+    join(repository, 'dist/chunks/kafka-scripts.cjs'),
   ) as typeof Scripts;
   const streams = { stdout: new PassThrough(), stderr: new PassThrough() };
   const printed = Promise.all([text(streams.stdout), text(streams.stderr)]);

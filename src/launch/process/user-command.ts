@@ -1,21 +1,16 @@
 /** The command of `ottla run` or `ottla hunt`, as a child process. */
-import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
-import { createRequire } from 'node:module';
+import type { ChildProcess, StdioOptions } from 'node:child_process';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
+// On Windows, `npm` and `mvn` are batch files, which Node neither finds nor runs without a shell and its quoting.
+import { spawn } from 'cross-spawn';
 import { systemProcesses } from '../../base/index.ts';
 import { printError } from './print-error.ts';
-import type * as Windows from './windows-spawn.ts';
 
 /** As in a shell. */
 const EXIT = { notExecutable: 126, notFound: 127, bySignal: 128 } as const;
 /** The time between the guard's SIGTERM and its SIGKILL. */
 const GRACE_S = 2;
-
-const spawner = (): typeof spawn =>
-  process.platform === 'win32'
-    ? (createRequire(import.meta.url)('./windows-spawn.cjs') as typeof Windows).spawn
-    : spawn;
 
 function send(signal: NodeJS.Signals, target: number | undefined): void {
   try {
@@ -50,7 +45,7 @@ export class UserCommand {
   constructor([program = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, onOutput?: (text: string) => void) {
     this.#hasGroup = process.platform !== 'win32' && (onOutput !== undefined || !isatty(0));
     const stdio: StdioOptions = onOutput === undefined ? 'inherit' : ['ignore', 'pipe', 'pipe'];
-    this.#child = spawner()(program, args, { env, stdio, detached: this.#hasGroup });
+    this.#child = spawn(program, args, { env, stdio, detached: this.#hasGroup });
     if (onOutput !== undefined)
       for (const stream of [this.#child.stdout, this.#child.stderr]) stream?.setEncoding('utf8').on('data', onOutput);
     this.closed = new Promise((resolve) => this.#child.once('close', () => resolve()));

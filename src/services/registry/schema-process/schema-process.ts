@@ -85,15 +85,14 @@ export class SchemaProcess {
   }
 }
 
-/** Runs main.ts, or its bundle beside the bundle of this file: see scripts/bundles.mjs. */
+/** Runs main.ts, or the chunk that the build makes of it. */
 function forkProgram(heapMiB: number): ChildProcess {
   const here = fileURLToPath(import.meta.url);
   const isSource = here.endsWith('.ts');
   // The options of a test process can start a debugger or an agent. Only Yarn needs them, to find packages.
   const inherited = process.versions['pnp'] === undefined ? '' : (process.env['NODE_OPTIONS'] ?? '');
   return fork(`${dirname(here)}/${isSource ? 'main.ts' : 'schema-process.cjs'}`, {
-    ...(isSource && { cwd: dirname(here) }),
-    execArgv: isSource ? ['--import', 'tsx'] : [],
+    execArgv: [],
     // The single executable takes options of Node only from this variable.
     env: { ...process.env, NODE_OPTIONS: `${inherited} --max-old-space-size=${heapMiB}` },
     serialization: 'advanced',
