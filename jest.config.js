@@ -4,6 +4,13 @@ delete process.env.NODE_EXTRA_CA_CERTS;
 /** Packages without a CommonJS build. Jest converts them like the sources. */
 const ES_MODULES = [
   'just-bash',
+  'commander',
+  'cross-spawn',
+  'path-key',
+  'fast-check',
+  'pure-rand',
+  'hono',
+  '@hono/node-server',
   'hysnappy',
   'jose',
   'string-width',
@@ -29,7 +36,7 @@ export default {
     '\\.[jt]s$': [
       '@swc/jest',
       {
-        jsc: { parser: { syntax: 'typescript' }, target: 'es2023' },
+        jsc: { parser: { syntax: 'typescript' }, target: 'esnext' },
         module: { type: 'commonjs' },
         sourceMaps: true,
       },

@@ -2,7 +2,7 @@
  * Measures the downtime of a migration: `ottla clone --execute` and `--verify` on a folder that was verified before. The source is a
  * broker in this process. Needs Linux and a build.
  *
- *   node --import tsx bench/clone-last-step.ts [--partitions 10000] [--groups 300] [--mebibytes 1] [--new-records 0]
+ *   node bench/clone-last-step.ts [--partitions 10000] [--groups 300] [--mebibytes 1] [--new-records 0]
  */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

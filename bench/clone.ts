@@ -2,7 +2,7 @@
  * Measures `ottla clone` beside MirrorMaker 2. Both copy the same topic of Apache Kafka into Ottla. The time of the clone is that of
  * its whole process, with the sync to disk; that of MirrorMaker begins with its first record. Needs Java 25, Maven, Linux and a build.
  *
- *   node --import tsx bench/clone.ts [--mebibytes 1024] [--record-bytes 1000] [--compression none] [--partitions 1000]
+ *   node bench/clone.ts [--mebibytes 1024] [--record-bytes 1000] [--compression none] [--partitions 1000]
  */
 import { equal, ok } from 'node:assert/strict';
 import { execFile } from 'node:child_process';

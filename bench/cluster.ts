@@ -2,7 +2,7 @@
  * Compares three Ottla brokers with three Apache Kafka brokers, each with a controller of the same kind. The clusters run one after the
  * other. Prints medians.
  *
- *   node --import tsx bench/cluster.ts [produce] [latency] [fail-over] [catch-up] [partitions] [--rounds 3] [--records 1000000] [--topics 1000]
+ *   node bench/cluster.ts [produce] [latency] [fail-over] [catch-up] [partitions] [--rounds 3] [--records 1000000] [--topics 1000]
  *
  * Runs all parts by default. Needs Java 25 and Maven, and `npm run build` before.
  */

@@ -2,7 +2,7 @@
  * Measures the commands beside Apache Kafka's tools, a script on confluent-kafka for Python, and kcat: whole processes, in turn, with
  * the same broker. Prints a table of median times. Needs Java 25, Maven, Python 3 and a build.
  *
- *   node --import tsx bench/commands.ts [--broker ottla|apache] [--records 1000,300000] [--topics 10,1000] [--rounds 3] [--smoke]
+ *   node bench/commands.ts [--broker ottla|apache] [--records 1000,300000] [--topics 10,1000] [--rounds 3] [--smoke]
  */
 import { equal } from 'node:assert/strict';
 import { execFile } from 'node:child_process';

@@ -1,6 +1,6 @@
 /**
  * Measures the web console of the built command in Chromium, and compares the figures with its goals.
- *   node --import tsx bench/console.ts [--scale 0.01]
+ *   node bench/console.ts [--scale 0.01]
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';

@@ -2,7 +2,7 @@
  * Compares three combined nodes of Ottla, each with its own etcd, with three of Apache Kafka. All timeouts have their defaults. The
  * clusters run one after the other. Prints medians, and ends with code 1 if a ratio is above its limit.
  *
- *   node --import tsx bench/failover.ts [--rounds 5]
+ *   node bench/failover.ts [--rounds 5]
  *
  * Needs Java 25, Maven and Go, and `npm run build` before. `ETCD` names another etcd than that of the image.
  */

@@ -2,7 +2,7 @@
  * Measures many consumer groups (KIP-848) on Ottla and on Apache Kafka: delays and CPU cost of heartbeats, and the duration of a
  * rebalance. Each member uses a separate connection without a Kafka client. Prints a table.
  *
- *   node --import tsx bench/groups.ts [--groups 1000] [--members 5] [--seconds 30] [--broker ottla|apache|both]
+ *   node bench/groups.ts [--groups 1000] [--members 5] [--seconds 30] [--broker ottla|apache|both]
  */
 import { createHistogram } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,7 +1,7 @@
 /**
  * Draws docs/images/headline.svg from the first table of docs/reference/benchmarks.md, so that the figures stand in one place.
  *
- *   node --import tsx bench/headline.ts
+ *   node bench/headline.ts
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 

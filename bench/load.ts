@@ -2,8 +2,8 @@
  * Load generator with prepared batches, which needs far less CPU than a Kafka client. Runs as a separate process and prints one
  * line of JSON (`Figures`).
  *
- *   node --import tsx bench/load.ts produce --port 9092 --topic a --partitions 12 --connections 4 --pid <broker>
- *   node --import tsx bench/load.ts consume --port 9092 --topic a --partitions 12 --connections 2 --pid <broker>
+ *   node bench/load.ts produce --port 9092 --topic a --partitions 12 --connections 4 --pid <broker>
+ *   node bench/load.ts consume --port 9092 --topic a --partitions 12 --connections 2 --pid <broker>
  */
 import { parseArgs } from 'node:util';
 import type { CompressionType } from '../src/wire/records/index.ts';

@@ -1,4 +1,4 @@
-/** Records per second and memory of the HTTP proxy, in a broker and as a command: `node --import tsx bench/proxy.ts`. Linux only. */
+/** Records per second and memory of the HTTP proxy, in a broker and as a command: `node bench/proxy.ts`. Linux only. */
 import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { Agent, request } from 'node:http';

@@ -1,7 +1,7 @@
 /**
  * Measures how long a broker takes to open its logs after a clean stop, and to recover them after a crash.
  *
- *   node --import tsx bench/recovery.ts [--partitions 1000] [--gigabytes 1] [--folder DIR]
+ *   node bench/recovery.ts [--partitions 1000] [--gigabytes 1] [--folder DIR]
  *
  * Writes records of 1 KiB to a new folder below DIR, which is removed afterwards. Opens it after a clean stop, after a crash with recovery
  * points that are a minute old, and after a crash without recovery points, for which all data is read. For comparison, also reads all segments

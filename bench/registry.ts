@@ -1,7 +1,7 @@
 /**
  * Measures the schema registry: memory, the first request after a start, registrations and look-ups. Prints a table.
  *
- *   node --import tsx bench/registry.ts [--subjects 10000] [--seconds 10]
+ *   node bench/registry.ts [--subjects 10000] [--seconds 10]
  */
 import { Agent, request } from 'node:http';
 import { parseArgs } from 'node:util';

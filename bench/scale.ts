@@ -2,7 +2,7 @@
  * Measures how costs grow with the number of partitions, connections and so on. Each point uses the built broker in a separate
  * process with a new folder.
  *
- *   node --import tsx bench/scale.ts [CURVE…] [--at 100,1000] [--rounds 3] [--json FILE] [--svg FOLDER]
+ *   node bench/scale.ts [CURVE…] [--at 100,1000] [--rounds 3] [--json FILE] [--svg FOLDER]
  *
  * Measures all curves by default. Prints Markdown tables with the medians of the rounds. `--json` stores the rounds in a file
  * and includes the rounds that it already contains. `--svg` writes scale-CURVE.svg to a folder. Needs Linux, and `npm run

@@ -2,7 +2,7 @@
  * Measures share groups on Ottla and on Apache Kafka, both warm: the rate and the CPU cost of consumption, and the memory with many
  * members. Each member uses a separate connection without a Kafka client. Prints a table.
  *
- *   node --import tsx bench/share.ts [--seconds 10] [--max-rounds 30] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
+ *   node bench/share.ts [--seconds 10] [--max-rounds 30] [--members 1000] [--records 1200000] [--broker ottla|apache|both]
  */
 import assert from 'node:assert/strict';
 import { loadavg } from 'node:os';

@@ -2,7 +2,7 @@
  * Measures how long brokers and clusters of `ottla/testing` take to start, reset, fork and clear, and the memory of many brokers in
  * one process. For comparison, also measures the start of Apache Kafka.
  *
- *   node --expose-gc --import tsx bench/testing.ts [--brokers 100] [--rounds 20] [--without-apache]
+ *   node --expose-gc bench/testing.ts [--brokers 100] [--rounds 20] [--without-apache]
  *
  * Needs Java 25 and Maven for Apache Kafka, and `npm run build` before.
  */

@@ -3,7 +3,7 @@
  * request; a replay from a folder beside Apache Kafka with Aiven's plug-in; the broker's memory; and the latency of a producer with
  * and without uploads. Needs the disk space of both tiers in the folder for temporary files. Prints a table.
  *
- *   node --import tsx bench/tiered.ts [--remote-gb 20] [--local-gb 1] [--segment-mb 256] [--delay-ms 50] [--seconds 60]
+ *   node bench/tiered.ts [--remote-gb 20] [--local-gb 1] [--segment-mb 256] [--delay-ms 50] [--seconds 60]
  *     [--produce-mb 20] [--only s3|folder|latency] [--rounds 2] [--store-apart]
  *
  * With --store-apart, MinIO takes neither the broker's disk nor its processor, as on another machine. Its data must fit into memory.
@@ -87,13 +87,7 @@ async function fromS3(minio: Minio): Promise<void> {
   await measure('replay from MinIO');
 
   const direct = process.env['AWS_ENDPOINT_URL'];
-  const args = [
-    '--import',
-    'tsx',
-    join(import.meta.dirname, 'tiered/delay.ts'),
-    String(minio.port),
-    values['delay-ms'],
-  ];
+  const args = [join(import.meta.dirname, 'tiered/delay.ts'), String(minio.port), values['delay-ms']];
   let delay: Program | undefined;
   process.env['AWS_ENDPOINT_URL'] = await new Promise<string>((printed) => {
     delay = new Program('delay', { command: process.execPath, args }, printed);

@@ -2,7 +2,7 @@
  * Compares producing and consuming over TLS and over TCP, with Ottla and Apache Kafka, after a warm-up. Prints the throughput and the CPU time of
  * the brokers. Needs openssl, and `npm run build` before.
  *
- *   node --import tsx bench/tls.ts [--rounds 3] [--seconds 10] [--warm-up 20]
+ *   node bench/tls.ts [--rounds 3] [--seconds 10] [--warm-up 20]
  */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * Measures what schema validation costs: the CPU time of one broker for records of 1 KiB, in topics without it, with the check of ids, and
  * with the check of the content. The topics alternate. Needs `npm run build` before.
  *
- *   node --import tsx bench/validation.ts [--rounds 5] [--seconds 2]
+ *   node bench/validation.ts [--rounds 5] [--seconds 2]
  */
 import { parseArgs } from 'node:util';
 import { Broker, freePort } from '../compat-tests/support/brokers.ts';

@@ -1,5 +1,5 @@
 // Generates src/wire/records/compression/block-decoder-module.ts, a WebAssembly module that decompresses LZ4 and Snappy blocks:
-//   npx tsx scripts/block-decoder-module.ts
+//   node scripts/block-decoder-module.ts
 // A test checks that the generated file is up to date.
 //
 // Both formats consist of literals and of references to earlier output. The module copies 16 bytes at a time, so it can read up

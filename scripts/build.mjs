@@ -10,6 +10,10 @@ import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+if (parseInt(process.versions.node) < 26) {
+  console.error(`Ottla needs Node 26 or newer, and this is Node ${process.versions.node}`);
+  process.exit(1);
+}
 if (!existsSync(`${root}node_modules/rolldown`)) {
   // For `npm install --global git+URL`, npm installs no dependencies in its clone. The package would have no command.
   if (process.env.npm_config_global === 'true' && !existsSync(`${root}dist`)) {

@@ -7,12 +7,19 @@ import { rolldown } from 'rolldown';
 import { consolePage } from './console-page.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
-const { dependencies, optionalDependencies } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
+const { engines, dependencies, optionalDependencies } = JSON.parse(readFileSync(`${root}package.json`, 'utf8'));
 
 /** For a user whose bundler has moved the test kit away from its other files, as a string of JavaScript. */
 export const MARK_EXTERNAL = JSON.stringify(
   'ottla/testing loads files of its package, so mark it as external in your bundler (esbuild: --external:ottla)',
 );
+
+/** The first statement of both loaders. @param refuse turns a message into a statement */
+function nodeCheck(refuse) {
+  const major = Number(engines.node.replace('>=', ''));
+  const message = `"Ottla needs Node ${major} or newer, and this is Node " + process.versions.node`;
+  return `if (!process.versions.bun && parseInt(process.versions.node) < ${major}) ${refuse(message)};`;
+}
 
 const ENTRIES = {
   command: 'src/cli/main.ts',
@@ -110,9 +117,15 @@ export async function writeBundles(folder) {
   const isMoved = `typeof __filename !== "string" || !/testing.index\\.cjs$/.test(__filename)`;
   const files = {
     ...page.files,
-    'cli/main.js': await loader('src/cli/entry.ts'),
+    'cli/main.js': await loader(
+      'src/cli/entry.ts',
+      nodeCheck((text) => `console.error(${text}), process.exit(1)`),
+    ),
     'cli/package.json': '{ "type": "commonjs" }\n',
-    'testing/index.cjs': await loader('src/test-kit/entry.ts', `if (${isMoved}) throw new Error(${MARK_EXTERNAL});`),
+    'testing/index.cjs': await loader(
+      'src/test-kit/entry.ts',
+      `${nodeCheck((text) => `throw new Error(${text})`)}\nif (${isMoved}) throw new Error(${MARK_EXTERNAL});`,
+    ),
   };
   for (const { fileName, code } of chunks) {
     // A chunk is read as Latin-1.

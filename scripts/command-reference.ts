@@ -1,6 +1,6 @@
 /**
  * Generates docs/reference/command-line.md from the definitions that also parse the command line and print `--help`.
- *   npx tsx scripts/command-reference.ts
+ *   node scripts/command-reference.ts
  */
 import { writeFileSync } from 'node:fs';
 import { Readable, Writable } from 'node:stream';

@@ -1,7 +1,7 @@
 /**
  * Generates docs/reference/configs.md: every config of Apache Kafka 4.4, and whether Ottla implements it.
- *   npx tsx scripts/config-coverage.ts           writes the page
- *   npx tsx scripts/config-coverage.ts --check   exits with 1 if the page is not up to date
+ *   node scripts/config-coverage.ts           writes the page
+ *   node scripts/config-coverage.ts --check   exits with 1 if the page is not up to date
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

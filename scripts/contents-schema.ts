@@ -1,4 +1,4 @@
-// Writes the JSON Schema with which Ottla checks contents files:  npx tsx scripts/contents-schema.ts
+// Writes the JSON Schema with which Ottla checks contents files:  node scripts/contents-schema.ts
 import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { jsonSchemaOf } from '../src/services/input/index.ts';

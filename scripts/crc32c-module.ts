@@ -1,5 +1,5 @@
 // Generates src/wire/records/crc32c-module.ts, the WebAssembly that computes CRC-32C:
-//   npx tsx scripts/crc32c-module.ts
+//   node scripts/crc32c-module.ts
 // A test checks that the generated file is up to date.
 //
 // The algorithm: fast crc implementations usually need carry-less multiplication, which WebAssembly does not have. But some

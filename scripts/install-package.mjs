@@ -17,6 +17,7 @@ if (spawnSync(tool, { shell: true }).status !== 0) {
   console.error(`ottla: "${tool}" fails; the package for ${language} needs that program on the path`);
   process.exit(1);
 }
-if (!existsSync(`${root}node_modules/tsx`)) run(process.env.npm_execpath, 'ci', '--include=dev', '--ignore-scripts');
+if (!existsSync(`${root}node_modules/rolldown`))
+  run(process.env.npm_execpath, 'ci', '--include=dev', '--ignore-scripts');
 run('scripts/build.mjs');
-run('--import', 'tsx', 'scripts/artifacts/install.ts', language, ...rest);
+run('scripts/artifacts/install.ts', language, ...rest);

@@ -1,8 +1,8 @@
 /**
  * Generates docs/reference/protocol.md: all APIs of Apache Kafka 4.4, and the versions that Ottla supports according to
  * its routes.
- *   npx tsx scripts/protocol-coverage.ts           writes the page
- *   npx tsx scripts/protocol-coverage.ts --check   exits with 1 if the page is not up to date
+ *   node scripts/protocol-coverage.ts           writes the page
+ *   node scripts/protocol-coverage.ts --check   exits with 1 if the page is not up to date
  */
 import { BrokerConfig } from '../src/config/index.ts';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
  * Generates docs/reference/test-kit.md from the declarations and comments that editors show too.
- *   npx tsx scripts/test-kit-reference.ts
+ *   node scripts/test-kit-reference.ts
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

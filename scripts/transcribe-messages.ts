@@ -1,7 +1,7 @@
 /**
  * Generates `src/wire/messages` from the message definitions in Kafka's jars.
  *
- *   npx tsx scripts/transcribe-messages.ts JAR-OR-FOLDER...
+ *   node scripts/transcribe-messages.ts JAR-OR-FOLDER...
  *
  * A folder contains Kafka's jars or unpacked definitions. The descriptions of the messages are in `message-notes.ts`.
  */

@@ -1,7 +1,7 @@
 /**
  * Adds releases to `src/server/imitation/releases.ts`: the versions of each API in older releases of Apache Kafka.
  *
- *   npx tsx scripts/transcribe-releases.ts kafka-clients-4.3.0.jar...
+ *   node scripts/transcribe-releases.ts kafka-clients-4.3.0.jar...
  *
  * The jars are org.apache.kafka:kafka-clients of Maven Central. Each adds or replaces the column of its release; the others stay.
  */

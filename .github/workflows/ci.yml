@@ -13,7 +13,6 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: [20, 24, 26]
     runs-on: ${{ matrix.os }}
     # Nothing has run on macOS or on Windows itself yet, so a failure there fails neither a push nor a release.
     continue-on-error: ${{ matrix.os != 'ubuntu-latest' }}
@@ -22,7 +21,7 @@ jobs:
       - uses: actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0
       - uses: actions/setup-node@a0853c24544627f65ddf259abe73b1d18a591444 # v5.0.0
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
           cache: npm
       - run: npm ci
       - run: node scripts/first-record.mjs

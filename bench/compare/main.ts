@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { format } from 'oxfmt';
 import { Broker, FOLDER } from '../../compat-tests/support/brokers.ts';
 import { hideExtraCertificates } from '../../compat-tests/support/extra-certificates.ts';
-import { compiledGo, nodeBinary, releasedOttla } from '../../compat-tests/support/toolchain.ts';
+import { compiledGo, releasedOttla } from '../../compat-tests/support/toolchain.ts';
 import { MeasuredBroker } from '../measured-broker.ts';
 import { worse, type Table } from './noise.ts';
 import { measureRounds, type System } from './rounds.ts';
@@ -46,7 +46,6 @@ const ottla = (name: string, node: string, main = resolve('dist/cli/main.js')): 
 const compared: System[] = [ottla(OURS, process.execPath)];
 if (!options.smoke) compared.unshift({ name: REFERENCE, start: () => Broker.start('apache') });
 if (options.kfake) compared.push(byCommand('kfake', await compiledGo(resolve('bench/go'), 'kfake'), '{port}'));
-else if (!options.smoke) compared.push(ottla('ottla-node-24', await nodeBinary('24')));
 for (const commit of options.commit) compared.push(ottla(commit, process.execPath, await releasedOttla(commit)));
 for (const system of options.system) {
   const at = system.indexOf('=');

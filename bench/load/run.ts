@@ -7,7 +7,7 @@ const loadGenerator = fileURLToPath(new URL('../load.ts', import.meta.url));
 
 /** Runs the load generator in a separate process. */
 export async function runLoad(args: readonly (string | number)[]): Promise<Figures> {
-  const child = spawn(process.execPath, ['--import', 'tsx', loadGenerator, ...args.map(String)], {
+  const child = spawn(process.execPath, [loadGenerator, ...args.map(String)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   let output = '';

@@ -94,8 +94,6 @@ async function buildAndInstall(): Promise<void> {
   const tools = run(['python3', '-m', 'venv', 'python'], home).then(() => run([...pip, '-r', PYTHON_TOOLS], home));
   const build = [
     process.execPath,
-    '--import',
-    'tsx',
     'scripts/artifacts/main.ts',
     '--out',
     artifacts,

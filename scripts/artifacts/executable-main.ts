@@ -36,7 +36,7 @@ function runtimeIn(cache: string): string {
   if (existsSync(folder)) return folder;
   const fresh = mkdtempSync(`${folder}.`);
   try {
-    unpack(getRawAsset('runtime') as ArrayBuffer, fresh);
+    unpack(getRawAsset('runtime'), fresh);
     renameSync(fresh, folder);
   } catch (error) {
     rmSync(fresh, { recursive: true, force: true });

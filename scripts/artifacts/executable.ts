@@ -2,16 +2,13 @@
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { chmodSync, copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { build } from 'esbuild';
 import { pack } from './archive.ts';
 import { root, run, version } from './checkout.ts';
 import { runtimeFiles } from './runtime.ts';
-
-/** From Node's documentation of single executable applications. */
-const FUSE = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
 
 /** The executable contains Node, so it must carry Node's licence. */
 function nodeLicence(given: string | undefined): Buffer {
@@ -65,18 +62,11 @@ export async function buildExecutable(path: string, work: string, licence?: stri
   });
   const config = {
     main: 'main.cjs',
-    output: 'blob',
+    output: resolve(path),
     assets: { runtime: 'runtime' },
     disableExperimentalSEAWarning: true,
   };
   writeFileSync(join(work, 'sea.json'), JSON.stringify(config));
-  await run(process.execPath, ['--experimental-sea-config', 'sea.json'], work);
-  copyFileSync(process.execPath, path);
-  chmodSync(path, 0o755);
-  const isMac = process.platform === 'darwin';
-  if (isMac) await run('codesign', ['--remove-signature', path]);
-  const postject = join(root, 'node_modules/postject/dist/cli.js');
-  const segment = isMac ? ['--macho-segment-name', 'NODE_SEA'] : [];
-  await run(process.execPath, [postject, path, 'NODE_SEA_BLOB', 'blob', '--sentinel-fuse', FUSE, ...segment], work);
-  if (isMac) await run('codesign', ['--sign', '-', path]);
+  await run(process.execPath, ['--build-sea', 'sea.json'], work);
+  if (process.platform === 'darwin') await run('codesign', ['--sign', '-', path]);
 }

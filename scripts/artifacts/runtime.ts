@@ -12,7 +12,6 @@ interface LockedPackage {
 
 /** Files of dependencies that Node never reads. */
 const UNUSED = /\.(d\.[cm]?ts|map)$|\/(readme|changelog)\.md$|^node_modules\/bintrees\/test\//i;
-const PREBUILD = /\/prebuilds\/([^/]+)\//;
 
 /** Paths with slashes, relative to the checkout. Nested packages are left out, because the lock file lists them separately. */
 function filesIn(folder: string): string[] {
@@ -32,12 +31,11 @@ export function runtimeFiles(target: 'any machine' | 'this machine'): string[] {
   const lock = JSON.parse(readFileSync(join(root, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, LockedPackage>;
   };
-  const machine = `${process.platform}-${process.arch}`;
   const ofPackages = Object.entries(lock.packages)
     .filter(([folder, { dev, link }]) => folder.startsWith('node_modules/') && dev !== true && link !== true)
     .filter(([folder, each]) => !(each.optional ?? each.devOptional) || (!isPortable && existsSync(join(root, folder))))
     .flatMap(([folder]) => filesIn(folder))
-    .filter((path) => !UNUSED.test(path) && (PREBUILD.exec(path)?.[1] ?? machine) === machine);
+    .filter((path) => !UNUSED.test(path));
   const ownCache = `-${process.version}-${process.arch}.cache`;
   const ofDist = filesIn('dist').filter((path) => !path.includes('.cache') || (!isPortable && path.endsWith(ownCache)));
   return ['package.json', 'LICENSE', ...ofDist, ...ofPackages].sort();

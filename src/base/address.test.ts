@@ -16,9 +16,11 @@ test.each([
   expect(parseAddress(text, defaultPort)).toEqual(address);
 });
 
-test('a formatted address is parsed back', () => {
+test('a formatted address is parsed back', async () => {
   const addresses = fc.record({ host: fc.oneof(fc.ipV4(), fc.ipV6(), fc.domain()), port: fc.nat(65_535) });
-  fc.assert(fc.property(addresses, (address) => void expect(parseAddress(addressText(address))).toEqual(address)));
+  await fc.assert(
+    fc.property(addresses, (address) => void expect(parseAddress(addressText(address))).toEqual(address)),
+  );
 });
 
 test('an IPv6 address may end in an IPv4 address', () => {

@@ -1,7 +1,5 @@
 /** Starts this program again in a session of its own, and waits for its ready signal. */
-import type * as ChildProcesses from 'node:child_process';
 import { readSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { systemClock } from './clock.ts';
 import { diskFileSystem } from './disk-file-system.ts';
 import { every } from './every.ts';
@@ -25,8 +23,7 @@ export function startInBackground(
 ): Promise<ReadySignal | number | NodeJS.Signals> {
   const log = openLogFile(logPath);
   process.once('exit', () => diskFileSystem.remove(logPath));
-  // Not imported, because each bundle with this module would then load it.
-  const { spawn } = createRequire(import.meta.url)('node:child_process') as typeof ChildProcesses;
+  const { spawn } = process.getBuiltinModule('node:child_process');
   const child = spawn(process.execPath, [...process.execArgv, ...args], {
     env,
     stdio: ['ignore', 'ignore', log, 'ipc'],

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { until } from '../../test/support/until.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { nativeFileLocks, sqliteFileLocks, type FileLocks } from './file-locks.ts';
+import { systemFileLocks, type FileLocks } from './file-locks.ts';
 import { FileError } from './index.ts';
 
 let root: string;
@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-const isLocked = (locks: FileLocks | null): boolean => {
+const isLocked = (locks: FileLocks): boolean => {
   try {
     lockDirectory(directory, locks).release();
     return false;
@@ -31,16 +31,16 @@ const isLocked = (locks: FileLocks | null): boolean => {
   }
 };
 
-const native = nativeFileLocks();
-const sqlite = sqliteFileLocks();
-const kinds: [string, FileLocks | null][] = [['by process id', null]];
-if (native !== undefined) kinds.unshift(['by fs-native-extensions', native]);
-if (sqlite === undefined) console.warn('skipped: this Node has no SQLite');
-else kinds.unshift(['by SQLite', sqlite]);
-
-test('the native lock loads, because Node 20 has no other lock of the system', () => {
-  expect(native).toBeDefined();
-});
+/** A file system without locks. */
+const none: FileLocks = {
+  tryLock: () => {
+    throw Object.assign(new Error('no locks available'), { code: 'ENOLCK' });
+  },
+};
+const kinds: [string, FileLocks][] = [
+  ['of the system', systemFileLocks],
+  ['by process id', none],
+];
 
 describe.each(kinds)('a directory lock %s', (_kind, locks) => {
   test('excludes other processes until it is released', () => {
@@ -69,41 +69,19 @@ describe.each(kinds)('a directory lock %s', (_kind, locks) => {
 });
 
 describe('a lock on the whole file', () => {
-  test.each(kinds.filter(([, locks]) => locks !== null))(
-    '%s is free when the process that held it has ended, even if another process has its id',
-    (_kind, locks) => {
-      writeFileSync(lockFile, `${process.ppid} \n`);
-      const lock = lockDirectory(directory, locks);
-      expect(lock.warning).toBeUndefined();
-      lock.release();
-    },
-  );
-
-  if (native !== undefined && sqlite !== undefined) {
-    test('of one kind excludes the other', () => {
-      for (const [first, second] of [
-        [native, sqlite],
-        [sqlite, native],
-      ] as const) {
-        const lock = lockDirectory(directory, first);
-        expect(isLocked(second)).toBe(true);
-        lock.release();
-        expect(isLocked(second)).toBe(false);
-      }
-    });
-  }
+  test('is free when the process that held it has ended, even if another process has its id', () => {
+    writeFileSync(lockFile, `${process.ppid} \n`);
+    const lock = lockDirectory(directory);
+    expect(lock.warning).toBeUndefined();
+    lock.release();
+  });
 
   test('without file locks, a running process holds the lock by its id', () => {
     writeFileSync(lockFile, `${process.ppid} \n`);
-    expect(isLocked(null)).toBe(true);
+    expect(isLocked(none)).toBe(true);
   });
 
   test('falls back to the process id, with a warning, if the file system has no locks', () => {
-    const none: FileLocks = {
-      tryLock: () => {
-        throw Object.assign(new Error('no locks available'), { code: 'ENOLCK' });
-      },
-    };
     const lock = lockDirectory(directory, none);
     expect(lock.warning).toContain('locked by process id only');
     expect(isLocked(none)).toBe(true);
@@ -133,10 +111,10 @@ if (process.platform === 'linux') {
       // Read once, because the name before the last `)` changes when the child starts Node.
       const started = stat().split(') ').at(-1)?.split(' ')[19];
       writeFileSync(lockFile, `${pid} ${started}\n`);
-      expect(isLocked(null)).toBe(true);
+      expect(isLocked(none)).toBe(true);
       process.kill(pid, 'SIGKILL');
       await until(() => stat().includes(') Z '));
-      expect(isLocked(null)).toBe(false);
+      expect(isLocked(none)).toBe(false);
     });
   });
 }

@@ -23,12 +23,11 @@ const MAX_TRIES = 5;
 /**
  * Locks the file `.lock` in a directory, as Apache Kafka does (LogManager.lockLogDirs), so that brokers in different containers
  * exclude each other too. The file also contains the process id, for a broker that has no file locks.
- * @param locks null if the system has none; then only the process id is checked
  * @throws FileError with code ELOCKED if another process uses the directory
  */
-export function lockDirectory(directory: string, locks: FileLocks | null = systemFileLocks()): DirectoryLock {
+export function lockDirectory(directory: string, locks: FileLocks = systemFileLocks): DirectoryLock {
   try {
-    return (locks === null ? undefined : lockFile(directory, locks)) ?? lockById(directory);
+    return lockFile(directory, locks) ?? lockById(directory);
   } catch (cause) {
     if (isFileError(cause)) throw cause;
     throw new FileError((cause as NodeJS.ErrnoException).code ?? 'EUNKNOWN', 'lock', directory, cause);
@@ -92,7 +91,7 @@ function lockById(directory: string): DirectoryLock {
   return {
     warning:
       `${directory} is locked by process id only, which does not keep out Apache Kafka, or a broker that has file locks or another container: ` +
-      'use a file system with locks, and Node 22.13 or newer or the package fs-native-extensions',
+      'use a file system with locks',
     release() {
       if (lockedById.delete(key)) rmSync(path, { force: true });
     },

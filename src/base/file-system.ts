@@ -1,5 +1,3 @@
-import { isError } from './errors.ts';
-
 /** An error of the file system with Node's code (ENOENT, ENOSPC, EIO, ...), the operation, and the path. */
 export class FileError extends Error {
   override readonly name = 'FileError';
@@ -13,7 +11,7 @@ export class FileError extends Error {
   }
 }
 
-export const isFileError = (value: unknown): value is FileError => isError(value, 'FileError');
+export const isFileError = (value: unknown): value is FileError => value instanceof FileError;
 
 /**
  * Whether the error of a sync means that written bytes are not on the disk. Linux reports that to one sync only, so it counts even if

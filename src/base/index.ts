@@ -70,7 +70,6 @@ export { nextTick } from './node-globals.ts';
 export { occurrences } from './occurrences.ts';
 export { PausableClock } from './pausable-clock.ts';
 export { renewPrivateFolder, writePrivateFiles } from './private-files.ts';
-export { privateModule } from './private-module.ts';
 export { NEAR_FILE_LIMIT } from './descriptor-reserve.ts';
 export { diskTraffic, openFileLimit, processStatus } from './process-status.ts';
 export { systemProcesses, type Processes, type RunningProcess } from './processes.ts';

@@ -3,9 +3,9 @@ import { fc } from '../../test/support/fast-check.ts';
 import { Queue } from './queue.ts';
 
 describe('a queue', () => {
-  test('behaves like an array', () => {
+  test('behaves like an array', async () => {
     const steps = fc.array(fc.oneof(fc.nat(), fc.constantFrom('shift' as const, 'clear' as const)));
-    fc.assert(
+    await fc.assert(
       fc.property(steps, (todo) => {
         const queue = new Queue<number>();
         let array: number[] = [];

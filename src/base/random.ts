@@ -1,5 +1,4 @@
 import { closeSync, openSync, readSync } from 'node:fs';
-import { nodeCrypto } from './lazy-modules.ts';
 
 /** The only access to random numbers. */
 export interface Random {
@@ -30,9 +29,9 @@ function readFirstBytes(): Buffer {
 }
 
 function randomBytes(size: number): Buffer {
-  if (size > FIRST_BYTES) return nodeCrypto().randomBytes(size);
+  if (size > FIRST_BYTES) return process.getBuiltinModule('node:crypto').randomBytes(size);
   unused ??= readFirstBytes();
-  if (size > unused.length) unused = nodeCrypto().randomBytes(LATER_BYTES);
+  if (size > unused.length) unused = process.getBuiltinModule('node:crypto').randomBytes(LATER_BYTES);
   const bytes = Buffer.from(unused.subarray(0, size));
   unused = unused.subarray(size);
   return bytes;

@@ -1,7 +1,6 @@
 import { promises } from 'node:fs';
 import { join } from 'node:path';
 import type { Clock } from './clock.ts';
-import { nodeThreads } from './lazy-modules.ts';
 
 /**
  * This many paths get a worker thread. In the thread pool, each needs a turn of the event loop, and a busy broker can create files
@@ -73,7 +72,12 @@ async function removeInPool(path: string): Promise<void> {
 function removeInThread(paths: readonly string[]): Promise<boolean> {
   return new Promise<boolean>((resolve, reject) => {
     // The flags and preloaded modules of a test runner must not apply.
-    const worker = new (nodeThreads().Worker)(PROGRAM, { eval: true, workerData: paths, execArgv: [], env: {} });
+    const worker = new (process.getBuiltinModule('node:worker_threads').Worker)(PROGRAM, {
+      eval: true,
+      workerData: paths,
+      execArgv: [],
+      env: {},
+    });
     worker.on('error', reject).on('exit', (code) => resolve(code === 0));
   }).catch(() => false);
 }

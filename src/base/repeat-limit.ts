@@ -1,5 +1,4 @@
 import type { Clock, Timer } from './clock.ts';
-import { isError } from './errors.ts';
 import type { LogFields, Logger, LogLevel } from './logger.ts';
 
 const WINDOW_MS = 60_000;
@@ -78,5 +77,5 @@ const keyOf = (message: string, fields: LogFields = {}): string =>
 function textOf(value: unknown): string {
   if (typeof value === 'string') return value;
   if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  return isError(value) ? value.message : '';
+  return Error.isError(value) ? value.message : '';
 }

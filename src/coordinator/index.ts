@@ -11,10 +11,10 @@ export type {
   SlicedMachine,
 } from './machine.ts';
 export {
+  PreconditionError,
   CommitTimeoutError,
   CoordinatorLoadInProgressError,
   NotCoordinatorError,
-  type PreconditionError,
 } from './shard-errors.ts';
 export { Shard, type Precondition } from './shard.ts';
 export { partitionFor } from './partition-for.ts';

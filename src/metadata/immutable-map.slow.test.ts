@@ -3,13 +3,13 @@ import { fc } from '../../test/support/fast-check.ts';
 import { bytesKept } from '../base/collected-heap-fixture.ts';
 import { ImmutableMap } from './immutable-map.ts';
 
-test('behaves like a Map, and earlier states do not change', () => {
+test('behaves like a Map, and earlier states do not change', async () => {
   const change = fc.record({
     key: fc.nat(150).map(String),
     value: fc.option(fc.integer()),
     next: fc.constantFrom('go on', 'keep', 'new draft'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(change, { minLength: 100 }), (changes) => {
       const plain = new Map<string, number>();
       const states: [ImmutableMap<number>, [string, number][]][] = [];

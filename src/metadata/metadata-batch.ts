@@ -1,9 +1,9 @@
-import { isError } from '../base/index.ts';
 import { decodeMetadataRecord } from '../wire/messages/index.ts';
 import { controlRecordTypeOf, recordsOf, type RecordBatch } from '../wire/records/index.ts';
 import { MetadataLogError } from './metadata-log-error.ts';
 import { isVotersControl, type VotersControl } from './quorum-voters.ts';
 import type { MetadataRecord } from './record.ts';
+import { WireError } from '../wire/index.ts';
 
 export const MAX_BATCH_BYTES = 256 * 1024 * 1024;
 
@@ -39,7 +39,7 @@ function decodeRecord(directory: string, value: Buffer, offset: number): Metadat
   try {
     return decodeMetadataRecord(value);
   } catch (cause) {
-    if (!isError(cause, 'WireError')) throw cause;
+    if (!(cause instanceof WireError)) throw cause;
     throw new MetadataLogError(
       `${directory}: the record at ${offset} is damaged, or was written by a later release (${cause.message}): ` +
         'use the release that wrote it, or another directory',

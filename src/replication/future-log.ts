@@ -1,6 +1,13 @@
 /** The future log of a move between log directories: the copy that will replace the replica's log. */
-import { isError, nextTurn, type Clock, type Logger } from '../base/index.ts';
-import type { LogConfig, LogDirectory, PartitionLog, ReadPlan, ReadRefused } from '../storage/index.ts';
+import { nextTurn, type Clock, type Logger } from '../base/index.ts';
+import {
+  CorruptSegmentError,
+  type LogConfig,
+  type LogDirectory,
+  type PartitionLog,
+  type ReadPlan,
+  type ReadRefused,
+} from '../storage/index.ts';
 import { batchesOf } from '../wire/records/index.ts';
 
 /** Bytes read per event loop turn. */
@@ -30,7 +37,7 @@ export function openFutureLog(log: PartitionLog, directory: LogDirectory, logger
   try {
     return directory.openFuture(options);
   } catch (error) {
-    if (!isError(error, 'CorruptSegmentError')) throw error;
+    if (!(error instanceof CorruptSegmentError)) throw error;
     warnOfDiscard(logger, log);
     directory.unopened.deleteFuture(topic, partition, log.config.fileDeleteDelayMs);
     return directory.openFuture(options);

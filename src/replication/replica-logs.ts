@@ -1,4 +1,4 @@
-import { isError, isFileError, nextTurn, type Clock, type WaitingWork } from '../base/index.ts';
+import { isFileError, nextTurn, type Clock, type WaitingWork } from '../base/index.ts';
 import {
   directoryOf,
   LOST,
@@ -10,8 +10,10 @@ import {
   type Topic,
 } from '../metadata/index.ts';
 import {
+  CorruptSegmentError,
+  DuplicateLogError,
   isSameTopicId,
-  type CorruptSegmentError,
+  TopicIdMismatchError,
   type LogConfig,
   type LogDirectory,
   type PartitionLog,
@@ -127,7 +129,7 @@ export class ReplicaLogs {
       return ErrorCode.NOT_LEADER_OR_FOLLOWER;
     } catch (error) {
       if (!isOfOneLog(error)) throw error;
-      const isDamaged = isError<CorruptSegmentError>(error, 'CorruptSegmentError');
+      const isDamaged = error instanceof CorruptSegmentError;
       const advice = isDamaged ? ': stop the broker and run `ottla log repair`' : '';
       logger.error(`cannot open a partition${advice}`, { ...where, error });
       const damagedEnd = isDamaged ? error.logEnd : undefined;
@@ -310,5 +312,10 @@ export class ReplicaLogs {
 
 /** Whether an error concerns one log only, not its whole directory. */
 function isOfOneLog(error: unknown): error is Error {
-  return isFileError(error) || isError(error, 'CorruptSegmentError', 'DuplicateLogError', 'TopicIdMismatchError');
+  return (
+    isFileError(error) ||
+    error instanceof CorruptSegmentError ||
+    error instanceof DuplicateLogError ||
+    error instanceof TopicIdMismatchError
+  );
 }

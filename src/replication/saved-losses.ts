@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { isError, pauseIfDue, type Clock, type Logger } from '../base/index.ts';
+import { InvariantError, pauseIfDue, type Clock, type Logger } from '../base/index.ts';
 import {
   markerIdOf,
   MissingRecords,
@@ -48,7 +48,7 @@ export class SavedLosses {
     for (const directory of this.#options.directories.online)
       for (const folder of [...directory.strays.savedLosses.keys()])
         await this.#compare(directory, folder).catch((error: unknown) => {
-          if (isError(error, 'InvariantError', 'TypeError')) throw error;
+          if (error instanceof InvariantError || (Error.isError(error) && error.name === 'TypeError')) throw error;
           // The mark stays.
           directory.strays.savedLosses.delete(folder);
           this.#options.logger.warn('cannot compare saved records with the log', { path: folder, error });

@@ -1,4 +1,4 @@
-import { isError, within, type AuditLog, type Clock, type Logger } from '../base/index.ts';
+import { within, type AuditLog, type Clock, type Logger } from '../base/index.ts';
 import { readListeners, type BrokerConfig } from '../config/index.ts';
 import { isValidTopicName, THIS_BROKER, untilKnown, type Cluster } from '../metadata/index.ts';
 import { ErrorCode, errorName, type Input } from '../wire/index.ts';
@@ -9,6 +9,7 @@ import { forwardToController, type Forward } from './forwarding/forwarded.ts';
 import { withinMutationQuota } from './forwarding/quota-client.ts';
 import type { RequestContext } from './route.ts';
 import { topicToCreate } from './internal-topics.ts';
+import { NodeUnavailableError } from '../adapters/network/index.ts';
 
 type TopicConfigs = Readonly<Record<string, string>>;
 
@@ -90,7 +91,7 @@ export function autoTopics(services: {
   ): Promise<Map<string, number>> => {
     const topics = names.map((name) => topicToCreate(name, config(), configs));
     const answer = await request(topics, client).catch((error: unknown) => {
-      if (!isError(error, 'NodeUnavailableError')) throw error;
+      if (!(error instanceof NodeUnavailableError)) throw error;
       logger.warn('topics could not be created automatically: no controller answered', { topics: names });
     });
     const errors = new Map<string, number>();

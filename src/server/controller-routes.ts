@@ -1,4 +1,4 @@
-import { isError, type Clock, type LogLevels } from '../base/index.ts';
+import type { Clock, LogLevels } from '../base/index.ts';
 import type { BrokerConfig } from '../config/index.ts';
 import {
   SERVED_FEATURES,
@@ -46,6 +46,7 @@ import { updateFeatures } from './handlers/update-features.ts';
 import { RefusedRequestError } from './pipeline.ts';
 import { route, type Route } from './route.ts';
 import type { Authorization } from './authorization.ts';
+import { NotCoordinatorError } from '../coordinator/index.ts';
 
 /** The dependencies of the handlers on a controller's listener. */
 export interface ControllerServices {
@@ -74,7 +75,7 @@ export function controllerRoutes(services: ControllerServices): Route[] {
   const cluster: ControllerRequests = {
     request: (api, request) =>
       controller.request(api, request).catch((error: unknown) => {
-        throw isError(error, 'NotCoordinatorError')
+        throw error instanceof NotCoordinatorError
           ? new RefusedRequestError('the controller is no longer active')
           : error;
       }),

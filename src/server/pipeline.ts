@@ -1,5 +1,6 @@
-import { isError, type Clock, type Logger } from '../base/index.ts';
+import type { Clock, Logger } from '../base/index.ts';
 import {
+  WireError,
   type Chunk,
   encodeResponseFrame,
   ErrorCode,
@@ -168,7 +169,7 @@ export class Pipeline {
     try {
       return route.read(reader, header.apiVersion);
     } catch (error) {
-      if (!isError(error, 'WireError')) throw error;
+      if (!(error instanceof WireError)) throw error;
       const field = explain(route.request, header.apiVersion, reader.buffer.subarray(header.bodyAt));
       throw new RefusedRequestError(`malformed ${route.name} version ${header.apiVersion}: ${field}`);
     }
@@ -222,7 +223,7 @@ export class Pipeline {
   }
 
   #failed(error: unknown, route: Route, context: RequestContext, header: RequestFrameHeader): RefusedRequestError {
-    if (isError(error, 'RefusedRequestError')) return error;
+    if (error instanceof RefusedRequestError) return error;
     this.#logger.error(`${route.name} version ${header.apiVersion} failed`, {
       client: header.clientId,
       address: context.connection.clientAddress,

@@ -1,4 +1,3 @@
-import { groupBy } from '../base/index.ts';
 import { unlessUnavailable, type NodeClient } from '../adapters/network/index.ts';
 import { appendToLeader, findLeader, type LeaderAppendOptions } from '../replication/index.ts';
 import { GroupedRequests } from '../transactions/index.ts';
@@ -59,7 +58,7 @@ async function listEndOffsets(
   items: readonly TopicPartition[],
   timeoutMs: number,
 ): Promise<EndOffset[]> {
-  const topics = [...groupBy(items, ({ topic }) => topic)].map(([name, ofTopic]) => ({
+  const topics = [...Map.groupBy(items, ({ topic }) => topic)].map(([name, ofTopic]) => ({
     name,
     partitions: ofTopic.map(({ partition }) => ({ partitionIndex: partition, timestamp: LATEST_TIMESTAMP })),
   }));

@@ -1,6 +1,6 @@
 import { dirname } from 'node:path';
 import { StrayFolders } from './damage/stray-folders.ts';
-import { FileError, isError, OrderedSteps, type DiskSteps } from '../base/index.ts';
+import { FileError, OrderedSteps, type DiskSteps } from '../base/index.ts';
 import { findAborted, transactionsOf } from './reading/aborted-transactions.ts';
 import { DiskFailure } from './damage/disk-failure.ts';
 import { EpochCheckpoint } from './recovery/epoch-checkpoint.ts';
@@ -24,6 +24,7 @@ import type { SegmentContext } from './segments/segment-context.ts';
 import type { Segment } from './segments/segment.ts';
 import type { AbortedEntry } from './segments/transaction-index.ts';
 import { WriteScheduler } from './segments/write-scheduler.ts';
+import { CorruptSegmentError } from './segments/corrupt-segment-error.ts';
 
 /**
  * The state of an open log, shared by the functions for appending, reading and deleting. Only `PartitionLog` gives access to it.
@@ -233,7 +234,7 @@ export class LogState {
     try {
       void context.steps.add(rebuildTransactions(context, segments.all, index, snapshots));
     } catch (error) {
-      if (isError(error, 'CorruptSegmentError')) this.#failedRebuild = { segment, error };
+      if (error instanceof CorruptSegmentError) this.#failedRebuild = { segment, error };
       throw error;
     }
   }

@@ -1,6 +1,5 @@
-import { isError } from '../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../metadata/index.ts';
-import type { Peers } from '../adapters/network/index.ts';
+import { NodeUnavailableError, type Peers } from '../adapters/network/index.ts';
 import { ErrorCode } from '../wire/index.ts';
 import { WriteTxnMarkers, type WriteTxnMarkersResponse } from '../wire/messages/index.ts';
 import { GroupedRequests } from './grouped-requests.ts';
@@ -120,7 +119,7 @@ export class MarkersByLeader implements MarkerChannel {
       const answer = await Promise.race([this.#requests.send(brokerId, marker, isNeeded), stopped]);
       return answer === undefined ? failed : outcomesOf(answer, partitions);
     } catch (error) {
-      if (isError(error, 'NodeUnavailableError')) return failed;
+      if (error instanceof NodeUnavailableError) return failed;
       throw error;
     } finally {
       if (sent !== undefined) this.#sent.delete(sent);

@@ -1,6 +1,5 @@
-import { isError } from '../base/index.ts';
-import type { NodeUnavailableError, Peers } from '../adapters/network/index.ts';
-import { ErrorCode } from '../wire/index.ts';
+import { NodeUnavailableError, type Peers } from '../adapters/network/index.ts';
+import { ErrorCode, WireError } from '../wire/index.ts';
 import { AddPartitionsToTxn, type AddPartitionsToTxnResponse } from '../wire/messages/index.ts';
 import { GroupedRequests } from './grouped-requests.ts';
 import type { Partitions } from './transaction.ts';
@@ -44,8 +43,8 @@ export class RemoteCoordinators {
       return errors ?? errorForAll(item.partitions, ErrorCode.COORDINATOR_NOT_AVAILABLE);
     } catch (error) {
       // Brokers before 3.6 do not support these versions. As in Apache Kafka, the records are then written without verification.
-      if (isError(error, 'WireError')) return NO_ERRORS;
-      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+      if (error instanceof WireError) return NO_ERRORS;
+      if (!(error instanceof NodeUnavailableError)) throw error;
       return error.reason === 'no common version'
         ? NO_ERRORS
         : errorForAll(item.partitions, ErrorCode.NETWORK_EXCEPTION);

@@ -1,4 +1,3 @@
-import { extended } from '../base/index.ts';
 import type { Moment, DeepReadonly, RequestId } from '../coordinator/index.ts';
 import type { Transaction, TransactionRecord, Transactions } from './transaction.ts';
 import type { TransactionApi, TransactionApis, TransactionReply, TransactionsConfig } from './transaction-requests.ts';
@@ -56,6 +55,6 @@ export class Step {
     after: Omit<Transaction, 'previousProducerId'>,
   ): void {
     const previousProducerId = before?.producerId ?? after.producerId;
-    this.records.push({ transactionalId, transaction: extended(after, { previousProducerId }) });
+    this.records.push({ transactionalId, transaction: { ...after, previousProducerId } });
   }
 }

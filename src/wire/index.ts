@@ -28,7 +28,6 @@ export {
   type MessagePair,
   type Shape,
 } from './schema.ts';
-export { readInt32 } from './int32.ts';
 export { getInt64, readInt64, setInt64, writeInt64 } from './int64.ts';
 export { decodeMessage, encodeMessage, encodeRareMessage, explain } from './whole-message.ts';
 export { compatibleVersion, decodeCompatible, decodeVersioned, encodeVersioned } from './versioned.ts';

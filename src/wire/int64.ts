@@ -2,7 +2,6 @@
  * Kafka's 64-bit integers as JavaScript numbers: exact up to 2^53. Long.MAX_VALUE, which Kafka uses for
  * "no end", becomes 2^63 and is written back unchanged. Numbers between the two lose their low bits.
  */
-import { readInt32 } from './int32.ts';
 
 const TWO_32 = 4294967296;
 const TWO_63 = 9223372036854775808;
@@ -23,7 +22,7 @@ export function getInt64(view: DataView, position: number): number {
 
 /** `getInt64` for a Buffer. */
 export function readInt64(buffer: Buffer, at: number): number {
-  return readInt32(buffer, at) * TWO_32 + (readInt32(buffer, at + 4) >>> 0);
+  return buffer.readInt32BE(at) * TWO_32 + buffer.readUInt32BE(at + 4);
 }
 
 /** `setInt64` for a Buffer. */

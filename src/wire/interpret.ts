@@ -2,7 +2,6 @@
  * The interpretive codec: walks the schema for each value. It is the reference for tests of the generated codecs, names
  * the field at which a frame or a value is invalid, and replaces the generated codecs where code generation is forbidden.
  */
-import { isError } from '../base/index.ts';
 import { defaultOf, valuesOf } from './plan.ts';
 import type { Reader } from './reader.ts';
 import type { Field, FieldSpec, Message, Shape } from './schema.ts';
@@ -33,7 +32,7 @@ function naming<T>(segment: string, step: () => T): T {
   try {
     return step();
   } catch (error) {
-    throw isError<WireError>(error, 'WireError') ? error.within(segment) : error;
+    throw error instanceof WireError ? error.within(segment) : error;
   }
 }
 

@@ -2,11 +2,11 @@
  * Messages after an int16 with their version: values in the coordinators' logs, subscriptions and assignments of
  * classic groups, principals.
  */
-import { isError } from '../base/index.ts';
 import { codec } from './codec.ts';
 import { Reader } from './reader.ts';
 import type { Infer, Input, Message } from './schema.ts';
 import { decodeMessage, withWriter } from './whole-message.ts';
+import { WireError } from './wire-error.ts';
 
 /** Throws WireError if the message has no such version or the version cannot carry the value. */
 export function encodeVersioned<M extends Message>(message: M, version: number, value: Input<M>): Buffer {
@@ -37,7 +37,7 @@ export function decodeCompatible<M extends Message>(message: M, bytes: Buffer): 
   try {
     return decodeMessage(message, version, bytes, 2);
   } catch (error) {
-    if (isError(error, 'WireError')) return undefined;
+    if (error instanceof WireError) return undefined;
     throw error;
   }
 }

@@ -1,11 +1,11 @@
 /** Encodes and decodes whole messages. */
-import { isError } from '../base/index.ts';
 import { codec, codecIfFrequent } from './codec.ts';
 import { interpret } from './interpret.ts';
 import { checkVersion } from './plan.ts';
 import { Reader } from './reader.ts';
 import type { Infer, Input, Message } from './schema.ts';
 import { Writer } from './writer.ts';
+import { WireError } from './wire-error.ts';
 
 const scratch = new Writer();
 
@@ -55,7 +55,7 @@ export function explain(message: Message, version: number, buffer: Buffer, at = 
     checkVersion(message, version);
     interpret(message, version).decode(reader);
   } catch (error) {
-    if (isError(error, 'WireError')) return error.message;
+    if (error instanceof WireError) return error.message;
     throw error;
   }
   return reader.remaining === 0 ? 'nothing is wrong' : `${message.name}: ${reader.remaining} bytes left over`;

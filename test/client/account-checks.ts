@@ -264,7 +264,7 @@ export const accountChecks: Check[] = Object.entries(LOSSES).map(([what, loss], 
       retry: { initialRetryTime: 20, maxRetryTime: 200, retries: 200 },
     });
     const seed = 100 * (fc.readConfigureGlobal().seed ?? 1) + index;
-    for (const [at, sampled] of fc.sample(SCENARIO, { seed, numRuns: CASES, unbiased: true }).entries()) {
+    for (const [at, sampled] of (await fc.sample(fc.noBias(SCENARIO), { seed, numRuns: CASES })).entries()) {
       const scenario = loss.prepare?.(sampled) ?? sampled;
       const topic = new Topic(stage, kafka, `${stage.name}-${at}`);
       try {

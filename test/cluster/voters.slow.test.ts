@@ -56,7 +56,7 @@ async function nodes() {
       servers.push(server);
       server.on('connection', (socket) => {
         socket.on('error', () => {});
-        socket.on('data', (frame) => {
+        socket.on('data', (frame: Buffer) => {
           const answer = encodeResponseFrame(ApiVersions.response, frame.readInt16BE(6), frame.readInt32BE(8), {
             errorCode: 0,
             apiKeys,

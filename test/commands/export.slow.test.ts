@@ -111,7 +111,7 @@ test('records keep every byte', async () => {
     ),
   );
   const headers = fc.array(fc.tuple(fc.constantFrom('a', '1', 'null', '__proto__'), bytes), { maxLength: 3 });
-  const records = fc.sample(fc.record({ key: bytes, value: bytes, headers }), 300);
+  const records = await fc.sample(fc.record({ key: bytes, value: bytes, headers }), { numRuns: 300 });
   await using source = await startBroker({ records: { any: records } });
   const read = async ({ bootstrapServers }: TestBroker): Promise<string> =>
     (await commandsFor(bootstrapServers).run('consume any --json')).out.replaceAll(/"timestamp":\d+/g, '');

@@ -353,9 +353,9 @@ test('a broker for ZooKeeper whose offsets need other brokers is refused with th
   );
 });
 
-test('the written properties have any value unchanged', () => {
+test('the written properties have any value unchanged', async () => {
   const path = fileWith('');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       image({ KAFKA_BROKER_RACK: ` ${text}\\` }).writeProperties(path);
       expect(readPropertiesFile(diskFileSystem.readFile(path))?.properties.get('broker.rack')).toBe(` ${text}\\`);

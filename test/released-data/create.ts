@@ -2,8 +2,8 @@
  * Stores the data of a released broker for `test/released-data/released-data.test.ts`:
  *
  *   git worktree add /tmp/released COMMIT && (cd /tmp/released && npm ci)
- *   node --import tsx test/released-data/create.ts /tmp/released COMMIT
- *   node --import tsx test/released-data/clusters/create.ts /tmp/released COMMIT
+ *   node test/released-data/create.ts /tmp/released COMMIT
+ *   node test/released-data/clusters/create.ts /tmp/released COMMIT
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';

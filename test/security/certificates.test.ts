@@ -227,8 +227,8 @@ describe('PEM', () => {
     expect(() => fromFile(server.keyPem, { 'ssl.keystore.type': 'JKS' })).toThrow('set ssl.keystore.type=PEM');
   });
 
-  test('with any damage is read, or refused as a setting', () => {
-    fc.assert(
+  test('with any damage is read, or refused as a setting', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...keys), fc.nat(1000), fc.nat(8), fc.string(), (key, at, removed, inserted) => {
         const whole = key + server.certificatePem;
         const text = whole.slice(0, at) + inserted + whole.slice(at + removed);
@@ -243,9 +243,9 @@ describe('PEM', () => {
   });
 });
 
-test('comments in a JAAS config change no option', () => {
+test('comments in a JAAS config change no option', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', '/', '*', '"', "'", '\\', ';', '=', ' ') });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (password, note) => {
       const jaas = `/* ${note.replaceAll('*', '')} */a.B required // ${note}\n password=${JSON.stringify(password)}; //${note}`;
       expect(readJaas(jaas)).toEqual({ module: 'a.B', options: new Map([['password', password]]) });

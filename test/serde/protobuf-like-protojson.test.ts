@@ -41,12 +41,12 @@ const value = fc.oneof(
   fc.dictionary(fc.constantFrom('', '1', 'k'), single),
 );
 
-test.each(SCALARS)('a field of type %s has the same bytes as with the ProtoJSON of protobufjs', (name) => {
+test.each(SCALARS)('a field of type %s has the same bytes as with the ProtoJSON of protobufjs', async (name) => {
   const fields = `${name} plain = 1; optional ${name} chosen = 2; repeated ${name} list = 3; map<string, ${name}> table = 4;`;
   const text = `syntax = "proto3"; enum Kind { A = 0; B = 1; } message Inner { int32 a = 1; } message Outer { ${fields} }`;
   const type = protobuf.parse(text).root.resolveAll().lookup('Outer') as protobuf.Type;
   let compared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom('plain', 'chosen', 'list', 'table'), value, (field, given) => {
       const bytesBy = (convert: typeof toMessage): unknown =>
         attempt(() => type.encode(convert(type, { [field]: given })).finish());

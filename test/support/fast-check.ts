@@ -1,5 +1,5 @@
 /** fast-check with a fixed seed, which it prints when a property fails. `OTTLA_SEED` selects another one. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 fc.configureGlobal({ seed: Number(process.env['OTTLA_SEED'] ?? 1) });
 

@@ -33,7 +33,7 @@ export function zooKeeper(): Server {
     const respond = session(names);
     socket
       .on('error', () => {})
-      .on('data', (bytes) => {
+      .on('data', (bytes: Buffer) => {
         socket.write(respond(bytes));
         if (bytes.subarray(-4).equals(int(CLOSE_SESSION))) socket.end();
       });

@@ -1,6 +1,6 @@
 /** `attachBroker` reaches a broker through its control API, and gives the results of that broker's own methods. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { isError } from '../../src/base/index.ts';
+import { WaitTimeoutError } from '../../src/test-kit/access/wait-time.ts';
 import {
   attachBroker,
   matchers,
@@ -110,7 +110,7 @@ test('a fault with a function is refused', async () => {
 test('stop leaves the broker running, and a false condition is a WaitTimeoutError', async () => {
   await attached.stop();
   const error = await attached.waitForTopic('later', { timeout: 0 }).catch((each: unknown) => each);
-  expect(isError(error, 'WaitTimeoutError')).toBe(true);
+  expect(error instanceof WaitTimeoutError).toBe(true);
 });
 
 test('a leader of a cluster can be killed', async () => {

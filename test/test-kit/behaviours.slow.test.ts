@@ -8,7 +8,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from '@jest/globals';
-import { RecordingLogger, messageOf, isError, sleep, systemClock } from '../../src/base/index.ts';
+import { RecordingLogger, messageOf, sleep, systemClock } from '../../src/base/index.ts';
+import { WaitTimeoutError } from '../../src/test-kit/access/wait-time.ts';
+import { TooManyRecordsError } from '../../src/test-kit/records/expectations.ts';
 import {
   startBroker,
   startCluster,
@@ -113,7 +115,7 @@ test.each(rows.map((row) => [row.name, row] as const))('%s', async (_, row) => {
   const result = await startAndAct(row, logger).then(
     (offsets) => ({ outcome: 'passes', offsets, error: '' }),
     (error: unknown) => ({
-      outcome: isError(error, 'WaitTimeoutError', 'TooManyRecordsError') ? 'fails' : 'refused',
+      outcome: error instanceof WaitTimeoutError || error instanceof TooManyRecordsError ? 'fails' : 'refused',
       error: messageOf(error),
     }),
   );

@@ -140,7 +140,7 @@ test('random records and matches get a result or a reason', async () => {
     fc.dictionary(name, fc.jsonValue({ maxDepth: 2 }), { maxKeys: 2 }),
     async (given) => {
       for (const { error = '' } of [
-        await post('/produce?topic=o', { records: [{ value: 1, ...given }] }),
+        await post('/produce?topic=o', { records: [{ value: 1, ...(given as object) }] }),
         await post('/records?topic=o', { match: given }),
       ])
         expect(error).not.toMatch(/Cannot (read|convert)|is not (a function|iterable)/);

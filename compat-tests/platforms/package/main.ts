@@ -29,9 +29,9 @@ const { values: options } = parseArgs({
   options: { only: { type: 'string', default: '' }, long: { type: 'boolean', default: false } },
 });
 
-const NODE_VERSIONS = ['20.10.0', ...(options.long ? ['22', '24'] : []), '26'];
-/** Vite 6 is the newest version for Node 20.10. TypeScript 5 is the newest that supports `moduleResolution: node10` without a warning. */
-const TOOLS = ['jest@30', 'ts-jest@29', '@types/jest@30', 'typescript@5', 'vitest@4', 'vite@6', 'kafkajs@2'];
+const NODE_VERSIONS = ['26.0.0', '26'];
+/** ts-jest needs the compiler API, which TypeScript 7 does not have. */
+const TOOLS = ['jest@30', 'ts-jest@29', '@types/jest@30', 'typescript@6', 'vitest@5', 'vite@8', 'kafkajs@2'];
 /** Samples that run at the same time. */
 const CONCURRENCY = 2;
 const LIMIT_MS = 60_000;
@@ -111,6 +111,19 @@ async function checkBundles(): Promise<void> {
     }
 }
 
+async function checkOlderNode(): Promise<void> {
+  const node = await nodeBinary('20.10.0');
+  const line = 'Ottla needs Node 26 or newer, and this is Node 20.10.0\n';
+  await assert.rejects(run(node, ['node_modules/ottla/dist/cli/main.js'], { cwd: projects }), {
+    code: 1,
+    stderr: line,
+  });
+  await assert.rejects(
+    run(node, ['--eval', "require('ottla/testing')"], { cwd: projects }),
+    new RegExp(`Error: ${line}`),
+  );
+}
+
 /** A start replaces a code cache that V8 rejects, about a second later. */
 async function checkCodeCache(node: string): Promise<void> {
   const folder = join(projects, 'node_modules/ottla/dist/cli');
@@ -164,6 +177,7 @@ try {
   await tally.check('the package contains the licences of all bundled packages', checkLicences);
   await tally.check('in an esbuild bundle, the test kit says what to mark as external, and then works', checkBundles);
   await tally.check('the manual in the package has no dead links', checkLinks);
+  await tally.check('the command and the test kit name the Node that they need', checkOlderNode);
   const nodes = await Promise.all(NODE_VERSIONS.map(async (version) => ({ version, node: await nodeBinary(version) })));
   for (const { version, node } of options.long ? nodes : nodes.slice(-1))
     await tally.check(

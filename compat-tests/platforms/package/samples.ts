@@ -137,9 +137,7 @@ const vitestTests = tests({
   advancing: 'vi.useFakeTimers({ shouldAdvanceTime: true, now: 0 })',
   uninstall: 'vi.useRealTimers()',
 });
-// In Node 20.10, `enable` takes a list of names and cannot replace Date.
-const enable = (names: string): string =>
-  `mock.timers.enable(process.version.startsWith('v20.10') ? [${names}] : { apis: [${names}, 'Date'] })`;
+const enable = (names: string): string => `mock.timers.enable({ apis: [${names}, 'Date'] })`;
 const nodeTests = tests({
   frozen: { 'fake timers': enable("'setTimeout', 'setInterval', 'setImmediate'") },
   advancing: enable("'setInterval'"),
@@ -236,7 +234,7 @@ export const samples: readonly Sample[] = [
     files: {
       'package.json': JSON.stringify({ private: true, jest: { preset: 'ts-jest' } }),
       'tsconfig.json': JSON.stringify({
-        compilerOptions: { ...compilerOptions, module: 'commonjs', moduleResolution: 'node10' },
+        compilerOptions: { ...compilerOptions, module: 'node16', isolatedModules: true },
       }),
       'orders.test.ts': esModuleImports + typedJestTests,
     },
@@ -364,7 +362,6 @@ test('waits', async () => {
     },
     command: ['../node_modules/vitest/vitest.mjs', 'run'],
   },
-  types('moduleResolution node10', commonJs, { module: 'commonjs', moduleResolution: 'node10' }),
   types('moduleResolution node16, CommonJS', commonJs, { module: 'node16', moduleResolution: 'node16' }),
   {
     ...types('moduleResolution node16, ES modules', esModules, { module: 'node16', moduleResolution: 'node16' }),

@@ -197,7 +197,7 @@ export const cases: Readonly<Record<string, Case>> = {
   },
   'consumers that are suspended with SIGSTOP while they read': async ({ address }) => {
     const script = join(import.meta.dirname, 'stopped-consumer.ts');
-    const args = ['--import', 'tsx', script, address, bigTopic];
+    const args = [script, address, bigTopic];
     const consumers = [1, 2, 3].map(() =>
       killAtExit(spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'ignore'] })),
     );
@@ -249,7 +249,7 @@ export const cases: Readonly<Record<string, Case>> = {
     const before = { mib: broker.residentMiB, files: openFiles(broker) };
     const script = join(import.meta.dirname, 'idle-connections.ts');
     const client = killAtExit(
-      spawn(process.execPath, ['--import', 'tsx', script, String(port), String(idleConnections)], {
+      spawn(process.execPath, [script, String(port), String(idleConnections)], {
         stdio: ['ignore', 'pipe', 'inherit'],
       }),
     );
@@ -279,7 +279,7 @@ export const cases: Readonly<Record<string, Case>> = {
   },
   'malformed frames for every API and version': async ({ port, frames, seed, broker, print }) => {
     const script = join(import.meta.dirname, 'malformed-client.ts');
-    const args = ['--import', 'tsx', script, String(port), String(frames), String(seed)];
+    const args = [script, String(port), String(frames), String(seed)];
     const client = killAtExit(spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'inherit'] }));
     let output = '';
     client.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));

@@ -23,7 +23,7 @@ export class OrdinaryClient {
 
   constructor(address: string, brokerPid: number) {
     const script = join(import.meta.dirname, 'ordinary-client-program.ts');
-    const args = ['--import', 'tsx', script, address, String(brokerPid)];
+    const args = [script, address, String(brokerPid)];
     this.child = killAtExit(spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] }));
     this.lines = createInterface({ input: this.child.stdout as Readable })[Symbol.asyncIterator]();
   }

@@ -29,7 +29,7 @@ interface Application {
 const applications: Readonly<Record<string, Application>> = {
   kafkajs: {
     protocols: ['classic'],
-    command: async (args) => ({ command: process.execPath, args: ['--import', 'tsx', file('shop.ts'), ...args] }),
+    command: async (args) => ({ command: process.execPath, args: [file('shop.ts'), ...args] }),
   },
   librdkafka: {
     protocols: ['classic', 'consumer'],

@@ -1,6 +1,5 @@
 /** Compares the sentences of a report with the service's own log and the brokers' logs, which witness.mjs has kept. */
 import { readFileSync } from 'node:fs';
-import { groupBy } from '../../../src/base/index.ts';
 import { errorName } from '../../../src/wire/index.ts';
 
 /** Between the time of a line and that of its event. The witness starts and ends a little after the process that the hunt sees. */
@@ -218,7 +217,7 @@ export function falseLinesOf(report: string, logFile: string): string[] {
     .map((line) => JSON.parse(line) as Entry);
   // The services that log their records have a database, so their runs take turns.
   let latest: string | undefined;
-  const runs = groupBy(entries, ({ cluster }) => (latest = cluster ?? latest));
+  const runs = Map.groupBy(entries, ({ cluster }) => (latest = cluster ?? latest));
   return [...runs.values()]
     .map((run) => falseLinesIn(report, run))
     .reduce((fewest, each) => (each.length < fewest.length ? each : fewest));

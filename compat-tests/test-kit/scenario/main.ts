@@ -26,7 +26,7 @@ const LINES = [
 const programFile = (file: string): string => join(repository, 'docs/examples/scenario', file);
 
 const programs: Readonly<Record<string, () => Promise<string>>> = {
-  'TypeScript, in process': () => run([process.execPath, '--import', 'tsx', programFile('scenario.ts')], repository),
+  'TypeScript, in process': () => run([process.execPath, programFile('scenario.ts')], repository),
   'Python, with the wheel': () =>
     run(['python', programFile('scenario.py')], tmpdir(), withoutNode(installed.pythonBin)),
   'Java, with the platform jar': async () => {

@@ -137,7 +137,7 @@ const file = (name: string): string => fileURLToPath(new URL(name, import.meta.u
 const workers = {
   kafkajs: new Worker({
     command: process.execPath,
-    args: ['--no-warnings', '--import', 'tsx', file('applications.ts')],
+    args: ['--no-warnings', file('applications.ts')],
     env: { KAFKAJS_NO_PARTITIONER_WARNING: '1' },
   }),
   librdkafka: new Worker({ command: (await confluentPython()).python, args: [file('applications.py')] }),

@@ -1,6 +1,6 @@
 /**
  * Fills a broker with the traffic of a shop, and saves a screenshot of each page: light, dark and narrow.
- *   node --import tsx compat-tests/tools/console/screenshots.ts FOLDER [SECONDS OF TRAFFIC]
+ *   node compat-tests/tools/console/screenshots.ts FOLDER [SECONDS OF TRAFFIC]
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** Faults and a moved clock, in the test process: `node scenario.ts` with Node 24 or newer. */
+/** Faults and a moved clock, in the test process: `node scenario.ts`. */
 import assert from 'node:assert/strict';
 import { Kafka, logLevel } from 'kafkajs';
 import { startBroker } from 'ottla/testing';

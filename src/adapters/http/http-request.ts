@@ -1,6 +1,5 @@
 import type { Agent } from 'node:http';
 import type { RequestOptions } from 'node:https';
-import { nodeHttp, nodeHttps } from '../../base/index.ts';
 
 export interface HttpRequest {
   readonly method: string;
@@ -44,7 +43,9 @@ export function plainHttpSender(tls: () => RequestOptions, { keepsConnections = 
   const send: SendPlainRequest = async (url, given) => {
     const { method, headers, body, timeoutMs, maxResponseBytes = Infinity } = given;
     const isSecure = url.startsWith('https:');
-    const { request, Agent } = isSecure ? nodeHttps() : nodeHttp();
+    const { request, Agent } = isSecure
+      ? process.getBuiltinModule('node:https')
+      : process.getBuiltinModule('node:http');
     const isKept = keepsConnections && method === 'GET';
     if (isKept && !agents.has(isSecure)) agents.set(isSecure, new Agent({ keepAlive: true, timeout: IDLE_MS }));
     const secure = isSecure ? tls() : {};

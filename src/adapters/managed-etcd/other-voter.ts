@@ -1,7 +1,7 @@
-import { isError, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import type { Voter } from '../../config/index.ts';
 import { formatAddress } from '../http/index.ts';
-import { NodeClient, type Connect, type NodeUnavailableError } from '../network/index.ts';
+import { NodeClient, NodeUnavailableError, type Connect } from '../network/index.ts';
 import { ErrorCode, errorName, ManageEtcd, type Infer } from '../../wire/index.ts';
 import { CHANGE_TIMEOUT_MS } from './etcd-cluster.ts';
 
@@ -53,7 +53,7 @@ export class OtherVoter {
       const limit = { timeoutMs: TIMEOUTS_MS[action] };
       description = await this.#clients[action].send(ManageEtcd, { action, voterId: nodeId }, limit);
     } catch (error) {
-      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+      if (!(error instanceof NodeUnavailableError)) throw error;
       if (error.reason !== 'no common version') return blocked(error.message);
       return { obstacle: `${this.name}: it runs without ottla.controller.store=managed`, runsWithoutEtcd: true };
     }

@@ -1,5 +1,3 @@
-import { isError } from '../../base/index.ts';
-
 /**
  * Why a request has no response:
  * - `no connection`: the node cannot be reached; it has not received the request.
@@ -22,6 +20,6 @@ export class NodeUnavailableError extends Error {
 
 /** For `catch`: undefined if another node did not respond. Throws other errors again. */
 export function unlessUnavailable(error: unknown): undefined {
-  if (isError(error, 'NodeUnavailableError')) return undefined;
+  if (error instanceof NodeUnavailableError) return undefined;
   throw error;
 }

@@ -5,7 +5,6 @@ import {
   FileError,
   GIT_IGNORE,
   makeDataFolder,
-  isError,
   isFileError,
   nextTurn,
   readFileIfThere,
@@ -310,7 +309,7 @@ export class FolderStore implements ObjectStore {
       // Objects also seem absent if the mount was lost during the action.
       return (await this.#rootFailure()) ?? outcome;
     } catch (error) {
-      if (isError(error, 'SourceError')) throw error.cause;
+      if (error instanceof SourceError) throw error.cause;
       const code = codeOf(error);
       if (code === undefined) throw error;
       const [kind, cause] = CAUSES[code] ?? ['unreachable', 'cannot be used'];

@@ -85,7 +85,7 @@ describe('a folder on disk', () => {
       diskFileSystem.list(process.argv[1]);
       console.log(JSON.stringify([outcomes.map(({ ok }) => ok), calls]));`;
     const root = mkdtempSync(join(disk, 'a'));
-    const output = execFileSync(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', code, root]);
+    const output = execFileSync(process.execPath, ['--input-type=module', '-e', code, root]);
     // The one call shows that calls are noticed.
     expect(JSON.parse(String(output))).toEqual([[true, true, true], ['readdirSync']]);
   }, 60_000);

@@ -1,6 +1,6 @@
 /** One member of etcd, through its JSON gateway: `POST /v3/<method>`. */
 import type { Agent, ClientRequest, IncomingMessage, RequestOptions } from 'node:http';
-import { messageOf, nodeHttp, nodeHttps, within, type Clock } from '../../base/index.ts';
+import { messageOf, within, type Clock } from '../../base/index.ts';
 
 /** A page of 128 large values in base64. */
 const MAX_RESPONSE_BYTES = 256 * 1024 * 1024;
@@ -58,7 +58,7 @@ export class EtcdGateway {
   async #send(path: string, body: object | undefined, timeoutMs: number, token?: string): Promise<GatewayReply> {
     const address = this.#address;
     const tls = 'host' in address ? address.tls : undefined;
-    const http = tls === undefined ? nodeHttp() : nodeHttps();
+    const http = tls === undefined ? process.getBuiltinModule('node:http') : process.getBuiltinModule('node:https');
     if (this.#isClosed) return { kind: 'unsent', reason: `the connection to ${this.name} is closed` };
     const headers = {
       // A member without a leader then rejects the request instead of holding it.
@@ -72,7 +72,7 @@ export class EtcdGateway {
     });
     let request: ClientRequest;
     try {
-      const agent = (this.#agent ??= new http.Agent({ keepAlive: true, noDelay: true }));
+      const agent = (this.#agent ??= new http.Agent({ keepAlive: true }));
       request = http.request({ ...address, ...tls?.(), agent, method: body ? 'POST' : 'GET', path, headers });
     } catch (error) {
       return failure(messageOf(error));

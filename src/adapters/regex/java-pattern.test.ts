@@ -59,7 +59,7 @@ test('nested repetitions get their result, or an error if they need backtracking
   expect(() => compiled('^(?!_)([a-z]+_?)+$').find(name)).toThrow(PatternTimeoutError);
 });
 
-test('any text is refused, or matches the same texts on both engines', () => {
+test('any text is refused, or matches the same texts on both engines', async () => {
   const tokens = 'a b A . ( ) (?: (?i) (?m) [ [^ ] - && | * + ? {2} { ^ $ \\b \\w \\S \\ \\Q \\E'.split(' ');
   const patterns = fc.string({ unit: fc.constantFrom(...tokens), maxLength: 7 });
   const texts = fc.string({ unit: fc.constantFrom('a', 'b', 'A', '-', '\n'), maxLength: 3 });
@@ -69,5 +69,5 @@ test('any text is refused, or matches the same texts on both engines', () => {
     const backtracking = compiled(`(?!)|${source}`);
     expect([pattern.matches(text), pattern.find(text)]).toEqual([backtracking.matches(text), backtracking.find(text)]);
   });
-  fc.assert(agree, { numRuns: 500 });
+  await fc.assert(agree, { numRuns: 500 });
 });

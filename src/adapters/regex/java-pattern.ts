@@ -4,7 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import type { RE2JS } from 're2js';
-import { isError, withinCpuTime } from '../../base/index.ts';
+import { withinCpuTime } from '../../base/index.ts';
 import { translate, type Translation } from './translation.ts';
 
 const TIME_LIMIT_MS = 50;
@@ -22,7 +22,7 @@ export function unlessTimeout<T>(match: () => T): T | undefined {
   try {
     return match();
   } catch (error) {
-    if (isError(error, 'PatternTimeoutError')) return undefined;
+    if (error instanceof PatternTimeoutError) return undefined;
     throw error;
   }
 }
@@ -116,7 +116,7 @@ class TranslatedPattern implements JavaPattern {
       if (result !== undefined) return result.value;
     } catch (error) {
       // V8 throws these for a pattern or a backtracking stack that is too large.
-      if (!isError(error, 'SyntaxError', 'RangeError')) throw error;
+      if (!(error instanceof SyntaxError || (Error.isError(error) && error.name === 'RangeError'))) throw error;
     }
     throw new PatternTimeoutError(`the pattern ${this.#text} cannot be matched within ${TIME_LIMIT_MS} ms`);
   }
@@ -147,7 +147,7 @@ function compileRe2({ re2, size }: Translation): RE2JS | undefined {
     return RE2JS.compile(re2);
   } catch (error) {
     // RE2 allows at most 1,000 repetitions.
-    if (isError(error, 'RE2JSSyntaxException')) return undefined;
+    if (Error.isError(error) && error.name === 'RE2JSSyntaxException') return undefined;
     throw error;
   }
 }

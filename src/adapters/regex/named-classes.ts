@@ -1,5 +1,4 @@
 /** The names that java.util.regex.Pattern accepts in `\p{…}`, as members of JavaScript character classes. */
-import { isError } from '../../base/index.ts';
 import { codePointsOf, type CodePoints } from './code-points.ts';
 
 export const WORD = '\\p{Alpha}\\p{M}\\p{Nd}\\p{Pc}\\p{Join_Control}';
@@ -84,7 +83,7 @@ function property(name: string): CodePoints | undefined {
   try {
     return codePointsOf(`\\p{${name}}`);
   } catch (error) {
-    if (isError(error, 'SyntaxError')) return undefined;
+    if (error instanceof SyntaxError) return undefined;
     throw error;
   }
 }

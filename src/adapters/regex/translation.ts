@@ -1,5 +1,4 @@
 /** Translates the syntax of java.util.regex.Pattern to JavaScript's, and finds out whether RE2 can run the result. */
-import { isError } from '../../base/index.ts';
 import type { CodePoints } from './code-points.ts';
 import { WORD } from './named-classes.ts';
 import { PatternReader, PatternSyntaxError } from './pattern-reader.ts';
@@ -29,7 +28,7 @@ export function translate(text: string): Translation | string {
   try {
     return new Translator(text).pattern();
   } catch (error) {
-    if (isError(error, 'PatternSyntaxError')) return error.message;
+    if (error instanceof PatternSyntaxError) return error.message;
     throw error;
   }
 }

@@ -13,8 +13,8 @@ const documents = fc
   .map((each) => JSON.parse(JSON.stringify(each)) as object);
 const styles = fc.constantFrom('block' as const, 'flow' as const);
 
-test('reads what the library yaml writes, and finds the same lines', () => {
-  fc.assert(
+test('reads what the library yaml writes, and finds the same lines', async () => {
+  await fc.assert(
     fc.property(documents, styles, (value, collectionStyle) => {
       const text = stringify(value, { collectionStyle });
       expect(valuesOf(text)).toEqual([parse(text)]);
@@ -31,12 +31,12 @@ test('reads what the library yaml writes, and finds the same lines', () => {
   );
 });
 
-test('writes what a reader of YAML 1.1 takes for the same value', () => {
+test('writes what a reader of YAML 1.1 takes for the same value', async () => {
   const texts = fc.oneof(
     fc.string(),
     fc.constantFrom('yes', 'off', '22:22', '0755', '1_000', '1e3', '~', '2001-01-01'),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(texts), (list) => {
       expect(parse(yamlText({ list }), { version: '1.1' })).toEqual({ list });
     }),

@@ -1,16 +1,15 @@
-import { crc32 } from '../../wire/records/index.ts';
-
 /** Returns the partition of a key. With `sticky` the producer fills one batch after the other; with `in turn` it takes the next partition. */
 export type Partitioner = (key: Buffer | null, partitions: number) => number | 'sticky' | 'in turn';
 
+const crc32 = (key: Buffer): number => process.getBuiltinModule('node:zlib').crc32(key);
 const EMPTY = Buffer.alloc(0);
 
 /** The partitioners of librdkafka by their names, and Java's RoundRobinPartitioner. `murmur2_random` is Java's default. */
 export const PARTITIONERS = {
   murmur2_random: (key, partitions) => (key === null ? 'sticky' : partitionOfKey(key, partitions)),
   murmur2: (key, partitions) => partitionOfKey(key ?? EMPTY, partitions),
-  consistent_random: (key, partitions) => (key?.length ? crc32(key, 0, key.length) % partitions : 'sticky'),
-  consistent: (key, partitions) => crc32(key ?? EMPTY, 0, key?.length ?? 0) % partitions,
+  consistent_random: (key, partitions) => (key?.length ? crc32(key) % partitions : 'sticky'),
+  consistent: (key, partitions) => crc32(key ?? EMPTY) % partitions,
   fnv1a_random: (key, partitions) => (key === null ? 'sticky' : fnv1a(key) % partitions),
   fnv1a: (key, partitions) => fnv1a(key ?? EMPTY) % partitions,
   random: () => 'sticky',

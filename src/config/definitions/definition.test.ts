@@ -80,7 +80,7 @@ describe('a config value', () => {
     expect('message' in problem && problem.message.length).toBeLessThan(400);
   });
 
-  test('in its canonical form parses to the same value', () => {
+  test('in its canonical form parses to the same value', async () => {
     const definitions = fc.constantFrom(...all);
     const texts = fc.oneof(
       fc.string(),
@@ -89,7 +89,7 @@ describe('a config value', () => {
       fc.double().map(String),
       fc.constantFrom('true', ' FALSE', 'a, b', '', '*', '0:1', 'gzip', 'by_duration:P1D', '1@h:9', 'h:9'),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(definitions, texts, (definition, text) => {
         const parsed = definition.parse(text);
         if ('message' in parsed) expect(parsed.name).toBe(definition.name);

@@ -41,8 +41,8 @@ describe('doubles', () => {
     expect(canonicalDouble(value)).toBe(text);
   });
 
-  test('parse back to the same number', () => {
-    fc.assert(
+  test('parse back to the same number', async () => {
+    await fc.assert(
       fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (value) => {
         expect(Number(canonicalDouble(value))).toBe(value);
       }),

@@ -98,7 +98,7 @@ describe('Kafka and Ottla refuse', () => {
 });
 
 describe('parseEndpoint', () => {
-  test('returns the parts of a formatted endpoint', () => {
+  test('returns the parts of a formatted endpoint', async () => {
     const host = fc.oneof(
       fc.domain(),
       fc.ipV4(),
@@ -106,15 +106,15 @@ describe('parseEndpoint', () => {
       fc.ipV6().map((each) => `[${each}]`),
     );
     const name = fc.stringMatching(/^[A-Z][A-Z0-9_.-]{0,20}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(name, host, fc.nat(65535), (name, host, port) => {
         expect(parseEndpoint(`${name}://${host}:${port}`)).toEqual({ name, host: host.replace(/^\[|\]$/g, ''), port });
       }),
     );
   });
 
-  test('returns an endpoint or undefined for any text', () => {
-    fc.assert(
+  test('returns an endpoint or undefined for any text', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom('A', ':', '/', '[', ']', '1', '.', ' ') }), (text) => {
         const endpoint = parseEndpoint(text);
         if (endpoint !== undefined) expect(endpoint.port).toBeLessThanOrEqual(65535);

@@ -46,9 +46,9 @@ describe('--remote-storage', () => {
     expect(problemsOf({ [REMOTE_STORAGE]: 's3://events', [name]: 'false' })).toEqual([expect.stringContaining(name)]);
   });
 
-  test('any text gives settings or a problem', () => {
+  test('any text gives settings or a problem', async () => {
     const addresses = fc.tuple(fc.constantFrom('a', 's3://', 's3://abc/', 'file:'), fc.string({ unit: 'binary' }));
-    fc.assert(
+    await fc.assert(
       fc.property(addresses, (parts) => {
         const { settings, problems } = read({ [REMOTE_STORAGE]: parts.join('') });
         expect(settings === undefined).toBe(problems.length > 0);

@@ -1,5 +1,5 @@
 import { resolve, sep } from 'node:path';
-import { isError, isFileError, type FileSystem } from '../../base/index.ts';
+import { isFileError, type FileSystem } from '../../base/index.ts';
 import { compileJavaPattern, unlessTimeout } from '../../adapters/regex/index.ts';
 import type { ConfigProblem, Properties } from '../definitions/definition.ts';
 import { splitList } from '../definitions/text.ts';
@@ -54,7 +54,7 @@ export function resolveVariables(given: Properties, sources: VariableSources): R
       if (value === undefined) notes.push(`${config}: ${variable} has no value, and stays as it is`);
       return value ?? variable;
     } catch (error) {
-      if (!(isFileError(error) || isError(error, 'SyntaxError'))) throw error;
+      if (!(isFileError(error) || error instanceof SyntaxError)) throw error;
       const reason = isFileError(error) ? error.code : error.message;
       problems.push({ name: config, message: `${config}: ${variable} cannot be read: ${reason}` });
       return variable;

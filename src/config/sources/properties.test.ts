@@ -36,11 +36,11 @@ describe('a .properties file', () => {
     expect(parsed('a=1\na=2')).toEqual({ a: '2' });
   });
 
-  test('returns escaped keys and values unchanged', () => {
+  test('returns escaped keys and values unchanged', async () => {
     const escape = (text: string): string =>
       text.replace(/[^a-zA-Z0-9]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
     const pairs = fc.dictionary(fc.string({ minLength: 1 }), fc.string());
-    fc.assert(
+    await fc.assert(
       fc.property(pairs, (properties) => {
         const lines = Object.entries(properties).map(([key, value]) => `${escape(key)} = ${escape(value)}`);
         expect(parseProperties(lines.join('\n'))).toEqual(new Map(Object.entries(properties)));
@@ -48,8 +48,8 @@ describe('a .properties file', () => {
     );
   });
 
-  test('with any text is parsed without an error', () => {
-    fc.assert(
+  test('with any text is parsed without an error', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: fc.constantFrom('a', '=', ':', ' ', '\\', '\n', '\r', '#', 'u', '0', '\t') }),
         (text) => {

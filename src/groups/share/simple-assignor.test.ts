@@ -22,8 +22,8 @@ function assign(count: number, topics: Assignment, previous = new Map<string, As
 const partitionCounts = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 3 });
 const memberCount = fc.integer({ min: 1, max: 30 });
 
-test('after any change of the members, every partition has a member and the members have nearly equal shares', () => {
-  fc.assert(
+test('after any change of the members, every partition has a member and the members have nearly equal shares', async () => {
+  await fc.assert(
     fc.property(partitionCounts, memberCount, memberCount, (counts, before, after) => {
       const topics = topicsOf(counts);
       const shares = [...assign(after, topics, assign(before, topics)).values()].map(names);

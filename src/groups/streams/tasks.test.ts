@@ -9,8 +9,8 @@ const ids = fc.oneof(
 );
 const partitions = fc.oneof(fc.constantFrom(0, -1, 2 ** 20 - 1, 2 ** 20), fc.integer());
 
-test('a task keeps its subtopology id and its partition, whether or not the id is a number', () => {
-  fc.assert(
+test('a task keeps its subtopology id and its partition, whether or not the id is a number', async () => {
+  await fc.assert(
     fc.property(ids, partitions, (id, partition) => {
       const task = taskOf(id, partition);
       expect([subtopologyOf(task), partitionOf(task)]).toEqual([id, partition]);

@@ -106,8 +106,8 @@ test.each([
   expect(unusedKey(keys.map((key) => Buffer.from(key))).toString()).toBe(expected);
 });
 
-test('the key of a tombstone is never one of the input', () => {
-  fc.assert(
+test('the key of a tombstone is never one of the input', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 6 }), { minLength: 1, maxLength: 100 }), (all) => {
       const keys = all.map((key) => Buffer.from(key));
       expect(keys).not.toContainEqual(unusedKey(keys));

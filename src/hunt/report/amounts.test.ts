@@ -13,9 +13,9 @@ function amountsFor(all: number[], excess: number, effect: Parameters<typeof acc
 
 const sumOf = (amounts: readonly number[]): number => amounts.reduce((sum, each) => sum + each, 0);
 
-test('records account for a difference exactly if some of them add up to it', () => {
+test('records account for a difference exactly if some of them add up to it', async () => {
   const amounts = fc.array(fc.integer({ min: -20, max: 60 }), { maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(amounts, fc.integer({ min: 1, max: 90 }), (all, lack) => {
       const subsets = all.reduce<number[][]>((sets, each) => [...sets, ...sets.map((set) => [...set, each])], [[]]);
       const found = amountsFor(all, -lack, 'left out');

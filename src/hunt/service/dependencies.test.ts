@@ -66,7 +66,7 @@ test.each([
   expect(() => dependencyOf(text, { URL: value })).toThrow(message);
 });
 
-test('any value gives a valid port, or a message without its password', () => {
+test('any value gives a valid port, or a message without its password', async () => {
   const parts = fc.array(fc.constantFrom('x://', 'http://', ':', '@', '/', '[', ']', '80', '99999', ',', 'db', ' '));
   const outcomeOf = (value: string): string => {
     try {
@@ -76,7 +76,7 @@ test('any value gives a valid port, or a message without its password', () => {
       return (error as Error).message;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(parts, parts, (before, after) => {
       expect(outcomeOf([...before, 'secret', ...after].join(''))).toMatch(/^valid$|^URL needs one host(?!.*secret)/);
     }),

@@ -87,9 +87,9 @@ describe('variables', () => {
     expect(readEnvFile(text, scope(), '.env')).toEqual({ A: '1', B: '1\n#2', C: '${A}', D: 'x#y', E: '# none' });
   });
 
-  test('any text is either read or refused with a message', () => {
+  test('any text is either read or refused with a message', async () => {
     const parts = fc.constantFrom('${', '}', '$', 'SET', ':-', ':?', '+', '"', "'", '\\', '\n', 'A=', ' #');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(parts, { maxLength: 30 }), (words) => {
         try {
           return typeof readEnvFile(`A=${words.join('')}`, scope(), '.env')['A'] === 'string';

@@ -1,7 +1,7 @@
-import { Backoff, isError, sleep, type Clock } from '../../base/index.ts';
+import { Backoff, sleep, type Clock } from '../../base/index.ts';
 import type { Voter } from '../../config/index.ts';
 import { formatAddress } from '../../adapters/http/index.ts';
-import { NodeClient, type NodeUnavailableError } from '../../adapters/network/index.ts';
+import { NodeClient, NodeUnavailableError } from '../../adapters/network/index.ts';
 import { AnnounceCandidate, DescribeCandidate, ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import type { CandidateOptions } from './options.ts';
 
@@ -83,7 +83,7 @@ export class OtherVoter {
       this.#take(await this.#client.send(DescribeCandidate, {}, { timeoutMs: TIMEOUT_MS }));
       return undefined;
     } catch (error) {
-      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+      if (!(error instanceof NodeUnavailableError)) throw error;
       const { reason, message } = error;
       if (reason === 'no common version') this.#fail('without store', 'it runs without ottla.controller.store');
       else this.#fail(reason === 'no connection' ? this.#refused() : 'silent', message);
@@ -102,7 +102,7 @@ export class OtherVoter {
     try {
       await this.#client.send(AnnounceCandidate, { nodeId: this.#ownId }, { timeoutMs: TIMEOUT_MS });
     } catch (error) {
-      if (!isError(error, 'NodeUnavailableError')) throw error;
+      if (!(error instanceof NodeUnavailableError)) throw error;
     }
   }
 

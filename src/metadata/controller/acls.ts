@@ -1,4 +1,4 @@
-import { groupBy, isSubnet, parseSubnet, randomUuid } from '../../base/index.ts';
+import { isSubnet, parseSubnet, randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { CreateAclsRequest, DeleteAclsRequest } from '../../wire/messages/index.ts';
 import { matchesAclFilter, type AclFilter } from '../acl-filter.ts';
@@ -81,10 +81,10 @@ export function deleteAcls({ image }: ControllerContext, { filters }: DeleteAcls
   const removed = new Set<string>();
   const searches = filters.map((filter: AclFilter) => ({ filter, matching: [] as Acl[] }));
   // Indexes the filters instead of the ACLs, because most requests have only one.
-  const byName = groupBy(searches, ({ filter }) =>
+  const byName = Map.groupBy(searches, ({ filter }) =>
     filter.patternTypeFilter === AclPattern.match ? null : filter.resourceNameFilter,
   );
-  const byPrincipal = groupBy(byName.get(null) ?? [], ({ filter }) => filter.principalFilter);
+  const byPrincipal = Map.groupBy(byName.get(null) ?? [], ({ filter }) => filter.principalFilter);
   for (const [id, acl] of image.acls.entries())
     for (const candidates of [byName.get(acl.resourceName), byPrincipal.get(acl.principal), byPrincipal.get(null)])
       for (const { filter, matching } of candidates ?? []) {

@@ -249,8 +249,8 @@ function checkPartition(partition: Partition, before: Partition): void {
   if (hasLost) expect(partition.leaderEpoch).toBeGreaterThan(before.leaderEpoch);
 }
 
-test('random reassignments and broker failures keep partitions valid, and the last reassignment completes', () => {
-  fc.assert(
+test('random reassignments and broker failures keep partitions valid, and the last reassignment completes', async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = new SeededRandom(seed);
       const brokers = [1, 2, 3, 4];

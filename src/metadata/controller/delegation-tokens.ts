@@ -1,4 +1,4 @@
-import { nodeCrypto, randomUuid } from '../../base/index.ts';
+import { randomUuid } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type {
   CreateDelegationTokenRequest,
@@ -14,7 +14,7 @@ import type { ControllerContext, Decision } from './context.ts';
 
 /** The HMAC of a token, which is its secret. As base64 text, it is also the token's password for SCRAM. */
 export const tokenHmac = (tokenId: string, secretKey: string): Buffer =>
-  nodeCrypto().createHmac('sha512', secretKey).update(tokenId).digest();
+  process.getBuiltinModule('node:crypto').createHmac('sha512', secretKey).update(tokenId).digest();
 
 const USER = 'User';
 /** The level of metadata.version that added the records of tokens: 3.6-IV2. */
@@ -136,7 +136,7 @@ function tokenOf({ image, config }: ControllerContext, { hmac }: { readonly hmac
   if (secretKey === null) return ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED;
   const token = [...image.delegationTokens.values()].find(({ tokenId }) => {
     const expected = tokenHmac(tokenId, secretKey);
-    return hmac.length === expected.length && nodeCrypto().timingSafeEqual(hmac, expected);
+    return hmac.length === expected.length && process.getBuiltinModule('node:crypto').timingSafeEqual(hmac, expected);
   });
   return token ?? ErrorCode.DELEGATION_TOKEN_NOT_FOUND;
 }

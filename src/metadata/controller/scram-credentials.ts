@@ -1,4 +1,4 @@
-import { nodeCrypto, occurrences } from '../../base/index.ts';
+import { occurrences } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { AlterUserScramCredentialsRequest } from '../../wire/messages/index.ts';
 import { METADATA_VERSION } from '../features.ts';
@@ -89,7 +89,7 @@ export function credentialRecord(
   // Java's Mac class refuses an empty key, so that Kafka returns this error without a message.
   if (saltedPassword.length === 0) return refused(ErrorCode.UNKNOWN_SERVER_ERROR, null);
   const hash = hashes.get(mechanism) as string;
-  const { createHash, createHmac } = nodeCrypto();
+  const { createHash, createHmac } = process.getBuiltinModule('node:crypto');
   const keyed = (text: string): Buffer => createHmac(hash, saltedPassword).update(text).digest();
   const storedKey = createHash(hash).update(keyed('Client Key')).digest();
   const value = { name, mechanism, salt: Buffer.from(salt), storedKey, serverKey: keyed('Server Key'), iterations };

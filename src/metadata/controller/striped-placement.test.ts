@@ -74,9 +74,9 @@ describe('replicas are placed', () => {
     expect(place([broker(7, 'a')], 3, 1)).toEqual([[7], [7], [7]]);
   });
 
-  test('on different brokers, with an unfenced one first, in any cluster', () => {
+  test('on different brokers, with an unfenced one first, in any cluster', async () => {
     const anyBroker = fc.record({ rack: fc.constantFrom(null, 'a', 'b', 'c'), fenced: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anyBroker, { minLength: 1, maxLength: 9 }), fc.nat(), fc.nat(), (drawn, extra, seed) => {
         const brokers = [broker(100, null), ...drawn.map(({ rack, fenced }, id) => broker(id, rack, fenced))];
         const replicationFactor = 1 + (extra % brokers.length);

@@ -1,4 +1,4 @@
-import { isError } from '../../base/index.ts';
+import { FileError } from '../../base/index.ts';
 import { identityOf } from '../../storage/index.ts';
 import { hasCandidateFolder } from '../candidate-folder.ts';
 import { METADATA_FOLDER } from '../log-files.ts';
@@ -6,6 +6,8 @@ import { MetadataLogError } from '../metadata-log-error.ts';
 import { MAX_PRODUCER_ID_GAP, PRODUCER_ID_BLOCK_SIZE } from '../producer-ids.ts';
 import type { SnapshotId } from '../snapshot.ts';
 import { contains, readCopy, type DataFolder, type MetadataCopy } from './copy.ts';
+import { WireError } from '../../wire/index.ts';
+import { CorruptRecordError } from '../../wire/records/index.ts';
 
 /**
  * What a rebuild skips, because the lost controller may have given out more than any copy has. A broker epoch is an
@@ -130,4 +132,7 @@ function readTarget({ target, nodeId }: RebuildOptions, newest: MetadataCopy): M
 }
 
 const isUnreadable = (error: unknown): error is Error =>
-  isError(error, 'FileError', 'MetadataLogError', 'WireError', 'CorruptRecordError');
+  error instanceof FileError ||
+  error instanceof MetadataLogError ||
+  error instanceof WireError ||
+  error instanceof CorruptRecordError;

@@ -1,5 +1,5 @@
-import { isError, randomUuid, type Clock, type Logger, type Random, type Timer } from '../../base/index.ts';
-import type { NodeUnavailableError } from '../../adapters/network/index.ts';
+import { randomUuid, type Clock, type Logger, type Random, type Timer } from '../../base/index.ts';
+import { NodeUnavailableError } from '../../adapters/network/index.ts';
 import { ErrorCode, errorName, type Infer } from '../../wire/index.ts';
 import { BrokerHeartbeat, BrokerRegistration } from '../../wire/messages/index.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
@@ -184,8 +184,7 @@ export class BrokerLifecycle {
     const answered = epoch === undefined || !this.#isRegistered ? this.#register() : this.#heartbeat(epoch);
     void answered
       .catch((error: unknown) => {
-        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError'))
-          logger.error('a heartbeat failed', { error });
+        if (!(error instanceof NodeUnavailableError)) logger.error('a heartbeat failed', { error });
         else if (error.reason === 'no common version') this.#report(error.message);
         return undefined;
       })

@@ -1,6 +1,6 @@
-import { isError, sleep, type Clock, type Logger } from '../../base/index.ts';
+import { sleep, type Clock, type Logger } from '../../base/index.ts';
 import type { BrokerConfig } from '../../config/index.ts';
-import { NodeClient, type Connect } from '../../adapters/network/index.ts';
+import { NodeClient, NodeUnavailableError, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import { DescribeCluster } from '../../wire/messages/index.ts';
 import { MetadataLogError } from '../metadata-log-error.ts';
@@ -35,7 +35,7 @@ export async function findClusterId(options: {
         if (errorCode === ErrorCode.NONE) return clusterId;
         problem = `${host}:${port} returned ${errorName(errorCode)}`;
       } catch (error) {
-        if (!isError(error, 'NodeUnavailableError')) throw error;
+        if (!(error instanceof NodeUnavailableError)) throw error;
         problem = error.message;
       } finally {
         client.close();

@@ -1,4 +1,4 @@
-import { isError, Sequence, sleep, type Clock } from '../../base/index.ts';
+import { Sequence, sleep, type Clock } from '../../base/index.ts';
 import { NodeClient, NodeUnavailableError, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../wire/index.ts';
 import type { ActiveController } from './quorum-leader.ts';
@@ -77,8 +77,7 @@ export class ControllerChannel {
         this.#problem = undefined;
         if (response !== undefined && !hasError(response, ErrorCode.NOT_CONTROLLER)) return response;
       } catch (error) {
-        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError') || error.reason === 'no common version')
-          throw error;
+        if (!(error instanceof NodeUnavailableError) || error.reason === 'no common version') throw error;
         this.#problem = error.message;
       }
       this.#client?.close();

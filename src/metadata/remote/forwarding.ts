@@ -1,5 +1,5 @@
-import { addressBytes, isError } from '../../base/index.ts';
-import type { NodeUnavailableError } from '../../adapters/network/index.ts';
+import { addressBytes } from '../../base/index.ts';
+import { NodeUnavailableError } from '../../adapters/network/index.ts';
 import { encodeMessage, ErrorCode, errorName } from '../../wire/index.ts';
 import { DefaultPrincipalData, Envelope } from '../../wire/messages/index.ts';
 import type { Principal } from '../principal.ts';
@@ -46,7 +46,7 @@ export async function forward(
     clientHostAddress: addressBytes(address),
   };
   const answer = await channel.send(Envelope, envelope).catch((error: unknown) => {
-    if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError') || error.reason === 'closed') throw error;
+    if (!(error instanceof NodeUnavailableError) || error.reason === 'closed') throw error;
     const isLate = error.reason === 'timed out';
     return {
       errorCode: isLate ? ErrorCode.REQUEST_TIMED_OUT : ErrorCode.UNKNOWN_SERVER_ERROR,

@@ -1,4 +1,4 @@
-import { asError, Backoff, isError, sleep, type Clock, type Logger } from '../../base/index.ts';
+import { asError, Backoff, sleep, type Clock, type Logger } from '../../base/index.ts';
 import { formatAddress } from '../../adapters/http/index.ts';
 import { NodeClient, NodeUnavailableError, type Address, type Connect } from '../../adapters/network/index.ts';
 import { ErrorCode, errorName, type Infer } from '../../wire/index.ts';
@@ -126,7 +126,7 @@ export class Observer {
       response = await this.#clientOf(to).send(Fetch, this.#request(), { timeoutMs });
       this.#wasSlow = clock.elapsed() >= slowFromMs;
     } catch (error) {
-      if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+      if (!(error instanceof NodeUnavailableError)) throw error;
       this.#wasSlow = error.reason === 'timed out';
       this.#failedAt(to);
       this.#connectionProblem = error.message;
@@ -240,7 +240,7 @@ export class Observer {
       try {
         response = await this.#clientOf(to).send(FetchSnapshot, request, { timeoutMs: limits.requestTimeoutMs });
       } catch (error) {
-        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+        if (!(error instanceof NodeUnavailableError)) throw error;
         this.#failedAt(to);
         return;
       }

@@ -2,7 +2,6 @@
  * The object `.rsm-manifest`, version 1 of Aiven's plug-in. That format has no checksums, and the plug-in refuses unknown
  * fields, except in `remoteLogSegmentMetadata`, which it does not read. So the checksums are there.
  */
-import { isError } from '../../base/index.ts';
 import { crc32c } from '../../wire/records/index.ts';
 import {
   INDEX_KINDS,
@@ -95,7 +94,7 @@ export function decodeManifest(bytes: Buffer, name: SegmentName): Manifest | str
   try {
     return manifestOf(fields(JSON.parse(bytes.toString()), 'fields'), name);
   } catch (error) {
-    if (isError(error, 'Unusable')) return error.message;
+    if (error instanceof Unusable) return error.message;
     return 'is damaged: it is not JSON';
   }
 }

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 
 const isSameContent = (a: RemoteSegment, b: RemoteSegment): boolean =>
@@ -15,7 +14,7 @@ const isSameContent = (a: RemoteSegment, b: RemoteSegment): boolean =>
 export function undoneSegments(segments: readonly RemoteSegment[]): Set<RemoteSegment> {
   const byTime = segments.toSorted((a, b) => b.eventTimestampMs - a.eventTimestampMs);
   const rewinds = new Set<RemoteSegment>();
-  for (const uploads of groupBy(byTime, ({ brokerId, startOffset }) => `${brokerId}/${startOffset}`).values())
+  for (const uploads of Map.groupBy(byTime, ({ brokerId, startOffset }) => `${brokerId}/${startOffset}`).values())
     for (const [index, later] of uploads.entries())
       if (!isSameContent(later, uploads[index + 1] ?? later)) rewinds.add(later);
   const undone = new Set<RemoteSegment>();

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import { compareNames } from '../../client/index.ts';
 import { Coverage, type Gap, type Span } from '../tiered/index.ts';
 import {
@@ -67,7 +66,7 @@ export function planRestore(contents: StoreContents, keepsRecords = false): Rest
       contents.damage[0] ?? (contents.snapshot === 'damaged' ? 'its snapshot is damaged' : 'check the prefix');
     throw new RestoreError(`${contents.name} has nothing to restore: ${why}`);
   }
-  const stored = groupBy(contents.partitions, ({ topicId }) => topicId);
+  const stored = Map.groupBy(contents.partitions, ({ topicId }) => topicId);
   const saved = new Map(snapshot?.topics.map((topic) => [topic.id, topic]));
   const byName = new Map(snapshot?.topics.map((topic) => [topic.name, planTopic(topic, [], snapshot)]));
   // Of several topics with one name, the one with the last upload counts.

@@ -1,4 +1,4 @@
-import { groupBy, isoTime } from '../../base/index.ts';
+import { isoTime } from '../../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import { divergesFrom, expiredSpans } from '../tiered/index.ts';
 import type { SavedRecord } from './cluster-snapshot.ts';
@@ -141,7 +141,10 @@ function otherHistories({ contents, topics }: RestorePlan): string[] {
         segment.endOffset < start || (segment.endOffset < end && !divergesFrom(segment, stored?.epochs ?? [], start));
       return stored?.segments.filter((segment) => !isServed(segment)) ?? [];
     });
-  const byPartition = groupBy([...contents.foreign, ...unserved], ({ topic, partition }) => `${topic}-${partition}`);
+  const byPartition = Map.groupBy(
+    [...contents.foreign, ...unserved],
+    ({ topic, partition }) => `${topic}-${partition}`,
+  );
   return [...byPartition].map(([name, segments]) => {
     const from = segments.reduce((lowest, { startOffset }) => Math.min(lowest, startOffset), Infinity);
     const to = segments.reduce((highest, { endOffset }) => Math.max(highest, endOffset), 0);

@@ -1,4 +1,4 @@
-import { groupBy, isoTime } from '../../base/index.ts';
+import { isoTime } from '../../base/index.ts';
 import { isValidTopicName } from '../../metadata/index.ts';
 import { failure, success, type ObjectStore, type Outcome } from '../../adapters/object-store/index.ts';
 import { keyOf, type ListedSegment, type RemoteSegment, type RemoteSegments } from '../remote-segments/index.ts';
@@ -87,11 +87,11 @@ export async function readStoreContents(remote: RemoteSegments, chosen?: string)
     },
   );
   const partitionOf = ({ topicId, partition }: RemoteSegment): string => `${topicId}/${partition}`;
-  const byPartition = groupBy(
+  const byPartition = Map.groupBy(
     segments.filter((each) => !isForeign(each)),
     partitionOf,
   );
-  const remnantsOf = groupBy(remnants, partitionOf);
+  const remnantsOf = Map.groupBy(remnants, partitionOf);
   const partitions = await inParallel([...byPartition], async ([key, all]) => {
     const undone = undoneSegments(all);
     for (const each of undone) foreign.push(each);

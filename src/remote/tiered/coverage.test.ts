@@ -17,14 +17,14 @@ const segmentOf = (startOffset: number, length: number, isCurrent = true): Remot
   leaderEpochs: isCurrent ? EPOCHS : EPOCHS.slice(0, 1),
 });
 
-test('a coverage that follows the changes equals one that is computed anew', () => {
+test('a coverage that follows the changes equals one that is computed anew', async () => {
   const step = fc.tuple(
     fc.constantFrom('add', 'add', 'remove', 'raise'),
     fc.nat(80),
     fc.integer({ min: 1, max: 20 }),
     fc.boolean(),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const readable = new ReadableSegments();
       const coverage = new Coverage(readable.sorted, EPOCHS, 0);

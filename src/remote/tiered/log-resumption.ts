@@ -1,11 +1,11 @@
-import { assert, Backoff, isError, sleep } from '../../base/index.ts';
+import { assert, Backoff, sleep } from '../../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { Election } from '../../replication/index.ts';
 import type { LogPrefix, PartitionLog } from '../../storage/index.ts';
 import { markerBatch } from '../../wire/records/index.ts';
 import type { TieredContext } from './context.ts';
 import { Coverage, newestSegments, readableSegments } from './coverage.ts';
-import type { SegmentFailure } from './failures.ts';
+import { SegmentFailure } from './failures.ts';
 import type { SegmentFinder } from './segment-finder.ts';
 import { SegmentReader } from './segment-reader.ts';
 
@@ -98,7 +98,7 @@ export class LogResumption {
         logger.warn('a log has lost its local records, and continues after its remote segments', fields);
         break;
       } catch (error) {
-        if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
+        if (!(error instanceof SegmentFailure)) throw error;
         status.failed('fetch', last, error.failure);
         if (error.failure.kind !== 'damaged' && error.failure.kind !== 'absent') return false;
       }
@@ -127,7 +127,7 @@ export class LogResumption {
       try {
         await this.#reader.verify(segment);
       } catch (error) {
-        if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
+        if (!(error instanceof SegmentFailure)) throw error;
         status.failed('fetch', segment, error.failure);
         return error.failure.kind === 'damaged' || error.failure.kind === 'absent';
       }

@@ -1,4 +1,4 @@
-import { countBefore, isError, nextTurn, sleep, Slots, within } from '../../base/index.ts';
+import { countBefore, nextTurn, sleep, Slots, within } from '../../base/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { RemoteRead, RemoteRecords, RemoteStart, RemoteTier } from '../../replication/index.ts';
 import type { PartitionLog, TimestampOffset } from '../../storage/index.ts';
@@ -6,7 +6,7 @@ import { ErrorCode } from '../../wire/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import { quotaOf, type Quota, type TieredContext } from './context.ts';
 import { epochAt, readableSegments, type Coverage, type Gap, type Span } from './coverage.ts';
-import { isLocalFailure, type SegmentFailure } from './failures.ts';
+import { isLocalFailure, SegmentFailure } from './failures.ts';
 import { openAtGap } from './lost-markers.ts';
 import { keyOf } from './metadata/segment-catalog.ts';
 import type { SegmentFinder } from './segment-finder.ts';
@@ -175,7 +175,7 @@ export class RemoteReads implements RemoteTier {
       return await this.#slots.run(work);
     } catch (error) {
       if (isLocalFailure(error)) return ErrorCode.KAFKA_STORAGE_ERROR;
-      if (!isError(error, 'SegmentFailure')) throw error;
+      if (!(error instanceof SegmentFailure)) throw error;
       await sleep(this.#context.networkClock, FAILURE_DELAY_MS);
       return ErrorCode.UNKNOWN_SERVER_ERROR;
     }
@@ -186,7 +186,7 @@ export class RemoteReads implements RemoteTier {
     try {
       return await work();
     } catch (error) {
-      if (!isError<SegmentFailure>(error, 'SegmentFailure')) throw error;
+      if (!(error instanceof SegmentFailure)) throw error;
       const { status, remote, metadata } = this.#context;
       if (metadata.catalog.of(log)?.entries.get(segment.id)?.state === 'copy finished')
         status.failed('fetch', segment, error.failure);

@@ -1,4 +1,4 @@
-import { FileError, isError, pauseIfDue, randomUuid, sleep, Slots, TokenBucket } from '../../base/index.ts';
+import { FileError, pauseIfDue, randomUuid, sleep, Slots, TokenBucket } from '../../base/index.ts';
 import type { ByteSource } from '../../adapters/object-store/index.ts';
 import type { RemoteSegment } from '../remote-segments/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
@@ -6,7 +6,7 @@ import { encodeEpochs, type ClosedSegment, type PartitionLog, type SegmentIndexF
 import { BatchScan, nameOf } from './batch-scan.ts';
 import { quotaOf, type Quota, type TieredContext } from './context.ts';
 import { hasDiverged } from './coverage.ts';
-import { isLocalFailure, type SegmentFailure } from './failures.ts';
+import { isLocalFailure, SegmentFailure } from './failures.ts';
 
 /** A copy that has not finished. The next try reuses its segment id, so a failing store causes no further events or objects. */
 interface Attempt {
@@ -182,8 +182,8 @@ export class SegmentCopier {
       else if (goesOn()) status.failed('copy', segment, outcome);
       return outcome.ok;
     } catch (error) {
-      if (isError(error, 'Cancelled')) return false;
-      if (!isError<SegmentFailure>(error, 'SegmentFailure') && !isLocalFailure(error)) throw error;
+      if (error instanceof Cancelled) return false;
+      if (!(error instanceof SegmentFailure) && !isLocalFailure(error)) throw error;
       // DeleteRecords may have removed the segment.
       if (goesOn() && local.nextOffset > log.logStartOffset)
         status.unusable('copy', segment, `a local segment cannot be copied to remote storage: ${error.message}`);

@@ -1,4 +1,4 @@
-import { isError, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import { failure } from '../../adapters/object-store/index.ts';
 import type { RemoteSegment, RemoteSegments } from '../remote-segments/index.ts';
 import {
@@ -170,7 +170,7 @@ export class SegmentReader {
       const first = (await new BatchScan(this.#clock, segment, read, position).next(0))?.batches[0];
       return first !== undefined && first.lastOffset < offset ? position : 0;
     } catch (error) {
-      if (isError<SegmentFailure>(error, 'SegmentFailure') && error.failure.kind === 'damaged') return 0;
+      if (error instanceof SegmentFailure && error.failure.kind === 'damaged') return 0;
       throw error;
     }
   }

@@ -1,4 +1,4 @@
-import { groupBy, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import {
   NO_LEADER,
   RECOVERING,
@@ -67,7 +67,7 @@ export async function designate(
   const { errorCode, topics } = await context.controller.request('alterPartition', {
     brokerId: context.nodeId,
     brokerEpoch: context.brokerEpoch(),
-    topics: [...groupBy(elections, ({ replica }) => replica.topicId)].map(([topicId, all]) => ({
+    topics: [...Map.groupBy(elections, ({ replica }) => replica.topicId)].map(([topicId, all]) => ({
       topicId,
       partitions: all.map(({ replica, choice: { state, brokerId, brokerEpoch } }) => ({
         partitionIndex: replica.partition,

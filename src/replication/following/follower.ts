@@ -1,6 +1,14 @@
-import { assert, isError, type Clock } from '../../base/index.ts';
+import { assert, type Clock } from '../../base/index.ts';
 import { NO_LEADER, type Partition } from '../../metadata/index.ts';
-import type { EpochEnd, LogPrefix, PartitionLog, ReadPlan, ReadRefused, Saving } from '../../storage/index.ts';
+import {
+  CorruptSegmentError,
+  type EpochEnd,
+  type LogPrefix,
+  type PartitionLog,
+  type ReadPlan,
+  type ReadRefused,
+  type Saving,
+} from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { batchAt } from '../../wire/records/index.ts';
 import type { LeaderTraffic } from '../leader.ts';
@@ -298,7 +306,7 @@ export class PartitionFollower implements Replica {
       truncate();
       this.#onTruncated(this);
     } catch (error) {
-      if (!isError(error, 'CorruptSegmentError')) throw error;
+      if (!(error instanceof CorruptSegmentError)) throw error;
       return onDamaged(this.log, error);
     }
     this.onMoved();

@@ -1,4 +1,3 @@
-import { groupBy } from '../../base/index.ts';
 import { unlessUnavailable, type NodeClient } from '../../adapters/network/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { Fetch, ListOffsets } from '../../wire/messages/index.ts';
@@ -97,7 +96,7 @@ export async function continuationsAt<L extends OwnLog>(
 
 /** Only leaders answer OffsetForLeaderEpoch, but any replica tells the end of an epoch to a fetch beyond it. */
 async function hasLastRecords(client: NodeClient, logs: readonly OwnLog[]): Promise<(boolean | undefined)[]> {
-  const topics = [...groupBy(logs, ({ topic }) => topic)].map(([topic, all]) => ({
+  const topics = [...Map.groupBy(logs, ({ topic }) => topic)].map(([topic, all]) => ({
     topic,
     partitions: all.map(({ partition, leaderEpoch, end }) => ({
       partition,
@@ -135,7 +134,7 @@ async function listOffsetsAt(
   asked: readonly LeaderlessPartition[],
   timestamp: number,
 ): Promise<(LogEnd | undefined)[]> {
-  const topics = [...groupBy(asked, ({ topic }) => topic)].map(([name, all]) => ({
+  const topics = [...Map.groupBy(asked, ({ topic }) => topic)].map(([name, all]) => ({
     name,
     partitions: all.map((each) => ({
       partitionIndex: each.partition,

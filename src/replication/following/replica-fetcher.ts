@@ -1,5 +1,5 @@
-import { inSlices, isError, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
-import type { NodeClient, NodeUnavailableError } from '../../adapters/network/index.ts';
+import { inSlices, type Clock, type Logger, type WaitingWork } from '../../base/index.ts';
+import { NodeUnavailableError, type NodeClient } from '../../adapters/network/index.ts';
 import type { PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, errorName, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
@@ -168,7 +168,7 @@ export class ReplicaFetcher {
         const response = await client.send(Fetch, this.#request(session, this.#version), config);
         if (!this.#isClosed) await this.#answered(response);
       } catch (error) {
-        if (!isError<NodeUnavailableError>(error, 'NodeUnavailableError')) throw error;
+        if (!(error instanceof NodeUnavailableError)) throw error;
         if (!this.#isClosed) await this.#notAnswered(error);
       }
     }

@@ -31,8 +31,8 @@ function receive(into: FrameAssembler, stream: Buffer, cuts: readonly number[]):
 }
 
 describe('FrameAssembler', () => {
-  test('returns small frames complete and in order, wherever the stream is split', () => {
-    fc.assert(
+  test('returns small frames complete and in order, wherever the stream is split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 300 }), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 90 })),
@@ -44,8 +44,8 @@ describe('FrameAssembler', () => {
     );
   });
 
-  test('returns large frames, and small ones between them', () => {
-    fc.assert(
+  test('returns large frames, and small ones between them', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 150_000 }), { minLength: 1, maxLength: 6 }),
         fc.array(fc.integer({ min: 1, max: 70_000 }), { minLength: 1 }),

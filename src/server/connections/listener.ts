@@ -1,13 +1,5 @@
 import { createServer, type Server, type Socket } from 'node:net';
-import {
-  isError,
-  listen,
-  NEAR_FILE_LIMIT,
-  type Clock,
-  type KeptPorts,
-  type Listening,
-  type Logger,
-} from '../../base/index.ts';
+import { listen, NEAR_FILE_LIMIT, type Clock, type KeptPorts, type Listening, type Logger } from '../../base/index.ts';
 import { Admission, type AcceptLimits, type AcceptRates, type Admitted } from './admission.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import { Connection, type ConnectionLimits } from './connection.ts';
@@ -230,7 +222,7 @@ export class Listeners {
     this.#handshakes.add(handshake);
     const secured = await secure(socket).catch((error: Error) => error);
     if (!this.#handshakes.delete(handshake)) return;
-    if (isError(secured)) {
+    if (Error.isError(secured)) {
       socket.destroy();
       // Load balancers and port checks connect without sending anything, or leave during the handshake.
       if (socket.bytesRead === 0 || secured.name === 'AbandonedHandshake')

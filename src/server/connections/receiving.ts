@@ -1,4 +1,4 @@
-import { Socket } from 'node:net';
+import { Socket, type BoundSocket } from 'node:net';
 import { isBun } from '../../base/index.ts';
 
 /** Receives a socket's bytes. */
@@ -11,7 +11,7 @@ export interface Receiver {
 
 /** Node's internal handle of a socket. It is undocumented, so the code below also works without it. */
 interface Handled {
-  _handle?: object | null;
+  _handle?: BoundSocket | null;
 }
 
 /**

@@ -1,4 +1,4 @@
-import { assert, isError, type AuditLog, type Clock, type Logger } from '../../base/index.ts';
+import { assert, type AuditLog, type Clock, type Logger } from '../../base/index.ts';
 import type {
   SaslExchange,
   SaslSettings,
@@ -14,6 +14,7 @@ import {
   errorResponse,
   Reader,
   readRequestHeader,
+  WireError,
   type Chunk,
   type RequestFrameHeader,
 } from '../../wire/index.ts';
@@ -110,7 +111,7 @@ export class SignIn implements Requests {
     } catch (error) {
       // Like Pipeline.begin, this must not throw, because the connection would stay open without a response.
       return refusal(
-        isError(error, 'WireError')
+        error instanceof WireError
           ? 'a malformed request before authentication'
           : `the authentication failed: ${(error as Error).message}`,
       );

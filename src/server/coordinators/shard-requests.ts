@@ -1,5 +1,10 @@
-import { isError } from '../../base/index.ts';
-import type { Precondition, PreconditionError } from '../../coordinator/index.ts';
+import {
+  CommitTimeoutError,
+  CoordinatorLoadInProgressError,
+  NotCoordinatorError,
+  PreconditionError,
+  type Precondition,
+} from '../../coordinator/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 
 export interface ListingOptions {
@@ -35,10 +40,10 @@ export async function requestFromShard<Request, Reply>(
   try {
     return await shards.request(partition, request, precondition);
   } catch (error) {
-    if (isError(error, 'NotCoordinatorError')) return ErrorCode.NOT_COORDINATOR;
-    if (isError(error, 'CoordinatorLoadInProgressError')) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
-    if (isError(error, 'CommitTimeoutError')) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
-    if (isError<PreconditionError>(error, 'PreconditionError')) return error.code;
+    if (error instanceof NotCoordinatorError) return ErrorCode.NOT_COORDINATOR;
+    if (error instanceof CoordinatorLoadInProgressError) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS;
+    if (error instanceof CommitTimeoutError) return ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    if (error instanceof PreconditionError) return error.code;
     throw error;
   }
 }

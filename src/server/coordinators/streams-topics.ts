@@ -1,9 +1,10 @@
 /** The topics of streams groups' topologies. */
-import { isError, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import { ErrorCode, errorName } from '../../wire/index.ts';
 import type { CreateTopicsRequest } from '../../wire/messages/index.ts';
 import type { TopicCreation } from '../auto-topics.ts';
 import type { RequestContext } from '../route.ts';
+import { NodeUnavailableError } from '../../adapters/network/index.ts';
 
 type Topics = CreateTopicsRequest['topics'];
 
@@ -86,7 +87,7 @@ export class StreamsTopics {
         if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
           fail(name, errorMessage ?? errorName(errorCode));
     } catch (error) {
-      const message = isError(error, 'NodeUnavailableError') ? 'Auto topic creation timed out.' : String(error);
+      const message = error instanceof NodeUnavailableError ? 'Auto topic creation timed out.' : String(error);
       for (const { name } of topics) fail(name, message);
     } finally {
       for (const { name } of topics) this.#underWay.delete(name);

@@ -1,4 +1,3 @@
-import { extended } from '../../base/index.ts';
 import type { ShardSet } from '../../coordinator/index.ts';
 import type {
   ProducerAnswer,
@@ -72,11 +71,10 @@ export function transactionCoordinator(
     request: (api, transactionalId, request) => requestFromPartition(topic.partitionOf(transactionalId), api, request),
     async requestForProducer(api, request) {
       const requestWith = async (freshProducerId: number | undefined): Promise<ProducerAnswer> => {
-        const answer = await coordinator.request(
-          api,
-          request.transactionalId,
-          extended(request, { freshProducerId }) as never,
-        );
+        const answer = await coordinator.request(api, request.transactionalId, {
+          ...request,
+          freshProducerId,
+        } as never);
         return typeof answer === 'number' ? failed(answer) : answer;
       };
       const answer = await requestWith(undefined);

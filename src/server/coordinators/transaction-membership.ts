@@ -1,4 +1,4 @@
-import { extended, sleep, type Clock } from '../../base/index.ts';
+import { sleep, type Clock } from '../../base/index.ts';
 import {
   errorForAll,
   NO_ERRORS,
@@ -51,7 +51,7 @@ export function transactionMembership(services: {
   const { transactions, others, clock, config } = services;
 
   const verify = async (producer: Producer, partitions: Partitions): Promise<PartitionErrors> => {
-    const request = extended(producer, { partitions });
+    const request = { ...producer, partitions };
     const elsewhere = others.brokerOf(producer.transactionalId);
     if (elsewhere !== undefined) return others.addOrVerify(elsewhere, { ...request, verifyOnly: true });
     const answer = await transactions.request('verifyPartitions', producer.transactionalId, request);
@@ -61,10 +61,10 @@ export function transactionMembership(services: {
   };
 
   const addOnce = async (producer: Producer, partitions: Partitions): Promise<PartitionErrors> => {
-    const request = extended(producer, { partitions });
+    const request = { ...producer, partitions };
     const elsewhere = others.brokerOf(producer.transactionalId);
     if (elsewhere !== undefined) return others.addOrVerify(elsewhere, { ...request, verifyOnly: false });
-    const withVersion = extended(request, { clientTransactionVersion: 2 });
+    const withVersion = { ...request, clientTransactionVersion: 2 };
     const answer = await transactions.request('addPartitions', producer.transactionalId, withVersion);
     const errorCode = typeof answer === 'number' ? answer : answer.errorCode;
     return errorCode === ErrorCode.NONE ? NO_ERRORS : errorForAll(partitions, errorCode);

@@ -1,5 +1,5 @@
-import { extended, isError, isFileError, mapping } from '../../base/index.ts';
-import { isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
+import { FileError, isFileError, mapping } from '../../base/index.ts';
+import { CorruptSegmentError, isInPageCache, type AbortedTransaction } from '../../storage/index.ts';
 import { entryErrors, ErrorCode, type Chunk, type Input } from '../../wire/index.ts';
 import { Fetch, type FetchRequest, type FetchResponse } from '../../wire/messages/index.ts';
 import { CurrentLeaders, isOfStaleLeader } from '../current-leader.ts';
@@ -182,7 +182,7 @@ function partitionAnswer(
     };
   const { plan } = outcome;
   const failed = (error: unknown): PartitionAnswer => {
-    if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
+    if (!(error instanceof FileError || error instanceof CorruptSegmentError)) throw error;
     const errorCode = isFileError(error) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.CORRUPT_MESSAGE;
     return errorAnswer({ kind: 'error', target, errorCode }, context.version);
   };
@@ -207,7 +207,7 @@ function partitionAnswer(
     }
     if (follower !== undefined) services.throttle.record(replica.log.topic, target.partition, records.length);
     else if (records.length > 0) replica.wasRead(records.length, plan.endOffset - target.fetchOffset);
-    return extended(offsets, { abortedTransactions, records });
+    return { ...offsets, abortedTransactions, records };
   };
   if (plan.sizeInBytes === 0) return filled(NO_RECORDS);
   if (follower !== undefined) verifyIfRepeated(follower, replica, target, plan);

@@ -1,4 +1,3 @@
-import { extended } from '../../base/index.ts';
 import {
   PartitionLeader,
   type FollowerSession,
@@ -20,7 +19,7 @@ export interface FetchingFollower {
 /** Updates the follower's position at the leader. Returns a Kafka error code. */
 export function updatePosition(follower: FetchingFollower, leader: PartitionLeader, target: FetchTarget): number {
   const { fetchOffset: offset, logStartOffset } = target;
-  return leader.followerFetched(extended(follower, { offset, logStartOffset }));
+  return leader.followerFetched({ ...follower, offset, logStartOffset });
 }
 
 /** The number of responses for the same offset that causes a verification. A lost response would explain two. */

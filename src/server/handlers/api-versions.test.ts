@@ -70,7 +70,7 @@ describe('ApiVersions', () => {
       );
       socket.once('data', (data) => {
         socket.destroy();
-        done(data);
+        done(data as Buffer);
       });
     });
     expect(answer.readInt32BE(4)).toBe(7);

@@ -3,9 +3,9 @@
  *
  * The inner request may be any that a broker forwards. Errors of the envelope are errors of the broker, not of the client.
  */
-import { addressOfBytes, isError } from '../../base/index.ts';
+import { addressOfBytes } from '../../base/index.ts';
 import type { Principal } from '../../metadata/index.ts';
-import { decodeMessage, ErrorCode, Reader, readRequestHeader } from '../../wire/index.ts';
+import { decodeMessage, ErrorCode, Reader, readRequestHeader, WireError } from '../../wire/index.ts';
 import { DefaultPrincipalData, Envelope } from '../../wire/messages/index.ts';
 import { ConnectionContext } from '../connections/connection-context.ts';
 import { route, type Route } from '../route.ts';
@@ -42,7 +42,7 @@ export function envelope(services: {
         if (header.apiVersion < lowest || header.apiVersion > highest)
           return { errorCode: ErrorCode.UNSUPPORTED_VERSION };
       } catch (error) {
-        if (!isError(error, 'WireError')) throw error;
+        if (!(error instanceof WireError)) throw error;
         return { errorCode: ErrorCode.UNSUPPORTED_VERSION };
       }
       return { errorCode: ErrorCode.NONE, responseData: await answer(requestData, client) };
@@ -62,7 +62,7 @@ function principalIn(bytes: Buffer | null): { readonly principal: Principal; rea
     } = decodeMessage(DefaultPrincipalData, version, bytes.subarray(PRINCIPAL_VERSION_BYTES));
     return { principal: { type, name }, isByToken };
   } catch (error) {
-    if (isError(error, 'WireError')) return undefined;
+    if (error instanceof WireError) return undefined;
     throw error;
   }
 }

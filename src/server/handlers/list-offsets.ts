@@ -21,8 +21,8 @@ import {
   type RemoteTier,
   type Replicas,
 } from '../../replication/index.ts';
-import { awaiting, isError, isFileError, type Clock, type WaitingWork } from '../../base/index.ts';
-import type { PartitionLog } from '../../storage/index.ts';
+import { awaiting, isFileError, type Clock, type WaitingWork } from '../../base/index.ts';
+import { CorruptSegmentError, type PartitionLog } from '../../storage/index.ts';
 import { ErrorCode, type Input } from '../../wire/index.ts';
 import { ListOffsets, type ListOffsetsRequest, type ListOffsetsResponse } from '../../wire/messages/index.ts';
 import type { FirstFetches } from '../fetch/first-fetches.ts';
@@ -221,7 +221,7 @@ async function look(replicas: Replicas, wanted: Wanted): Promise<Answer> {
     if (record === undefined || record.offset >= replica.endFor(isolation)) return notVisible;
     return found(record.offset, record.leaderEpoch, record.timestampMs);
   } catch (error) {
-    if (isError(error, 'CorruptSegmentError')) return failed(ErrorCode.CORRUPT_MESSAGE);
+    if (error instanceof CorruptSegmentError) return failed(ErrorCode.CORRUPT_MESSAGE);
     // During the search, the log may be deleted or its disk may fail.
     if (!isFileError(error)) throw error;
     const ended = replica.checkEpoch(-1);

@@ -2,7 +2,6 @@
  * ListTransactions v0-2: the transactions that this broker coordinates, filtered by state and producer (KIP-664), in v1 by
  * duration (KIP-994), in v2 by a regular expression for the transactional id (KIP-1152), matched in linear time.
  */
-import { isError } from '../../base/index.ts';
 import { TRANSACTION_STATUSES } from '../../transactions/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { ListTransactions } from '../../wire/messages/index.ts';
@@ -34,7 +33,7 @@ async function matcherOf(pattern: string | null): Promise<((transactionalId: str
     const compiled = RE2JS.compile(pattern);
     return (transactionalId) => compiled.matches(transactionalId);
   } catch (error) {
-    if (isError(error, 'RE2JSSyntaxException')) return undefined;
+    if (Error.isError(error) && error.name === 'RE2JSSyntaxException') return undefined;
     throw error;
   }
 }

@@ -2,7 +2,6 @@
  * OffsetDelete v0: removes committed offsets of topics that the group does not subscribe to (KIP-496).
  * The handler returns errors for unknown partitions; the group coordinator handles the others.
  */
-import { groupBy } from '../../base/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
 import { ErrorCode, errorResponse } from '../../wire/index.ts';
 import { OffsetDelete } from '../../wire/messages/index.ts';
@@ -40,7 +39,7 @@ export function offsetDelete(services: {
     const answer = await services.groups.request('offsetDelete', groupId, { groupId, topics }, context);
     if (typeof answer === 'number') return errorResponse(OffsetDelete, context.version, request, answer);
     if (answer.errorCode !== ErrorCode.NONE) return answer;
-    const missingByName = groupBy(missing, ({ name }) => name);
+    const missingByName = Map.groupBy(missing, ({ name }) => name);
     const answered = new Set(answer.topics.map(({ name }) => name));
     const answers = answer.topics.map(({ name, partitions }) => {
       const rest = missingByName.get(name)?.[0]?.partitions ?? [];

@@ -2,10 +2,18 @@
  * Turns off the intended differences of docs/reference/differences.md, except that batches with wrong record lengths or
  * offset deltas are refused or corrected: the log could not read them back.
  */
-import { isError, ZERO_UUID } from '../../base/index.ts';
+import { ZERO_UUID } from '../../base/index.ts';
 import { javaHashCode } from '../../coordinator/index.ts';
 import type { MetadataImage } from '../../metadata/index.ts';
-import { decodeMessage, ErrorCode, Reader, readRequestHeader, type Infer, type Input } from '../../wire/index.ts';
+import {
+  decodeMessage,
+  ErrorCode,
+  Reader,
+  readRequestHeader,
+  WireError,
+  type Infer,
+  type Input,
+} from '../../wire/index.ts';
 import {
   AddPartitionsToTxn,
   AlterConfigs,
@@ -113,7 +121,7 @@ function effectOn(frame: Buffer, image: MetadataImage): Effect {
     if (apiVersion < lowest || apiVersion > highest) return undefined;
     return found(decodeMessage(request, apiVersion, frame, bodyAt), image, apiVersion);
   } catch (error) {
-    if (isError(error, 'WireError')) return undefined;
+    if (error instanceof WireError) return undefined;
     throw error;
   }
 }

@@ -32,8 +32,8 @@ test.each([
   expect(() => parseJson(text, { comments: true })).toThrow(expect.objectContaining({ name: 'JsonSyntaxError' }));
 });
 
-test('any JSON means the same after parsing and printing', () => {
-  fc.assert(
+test('any JSON means the same after parsing and printing', async () => {
+  await fc.assert(
     fc.property(fc.json(), (text) => {
       expect(JSON.parse(printJson(parseJson(text, { comments: true })))).toEqual(JSON.parse(text));
     }),

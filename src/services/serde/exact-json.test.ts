@@ -10,7 +10,7 @@ function parsedOrUndefined(text: string): unknown {
   }
 }
 
-test('tryExactJson agrees with the parser on JSON and on other text', () => {
+test('tryExactJson agrees with the parser on JSON and on other text', async () => {
   const space = fc.constantFrom('', ' ', '\t\r\n');
   const pieces = fc.array(fc.constantFrom(...'{ } [ ] " \\ , : - 1 . e E + a null true'.split(' '), ' '));
   const content = fc.oneof(
@@ -18,7 +18,7 @@ test('tryExactJson agrees with the parser on JSON and on other text', () => {
     pieces.map((all) => all.join('')),
     pieces.map((all) => JSON.stringify(all.join(''))),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(space, content, space), (parts) => {
       expect(tryExactJson(parts.join(''))).toEqual(parsedOrUndefined(parts.join('')));
     }),

@@ -1,4 +1,4 @@
-import { extended, type Clock } from '../../base/index.ts';
+import type { Clock } from '../../base/index.ts';
 import { readCurrentLog, type PartitionLeader, type RemoteRecords, type RemoteTier } from '../../replication/index.ts';
 import { hasDeletedSegment, isInPageCache } from '../../storage/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -153,7 +153,7 @@ export class LedPartition {
     if (state.nextOffset < leader.logStartOffset) state.skipDeleted(leader.logStartOffset);
     const { isolation } = this.#settings();
     const from = state.nextOffset;
-    const range = extended(limit, { from, lastWantedOffset: state.lastWantedOffset(demand), isolation });
+    const range = { ...limit, from, lastWantedOffset: state.lastWantedOffset(demand), isolation };
     const ahead = this.#takeReadAhead(range);
     const remote = ahead?.aborted;
     const records = ahead?.records ?? this.#read(range, limit.maxReadAheadBytes);
@@ -235,7 +235,7 @@ export class LedPartition {
       this.end(reason),
     ));
     const store: SharePartitionOptions['store'] = (state) =>
-      target.write(extended(state, { dataEpoch: this.leader.leaderEpoch }));
+      target.write({ ...state, dataEpoch: this.leader.leaderEpoch });
     const { offsetReset } = this.#settings();
     const startOffset = stored.startOffset === UNSET ? await this.#resetOffset(offsetReset) : stored.startOffset;
     if (typeof startOffset !== 'number') return this.end(startOffset);

@@ -1,4 +1,3 @@
-import { extended } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { failure, isFailed, SUCCESS, type Failure } from '../failure.ts';
 import type { ShareKey } from '../share-key.ts';
@@ -46,7 +45,7 @@ export class StoredState {
   async write(state: Omit<StateArguments['write'], keyof Epochs>): Promise<Failure> {
     const checked = this.#checking !== undefined || isFailed(this.#checked) ? await this.check() : SUCCESS;
     if (isFailed(checked)) return checked;
-    const result = clientFailure(await this.#persister.request('write', this.#key, extended(state, this.#epochs)));
+    const result = clientFailure(await this.#persister.request('write', this.#key, { ...state, ...this.#epochs }));
     if (FENCING.has(result.errorCode)) this.#onFenced(result);
     else if (!isFailed(result)) this.#endOffset = Math.max(this.#endOffset, endOf(state));
     return result;

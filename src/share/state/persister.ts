@@ -1,4 +1,3 @@
-import { extended } from '../../base/index.ts';
 import { NO_LEADER, type MetadataImage } from '../../metadata/index.ts';
 import { unlessUnavailable, type NodeClient, type Peers } from '../../adapters/network/index.ts';
 import { GroupedRequests } from '../../transactions/index.ts';
@@ -100,15 +99,13 @@ async function sendAll(client: NodeClient, items: readonly Item[], timeoutMs: nu
   const send = async (same: readonly Item[]): Promise<void> => {
     const { api, key } = same[0] as Item;
     const { groupId } = key;
-    const topics = byTopicId(
-      same.map(({ key: { topicId, partition }, given }) => [topicId, extended(given, { partition })]),
-    );
+    const topics = byTopicId(same.map(({ key: { topicId, partition }, given }) => [topicId, { ...given, partition }]));
     try {
       const messages: MessagePair = STATE_MESSAGES[api];
       const response = await client.send(messages, { groupId, topics }, { timeoutMs });
       for (const { topicId, partitions } of (response as unknown as StateApiResponse).results)
         for (const each of partitions)
-          results.set(keyText({ groupId, topicId, partition: each.partition }), extended(EMPTY_RESULT, each));
+          results.set(keyText({ groupId, topicId, partition: each.partition }), { ...EMPTY_RESULT, ...each });
     } catch (error) {
       unlessUnavailable(error);
     }

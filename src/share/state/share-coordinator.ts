@@ -1,10 +1,10 @@
-import { every, isError, mapInSlices, TurnLimit, type Clock, type Logger } from '../../base/index.ts';
+import { every, mapInSlices, TurnLimit, type Clock, type Logger } from '../../base/index.ts';
 import {
+  CommitTimeoutError,
+  CoordinatorLoadInProgressError,
+  NotCoordinatorError,
   ShardSet,
   syncCommitted,
-  type CommitTimeoutError,
-  type CoordinatorLoadInProgressError,
-  type NotCoordinatorError,
 } from '../../coordinator/index.ts';
 import type { PartitionLeader } from '../../replication/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
@@ -159,12 +159,10 @@ export class ShareCoordinator {
       if (!needsSync || isFailed(result) || (await this.#sync(partition))) return result;
       return failedResult(failure(ErrorCode.COORDINATOR_NOT_AVAILABLE));
     } catch (error) {
-      const isExpected = isError<NotCoordinatorError | CoordinatorLoadInProgressError | CommitTimeoutError>(
-        error,
-        'NotCoordinatorError',
-        'CoordinatorLoadInProgressError',
-        'CommitTimeoutError',
-      );
+      const isExpected =
+        error instanceof NotCoordinatorError ||
+        error instanceof CoordinatorLoadInProgressError ||
+        error instanceof CommitTimeoutError;
       if (!isExpected) throw error;
       return failedResult(failure(error.code));
     }

@@ -13,8 +13,8 @@ const rankOf = ({ deliveryCount, deliveryState }: StateBatch): number => 10 * de
 const ranksAt = (batches: readonly StateBatch[], offset: number): number[] =>
   batches.filter(({ firstOffset, lastOffset }) => firstOffset <= offset && offset <= lastOffset).map(rankOf);
 
-test('each offset from the start on keeps its highest delivery count and state, in as few batches as possible', () => {
-  fc.assert(
+test('each offset from the start on keeps its highest delivery count and state, in as few batches as possible', async () => {
+  await fc.assert(
     fc.property(fc.array(batch, { maxLength: 12 }), fc.nat(20), (batches, startOffset) => {
       const combined = combineBatches(batches, startOffset);
       for (let offset = 0; offset < 60; offset++) {

@@ -1,16 +1,8 @@
-import {
-  forEachInSlices,
-  inSlices,
-  isError,
-  isFileError,
-  type Clock,
-  type Logger,
-  type Timer,
-} from '../../base/index.ts';
+import { forEachInSlices, inSlices, isFileError, type Clock, type Logger, type Timer } from '../../base/index.ts';
 import { deleteInSteps } from '../directories/directory-retention.ts';
 import { cleanablePart, isDue, type CleanablePart } from './cleanable.ts';
 import { CleaningPace } from '../segments/cleaning-pace.ts';
-import { clean } from './cleaning.ts';
+import { clean, CleaningAbortedError } from './cleaning.ts';
 import type { LogDirectory } from '../directories/log-directory.ts';
 import type { PartitionLog } from '../partition-log.ts';
 
@@ -240,7 +232,7 @@ export class LogCleaner {
   #failed(log: PartitionLog, error: unknown): void {
     const { logger } = this.#options;
     const { topic, partition } = log;
-    if (isError(error, 'CleaningAbortedError') || log.compaction.isUnavailable) {
+    if (error instanceof CleaningAbortedError || log.compaction.isUnavailable) {
       logger.debug('stopped compacting a log', { topic, partition, reason: String(error) });
     } else if (isFileError(error)) {
       log.fail(error);

@@ -1,4 +1,4 @@
-import { isError, type FileSystem } from '../../base/index.ts';
+import type { FileSystem } from '../../base/index.ts';
 import type { ProducerSnapshots } from '../producers/producer-snapshots.ts';
 import type { ProducerStates } from '../producers/producer-state.ts';
 import { abortedIn, producerStateAt } from '../recovery/replay.ts';
@@ -6,6 +6,7 @@ import { fileName, SUFFIX } from '../segments/file-names.ts';
 import type { PartitionLogOptions } from '../segments/log-types.ts';
 import type { Segment } from '../segments/segment.ts';
 import { TransactionIndex } from '../segments/transaction-index.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 
 /**
  * Rebuilds deleted indexes of aborted transactions, except those that recovery writes. Most segments have none, so a deletion shows
@@ -47,7 +48,7 @@ export function restoreDeletedIndexes(
       // Rebuilds a missing offset index, so that the next start does not read the segment again.
       segment.indexes.offsets();
     } catch (error) {
-      if (!isError(error, 'CorruptSegmentError')) throw error;
+      if (!(error instanceof CorruptSegmentError)) throw error;
       if (next === undefined && recoveryPoint > segment.baseOffset) throw error;
       logger.error('cannot rebuild the indexes of a segment: stop the broker and run `ottla log repair`', { error });
       markAsUnknown(fs, segment);

@@ -1,4 +1,3 @@
-import { nodeCrypto } from '../../base/index.ts';
 import type { Record, RecordHeader } from '../../wire/records/index.ts';
 
 type Content = Pick<Record, 'timestampMs' | 'key' | 'value'> & { readonly headers: readonly RecordHeader[] };
@@ -38,7 +37,7 @@ export class MissingRecords {
 }
 
 function digestOf({ timestampMs, key, value, headers }: Content): string {
-  const hash = nodeCrypto().createHash('sha256').update(String(timestampMs));
+  const hash = process.getBuiltinModule('node:crypto').createHash('sha256').update(String(timestampMs));
   for (const part of [key, value, ...headers.flatMap((header) => [header.key, header.value])])
     hash.update(` ${part?.length ?? -1} `).update(part ?? '');
   return hash.digest('base64');

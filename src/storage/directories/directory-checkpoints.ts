@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import { isError, runSteps, runStepsLater, type FileSystem, type Logger } from '../../base/index.ts';
+import { runSteps, runStepsLater, type FileSystem, type Logger } from '../../base/index.ts';
 import {
+  CheckpointError,
   partitionOffsets,
   readOffsetCheckpoint,
   writingOffsetCheckpoint,
-  type CheckpointError,
   type PartitionOffset,
 } from '../recovery/checkpoint-file.ts';
 import type { IncompleteLogs } from './incomplete-logs.ts';
@@ -97,7 +97,7 @@ export class DirectoryCheckpoints {
       }
       return offsets;
     } catch (error) {
-      if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+      if (!(error instanceof CheckpointError)) throw error;
       const { path, line } = error;
       logger.warn('a checkpoint is damaged and will be replaced', { path, line, error });
       return undefined;

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
-import { isError, syncableDirectory, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
+import { syncableDirectory, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import {
+  CheckpointError,
   offsetsIn,
   partitionOffsets,
   readOffsetCheckpoint,
   writingOffsetCheckpoint,
-  type CheckpointError,
 } from '../recovery/checkpoint-file.ts';
 import type { PartitionLog } from '../partition-log.ts';
 import { parsePartitionDirectoryName, partitionDirectoryName } from '../segments/file-names.ts';
@@ -48,7 +48,7 @@ export class IncompleteLogs {
     try {
       return readOffsetCheckpoint(this.#fs, join(this.#directory, INCOMPLETE_CHECKPOINT));
     } catch (error) {
-      if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+      if (!(error instanceof CheckpointError)) throw error;
       this.#logger.warn('the list of incomplete logs is damaged: all logs of its directory count as incomplete', {
         path: error.path,
         error,

@@ -1,13 +1,5 @@
 import { resolve } from 'node:path';
-import {
-  extended,
-  FileError,
-  isError,
-  isFileError,
-  ZERO_UUID,
-  type Logger,
-  type WaitingWork,
-} from '../../base/index.ts';
+import { FileError, isFileError, ZERO_UUID, type Logger, type WaitingWork } from '../../base/index.ts';
 import { claimDirectory, type DirectoryClaim } from './directory-claim.ts';
 import { LogDirectoryError } from './log-directory-error.ts';
 import { LogDirectory, type CloseOptions, type LogDirectoryOptions } from './log-directory.ts';
@@ -116,7 +108,7 @@ export class LogDirectories {
     const skipped: LogDirectoryError[] = [];
     for (const [absolutePath, path] of distinct) {
       const directory = this.#tryOpen({ ...options, path, clusterId });
-      if (isError<LogDirectoryError>(directory, 'LogDirectoryError')) {
+      if (directory instanceof LogDirectoryError) {
         if (absolutePath === resolve(metadataPath)) throw directory;
         skipped.push(directory);
         places.push({ path, absolutePath, directory: undefined });
@@ -141,7 +133,7 @@ export class LogDirectories {
     try {
       return LogDirectory.open(options);
     } catch (error) {
-      if (!isError<LogDirectoryError>(error, 'LogDirectoryError') || !isFileError(error.cause)) throw error;
+      if (!(error instanceof LogDirectoryError) || !isFileError(error.cause)) throw error;
       if (error.cause.code === 'ELOCKED') throw error;
       return error;
     }
@@ -259,7 +251,7 @@ export class LogDirectories {
    * @throws FileError, DuplicateLogError, TopicIdMismatchError, CorruptSegmentError
    */
   openLog({ directoryId, ...given }: OpenAssignedOptions): PartitionLog | undefined {
-    const options: OpenLogOptions = extended(given, { makeFolder: this.#places.length > 1 });
+    const options: OpenLogOptions = { ...given, makeFolder: this.#places.length > 1 };
     const open = this.log(options.topic, options.partition);
     if (open !== undefined) return open;
     const holder = this.#holder(directoryId, options);

@@ -1,9 +1,9 @@
 import { join, sep } from 'node:path';
-import { isError, runSteps } from '../../base/index.ts';
+import { runSteps } from '../../base/index.ts';
 import { OnlyCopyGuard } from '../damage/only-copy.ts';
 import { StrayFolders } from '../damage/stray-folders.ts';
 import { PartitionLog } from '../partition-log.ts';
-import type { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import { partitionDirectoryName } from '../segments/file-names.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { PartitionLogOptions, SegmentPath } from '../segments/log-types.ts';
@@ -81,7 +81,7 @@ export class LogOpener {
     try {
       log = this.open(name, options, { cleanShutdown, found, onGap });
     } catch (error) {
-      const isCompared = onlyCopy === 'possible' && isError<CorruptSegmentError>(error, 'CorruptSegmentError');
+      const isCompared = onlyCopy === 'possible' && error instanceof CorruptSegmentError;
       throw isCompared ? new OnlyCopyGuard({ fs, directory, recoveryPoint }).withLogEnd(error) : error;
     }
     if (hasLoss) incomplete.skipDeleted(name, log);
@@ -204,6 +204,6 @@ function removeLostEnd(log: PartitionLog, lostFrom: number): void {
     log.flush();
   } catch (error) {
     // Followers cannot copy this log before a repair either.
-    if (!isError(error, 'CorruptSegmentError')) throw error;
+    if (!(error instanceof CorruptSegmentError)) throw error;
   }
 }

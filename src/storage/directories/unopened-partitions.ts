@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { extended, type FileSystem } from '../../base/index.ts';
+import type { FileSystem } from '../../base/index.ts';
 import {
   CLUSTER_METADATA_TOPIC,
   fileIn,
@@ -56,7 +56,7 @@ export class UnopenedPartitions {
     if (partition === undefined || partition.topic === CLUSTER_METADATA_TOPIC) return;
     const directory = fileIn(path, folder);
     if (fs.info(directory)?.isDirectory !== true) return;
-    const found = extended(partition, { topicId: readTopicId(fs, directory) });
+    const found = { ...partition, topicId: readTopicId(fs, directory) };
     if (future === undefined && found.topicId === undefined && !hasLogFiles(fs, directory)) return;
     const name = partitionDirectoryName(found.topic, found.partition);
     if (future === undefined) this.#partitions.set(name, found);

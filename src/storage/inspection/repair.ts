@@ -1,6 +1,5 @@
 import { basename, dirname, join } from 'node:path';
 import {
-  groupBy,
   makeDurableDirectory,
   runSteps,
   silentLogger,
@@ -140,7 +139,7 @@ function* rewriteSegments(
   logs: readonly LogToRepair[],
   options: RepairOptions,
 ): Generator<Repair, void, undefined> {
-  const markers = groupBy(
+  const markers = Map.groupBy(
     logs.flatMap((each) => each.markers),
     ({ path }) => path,
   );

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { isError, isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
+import { isFileError, silentLogger, type FileSystem } from '../../base/index.ts';
 import { scanBatches } from '../../wire/records/index.ts';
-import { offsetsIn, readOffsetCheckpoint, type CheckpointError } from '../recovery/checkpoint-file.ts';
+import { CheckpointError, offsetsIn, readOffsetCheckpoint } from '../recovery/checkpoint-file.ts';
 import { readCleanShutdown, wasStoppedCleanly, type CleanShutdown } from '../directories/clean-shutdown.ts';
 import { CHECKPOINT } from '../directories/directory-checkpoints.ts';
 import { INCOMPLETE_CHECKPOINT } from '../directories/incomplete-logs.ts';
@@ -159,7 +159,7 @@ function verifyOffsets(
       report({ path, problem, remedy: 'rebuild', lost: { partition, offset: extent.endOffset } });
     }
   } catch (error) {
-    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+    if (!(error instanceof CheckpointError)) throw error;
     report({ path, problem: error.problem, remedy: 'rebuild' });
   }
 }

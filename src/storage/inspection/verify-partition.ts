@@ -1,7 +1,7 @@
 import { join } from 'node:path';
-import { isError, type FileSystem } from '../../base/index.ts';
+import type { FileSystem } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
-import { readEpochCheckpoint, type CheckpointError } from '../recovery/checkpoint-file.ts';
+import { CheckpointError, readEpochCheckpoint } from '../recovery/checkpoint-file.ts';
 import { fileName, offsetOfFileName, offsetsAmong, SUFFIX } from '../segments/file-names.ts';
 import { LeaderEpochs } from '../leader-epochs.ts';
 import { decodeProducerSnapshot } from '../producers/producer-snapshot.ts';
@@ -84,7 +84,7 @@ class EpochCheck {
     try {
       this.#epochs = new LeaderEpochs(readEpochCheckpoint(fs, path));
     } catch (error) {
-      if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+      if (!(error instanceof CheckpointError)) throw error;
       report({ path, problem: error.problem, remedy: 'rebuild' });
     }
   }

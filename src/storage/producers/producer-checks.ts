@@ -1,4 +1,3 @@
-import { extended } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
 import type { AppendOptions, MarkerToCheck, VerificationGuard } from '../segments/log-types.ts';
@@ -30,7 +29,7 @@ export function checkBatch(
   if (batch.isControl) {
     const marker = markerOf(batch);
     if (entry === undefined || marker === undefined) return ACCEPTED;
-    return checkMarker(entry, producerEpoch, extended(marker, { transactionVersion: transactionVersion ?? 0 }));
+    return checkMarker(entry, producerEpoch, { ...marker, transactionVersion: transactionVersion ?? 0 });
   }
   if (entry !== undefined && origin === 'client' && producerEpoch === entry.producerEpoch) {
     const original = findDuplicate(entry, baseSequence, batch.lastSequence);

@@ -1,5 +1,10 @@
-import { isError } from '../../base/index.ts';
-import { controlRecordTypeOf, coordinatorEpochOf, recordsOf, type RecordBatch } from '../../wire/records/index.ts';
+import {
+  controlRecordTypeOf,
+  coordinatorEpochOf,
+  CorruptRecordError,
+  recordsOf,
+  type RecordBatch,
+} from '../../wire/records/index.ts';
 
 const MARKER_BYTES = 1024;
 
@@ -22,7 +27,7 @@ export function markerOf(batch: RecordBatch): TransactionMarker | undefined {
       timestampMs: record.timestampMs,
     };
   } catch (error) {
-    if (isError(error, 'CorruptRecordError', 'CorruptCompressionError')) return undefined;
+    if (error instanceof CorruptRecordError) return undefined;
     throw error;
   }
 }

@@ -1,7 +1,7 @@
-import { isError } from '../../base/index.ts';
 import { floorSegment } from './read-plan.ts';
 import type { Segment } from '../segments/segment.ts';
 import type { AbortedEntry, TransactionIndex } from '../segments/transaction-index.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 
 /**
  * The aborted transactions with records between two offsets, by first offset. A segment's index lists the transactions whose
@@ -33,7 +33,7 @@ export function transactionsOf(segment: Segment, rebuild: () => void): Transacti
   try {
     return segment.indexes.transactions();
   } catch (error) {
-    if (!isError(error, 'CorruptSegmentError')) throw error;
+    if (!(error instanceof CorruptSegmentError)) throw error;
     rebuild();
     return segment.indexes.transactions();
   }

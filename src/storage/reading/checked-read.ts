@@ -1,5 +1,4 @@
 /** Reads the bytes of a plan as a whole, and returns those before the first damaged batch. */
-import { isError } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import { LogState } from '../log-state.ts';
 import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
@@ -41,7 +40,7 @@ export function planOrRefuse(log: LogState, request: ReadRequest): ReadPlan | Re
     const plan = log.isUnavailable ? undefined : log.disk.attempt(() => planRead(log.view(), request));
     return plan ?? { kind: 'refused', errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
   } catch (error) {
-    if (!isError<CorruptSegmentError>(error, 'CorruptSegmentError')) throw error;
+    if (!(error instanceof CorruptSegmentError)) throw error;
     log.context.logger.error('a segment is damaged', { path: error.path, position: error.position, error });
     return { kind: 'refused', errorCode: ErrorCode.CORRUPT_MESSAGE };
   }

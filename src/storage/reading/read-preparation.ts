@@ -1,10 +1,11 @@
 /** Loads the offset indexes and batch headers that a plan reads, so that a fetch of old records does not block the event loop. */
-import { isError } from '../../base/index.ts';
+import { FileError } from '../../base/index.ts';
 import { LogState } from '../log-state.ts';
 import { SUFFIX } from '../segments/file-names.ts';
 import type { ReadRequest } from '../segments/log-types.ts';
 import { Segment } from '../segments/segment.ts';
 import { floorSegment, MAX_PARTS } from './read-plan.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 
 /** A plan reads about this much after an entry of the offset index, with the default `index.interval.bytes`. */
 const HEADER_BYTES = 8 * 1024;
@@ -65,7 +66,7 @@ export async function prepareRead(
     }
   } catch (error) {
     // The plan reports it.
-    if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
+    if (!(error instanceof FileError || error instanceof CorruptSegmentError)) throw error;
   }
   return prepared;
 }

@@ -1,4 +1,4 @@
-import { isError, readFileIfThere, replacingFile, type DiskSteps, type FileSystem } from '../../base/index.ts';
+import { readFileIfThere, replacingFile, type DiskSteps, type FileSystem } from '../../base/index.ts';
 import { withChecksum, withoutChecksum } from '../segments/blank-checksum.ts';
 import { parsePartitionDirectoryName } from '../segments/file-names.ts';
 import type { EpochStart } from '../leader-epochs.ts';
@@ -69,7 +69,7 @@ export function offsetsIn(fs: FileSystem, path: string): Map<string, number> {
   try {
     return readOffsetCheckpoint(fs, path);
   } catch (error) {
-    if (!isError(error, 'CheckpointError')) throw error;
+    if (!(error instanceof CheckpointError)) throw error;
     return new Map();
   }
 }
@@ -117,7 +117,7 @@ export function decodeEpochs(bytes: Buffer): EpochStart[] | undefined {
   try {
     return parseEpochs('', parseLines('', bytes.toString('utf8')));
   } catch (error) {
-    if (isError(error, 'CheckpointError')) return undefined;
+    if (error instanceof CheckpointError) return undefined;
     throw error;
   }
 }

@@ -1,17 +1,8 @@
 import { join } from 'node:path';
-import {
-  atOnce,
-  extended,
-  isError,
-  runSteps,
-  ZERO_UUID,
-  type DiskSteps,
-  type FileSystem,
-  type Logger,
-} from '../../base/index.ts';
+import { atOnce, runSteps, ZERO_UUID, type DiskSteps, type FileSystem, type Logger } from '../../base/index.ts';
 import { StrayFolders } from '../damage/stray-folders.ts';
 import { transactionsOf } from '../reading/aborted-transactions.ts';
-import { readEpochCheckpoint, type CheckpointError } from './checkpoint-file.ts';
+import { CheckpointError, readEpochCheckpoint } from './checkpoint-file.ts';
 import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import { restoreDeletedIndexes } from '../damage/deleted-indexes.ts';
 import { EPOCH_CHECKPOINT } from './epoch-checkpoint.ts';
@@ -66,7 +57,7 @@ export function loadLog(options: PartitionLogOptions, context: SegmentContext, s
     return loadSegments(options, context, { names, topicId, segments });
   } catch (error) {
     // An open file would keep its space on the disk after its removal.
-    if (isError(error, 'CorruptSegmentError')) for (const segment of segments) segment.close();
+    if (error instanceof CorruptSegmentError) for (const segment of segments) segment.close();
     throw error;
   }
 }
@@ -114,7 +105,7 @@ function loadSegments(
   const recoveryPoint = options.recoveryPoint ?? 0;
   const { producers, logEndOffset } = entries.folderExists
     ? ((options.cleanShutdown ? openCleanly(segments, snapshots, epochs, options, context) : undefined) ??
-      recover(segments, snapshots, epochs, extended(options, { logStartOffset: startOffset })))
+      recover(segments, snapshots, epochs, { ...options, logStartOffset: startOffset }))
     : { producers: new ProducerStates(startOffset), logEndOffset: startOffset };
   const first = segments[0] as Segment;
   if (logEndOffset < startOffset) {
@@ -207,7 +198,7 @@ function loadEpochs(fs: FileSystem, directory: string, logger: Logger, names: re
   try {
     return new LeaderEpochs(readEpochCheckpoint(fs, fileIn(directory, EPOCH_CHECKPOINT)));
   } catch (error) {
-    if (!isError<CheckpointError>(error, 'CheckpointError')) throw error;
+    if (!(error instanceof CheckpointError)) throw error;
     logger.warn('rebuilding the leader epochs of a log from its batches', { path: error.path, reason: error.message });
     // An empty log would not replace the file.
     fs.remove(error.path);
@@ -237,7 +228,7 @@ function openCleanly(
       transactionsOf(active, () => runSteps(rebuildTransactions(context, segments, segments.length - 1, snapshots)));
   } catch (error) {
     const hasNoSyncedBatch = recoveryPoint === undefined || recoveryPoint <= active.baseOffset;
-    if (!isError(error, 'CorruptSegmentError') || !hasNoSyncedBatch) throw error;
+    if (!(error instanceof CorruptSegmentError) || !hasNoSyncedBatch) throw error;
     logger.warn('recovering a log in spite of the clean shutdown marker', { reason: error.message });
     return undefined;
   }

@@ -1,6 +1,5 @@
-import { isError } from '../../base/index.ts';
 import type { RecordBatch } from '../../wire/records/index.ts';
-import type { CorruptSegmentError } from './corrupt-segment-error.ts';
+import { CorruptSegmentError } from './corrupt-segment-error.ts';
 import { MAX_RELATIVE_OFFSET, type SegmentContext } from './segment-context.ts';
 import type { SegmentIndexes } from './segment-indexes.ts';
 import { SegmentScan, type HeaderScan } from './segment-scan.ts';
@@ -117,7 +116,7 @@ export class IndexEntries {
       if (scan.problem !== undefined) throw segment.corrupt(scan.problem.position, scan.problem.message);
       return nextOffset;
     } catch (error) {
-      if (isError<CorruptSegmentError>(error, 'CorruptSegmentError')) this.#damage = error;
+      if (error instanceof CorruptSegmentError) this.#damage = error;
       throw error;
     } finally {
       // Queued batches, and those after a damaged one, have no entries. Their timestamps may be known from their appends.

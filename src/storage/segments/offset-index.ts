@@ -1,5 +1,4 @@
 import type { File } from '../../base/index.ts';
-import { readInt32 } from '../../wire/index.ts';
 import { EntryTable } from './entry-table.ts';
 
 /** Relative offset int32, position int32 (Kafka's OffsetIndex). */
@@ -28,8 +27,8 @@ export class OffsetIndex {
     let offset = -1;
     let position = -1;
     for (let at = 0; at < count * ENTRY_BYTES; at += ENTRY_BYTES) {
-      const nextOffset = readInt32(bytes, at);
-      const nextPosition = readInt32(bytes, at + 4);
+      const nextOffset = bytes.readInt32BE(at);
+      const nextPosition = bytes.readInt32BE(at + 4);
       if (nextOffset <= offset || nextPosition <= position) return undefined;
       offset = nextOffset;
       position = nextPosition;
@@ -59,20 +58,20 @@ export class OffsetIndex {
   /** Number of entries with an offset of at most `offset`. */
   floor(offset: number): number {
     const relative = offset - this.#baseOffset;
-    return this.#entries.partition((at) => readInt32(this.#entries.bytes, at) <= relative);
+    return this.#entries.partition((at) => this.#entries.bytes.readInt32BE(at) <= relative);
   }
 
   /** Number of entries with a position of at most `position`. */
   floorOfPosition(position: number): number {
-    return this.#entries.partition((at) => readInt32(this.#entries.bytes, at + 4) <= position);
+    return this.#entries.partition((at) => this.#entries.bytes.readInt32BE(at + 4) <= position);
   }
 
   offsetAt(entry: number): number {
-    return this.#baseOffset + readInt32(this.#entries.bytes, entry * ENTRY_BYTES);
+    return this.#baseOffset + this.#entries.bytes.readInt32BE(entry * ENTRY_BYTES);
   }
 
   positionAt(entry: number): number {
-    return readInt32(this.#entries.bytes, entry * ENTRY_BYTES + 4);
+    return this.#entries.bytes.readInt32BE(entry * ENTRY_BYTES + 4);
   }
 
   /** Removes entries at or after `offset`. */
@@ -90,5 +89,5 @@ export class OffsetIndex {
 }
 
 function isZero(bytes: Buffer, entry: number): boolean {
-  return readInt32(bytes, entry * ENTRY_BYTES) === 0 && readInt32(bytes, entry * ENTRY_BYTES + 4) === 0;
+  return bytes.readInt32BE(entry * ENTRY_BYTES) === 0 && bytes.readInt32BE(entry * ENTRY_BYTES + 4) === 0;
 }

@@ -53,8 +53,8 @@ function inSteps(batch: RecordBatch, given: ValidationRules): unknown {
   }
 }
 
-test('one loop reads ordinary records, with and without headers', () => {
-  fc.assert(
+test('one loop reads ordinary records, with and without headers', async () => {
+  await fc.assert(
     fc.property(batches, (bytes) => {
       const batch = new RecordBatch(bytes);
       const survey = surveyRecords(batch.recordBytes, batch.recordCount);
@@ -69,10 +69,10 @@ test('one loop reads ordinary records, with and without headers', () => {
   );
 });
 
-test('the check in one step gives the result of the check of each record, whichever byte is changed', () => {
+test('the check in one step gives the result of the check of each record, whichever byte is changed', async () => {
   const ATTRIBUTES_AT = 22;
   const LOG_APPEND_TIME = 0x08;
-  fc.assert(
+  await fc.assert(
     fc.property(batches, rules, fc.boolean(), (bytes, given, claimsAppendTime) => {
       if (claimsAppendTime) bytes[ATTRIBUTES_AT] = LOG_APPEND_TIME;
       const batch = new RecordBatch(bytes);

@@ -1,6 +1,8 @@
-import { assert, inSlices, isError, type Clock } from '../../base/index.ts';
+import { assert, inSlices, type Clock } from '../../base/index.ts';
 import { ErrorCode } from '../../wire/index.ts';
 import {
+  CorruptCompressionError,
+  CorruptRecordError,
   decompressLarge,
   decompressToSharedMemory,
   estimatedBytes,
@@ -14,7 +16,9 @@ import {
   packLargeBatch,
   prepareCompression,
   RecordBatch,
+  RecordsTooLargeError,
   renumberRecords,
+  UnsupportedCompressionError,
   type CompressionType,
   type Packing,
 } from '../../wire/records/index.ts';
@@ -67,13 +71,12 @@ export function validate(records: Buffer, rules: ValidationRules): ValidBatch | 
 
 /** @throws errors that do not concern the records */
 function refusalFor(error: unknown): InvalidRecords {
-  if (isError(error, 'CorruptCompressionError')) return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
-  if (isError(error, 'CorruptRecordError', 'CorruptCompressionError'))
-    return invalid('log', ErrorCode.INVALID_RECORD, error.message);
-  if (isError(error, 'UnsupportedCompressionError')) {
+  if (error instanceof CorruptCompressionError) return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
+  if (error instanceof CorruptRecordError) return invalid('log', ErrorCode.INVALID_RECORD, error.message);
+  if (error instanceof UnsupportedCompressionError) {
     return invalid('log', ErrorCode.UNKNOWN_SERVER_ERROR, error.message);
   }
-  if (isError(error, 'RecordsTooLargeError')) return invalid('batch', ErrorCode.MESSAGE_TOO_LARGE, error.message);
+  if (error instanceof RecordsTooLargeError) return invalid('batch', ErrorCode.MESSAGE_TOO_LARGE, error.message);
   throw error;
 }
 

@@ -1,5 +1,5 @@
 /** Deletes the oldest records of a log: by retention, by local retention, or up to an offset. */
-import { isError, type Work } from '../../base/index.ts';
+import type { Work } from '../../base/index.ts';
 import { roll } from './appending.ts';
 import type { LogState } from '../log-state.ts';
 import type { ProducerStates } from '../producers/producer-state.ts';
@@ -7,6 +7,7 @@ import { floorSegment } from '../reading/read-plan.ts';
 import { producerStateAt } from '../recovery/replay.ts';
 import { retentionTimestamp, segmentsPastLocalRetention, segmentsPastRetention } from './retention.ts';
 import type { Segment } from '../segments/segment.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 
 /** Moves the log start offset up. */
 export function raiseLogStart(log: LogState, offset: number): void {
@@ -89,7 +90,7 @@ function producersAt({ segments, snapshots, disk, context }: LogState, offset: n
   try {
     return disk.attempt(() => producerStateAt(segments.all, snapshots, offset));
   } catch (error) {
-    if (!isError(error, 'CorruptSegmentError')) throw error;
+    if (!(error instanceof CorruptSegmentError)) throw error;
     context.logger.error('local retention stops at a damaged segment: stop the broker and run `ottla log repair`', {
       error,
     });

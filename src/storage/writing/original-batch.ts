@@ -2,12 +2,12 @@
  * Recognizes the retry of a batch that is older than the five remembered ones. Java's producer limits its requests for each
  * connection, so it sends any number of batches to a new leader while a stored batch waits at a frozen one.
  */
-import { isError, isFileError, pauseIfDue } from '../../base/index.ts';
+import { isFileError, pauseIfDue } from '../../base/index.ts';
 import { batchesOf, type RecordBatch } from '../../wire/records/index.ts';
 import type { LogState } from '../log-state.ts';
 import { sequenceDistance } from '../producers/sequences.ts';
 import { floorSegment } from '../reading/read-plan.ts';
-import type { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 import type { Appended } from '../segments/log-types.ts';
 import { HeaderScan } from '../segments/segment-scan.ts';
 import type { Segment } from '../segments/segment.ts';
@@ -46,7 +46,7 @@ export async function findOriginal(
     await search.between(entry.epochStartOffset, highestOffset + 1);
   } catch (error) {
     if (isFileError(error)) log.disk.report(error);
-    else if (isError<CorruptSegmentError>(error, 'CorruptSegmentError'))
+    else if (error instanceof CorruptSegmentError)
       log.context.logger.error('a segment is damaged', { path: error.path, position: error.position, error });
     else throw error;
   }

@@ -1,6 +1,6 @@
-import { isError } from '../../base/index.ts';
 import type { LogConfig } from '../segments/log-config.ts';
 import type { Segment } from '../segments/segment.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 
 /** The properties of a log that determine which segments are deleted. */
 export interface RetainedLog {
@@ -70,7 +70,7 @@ export function retentionTimestamp(segment: Segment): number {
     const { timestampMs } = segment.largestTimestamp();
     if (timestampMs >= 0) return timestampMs;
   } catch (error) {
-    if (!isError(error, 'CorruptSegmentError')) throw error;
+    if (!(error instanceof CorruptSegmentError)) throw error;
   }
   segment.requireFile();
   return Math.floor(segment.modifiedMs);

@@ -1,5 +1,5 @@
 /** Removes the newest records of a log, or all of them. */
-import { assert, atOnce, inSlices, isError, type DiskSteps, type WaitingWork } from '../../base/index.ts';
+import { assert, atOnce, FileError, inSlices, type DiskSteps, type WaitingWork } from '../../base/index.ts';
 import type { EpochStart } from '../leader-epochs.ts';
 import type { LogState } from '../log-state.ts';
 import { ProducerStates } from '../producers/producer-state.ts';
@@ -9,6 +9,7 @@ import { producerStateAt } from '../recovery/replay.ts';
 import { SUFFIX } from '../segments/file-names.ts';
 import type { EpochEnd, Saving } from '../segments/log-types.ts';
 import type { Segment } from '../segments/segment.ts';
+import { CorruptSegmentError } from '../segments/corrupt-segment-error.ts';
 
 /** Implements `PartitionLog.truncationPreparation`. */
 export function truncationPreparation(log: LogState, offset: number): Promise<void> | undefined {
@@ -33,7 +34,7 @@ function* replayingProducers(log: LogState, offset: number): WaitingWork {
     log.producersAtTruncation = producers;
   } catch (error) {
     // The truncation reports it, if it needs these batches.
-    if (!isError(error, 'FileError', 'CorruptSegmentError')) throw error;
+    if (!(error instanceof FileError || error instanceof CorruptSegmentError)) throw error;
   }
 }
 

@@ -1,6 +1,6 @@
 /** Checks the reads of brokers that a test never stops. */
 
-/** `testing/jest.js` and `testing/vitest.mjs` run the checks after each file. A global, because Jest can load this module again. */
+/** `testing/jest.cjs` and `testing/vitest.mjs` run the checks after each file. A global, because Jest can load this module again. */
 const CHECKS = Symbol.for('ottla.uncheckedReads');
 
 const holder = globalThis as { [CHECKS]?: Set<() => void> };

@@ -41,8 +41,8 @@ test('an endless line is refused', async () => {
   await expect(readLines(endless).next()).rejects.toThrow('larger than 32 MiB');
 });
 
-test('JSON values are found in a list and one after another, indented or not', () => {
-  fc.assert(
+test('JSON values are found in a list and one after another, indented or not', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.jsonValue()), fc.constantFrom(0, 2), sizes, (values, indent, size) => {
       const found = (text: string): string[] => split(text, size).map(({ bytes }) => compactJson(bytes).toString());
       expect(found(`\ufeff ${JSON.stringify(values, null, indent)}`)).toEqual(
@@ -55,9 +55,9 @@ test('JSON values are found in a list and one after another, indented or not', (
   );
 });
 
-test('of malformed JSON, only separators are left out', () => {
+test('of malformed JSON, only separators are left out', async () => {
   const content = (text: string): string => text.replace(/[\s,[\]]/g, '');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...'{}[]",:\\\n a1'.split('')) }), sizes, (text, size) => {
       try {
         expect(

@@ -126,8 +126,8 @@ describe('scanBatches', () => {
     expect([...batchesOf(other)]).toEqual([]);
   });
 
-  test('terminates on arbitrary bytes', () => {
-    fc.assert(
+  test('terminates on arbitrary bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.boolean(), (noise, hasMagic) => {
         const buffer = Buffer.from(noise);
         if (hasMagic && buffer.length > 16) buffer.writeInt8(2, 16);

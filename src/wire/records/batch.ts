@@ -1,7 +1,6 @@
 import { COMPRESSION_TYPES, compressionTypeOf, type CompressionType } from './compression-type.ts';
 import { crc32c } from './crc32c.ts';
 import { CorruptRecordError } from './errors.ts';
-import { readInt32 } from '../int32.ts';
 import { readInt64, writeInt64 } from '../int64.ts';
 
 export type TimestampType = 'CreateTime' | 'LogAppendTime';
@@ -66,7 +65,7 @@ export class RecordBatch {
 
   /** Number of bytes after the length field. */
   get batchLength(): number {
-    return readInt32(this.buffer, this.at + FIELD.batchLength);
+    return this.buffer.readInt32BE(this.at + FIELD.batchLength);
   }
 
   get sizeInBytes(): number {
@@ -74,21 +73,21 @@ export class RecordBatch {
   }
 
   get partitionLeaderEpoch(): number {
-    return readInt32(this.buffer, this.at + FIELD.partitionLeaderEpoch);
+    return this.buffer.readInt32BE(this.at + FIELD.partitionLeaderEpoch);
   }
 
   get magic(): number {
     // Shorter fields are the high bytes of an int32, which ends within the header of every format.
-    return readInt32(this.buffer, this.at + FIELD.magic) >> 24;
+    return this.buffer.readInt8(this.at + FIELD.magic);
   }
 
   /** The unsigned crc in the header. */
   get crc(): number {
-    return readInt32(this.buffer, this.at + FIELD.crc) >>> 0;
+    return this.buffer.readUInt32BE(this.at + FIELD.crc);
   }
 
   get attributes(): number {
-    return readInt32(this.buffer, this.at + FIELD.attributes) >> 16;
+    return this.buffer.readInt16BE(this.at + FIELD.attributes);
   }
 
   /** @throws UnsupportedCompressionError for an id that Kafka does not define */
@@ -127,7 +126,7 @@ export class RecordBatch {
   }
 
   get lastOffsetDelta(): number {
-    return readInt32(this.buffer, this.at + FIELD.lastOffsetDelta);
+    return this.buffer.readInt32BE(this.at + FIELD.lastOffsetDelta);
   }
 
   get lastOffset(): number {
@@ -154,12 +153,12 @@ export class RecordBatch {
   }
 
   get producerEpoch(): number {
-    return readInt32(this.buffer, this.at + FIELD.producerEpoch) >> 16;
+    return this.buffer.readInt16BE(this.at + FIELD.producerEpoch);
   }
 
   /** -1 without a sequence. */
   get baseSequence(): number {
-    return readInt32(this.buffer, this.at + FIELD.baseSequence);
+    return this.buffer.readInt32BE(this.at + FIELD.baseSequence);
   }
 
   get lastSequence(): number {
@@ -168,7 +167,7 @@ export class RecordBatch {
   }
 
   get recordCount(): number {
-    return readInt32(this.buffer, this.at + FIELD.recordCount);
+    return this.buffer.readInt32BE(this.at + FIELD.recordCount);
   }
 
   /** Whether the buffer contains the complete batch. */

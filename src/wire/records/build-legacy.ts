@@ -2,7 +2,6 @@ import { writeInt64 } from '../int64.ts';
 import { compress } from './compression/index.ts';
 import { xxh32 } from './compression/xxh32.ts';
 import { compressionIdOf, type CompressionType } from './compression-type.ts';
-import { crc32 } from './crc32.ts';
 
 export interface LegacyMessage {
   readonly offset: number;
@@ -43,7 +42,7 @@ function message(magic: 0 | 1, { offset, timestampMs, key, value }: LegacyMessag
   if (magic === 1) writeInt64(head, timestampMs, 18);
   const bytes = Buffer.concat([head, sizeDelimited(key), sizeDelimited(value)]);
   bytes.writeInt32BE(bytes.length - 12, 8);
-  bytes.writeUInt32BE(crc32(bytes, 16, bytes.length), 12);
+  bytes.writeUInt32BE(process.getBuiltinModule('node:zlib').crc32(bytes.subarray(16)), 12);
   return bytes;
 }
 

@@ -17,7 +17,7 @@ interface WasmModule {
   crc32c: (crc: number, at: number, bytes: number) => number;
 }
 
-/** The used part of the WebAssembly interface. TypeScript's ES2023 library does not declare it. */
+/** The used part of the WebAssembly interface. TypeScript declares it only for browsers. */
 interface WebAssemblyInterface {
   Module: new (bytes: Uint8Array) => object;
   Instance: new (module: object) => { exports: unknown };

@@ -32,10 +32,14 @@ export {
   endTransactionMarker,
   type ControlRecordType,
 } from './control.ts';
-export { crc32 } from './crc32.ts';
 export { crc32c } from './crc32c.ts';
 export { readerHash, repeaterHash } from './reader-hash.ts';
-export { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from './errors.ts';
+export {
+  CorruptCompressionError,
+  CorruptRecordError,
+  RecordsTooLargeError,
+  UnsupportedCompressionError,
+} from './errors.ts';
 export type { BatchFilter } from './batch-filter.ts';
 export { filteringBatch } from './filter-batch.ts';
 export { openingRecords, visitingRecords } from './large-batches.ts';

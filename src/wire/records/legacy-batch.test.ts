@@ -1,6 +1,5 @@
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '../../base/index.ts';
-import { crc32 } from './crc32.ts';
 import { COMPRESSION_TYPES, prepareCompression, recordsOf } from './index.ts';
 import { batchAt } from './legacy-batch.ts';
 import { legacyBytes, type LegacyMessage } from './build-legacy.ts';
@@ -27,10 +26,6 @@ function read(bytes: Buffer): unknown[] {
 
 beforeAll(async () => {
   for (const type of COMPRESSION_TYPES) await prepareCompression(type);
-});
-
-test('crc32 returns the same checksum as gzip', () => {
-  expect(crc32(Buffer.from('123456789'), 0, 9)).toBe(0xcbf43926);
 });
 
 describe.each([0, 1] as const)('a batch of magic %i', (magic) => {

@@ -1,5 +1,4 @@
 import { ATTRIBUTE, RecordBatch, type TimestampType } from './batch.ts';
-import { crc32 } from './crc32.ts';
 
 /** Byte positions of the fields of a batch of magic 0 or 1 (Kafka's LegacyRecord, after offset and size). */
 const FIELD = { crc: 12, magic: 16, attributes: 17, timestamp: 18 } as const;
@@ -70,7 +69,10 @@ export class LegacyBatch extends RecordBatch {
   }
 
   override isValid(): boolean {
-    return this.isComplete && this.crc === crc32(this.buffer, this.at + FIELD.magic, this.at + this.sizeInBytes);
+    const { crc32 } = process.getBuiltinModule('node:zlib');
+    return (
+      this.isComplete && this.crc === crc32(this.buffer.subarray(this.at + FIELD.magic, this.at + this.sizeInBytes))
+    );
   }
 
   override setPartitionLeaderEpoch(): never {

@@ -45,8 +45,8 @@ function withOffsets(inputs: readonly (Omit<Record, 'offset'> & { gap: number })
 const value = (text: string): RecordInput => ({ timestampMs: 1, key: null, value: Buffer.from(text) });
 
 describe('records', () => {
-  test.each(COMPRESSION_TYPES)('decode to the original values, compressed with %s', (compressionType) => {
-    fc.assert(
+  test.each(COMPRESSION_TYPES)('decode to the original values, compressed with %s', async (compressionType) => {
+    await fc.assert(
       fc.property(records, fc.integer({ min: 0, max: 2 ** 50 }), (inputs, baseOffset) => {
         const put = withOffsets(inputs, baseOffset);
         const batch = new RecordBatch(buildBatch({ baseOffset, records: put, compressionType }));
@@ -201,8 +201,8 @@ describe('a corrupt batch', () => {
     }
   });
 
-  test('with random bytes as records, returns records or throws a typed error', () => {
-    fc.assert(
+  test('with random bytes as records, returns records or throws a typed error', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 80 }), fc.integer({ min: 0, max: 8 }), (noise, count) => {
         const bytes = Buffer.concat([honest.subarray(0, 61), noise]);
         bytes.writeInt32BE(bytes.length - 12, 8);

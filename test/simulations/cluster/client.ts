@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
-import { isError } from '../../../src/base/index.ts';
 import type { MetadataImage, Partition } from '../../../src/metadata/index.ts';
-import { Peers } from '../../../src/adapters/network/index.ts';
+import { NodeUnavailableError, Peers } from '../../../src/adapters/network/index.ts';
 import { ErrorCode, type Infer, type Input, type Message, type MessagePair } from '../../../src/wire/index.ts';
 import {
   AlterPartitionReassignments,
@@ -109,7 +108,7 @@ export class SimulatedClient {
     try {
       return await this.#peers.to(brokerId)?.send(api, body, { timeoutMs, ...(version && { version }) });
     } catch (error) {
-      if (isError(error, 'NodeUnavailableError')) return undefined;
+      if (error instanceof NodeUnavailableError) return undefined;
       throw error;
     }
   }

@@ -5,7 +5,7 @@ import { clientByDriver, transactionVerbs } from './by-driver.ts';
 import { Driver } from './driver.ts';
 
 const driver = (program: string, folder: string, address: string): Driver =>
-  new Driver(process.execPath, ['--import', 'tsx', join(import.meta.dirname, 'javascript', program), folder, address]);
+  new Driver(process.execPath, [join(import.meta.dirname, 'javascript', program), folder, address]);
 
 /** A client in pure JavaScript, implemented in `javascript/platformatic.js`. */
 export async function platformaticClient(address: string): Promise<Client> {
@@ -20,12 +20,10 @@ export async function platformaticClient(address: string): Promise<Client> {
       ...(['revoked', 'pause', 'resume', 'seek', 'vanish', 'electLeader', 'reassign', 'reassignments'] as const),
       ...(['activeProducers', 'setScram', 'scram', 'features', 'quorum'] as const),
       ...(['setClientMetrics', 'clientMetrics', 'listClientMetrics'] as const),
-      // It needs the zstd functions of Node 22.15 and newer.
       ...([
         'cooperative-sticky',
         'validate only',
         'max timestamp',
-        'zstd',
         'snappy with Java framing',
         'log append time',
         'consumer protocol',

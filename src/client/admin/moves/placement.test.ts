@@ -25,9 +25,9 @@ function spread(partitions: readonly Placed[]): number {
   return Math.max(...counts) - Math.min(...counts);
 }
 
-test('after balancing, brokers differ by at most one replica, and a second plan is empty', () => {
+test('after balancing, brokers differ by at most one replica, and a second plan is empty', async () => {
   const targets = new Map(BROKERS.map((id) => [id, null]));
-  fc.assert(
+  await fc.assert(
     fc.property(anyPartitions, (before) => {
       const after = applied(before, planBalance(before, targets));
       expect(spread(after)).toBeLessThanOrEqual(1);
@@ -37,9 +37,9 @@ test('after balancing, brokers differ by at most one replica, and a second plan 
   );
 });
 
-test('balancing puts the replicas of a partition into different racks, and draining keeps them there', () => {
+test('balancing puts the replicas of a partition into different racks, and draining keeps them there', async () => {
   const inRacks = (ids: readonly number[]) => new Map(ids.map((id) => [id, `rack ${id % 3}`]));
-  fc.assert(
+  await fc.assert(
     fc.property(anyPartitions, (before) => {
       const balanced = applied(before, planBalance(before, inRacks(BROKERS)));
       const drained = applied(balanced, planDrain(balanced, inRacks([3, 4, 5, 6]), [1, 2]));

@@ -203,8 +203,8 @@ const CORRECTED = [
     const numRuns = Number(process.env['OTTLA_SCRIPT_SEEDS'] ?? 40);
     let refused = 0;
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom('', 'set -e\n'), block, block, async (...parts) => {
-        if (!(await compare(parts.join('\n')))) refused++;
+      fc.asyncProperty(fc.constantFrom('', 'set -e\n'), block, block, async (options, first, second) => {
+        if (!(await compare([options, first, second].join('\n')))) refused++;
       }),
       { numRuns },
     );

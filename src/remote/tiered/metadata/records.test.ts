@@ -60,8 +60,8 @@ describe('the records of __remote_log_metadata', () => {
     expect(decodeEvent(encodeEvent({ ...UPDATE, segment: { ...NAME, topic: '../events' } }))).toBeUndefined();
   });
 
-  test('are decoded or ignored, whatever their bytes are', () => {
-    fc.assert(
+  test('are decoded or ignored, whatever their bytes are', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...WRITTEN), fc.nat(), fc.nat(255), fc.nat(20), ([, hex], at, byte, cut) => {
         const bytes = Buffer.from(hex, 'hex');
         bytes[at % bytes.length] = byte;

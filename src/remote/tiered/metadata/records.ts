@@ -1,5 +1,4 @@
 /** The records of `__remote_log_metadata` (Kafka's RemoteLogMetadataSerde). */
-import { isError } from '../../../base/index.ts';
 import { isValidTopicName } from '../../../metadata/index.ts';
 import type { RemoteSegment, SegmentName } from '../../remote-segments/index.ts';
 import {
@@ -15,6 +14,7 @@ import {
   string,
   struct,
   uuid,
+  WireError,
 } from '../../../wire/index.ts';
 
 /** Kafka's RemoteLogSegmentState, in the order of its ids. A segment's state only moves forward. */
@@ -119,7 +119,7 @@ export function decodeEvent(value: Buffer): SegmentEvent | undefined {
   try {
     return eventOf(type, value);
   } catch (error) {
-    if (isError(error, 'WireError')) return undefined;
+    if (error instanceof WireError) return undefined;
     throw error;
   }
 }

@@ -1,8 +1,9 @@
-import { decodeLeniently, isError, type FileSystem } from '../../../base/index.ts';
+import { decodeLeniently, type FileSystem } from '../../../base/index.ts';
 import { isJks, readJks } from './jks.ts';
 import { readPemCertificates, readPemKey } from './pem.ts';
 import { readPkcs12 } from './pkcs12.ts';
 import { StoreError, type KeyEntry, type SecurityStore } from './security-store.ts';
+import { DerError } from './der.ts';
 
 type KeyStoreConfig =
   | 'ssl.keystore.type'
@@ -110,8 +111,8 @@ function at<T>(path: string, work: () => T): T {
 
 /** The reason why a store cannot be read. Replaces the messages of other errors, because they may contain parts of the store. */
 export function storeProblem(error: unknown): string {
-  if (isError(error, 'StoreError')) return error.message;
-  return isError(error, 'DerError')
+  if (error instanceof StoreError) return error.message;
+  return error instanceof DerError
     ? 'it is not a key store, or it is damaged'
     : 'it contains an unsupported or damaged key or certificate';
 }

@@ -1,7 +1,6 @@
 import { createPrivateKey } from 'node:crypto';
-import { isError } from '../../../base/index.ts';
 import { orderedChain } from './chain.ts';
-import { DerValue } from './der.ts';
+import { DerError, DerValue } from './der.ts';
 import { decrypt, decryptTraditional, WRONG_PASSWORD } from './password-encryption.ts';
 import { StoreError, type KeyEntry } from './security-store.ts';
 
@@ -95,7 +94,10 @@ function privateKeyDer(block: Block, password: string | undefined): Buffer {
     der = read(isEncrypted ? decrypted(block, password ?? '') : block.der);
   } catch (error) {
     // OpenSSL 3 has further algorithms, such as Camellia, but lacks the older ones, and its keys are not cached.
-    der = isError(error, 'StoreError', 'DerError') && error.message !== WRONG_PASSWORD ? read(block.der) : undefined;
+    der =
+      (error instanceof StoreError || error instanceof DerError) && error.message !== WRONG_PASSWORD
+        ? read(block.der)
+        : undefined;
     if (der === undefined) throw error;
   }
   if (der === undefined) throw new StoreError(isEncrypted ? WRONG_PASSWORD : 'the private key is damaged');

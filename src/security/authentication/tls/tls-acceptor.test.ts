@@ -74,7 +74,7 @@ test('the handshakes of many clients begin in several turns, and silent clients 
   let [inTurn, most] = [0, 0];
   jest.spyOn(TlsServer.prototype, 'emit').mockImplementation(function (
     this: TlsServer,
-    event: string,
+    event: string | symbol,
     ...rest: unknown[]
   ) {
     if (event === 'connection' && inTurn++ === 0) systemClock.endOfTurn(() => (inTurn = 0));

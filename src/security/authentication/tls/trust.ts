@@ -15,8 +15,7 @@ const WRONG_ISSUER = ['CERT_SIGNATURE_FAILURE', 'SELF_SIGNED_CERT_IN_CHAIN'];
 
 /**
  * The certificates of a trust store. Each one is an anchor, as in Java (PKIXValidator). OpenSSL alone accepts only chains up to a
- * self-signed certificate, and tries only one certificate for each subject. Node's `allowPartialTrustChain` solves only the first,
- * and needs Node 20.18.
+ * self-signed certificate, and tries only one certificate for each subject. Node's `allowPartialTrustChain` solves only the first.
  */
 export class TrustAnchors {
   /** For the option `ca` of Node. */

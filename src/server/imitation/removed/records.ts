@@ -1,14 +1,17 @@
 /** Converts between batches and the messages of magic 0 and 1, which clients from before Kafka 0.11 write and read. */
-import { forEachInSlices, isError, type Clock } from '../../../base/index.ts';
+import { forEachInSlices, type Clock } from '../../../base/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import {
   batchesOf,
   buildBatch,
+  CorruptRecordError,
   legacyBytes,
   legacyRecordsOf,
   MAX_DECOMPRESSED_BYTES,
   prepareCompression,
   recordsOf,
+  RecordsTooLargeError,
+  UnsupportedCompressionError,
   type RecordBatch,
   type RecordInput,
 } from '../../../wire/records/index.ts';
@@ -20,9 +23,9 @@ async function loadCodecs(batches: readonly RecordBatch[]): Promise<void> {
 }
 
 function errorCodeOf(error: unknown): number {
-  if (isError(error, 'RecordsTooLargeError')) return ErrorCode.MESSAGE_TOO_LARGE;
-  if (isError(error, 'UnsupportedCompressionError')) return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
-  if (isError(error, 'CorruptRecordError', 'CorruptCompressionError')) return ErrorCode.CORRUPT_MESSAGE;
+  if (error instanceof RecordsTooLargeError) return ErrorCode.MESSAGE_TOO_LARGE;
+  if (error instanceof UnsupportedCompressionError) return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
+  if (error instanceof CorruptRecordError) return ErrorCode.CORRUPT_MESSAGE;
   throw error;
 }
 

@@ -2,7 +2,6 @@
  * Serves the versions that Kafka 4 has removed (KIP-896). A request is rewritten in the oldest current version of its API, and the
  * response is rewritten back, so that handlers, rights, quotas and the test kit know only current versions.
  */
-import { isError } from '../../../base/index.ts';
 import {
   decodeMessage,
   encodeRequestFrame,
@@ -11,6 +10,7 @@ import {
   Reader,
   readRequestHeader,
   readResponseHeader,
+  WireError,
   type Chunk,
 } from '../../../wire/index.ts';
 import { apis, type Api } from '../../../wire/messages/index.ts';
@@ -33,7 +33,7 @@ export function removedVersions(release: Release, services: ConversionServices):
     const version = frame.readInt16BE(2);
     if (version < first || version >= api.request.versions[0]) return run();
     const begun = begin(api, frame, connection, run, services).catch((error: unknown) => {
-      if (!isError(error, 'WireError')) throw error;
+      if (!(error instanceof WireError)) throw error;
       throw new RefusedRequestError(`malformed ${api.name} version ${version}: ${error.message}`);
     });
     return {

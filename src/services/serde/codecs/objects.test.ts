@@ -9,8 +9,8 @@ const names = fc.oneof(
   fc.constantFrom('__proto__', 'constructor', 'toString', 'source', 'option'),
 );
 
-test('a field of any name is converted', () => {
-  fc.assert(
+test('a field of any name is converted', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(names), (all) => {
       const convert = fieldConverter<number>(
         all.map((name) => ({ from: name, to: name, convert: (value, more) => Number(value) + more })),

@@ -159,7 +159,7 @@ test('only a search that needs one of some keys has their partitions', () => {
   expect(() => partitionsOfKeys(undefined, 'murmur2', 3)).toThrow('needs an exact key');
 });
 
-test('any search is read or refused', () => {
+test('any search is read or refused', async () => {
   const parts = [
     '$.',
     '$key',
@@ -197,10 +197,10 @@ test('any search is read or refused', () => {
     fc.array(fc.constantFrom(...parts), { maxLength: 14 }),
     (all) => void expect(isHandled(all.join(''))).toBe(true),
   );
-  fc.assert(property, { numRuns: 3_000 });
+  await fc.assert(property, { numRuns: 3_000 });
 });
 
-test('a comparison gives the same result for the text of a value as for the decoded value', () => {
+test('a comparison gives the same result for the text of a value as for the decoded value', async () => {
   const { value } = fc.letrec((tie) => ({
     value: fc.oneof(
       { maxDepth: 3 },
@@ -222,10 +222,10 @@ test('a comparison gives the same result for the text of a value as for the deco
       expect(passes(plain)).toBe(passes({ ...plain, decodedValue: { value: json } as ShownRecord['decodedValue'] }));
     },
   );
-  fc.assert(property, { numRuns: 2_000 });
+  await fc.assert(property, { numRuns: 2_000 });
 });
 
-test('the sieve keeps every record that passes, and drops others', () => {
+test('the sieve keeps every record that passes, and drops others', async () => {
   const texts = [
     'a',
     'Ü',
@@ -248,25 +248,32 @@ test('the sieve keeps every record that passes, and drops others', () => {
     ...['$.a == 1', '$.a == a', '$.a == über', '$.b.a > 1', '$key.a >= 1', '$.a != 2', 'not $.a == 1', 'is:tombstone'],
   );
   let dropped = 0;
-  const property = fc.property(records, condition, fc.constantFrom('and', 'or'), condition, (given, ...search) => {
-    const all = given.map((parts) => record(...parts));
-    const { passes, probe = () => true } = parseFilter(search.join(' '));
-    const sieve = sieveOf(probe);
-    const cursor = openRecords(
-      new RecordBatch(
-        buildBatch({
-          baseOffset: 0,
-          records: all.map(({ key, value, headers }) => ({ key, value, headers, timestampMs: 0 })),
-        }),
-        0,
-      ),
-      { maxBytes: Infinity },
-    );
-    const left = all.filter(() => cursor.next() && !sieve(cursor));
-    dropped += left.length;
-    expect(left.filter(passes)).toEqual([]);
-  });
-  fc.assert(property, { numRuns: 2_000 });
+  const property = fc.property(
+    records,
+    condition,
+    fc.constantFrom('and', 'or'),
+    condition,
+    (given, first, operator, second) => {
+      const search = [first, operator, second];
+      const all = given.map((parts) => record(...parts));
+      const { passes, probe = () => true } = parseFilter(search.join(' '));
+      const sieve = sieveOf(probe);
+      const cursor = openRecords(
+        new RecordBatch(
+          buildBatch({
+            baseOffset: 0,
+            records: all.map(({ key, value, headers }) => ({ key, value, headers, timestampMs: 0 })),
+          }),
+          0,
+        ),
+        { maxBytes: Infinity },
+      );
+      const left = all.filter(() => cursor.next() && !sieve(cursor));
+      dropped += left.length;
+      expect(left.filter(passes)).toEqual([]);
+    },
+  );
+  await fc.assert(property, { numRuns: 2_000 });
   expect(dropped).toBeGreaterThan(1_000);
 });
 

@@ -49,9 +49,9 @@ describe.each(['lz4', 'snappy'] as const)('%s blocks', (type) => {
     return { end, data: Buffer.from(memory.subarray(OUT_AT, Math.max(OUT_AT, end))) };
   }
 
-  test('WebAssembly and JavaScript give the same result for valid and corrupt blocks', () => {
+  test('WebAssembly and JavaScript give the same result for valid and corrupt blocks', async () => {
     const decoders = [makeWebAssembly(), javaScriptDecoder()] as const;
-    fc.assert(
+    await fc.assert(
       fc.property(text, changes, fc.boolean(), (data, damages, isCut) => {
         const block = Buffer.from(packers[type](data));
         for (const [at, flip] of damages) block[at % block.length]! ^= flip;

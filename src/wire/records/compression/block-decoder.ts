@@ -29,7 +29,7 @@ interface WasmDecoder {
   readonly snappy: DecompressBlock;
 }
 
-/** The used part of the WebAssembly interface. TypeScript's ES2023 library does not declare it. */
+/** The used part of the WebAssembly interface. TypeScript declares it only for browsers. */
 interface WebAssemblyInterface {
   Module: new (bytes: Uint8Array) => object;
   Instance: new (module: object) => { exports: unknown };

@@ -1,6 +1,6 @@
-import { isError, messageOf, type Clock } from '../../../base/index.ts';
+import { messageOf, type Clock } from '../../../base/index.ts';
 import type { CompressionType } from '../compression-type.ts';
-import { CorruptRecordError } from '../errors.ts';
+import { CorruptRecordError, RecordsTooLargeError } from '../errors.ts';
 
 /** Implementation of one compression type. It loads packages on first use, never at import. */
 export interface Codec {
@@ -29,7 +29,7 @@ export const MAX_SYNC_BYTES = 4 * 1024 * 1024;
 
 /** Converts an error of a decompression library. All of them are caused by invalid data. */
 export function decodingError(compression: string, error: unknown): Error {
-  if (isError(error, 'CorruptRecordError', 'CorruptCompressionError', 'RecordsTooLargeError')) return error;
+  if (error instanceof CorruptRecordError || error instanceof RecordsTooLargeError) return error;
   return new CorruptRecordError(`${compression}: ${messageOf(error)}`, 0);
 }
 

@@ -1,5 +1,4 @@
-import zlib from 'node:zlib';
-import { beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { beforeAll, describe, expect, test } from '@jest/globals';
 import { fc } from '../../../../test/support/fast-check.ts';
 import { atOnce, systemClock, type Clock } from '../../../base/index.ts';
 import { CorruptRecordError, RecordsTooLargeError, UnsupportedCompressionError } from '../errors.ts';
@@ -10,40 +9,13 @@ import { lz4Codec } from './lz4.ts';
 import { nodeModules, type ModuleLoader } from './module-loader.ts';
 import { snappyCodec } from './snappy.ts';
 import { writingXerial } from './xerial.ts';
-import { zstdCodec, type NodeZstd } from './zstd.ts';
+import { zstdCodec } from './zstd.ts';
 
 /** Simulates a machine without these packages. */
 function without(...names: string[]): ModuleLoader {
   return {
     require: (name) => (names.includes(name) ? null : nodeModules.require(name)),
-    requirePrivate: (name) => (names.includes(name) ? null : nodeModules.requirePrivate(name)),
     import: async (name) => (names.includes(name) ? null : nodeModules.import(name)),
-  };
-}
-
-const wasmZstd = zstdCodec(nodeModules, {});
-
-/**
- * Simulates the zstd functions of Node 22 with the WebAssembly implementation. The tests cover only how these functions
- * are called.
- */
-function nodeZstd(): Partial<NodeZstd> {
-  if ('zstdDecompressSync' in zlib) return zlib as Partial<NodeZstd>;
-  return {
-    zstdCompressSync: (data) => wasmZstd.compress(data, undefined),
-    zstdDecompressSync: (data, { maxOutputLength }) => {
-      const bytes = wasmZstd.decompress(data, 1 << 30);
-      if (bytes.length > maxOutputLength) {
-        throw Object.assign(new RangeError('too large'), { code: 'ERR_BUFFER_TOO_LARGE' });
-      }
-      return bytes;
-    },
-    zstdCompress: () => {
-      throw new Error('not called here');
-    },
-    zstdDecompress: () => {
-      throw new Error('not called here');
-    },
   };
 }
 
@@ -56,8 +28,7 @@ const codecs: [string, Codec][] = [
   ['snappy, WebAssembly', snappyCodec(without('snappy'))],
   ['lz4, native', lz4Codec()],
   ['lz4, TypeScript', lz4Codec(without('lz4-napi'))],
-  ['zstd, WebAssembly', wasmZstd],
-  ["zstd, Node's", zstdCodec(without('@bokuweb/zstd-wasm'), nodeZstd())],
+  ['zstd', zstdCodec()],
 ];
 
 beforeAll(() => Promise.all(codecs.map(([, codec]) => codec.prepare())));
@@ -81,8 +52,8 @@ describe.each(codecs)('%s', (_name, codec) => {
     expect(codec.compress(text, undefined).length).toBeLessThan(text.length / 2);
   });
 
-  test('decompresses arbitrary data', () => {
-    fc.assert(
+  test('decompresses arbitrary data', async () => {
+    await fc.assert(
       fc.property(payload, (data) => {
         expect(codec.decompress(codec.compress(data, undefined), data.length).equals(data)).toBe(true);
       }),
@@ -98,7 +69,7 @@ describe.each(codecs)('%s', (_name, codec) => {
     expect(codec.decompress(bomb, 3 << 20).length).toBe(3 << 20);
   });
 
-  test('returns a value or throws a typed error for corrupt data, and works afterwards', () => {
+  test('returns a value or throws a typed error for corrupt data, and works afterwards', async () => {
     const packed = codec.compress(text.subarray(0, 900), undefined);
     const maxBytes = 1 << 20;
     const outcome = (data: Buffer): void => {
@@ -116,7 +87,7 @@ describe.each(codecs)('%s', (_name, codec) => {
         outcome(damaged);
       }
     }
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (noise) => outcome(Buffer.from(noise))),
       { numRuns: 200 },
     );
@@ -128,7 +99,7 @@ describe('compression levels', () => {
   test('higher levels compress more', () => {
     for (const [codec, low, high] of [
       [gzipCodec(), 1, 9],
-      [wasmZstd, -131_072, 22],
+      [zstdCodec(), -131_072, 22],
     ] as const) {
       const data = text.subarray(0, 40_000);
       expect(codec.compress(data, high).length).toBeLessThan(codec.compress(data, low).length);
@@ -146,40 +117,14 @@ describe('packages that are not installed', () => {
     expect(codec.isReady()).toBe(true);
     await expect(snappyCodec(without('snappy', 'hysnappy')).prepare()).rejects.toThrow(UnsupportedCompressionError);
   });
-
-  test('zstd needs prepare() for its WebAssembly, which fails if no package is installed', async () => {
-    const codec = zstdCodec(nodeModules, {});
-    expect(codec.isReady()).toBe(false);
-    expect(() => codec.decompress(text, 1)).toThrow("prepare('zstd')");
-    await codec.prepare();
-    expect(codec.isReady()).toBe(true);
-    await expect(zstdCodec(without('@bokuweb/zstd-wasm'), {}).prepare()).rejects.toThrow(UnsupportedCompressionError);
-  });
-
-  test('zstd keeps working if the application initialises the same library', async () => {
-    const data = Buffer.from('a record '.repeat(100));
-    const compressed = wasmZstd.compress(data, undefined);
-    await (nodeModules.require('@bokuweb/zstd-wasm') as { init(): Promise<void> }).init();
-    // A second `init` resolves before it replaces the memory.
-    await new Promise((resolve) => setTimeout(resolve, 300));
-    expect(wasmZstd.compress(data, undefined)).toEqual(compressed);
-  });
-
-  test('concurrent calls of prepare() load zstd once', async () => {
-    const init = jest.fn(() => Promise.resolve());
-    const codec = zstdCodec({ ...nodeModules, requirePrivate: () => ({ init }) }, {});
-    await Promise.all([codec.prepare(), codec.prepare()]);
-    await codec.prepare();
-    expect(init).toHaveBeenCalledTimes(1);
-  });
 });
 
 describe('two implementations of a type', () => {
   test.each([
     ['snappy', codecs[1]![1], codecs[2]![1]],
     ['lz4', codecs[3]![1], codecs[4]![1]],
-  ])('%s: each reads the output of the other', (_type, one, other) => {
-    fc.assert(
+  ])('%s: each reads the output of the other', async (_type, one, other) => {
+    await fc.assert(
       fc.property(payload, (data) => {
         expect(one.decompress(other.compress(data, undefined), data.length).equals(data)).toBe(true);
         expect(other.decompress(one.compress(data, undefined), data.length).equals(data)).toBe(true);
@@ -255,7 +200,7 @@ describe('data compressed by other libraries', () => {
     },
   );
 
-  test.each([codecs[5]!, codecs[6]!])('%s decompresses several frames of unknown size', (_name, codec) => {
+  test.each([codecs[5]!])('%s decompresses several frames of unknown size', (_name, codec) => {
     const twice = Buffer.concat([zstdFrame, zstdFrame]);
     expect(codec.decompress(twice, 1_000).toString()).toBe(line.repeat(16));
     expect(() => codec.decompress(twice, line.length * 15)).toThrow(RecordsTooLargeError);
@@ -296,20 +241,10 @@ test('native lz4 compresses large data in another thread, to the same frame', as
   expect(packed.equals(lz4Codec().compress(data, undefined))).toBe(true);
 });
 
-test('zstd in WebAssembly leaves the event loop free for a high level and for a large frame', async () => {
-  const blocking = (): never => {
-    throw new Error('called on the event loop');
-  };
-  const guarded = { init: async () => {}, compress: blocking, decompress: blocking };
-  const codec = zstdCodec({ ...nodeModules, require: () => guarded }, {});
-  await Promise.all([codec.prepare(), wasmZstd.prepare()]);
-  const [small, large] = [Buffer.alloc(20_000, 'small'), Buffer.alloc(5 * 2 ** 20, 'large')];
-  const [high, usual] = await Promise.all([
-    codec.compressLarge(small, 19, systemClock),
-    codec.compressLarge(large, 3, systemClock),
-  ]);
-  expect(wasmZstd.decompress(high, small.length).equals(small)).toBe(true);
-  expect((await codec.decompressLarge(usual, large.length, systemClock)).equals(large)).toBe(true);
-  usual.fill(0xff, 13, 20);
-  await expect(codec.decompressLarge(usual, large.length, systemClock)).rejects.toThrow(/zstd.*code -\d+/);
+test('zstd compresses and decompresses large data in the thread pool, and reports damage', async () => {
+  const [codec, large] = [zstdCodec(), Buffer.alloc(5 * 2 ** 20, 'large')];
+  const packed = await codec.compressLarge(large, 3, systemClock);
+  expect((await codec.decompressLarge(packed, large.length, systemClock)).equals(large)).toBe(true);
+  packed.fill(0xff, 13, 20);
+  await expect(codec.decompressLarge(packed, large.length, systemClock)).rejects.toThrow(CorruptRecordError);
 });

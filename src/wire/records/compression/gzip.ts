@@ -1,7 +1,9 @@
-import type { ZlibOptions } from 'node:zlib';
-import { nodeZlib } from '../../../base/index.ts';
+import type * as Zlib from 'node:zlib';
 import { RecordsTooLargeError } from '../errors.ts';
 import { decodingError, type Codec } from './codec.ts';
+
+/** A start does not need this module. */
+export const zlib = (): typeof Zlib => process.getBuiltinModule('node:zlib');
 
 /** Z_DEFAULT_COMPRESSION */
 const DEFAULT_LEVEL = -1;
@@ -9,22 +11,22 @@ const DEFAULT_LEVEL = -1;
 export function gzipCodec(): Codec {
   const failure = (error: unknown, maxBytes: number): Error =>
     isTooLarge(error) ? new RecordsTooLargeError(maxBytes, 'gzip') : decodingError('gzip', error);
-  const options = (data: Buffer, maxBytes: number): ZlibOptions => ({
+  const options = (data: Buffer, maxBytes: number): Zlib.ZlibOptions => ({
     maxOutputLength: Math.max(1, maxBytes),
     chunkSize: chunkBytes(Math.min(estimatedBytes(data), maxBytes)),
   });
   return {
     isReady: () => true,
     prepare: async () => {},
-    compress: (data, level = DEFAULT_LEVEL) => nodeZlib().gzipSync(data, { level }),
+    compress: (data, level = DEFAULT_LEVEL) => zlib().gzipSync(data, { level }),
     compressLarge: (data, level = DEFAULT_LEVEL) =>
       new Promise((resolve, reject) => {
-        nodeZlib().gzip(data, { level }, (error, packed) => (error === null ? resolve(packed) : reject(error)));
+        zlib().gzip(data, { level }, (error, packed) => (error === null ? resolve(packed) : reject(error)));
       }),
     reusesMemory: false,
     decompress: (data, maxBytes) => {
       try {
-        return nodeZlib().gunzipSync(data, options(data, maxBytes));
+        return zlib().gunzipSync(data, options(data, maxBytes));
       } catch (error) {
         throw failure(error, maxBytes);
       }
@@ -32,7 +34,7 @@ export function gzipCodec(): Codec {
     estimatedBytes,
     decompressLarge: (data, maxBytes) =>
       new Promise((resolve, reject) => {
-        nodeZlib().gunzip(data, options(data, maxBytes), (error, records) => {
+        zlib().gunzip(data, options(data, maxBytes), (error, records) => {
           if (error === null) resolve(records);
           else reject(failure(error, maxBytes));
         });

@@ -1,6 +1,6 @@
-import { isError, type Clock } from '../../../base/index.ts';
+import type { Clock } from '../../../base/index.ts';
 import type { CompressionType } from '../compression-type.ts';
-import { CorruptCompressionError, type CorruptRecordError } from '../errors.ts';
+import { CorruptCompressionError, CorruptRecordError } from '../errors.ts';
 import type { Codec } from './codec.ts';
 
 export { MAX_SYNC_BYTES, maxBytesToCompressInATurn } from './codec.ts';
@@ -100,9 +100,7 @@ export async function decompressLarge(
 }
 
 function ofType(type: CompressionType, error: unknown): unknown {
-  return isError<CorruptRecordError>(error, 'CorruptRecordError', 'CorruptCompressionError')
-    ? new CorruptCompressionError(type, error)
-    : error;
+  return error instanceof CorruptRecordError ? new CorruptCompressionError(type, error) : error;
 }
 
 /** Whether these are LZ4 data with dependent blocks. Kafka's Java clients cannot read them, and brokers reject them. */

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { isError } from '../../../../src/base/index.ts';
 import {
   AclOperation,
   AclPattern,
@@ -12,6 +11,7 @@ import { ErrorCode } from '../../../../src/wire/index.ts';
 import { AlterClientQuotas } from '../../../../src/wire/messages/index.ts';
 import { SimulatedClient } from '../client.ts';
 import type { FailoverCluster, Voter } from './failover-cluster.ts';
+import { NotCoordinatorError } from '../../../../src/coordinator/index.ts';
 
 const quotasFor = (names: readonly string[]) => ({
   entries: names.map((entityName) => ({
@@ -175,6 +175,6 @@ export class MetadataLoad {
 }
 
 function unlessDeposed(error: unknown): undefined {
-  if (isError(error, 'NotCoordinatorError')) return undefined;
+  if (error instanceof NotCoordinatorError) return undefined;
   throw error;
 }

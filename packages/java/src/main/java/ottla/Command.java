@@ -50,7 +50,7 @@ final class Command {
             return List.of(node.get(), unpacked("runtime.zip", Command::unzip).resolve("dist/cli/main.js").toString());
         }
         return List.of(onPath("ottla").orElseThrow(() -> new OttlaException(
-                "Ottla needs Node 20 or newer on the path, or the dependency ottla:ottla-" + platform()
+                "Ottla needs Node 26 or newer on the path, or the dependency ottla:ottla-" + platform()
                         + ", which `npm run install:java` installs in a clone of Ottla")));
     }
 
