@@ -10,6 +10,8 @@ const ES_MODULES = [
   'fast-check',
   'pure-rand',
   'hono',
+  '@peculiar/[^/]+',
+  'asn1js',
   '@hono/node-server',
   'hysnappy',
   'jose',

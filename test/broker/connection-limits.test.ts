@@ -1,7 +1,7 @@
 /** Limits for the number and the rate of accepted connections (Apache Kafka's ConnectionQuotas). */
 import { connect } from 'node:net';
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { issueCertificate } from '../../src/security/authentication/index.ts';
+import { issueCertificate } from '../../src/security/authentication/certificates/index.ts';
 import { SimulatedClock, systemClock, systemRandom } from '../../src/base/index.ts';
 import { ErrorCode } from '../../src/wire/index.ts';
 import { AlterClientQuotas, ApiVersions, IncrementalAlterConfigs } from '../../src/wire/messages/index.ts';

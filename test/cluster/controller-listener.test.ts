@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { issueCertificate } from '../../src/security/authentication/index.ts';
+import { issueCertificate } from '../../src/security/authentication/certificates/index.ts';
 import { MemoryFileSystem, systemClock, systemRandom, ZERO_UUID } from '../../src/base/index.ts';
 import type { Broker, Controller } from '../../src/broker/index.ts';
 import { METADATA_TOPIC, METADATA_TOPIC_ID } from '../../src/metadata/index.ts';

@@ -5,16 +5,15 @@ import { connect as connectPlain, type AddressInfo } from 'node:net';
 import { Duplex } from 'node:stream';
 import { connect as connectTls, createServer, type TLSSocket } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
+import { AsnConvert } from '@peculiar/asn1-schema';
+import { Certificate, SubjectPublicKeyInfo } from '@peculiar/asn1-x509';
+import { issueCertificate, type Identity } from '../../src/security/authentication/certificates/index.ts';
 import {
-  issueCertificate,
   readClientTls,
   readJaas,
   secureConnect,
   SecuritySettingsError,
-  type Identity,
 } from '../../src/security/authentication/index.ts';
-import { sequence } from '../../src/security/authentication/certificates/der-writer.ts';
-import { DerValue } from '../../src/security/authentication/stores/der.ts';
 import { readPemCertificates, toPem } from '../../src/security/authentication/stores/pem.ts';
 import { MemoryFileSystem, RecordingLogger, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings } from '../../src/broker/index.ts';
@@ -60,12 +59,11 @@ async function connects(ofBroker: Settings, ofClient: Settings): Promise<boolean
 }
 
 test('a key store with a short key is refused with the remedy, except by a broker for tests', async () => {
-  const certificate = DerValue.read(readPemCertificates(server.certificatePem)[0] as Buffer);
+  const certificate = AsnConvert.parse(readPemCertificates(server.certificatePem)[0] as Buffer, Certificate);
   const { publicKey, privateKey } = generateKeyPairSync('rsa', { modulusLength: 768 });
   const keyInfo = publicKey.export({ type: 'spki', format: 'der' });
-  const fields = certificate.child(0).children();
-  const body = sequence(...fields.map(({ whole }, at) => (at === 6 ? keyInfo : whole)));
-  const certificatePem = toPem('CERTIFICATE', sequence(body, certificate.child(1).whole, certificate.child(2).whole));
+  certificate.tbsCertificate.subjectPublicKeyInfo = AsnConvert.parse(keyInfo, SubjectPublicKeyInfo);
+  const certificatePem = toPem('CERTIFICATE', Buffer.from(AsnConvert.serialize(certificate)));
   const weak = keysOf({
     ...server,
     certificatePem,

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { expect, test } from '@jest/globals';
-import { issueCertificate } from '../../src/security/authentication/index.ts';
+import { issueCertificate } from '../../src/security/authentication/certificates/index.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 import { encodeRequestFrame } from '../../src/wire/index.ts';
 import { Fetch, Produce } from '../../src/wire/messages/index.ts';

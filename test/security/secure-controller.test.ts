@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
 import { expect, test } from '@jest/globals';
-import { issueCertificate, type Identity } from '../../src/security/authentication/index.ts';
+import { issueCertificate, type Identity } from '../../src/security/authentication/certificates/index.ts';
 import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings, startController } from '../../src/broker/index.ts';
 import { ConfigResourceType } from '../../src/metadata/index.ts';

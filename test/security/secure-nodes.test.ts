@@ -1,10 +1,6 @@
 import { expect, test } from '@jest/globals';
-import {
-  issueCertificate,
-  readLogin,
-  readTlsSettings,
-  secureConnect,
-} from '../../src/security/authentication/index.ts';
+import { issueCertificate } from '../../src/security/authentication/certificates/index.ts';
+import { readLogin, readTlsSettings, secureConnect } from '../../src/security/authentication/index.ts';
 import { diskFileSystem, systemClock, systemRandom } from '../../src/base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../src/config/index.ts';
 import { NodeClient } from '../../src/adapters/network/index.ts';

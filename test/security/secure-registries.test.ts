@@ -1,7 +1,7 @@
 /** The schema registries of two brokers with TLS and passwords. One of them writes for both. */
 import { request } from 'node:https';
 import { afterEach, expect, test } from '@jest/globals';
-import { newSecurity } from '../../src/security/authentication/index.ts';
+import { newSecurity } from '../../src/security/authentication/certificates/index.ts';
 import { MemoryFileSystem, silentLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import { readNodeSettings, startBroker, startController, type Broker } from '../../src/broker/index.ts';
 import { AclOperation, AclPattern, AclPermission, AclResource } from '../../src/metadata/index.ts';

@@ -4,7 +4,7 @@ import { connect as connectTcp } from 'node:net';
 import { connect } from 'node:tls';
 import { describe, expect, test } from '@jest/globals';
 import { ConfigResourceTypes, Kafka, logLevel, type KafkaConfig, type SASLOptions } from 'kafkajs';
-import { issueCertificate, type Identity } from '../../src/security/authentication/index.ts';
+import { issueCertificate, type Identity } from '../../src/security/authentication/certificates/index.ts';
 import { RecordingLogger, systemClock, systemRandom } from '../../src/base/index.ts';
 import {
   CreateDelegationToken,

@@ -4,7 +4,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterEach } from '@jest/globals';
-import { issueCertificate } from '../../src/security/authentication/index.ts';
+import { issueCertificate } from '../../src/security/authentication/certificates/index.ts';
 import { systemClock, systemRandom } from '../../src/base/index.ts';
 
 export const OAUTH = 'org.apache.kafka.common.security.oauthbearer.OAuthBearer';

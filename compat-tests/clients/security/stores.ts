@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { issueCertificate, type Identity } from '../../../src/security/authentication/index.ts';
+import { issueCertificate, type Identity } from '../../../src/security/authentication/certificates/index.ts';
 import { systemClock, systemRandom } from '../../../src/base/index.ts';
 
 const dependencies = { clock: systemClock, random: systemRandom };

@@ -1,6 +1,6 @@
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { issueCertificate, type Identity } from '../../../src/security/authentication/index.ts';
+import { issueCertificate, type Identity } from '../../../src/security/authentication/certificates/index.ts';
 import { systemClock, systemRandom } from '../../../src/base/index.ts';
 import { addressOf, BRIDGE_ADDRESS } from './network.ts';
 

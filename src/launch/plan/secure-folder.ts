@@ -146,7 +146,7 @@ async function newFiles(
   host: string | undefined,
 ): Promise<Record<'ca.pem' | 'broker.pem' | typeof BROKER_FILE, string>> {
   refuseUsedFolder(folder);
-  const { newSecurity } = await import('../../security/authentication/index.ts');
+  const { newSecurity } = await import('../../security/authentication/certificates/index.ts');
   const password = systemRandom.bytes(18).toString('base64url');
   const isName = host !== undefined && !['', '0.0.0.0', '::', '*'].includes(host);
   const hosts = [...new Set(['localhost', '127.0.0.1', '::1', hostname(), ...(isName ? [host] : [])])];

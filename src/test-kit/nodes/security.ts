@@ -11,7 +11,7 @@ const USER = 'test';
 export async function secure(
   users: Readonly<Record<string, string>>,
 ): Promise<{ properties: Properties; credentials: TestSecurity }> {
-  const { newSecurity } = await import('../../security/authentication/index.ts');
+  const { newSecurity } = await import('../../security/authentication/certificates/index.ts');
   const password = users[USER] ?? systemRandom.bytes(18).toString('base64url');
   const { authority, server, client, properties } = newSecurity(
     { hosts: ['localhost', '127.0.0.1', '::1'], users: new Map([[USER, password], ...Object.entries(users)]) },

@@ -1,13 +1,13 @@
 import { createHash, generateKeyPairSync, sign, type KeyObject } from 'node:crypto';
 import { isIP } from 'node:net';
-import { addressBytes, type Clock, type Random } from '../../../base/index.ts';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import * as x509 from '@peculiar/asn1-x509';
+import type { Clock, Random } from '../../../base/index.ts';
 import { toPem } from '../stores/pem.ts';
-import { bitString, der, integer, objectId, octetString, sequence, set, tagged, text, utcTime } from './der-writer.ts';
 
 /** A private key with its certificate. */
 export interface Identity {
-  /** The distinguished name, DER. */
-  readonly name: Buffer;
+  readonly name: x509.Name;
   readonly key: KeyObject;
   /** The subject key identifier (SHA-1 of the public key), by which certificates refer to the key. */
   readonly keyId: Buffer;
@@ -26,8 +26,8 @@ export interface Subject {
 }
 
 const DAY_MS = 86_400_000;
-const ECDSA_WITH_SHA256 = sequence(objectId('1.2.840.10045.4.3.2'));
-const TRUE = Buffer.from([0x01, 0x01, 0xff]);
+const ECDSA_WITH_SHA256 = new x509.AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' });
+const COMMON_NAME = '2.5.4.3';
 
 /**
  * Creates a P-256 key and its certificate.
@@ -39,64 +39,63 @@ export function issueCertificate(
   { clock, random }: { readonly clock: Pick<Clock, 'now'>; readonly random: Random },
 ): Identity {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
-  const name = sequence(set(sequence(objectId('2.5.4.3'), text(commonName))));
+  const value = new x509.AttributeValue({ utf8String: commonName });
+  const name = new x509.Name([
+    new x509.RelativeDistinguishedName([new x509.AttributeTypeAndValue({ type: COMMON_NAME, value })]),
+  ]);
   const publicDer = publicKey.export({ format: 'der', type: 'spki' });
   const keyId = createHash('sha1').update(publicDer).digest();
-  // Valid since yesterday, for machines whose clock is behind.
-  const validity = sequence(utcTime(clock.now() - DAY_MS), utcTime(clock.now() + days * DAY_MS));
   const serial = random.bytes(16);
   // Sets the first bits to 01, so that the number is positive and does not begin with a zero byte.
   serial[0] = ((serial[0] as number) & 0x3f) | 0x40;
-  const body = sequence(
-    tagged(0, integer(Buffer.from([2]))),
-    integer(serial),
-    ECDSA_WITH_SHA256,
-    issuer?.name ?? name,
+  const validity = new x509.Validity();
+  // Valid since yesterday, for machines whose clock is behind.
+  validity.notBefore = new x509.Time(clock.now() - DAY_MS);
+  validity.notAfter = new x509.Time(clock.now() + days * DAY_MS);
+  const tbsCertificate = new x509.TBSCertificate({
+    version: x509.Version.v3,
+    serialNumber: new Uint8Array(serial).buffer,
+    signature: ECDSA_WITH_SHA256,
+    issuer: issuer?.name ?? name,
     validity,
-    name,
-    publicDer,
-    tagged(3, sequence(...extensions({ keyId, issuerKeyId: issuer?.keyId, hosts }))),
-  );
-  const signature = sign('sha256', body, issuer?.key ?? privateKey);
-  const certificate = sequence(body, ECDSA_WITH_SHA256, bitString(signature));
+    subject: name,
+    subjectPublicKeyInfo: AsnConvert.parse(publicDer, x509.SubjectPublicKeyInfo),
+    extensions: new x509.Extensions(extensions(keyId, issuer, hosts)),
+  });
+  const signature = sign('sha256', Buffer.from(AsnConvert.serialize(tbsCertificate)), issuer?.key ?? privateKey);
+  const signatureValue = new Uint8Array(signature).buffer;
+  const certificate = new x509.Certificate({ tbsCertificate, signatureAlgorithm: ECDSA_WITH_SHA256, signatureValue });
   return {
     name,
     key: privateKey,
     keyId,
     keyPem: toPem('PRIVATE KEY', privateKey.export({ format: 'der', type: 'pkcs8' })),
-    certificatePem: toPem('CERTIFICATE', certificate),
+    certificatePem: toPem('CERTIFICATE', Buffer.from(AsnConvert.serialize(certificate))),
   };
 }
 
-/** @param issuerKeyId undefined for a self-signed authority */
-function extensions(options: {
-  readonly keyId: Buffer;
-  readonly issuerKeyId: Buffer | undefined;
-  readonly hosts: readonly string[];
-}): Buffer[] {
-  const { keyId, issuerKeyId, hosts } = options;
-  const extension = (id: string, isCritical: boolean, content: Buffer): Buffer =>
-    sequence(objectId(id), ...(isCritical ? [TRUE] : []), octetString(content));
-  const keys = [
-    extension('2.5.29.14', false, octetString(keyId)),
-    extension('2.5.29.35', false, sequence(der(0x80, issuerKeyId ?? keyId))),
+const extension = (extnID: string, content: object, critical = false): x509.Extension =>
+  new x509.Extension({ extnID, critical, extnValue: new OctetString(AsnConvert.serialize(content)) });
+
+function extensions(keyId: Buffer, issuer: Identity | undefined, hosts: readonly string[]): x509.Extension[] {
+  const { keyCertSign, cRLSign, digitalSignature } = x509.KeyUsageFlags;
+  const keyIdentifier = new x509.KeyIdentifier(issuer?.keyId ?? keyId);
+  const common = [
+    extension(x509.id_ce_subjectKeyIdentifier, new x509.SubjectKeyIdentifier(keyId)),
+    extension(x509.id_ce_authorityKeyIdentifier, new x509.AuthorityKeyIdentifier({ keyIdentifier })),
+    extension(
+      x509.id_ce_keyUsage,
+      new x509.KeyUsage(issuer === undefined ? keyCertSign | cRLSign : digitalSignature),
+      true,
+    ),
   ];
-  if (issuerKeyId === undefined)
-    // Basic constraints: is an authority. Key usage: signs certificates and revocation lists.
-    return [...keys, extension('2.5.29.19', true, sequence(TRUE)), extension('2.5.29.15', true, keyUsage(0x06, 1))];
-  const purposes = sequence(objectId('1.3.6.1.5.5.7.3.1'), objectId('1.3.6.1.5.5.7.3.2'));
+  if (issuer === undefined)
+    return [...common, extension(x509.id_ce_basicConstraints, new x509.BasicConstraints({ cA: true }), true)];
+  const names = hosts.map((host) => new x509.GeneralName(isIP(host) === 0 ? { dNSName: host } : { iPAddress: host }));
   return [
-    ...keys,
-    extension('2.5.29.15', true, keyUsage(0x80, 7)),
-    // Extended key usage: server and client, because a broker is both.
-    extension('2.5.29.37', false, purposes),
-    ...(hosts.length === 0 ? [] : [extension('2.5.29.17', false, sequence(...hosts.map(alternativeName)))]),
+    ...common,
+    // A broker is both a server and a client.
+    extension(x509.id_ce_extKeyUsage, new x509.ExtendedKeyUsage([x509.id_kp_serverAuth, x509.id_kp_clientAuth])),
+    ...(names.length === 0 ? [] : [extension(x509.id_ce_subjectAltName, new x509.SubjectAlternativeName(names))]),
   ];
-}
-
-/** A bit string with `unused` bits at its end. */
-const keyUsage = (bits: number, unused: number): Buffer => der(0x03, Buffer.from([unused, bits]));
-
-function alternativeName(host: string): Buffer {
-  return isIP(host) === 0 ? der(0x82, Buffer.from(host)) : der(0x87, addressBytes(host));
 }

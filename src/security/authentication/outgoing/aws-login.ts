@@ -1,6 +1,6 @@
 /** The client's side of Amazon MSK's IAM authentication. Keys and region come from settings only, never from the network. */
 import { AWS_MESSAGE_VERSION } from '../sasl/aws-msk-iam.ts';
-import { signUrl, type AwsKeys } from '../sasl/aws-signature.ts';
+import type { AwsKeys } from '../sasl/aws-signature.ts';
 import { SecuritySettingsError } from '../security-settings-error.ts';
 import type { TokenSource } from './bearer-login.ts';
 import type { Login, LoginConfig, LoginEnvironment } from './login.ts';
@@ -16,9 +16,10 @@ export function awsLogin(config: LoginConfig, environment: LoginEnvironment): Lo
   const keys = readKeys(config, environment);
   return {
     mechanism: 'AWS_MSK_IAM',
-    begin: (host) => {
-      const parameters = signUrl(host, regionOf(host, config, environment), keys, environment.clock.now());
-      const fields = Object.fromEntries(parameters.map(([name, value]) => [name.toLowerCase(), value]));
+    begin: async (host) => {
+      const { signUrl } = await import('../sasl/aws-signature.ts');
+      const parameters = await signUrl(host, regionOf(host, config, environment), keys, environment.clock.now());
+      const fields = Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name.toLowerCase(), value]));
       const message = { version: AWS_MESSAGE_VERSION, host, 'user-agent': 'ottla', ...fields };
       return { first: Buffer.from(JSON.stringify(message)), next: async () => undefined };
     },
@@ -29,13 +30,12 @@ export function awsLogin(config: LoginConfig, environment: LoginEnvironment): Lo
 export function awsTokenSource(config: LoginConfig, environment: LoginEnvironment): TokenSource {
   const keys = readKeys(config, environment);
   return {
-    get: (broker) => {
+    get: async (broker) => {
+      const { signUrl } = await import('../sasl/aws-signature.ts');
       const region = regionOf(broker, config, environment);
       const host = `kafka.${region}.amazonaws.com`;
-      const query = new URLSearchParams([
-        ...signUrl(host, region, keys, environment.clock.now()),
-        ['User-Agent', 'ottla'],
-      ]);
+      const query = new URLSearchParams(await signUrl(host, region, keys, environment.clock.now()));
+      query.set('User-Agent', 'ottla');
       return Buffer.from(`https://${host}/?${query.toString()}`).toString('base64url');
     },
   };

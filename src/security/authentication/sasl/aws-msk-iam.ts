@@ -1,5 +1,5 @@
 import { randomUuid, type Clock, type Random } from '../../../base/index.ts';
-import { verifySignedUrl, type SignedUrl } from './aws-signature.ts';
+import type { SignedUrl } from './aws-signature.ts';
 import { refused, type SaslMechanism, type SaslStep } from './exchange.ts';
 import type { TokenValidator } from './oauthbearer.ts';
 
@@ -20,10 +20,11 @@ export function awsMskIam(
   secretOf: SecretOf,
   { clock, random }: { readonly clock: Clock; readonly random: Random },
 ): SaslMechanism {
-  const check = (bytes: Buffer): SaslStep => {
+  const check = async (bytes: Buffer): Promise<SaslStep> => {
     const url = fromJson(bytes.toString('utf8'));
     if (url === undefined) return refused('the message is malformed');
-    const result = verifySignedUrl(url, secretOf, clock.now());
+    const { verifySignedUrl } = await import('./aws-signature.ts');
+    const result = await verifySignedUrl(url, secretOf, clock.now());
     if ('reason' in result) return refused(result.reason, { user: result.accessKeyId });
     const answer = Buffer.from(JSON.stringify({ version: AWS_MESSAGE_VERSION, 'request-id': randomUuid(random) }));
     return { kind: 'signed in', answer, user: result.accessKeyId };
@@ -58,13 +59,18 @@ const originalName = (name: string): string =>
 
 /** Validates the tokens that Amazon's libraries for OAUTHBEARER send: a presigned URL in base64url. */
 export function awsTokens(secretOf: SecretOf, clock: Clock): TokenValidator {
-  return (token) => {
+  return async (token) => {
     const text = Buffer.from(token, 'base64url').toString('utf8');
     const url = URL.canParse(text) ? new URL(text) : undefined;
     const signature = url?.searchParams.get('X-Amz-Signature');
     if (url === undefined || typeof signature !== 'string') return { reason: 'the token is not a presigned URL' };
     const signed = [...url.searchParams].filter(([name]) => !UNSIGNED.has(name.toLowerCase()));
-    const result = verifySignedUrl({ host: url.host, signature, parameters: new Map(signed) }, secretOf, clock.now());
+    const { verifySignedUrl } = await import('./aws-signature.ts');
+    const result = await verifySignedUrl(
+      { host: url.host, signature, parameters: new Map(signed) },
+      secretOf,
+      clock.now(),
+    );
     return 'reason' in result ? { reason: result.reason } : { user: result.accessKeyId, expiresAtMs: undefined };
   };
 }

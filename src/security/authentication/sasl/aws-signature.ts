@@ -1,5 +1,6 @@
-import { createHash, createHmac } from 'node:crypto';
-import { isoTime, parseTime } from '../../../base/index.ts';
+import { Sha256Node } from '@smithy/core/checksum';
+import { SignatureV4 } from '@smithy/signature-v4';
+import { parseTime } from '../../../base/index.ts';
 import { isSameText } from './same-text.ts';
 
 /** Allowed difference between the clocks of client and broker, ms. */
@@ -9,7 +10,6 @@ const MAX_VALIDITY_S = 900;
 const SERVICE = 'kafka-cluster';
 const ACTION = 'kafka-cluster:Connect';
 const ALGORITHM = 'AWS4-HMAC-SHA256';
-const EMPTY_HASH = createHash('sha256').digest('hex');
 
 export interface SignedUrl {
   readonly host: string;
@@ -23,11 +23,11 @@ export interface SignedUrl {
  * URL is invalid.
  * @param secretOf returns the secret access key of an access key id
  */
-export function verifySignedUrl(
+export async function verifySignedUrl(
   { host, parameters, signature }: SignedUrl,
   secretOf: (accessKeyId: string) => string | undefined,
   nowMs: number,
-): { readonly accessKeyId: string } | { readonly reason: string; readonly accessKeyId?: string } {
+): Promise<{ readonly accessKeyId: string } | { readonly reason: string; readonly accessKeyId?: string }> {
   const get = (name: string): string => parameters.get(name) ?? '';
   const date = get('X-Amz-Date');
   const [accessKeyId = '', day = '', region = '', service, end] = get('X-Amz-Credential').split('/');
@@ -43,8 +43,9 @@ export function verifySignedUrl(
   if (nowMs > signedAtMs + validity * 1000 || nowMs < signedAtMs - SKEW_MS)
     return { reason: 'the signature has expired, or the clocks differ', accessKeyId };
   const secret = secretOf(accessKeyId);
-  const expected = signatureOf(host, parameters, scopeOf(day, region), secret ?? '');
-  if (!isSameText(signature, expected) || secret === undefined)
+  const keys = { accessKeyId, secret: secret ?? '', sessionToken: undefined };
+  const expected = await signUrl(host, region, keys, signedAtMs, { query: Object.fromEntries(parameters), validity });
+  if (!isSameText(signature, expected['X-Amz-Signature'] ?? '') || secret === undefined)
     return { reason: 'the access key is unknown, or the client has another secret for it', accessKeyId };
   return { accessKeyId };
 }
@@ -57,39 +58,16 @@ export interface AwsKeys {
 }
 
 /** Returns the query parameters of a presigned URL for `kafka-cluster:Connect`. */
-export function signUrl(host: string, region: string, keys: AwsKeys, nowMs: number): [name: string, value: string][] {
-  const date = isoTime(nowMs).replace(/[-:]|\.\d+/g, '');
-  const scope = scopeOf(date.slice(0, 8), region);
-  const parameters = new Map([
-    ['Action', ACTION],
-    ['X-Amz-Algorithm', ALGORITHM],
-    ['X-Amz-Credential', `${keys.accessKeyId}/${scope}`],
-    ['X-Amz-Date', date],
-    ['X-Amz-Expires', String(MAX_VALIDITY_S)],
-    ['X-Amz-SignedHeaders', 'host'],
-  ]);
-  if (keys.sessionToken !== undefined) parameters.set('X-Amz-Security-Token', keys.sessionToken);
-  return [...parameters, ['X-Amz-Signature', signatureOf(host, parameters, scope, keys.secret)]];
+export async function signUrl(
+  host: string,
+  region: string,
+  { accessKeyId, secret, sessionToken }: AwsKeys,
+  nowMs: number,
+  { query, validity } = { query: { Action: ACTION } as Record<string, string>, validity: MAX_VALIDITY_S },
+): Promise<Record<string, string>> {
+  const credentials = { accessKeyId, secretAccessKey: secret, ...(sessionToken !== undefined && { sessionToken }) };
+  const signer = new SignatureV4({ service: SERVICE, region, credentials, sha256: Sha256Node });
+  const request = { method: 'GET', protocol: 'https:', hostname: host, path: '/', headers: { host }, query };
+  const signed = await signer.presign(request, { signingDate: nowMs / 1000, expiresIn: validity });
+  return signed.query as Record<string, string>;
 }
-
-const scopeOf = (day: string, region: string): string => `${day}/${region}/${SERVICE}/aws4_request`;
-
-function signatureOf(host: string, parameters: SignedUrl['parameters'], scope: string, secret: string): string {
-  const query = [...parameters]
-    .map(([name, value]) => `${encoded(name)}=${encoded(value)}`)
-    .sort()
-    .join('&');
-  const request = ['GET', '/', query, `host:${host}`, '', 'host', EMPTY_HASH].join('\n');
-  const text = [
-    ALGORITHM,
-    parameters.get('X-Amz-Date'),
-    scope,
-    createHash('sha256').update(request).digest('hex'),
-  ].join('\n');
-  const hmac = (key: Buffer | string, value: string): Buffer => createHmac('sha256', key).update(value).digest();
-  return hmac(scope.split('/').reduce<Buffer | string>(hmac, `AWS4${secret}`), text).toString('hex');
-}
-
-/** Percent-encoding of everything but letters, digits and `-._~`. */
-const encoded = (text: string): string =>
-  encodeURIComponent(text).replace(/[!'()*]/g, (letter) => `%${letter.charCodeAt(0).toString(16).toUpperCase()}`);

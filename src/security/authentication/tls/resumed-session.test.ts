@@ -4,7 +4,7 @@ import { connect, type SecureVersion, type TLSSocket } from 'node:tls';
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock, systemRandom } from '../../../base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../../config/index.ts';
-import { issueCertificate } from '../index.ts';
+import { issueCertificate } from '../certificates/index.ts';
 import { TlsAcceptor, type Secured } from './tls-acceptor.ts';
 import { readTlsSettings } from './tls-settings.ts';
 

@@ -4,7 +4,7 @@ import { connect as connectTls, Server as TlsServer } from 'node:tls';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { MemoryFileSystem, systemClock, systemRandom } from '../../../base/index.ts';
 import { BrokerConfig, standaloneProperties } from '../../../config/index.ts';
-import { issueCertificate } from '../index.ts';
+import { issueCertificate } from '../certificates/index.ts';
 import { TlsAcceptor } from './tls-acceptor.ts';
 import { readTlsSettings } from './tls-settings.ts';
 

@@ -1,14 +1,16 @@
 import { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { parseTime, systemClock } from '../../../base/index.ts';
-import { objectId, sequence } from '../certificates/der-writer.ts';
 import { toPem } from '../stores/pem.ts';
 
 /** Extended key usages (RFC 5280). */
 const USAGE = { server: '1.3.6.1.5.5.7.3.1', client: '1.3.6.1.5.5.7.3.2', any: '2.5.29.37.0' } as const;
 
-/** OpenSSL's trust settings after a certificate (X509_CERT_AUX), which end a chain at an authority that is not self-signed. */
-const ANCHOR = sequence(sequence(objectId(USAGE.server), objectId(USAGE.client)));
+/**
+ * OpenSSL's trust settings after a certificate (X509_CERT_AUX), which end a chain at an authority that is not self-signed.
+ * In DER: a sequence that contains the sequence of the usages for servers and clients.
+ */
+const ANCHOR = Buffer.from('3016301406082b0601050507030106082b06010505070302', 'hex');
 
 /** The errors of OpenSSL after it has chosen the wrong one of several authorities with the same subject. */
 const WRONG_ISSUER = ['CERT_SIGNATURE_FAILURE', 'SELF_SIGNED_CERT_IN_CHAIN'];

@@ -2,7 +2,8 @@
 import { deleteRecords, partitionName } from '../../../client/index.ts';
 import { BROKER_FLAGS, connect } from '../connecting.ts';
 import { exceptionText } from '../java/exceptions.ts';
-import { distinctPartitions, readVersionedJson } from '../java/json-file.ts';
+import { listOf, object } from '../../../services/input/index.ts';
+import { distinctPartitions, int64, PARTITION, readVersionedJson } from '../java/json-file.ts';
 import type { OptionsOf } from '../options/options.ts';
 import { scriptWithFlags } from '../script.ts';
 
@@ -11,16 +12,19 @@ const flags = {
   'offset-json-file <file>': 'such as {"partitions":[{"topic":"orders","partition":0,"offset":5}]}; -1 is the end',
 } as const;
 
+const FILE = object({ partitions: listOf(object({ ...PARTITION, offset: int64 })) });
+
 export const kafkaDeleteRecords = scriptWithFlags({
   purpose: 'Deletes the records of partitions before given offsets.',
   flags,
   async run(options: OptionsOf<typeof flags>, session) {
     const path = options.required('offset-json-file');
     const client = await connect(options, session);
-    const before = readVersionedJson(session, path)
-      .field('partitions')
-      .items()
-      .map((each) => ({ ...each.partition(), offset: each.field('offset').integer(64) }));
+    const before = readVersionedJson(session, path, FILE).partitions.map(({ topic, partition, offset }) => ({
+      topic,
+      partition,
+      offset,
+    }));
     distinctPartitions(before, path);
     session.print('Executing records delete operation');
     const results = await deleteRecords(client, before);

@@ -4,7 +4,8 @@ import { ErrorCode } from '../../../wire/index.ts';
 import { BROKER_FLAGS, connect, NO_ZOOKEEPER } from '../connecting.ts';
 import { fail, misuse } from '../failures.ts';
 import { exceptionText } from '../java/exceptions.ts';
-import { distinctPartitions, readJson } from '../java/json-file.ts';
+import { listOf, object } from '../../../services/input/index.ts';
+import { distinctPartitions, PARTITION, readJson } from '../java/json-file.ts';
 import { inPartitionOrder } from '../java/order.ts';
 import { spellingOf } from '../options/deprecation.ts';
 import type { OptionsOf } from '../options/options.ts';
@@ -70,9 +71,9 @@ function partitionsIn(options: OptionsOf<typeof flags>, session: Session): reado
   const value = options.required(flag);
   if (flag === 'topic')
     return [{ topic: value, partition: options.integer('partition') ?? options.missing('partition') }];
-  const listed = readJson(session, value).field('partitions').items();
+  const { partitions } = readJson(session, value, object({ partitions: listOf(object(PARTITION)) }));
   return distinctPartitions(
-    listed.map((each) => each.partition()),
+    partitions.map(({ topic, partition }) => ({ topic, partition })),
     value,
   );
 }

@@ -9,7 +9,8 @@ import {
 } from '../../../client/index.ts';
 import { activeBrokers } from '../cluster/active-brokers.ts';
 import { fail } from '../failures.ts';
-import { readVersionedJson } from '../java/json-file.ts';
+import { listOf, object, text } from '../../../services/input/index.ts';
+import { int32, PARTITION, readVersionedJson } from '../java/json-file.ts';
 import type { Session } from '../session.ts';
 import type { ReassignOptions } from './flags.ts';
 
@@ -27,21 +28,17 @@ export interface Assignment {
 }
 
 export function readAssignment(options: ReassignOptions, session: Session): Assignment {
-  const json = readVersionedJson(session, options.required('reassignment-json-file'));
-  const partitions = (json.optional('partitions')?.items() ?? [])
-    .map((each) => {
-      const partition = each.partition();
-      const replicas = each
-        .field('replicas')
-        .items()
-        .map((id) => id.integer());
-      const paths = each
-        .optional('log_dirs')
-        ?.items()
-        .map((path) => path.text());
+  const entry = object({ ...PARTITION, replicas: listOf(int32) }, { log_dirs: listOf(text) });
+  const json = readVersionedJson(
+    session,
+    options.required('reassignment-json-file'),
+    object({}, { partitions: listOf(entry) }),
+  );
+  const partitions = (json.partitions ?? [])
+    .map(({ topic, partition, replicas, log_dirs: paths }) => {
       if (paths !== undefined && paths.length !== replicas.length)
-        fail(`replicas and log_dirs of ${partitionName(partition)} have different lengths`);
-      return { ...partition, replicas, paths };
+        fail(`replicas and log_dirs of ${partitionName({ topic, partition })} have different lengths`);
+      return { topic, partition, replicas, paths };
     })
     .sort(comparePartitions);
   const directories = partitions

@@ -3,6 +3,7 @@ import { StripedPlacement } from '../../../metadata/index.ts';
 import { ErrorCode } from '../../../wire/index.ts';
 import { activeBrokers } from '../cluster/active-brokers.ts';
 import { fail } from '../failures.ts';
+import { listOf, object, text } from '../../../services/input/index.ts';
 import { distinct, readVersionedJson } from '../java/json-file.ts';
 import { parseInteger, split } from '../java/text.ts';
 import type { Session } from '../session.ts';
@@ -26,8 +27,8 @@ export async function generate(client: Client, options: ReassignOptions, session
   );
   distinct(ids, Number, '--broker-list');
   const path = options.required('topics-to-move-json-file');
-  const listed = readVersionedJson(session, path).optional('topics')?.items() ?? [];
-  const names = listed.map((each) => each.field('topic').text());
+  const json = readVersionedJson(session, path, object({}, { topics: listOf(object({ topic: text })) }));
+  const names = (json.topics ?? []).map(({ topic }) => topic);
   const topics = await existingTopics(client, distinct(names, String, path));
   const brokers = (await activeBrokers(client))
     .filter(({ nodeId }) => ids.includes(nodeId))
