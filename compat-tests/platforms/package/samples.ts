@@ -170,7 +170,13 @@ const unstopped = { failure: 'a read of orders', isForNewestNode: true };
 const commonJs = JSON.stringify({ private: true });
 const esModules = JSON.stringify({ private: true, type: 'module' });
 
-const compilerOptions = { strict: true, target: 'es2022', esModuleInterop: true, skipLibCheck: false };
+const compilerOptions = {
+  strict: true,
+  target: 'es2022',
+  esModuleInterop: true,
+  skipLibCheck: false,
+  types: ['jest', 'node'],
+};
 
 /** A project that only checks that the compiler finds the types. */
 function types(name: string, packageJson: string, options: Readonly<Record<string, string>>): Sample {
