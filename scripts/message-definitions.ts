@@ -142,6 +142,23 @@ const FIRST_FETCHES: JsonField = {
   ],
 };
 
+/** Ottla adds these to an OffsetFetchRequest, and to each group of the response. */
+const WITH_DEPARTURES: JsonField = { ...WITH_FIRST_FETCHES, name: 'WithDepartures', taggedVersions: '8+' };
+const DEPARTURES: JsonField = {
+  name: 'Departures',
+  type: '[]Departure',
+  taggedVersions: '8+',
+  tag: 15_000,
+  ignorable: true,
+  fields: [
+    { name: 'MemberId', type: 'string', versions: '0+' },
+    { name: 'ClientId', type: 'string', versions: '0+' },
+    { name: 'ClientHost', type: 'string', versions: '0+' },
+    { name: 'HasTimedOut', type: 'bool', versions: '0+' },
+    { name: 'AgoMs', type: 'int64', versions: '0+' },
+  ],
+};
+
 function addedFields(message: string, fields: readonly JsonField[]): readonly JsonField[] {
   const has = (field: string): boolean => fields.some(({ name }) => name === field);
   const noStateId = withStateId.get(message);
@@ -151,6 +168,8 @@ function addedFields(message: string, fields: readonly JsonField[]): readonly Js
   if (message === 'DescribeLogDirsResponse' && has('LogDir')) return [STRAY_FOLDERS];
   if (message === 'ListOffsetsRequest' && has('ReplicaId')) return [WITH_FIRST_FETCHES];
   if (message === 'ListOffsetsResponse' && has('PartitionIndex')) return [FIRST_FETCHES];
+  if (message === 'OffsetFetchRequest' && has('RequireStable')) return [WITH_DEPARTURES];
+  if (message === 'OffsetFetchResponse' && has('GroupId')) return [DEPARTURES];
   return message === 'TransactionLogValue' && has('PartitionIds') ? POSITIONS : [];
 }
 

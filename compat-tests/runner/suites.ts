@@ -9,6 +9,7 @@ const GROUPS = ['protocol', 'clients', 'durability', 'tools', 'test-kit', 'platf
 const LONGEST = [
   'artifacts',
   'console',
+  'verdicts',
   'answers',
   'turbulence',
   'apache-tools',

@@ -34,6 +34,7 @@ export function deleteGroup(step: Step, requestId: RequestId, { request }: Group
   const group = step.find(groupId);
   if (group === undefined) return answer(ErrorCode.GROUP_ID_NOT_FOUND);
   if (!group.isEmpty) return answer(ErrorCode.NON_EMPTY_GROUP);
+  step.soft.departures.forget(groupId);
   if (group.hasExternalState)
     return step.answer(requestId, 'deleteGroup', {
       groupId,

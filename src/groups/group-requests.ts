@@ -101,6 +101,7 @@ export interface OffsetFetchOfGroup {
   /** Null requests all committed offsets. `topicId` is ZERO_UUID if the client sent a topic name. */
   readonly topics: readonly OffsetFetchTopic[] | null;
   readonly requireStable: boolean;
+  readonly withDepartures?: boolean;
 }
 
 export interface OffsetFetchTopic {

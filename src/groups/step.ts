@@ -2,6 +2,7 @@ import type { Moment, DeepReadonly, RequestId } from '../coordinator/index.ts';
 import { ClassicGroup, type ClassicGroupDue } from './classic/classic-group.ts';
 import type { Group as ConsumerGroup } from './consumer/consumer-group.ts';
 import { deadline, Deadlines, type Deadline } from './deadlines.ts';
+import { Departures } from './departures.ts';
 import type { GroupChangeReason, GroupEvent } from './group-events.ts';
 import type { GroupRecord } from './group-records.ts';
 import type { GroupApi, GroupApis, GroupReply, GroupsConfig, GroupsEnvironment } from './group-requests.ts';
@@ -23,6 +24,7 @@ export interface GroupsSoftState {
   readonly expiry: Deadline<Due>;
   /** Unpublished events of classic groups; loading a group can also add events. */
   readonly events: GroupEvent[];
+  readonly departures: Departures;
 }
 
 export function emptySoft(): GroupsSoftState {
@@ -32,6 +34,7 @@ export function emptySoft(): GroupsSoftState {
     deadlines: new Deadlines(),
     expiry: deadline({ kind: 'expiry' }),
     events: [],
+    departures: new Departures(),
   };
 }
 

@@ -177,7 +177,7 @@ export function routes(services: Services): Route[] {
     return problem ?? (name === '' ? undefined : services.securityProblem(changes));
   };
   const createsMissing = (): boolean => config().get('auto.create.topics.enable');
-  const firstFetches = new FirstFetches(replicas);
+  const firstFetches = new FirstFetches(replicas, clock);
   const own: Route[] = [
     produce({ ...services, image }),
     fetch(

@@ -223,7 +223,7 @@ export class ReplicatedBroker {
         maxBytes: () => 50 << 20,
         selectsByRack: false,
       }),
-      listOffsets({ replicas: this.replicas, clock, firstFetches: new FirstFetches(this.replicas) }),
+      listOffsets({ replicas: this.replicas, clock, firstFetches: new FirstFetches(this.replicas, clock) }),
       apiVersions({ routes: () => list, image, features: [] }),
     ];
     const limits = { metrics: undefined, maxReplyBytes: 1 << 26, maxUnsentBytes: 1 << 28 };

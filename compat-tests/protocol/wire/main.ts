@@ -87,6 +87,8 @@ function unsetOwnFields(value: unknown): void {
   if ('strayFolders' in value) value.strayFolders = [];
   if ('firstFetches' in value) value.firstFetches = [];
   if ('withFirstFetches' in value) value.withFirstFetches = false;
+  if ('departures' in value) value.departures = [];
+  if ('withDepartures' in value) value.withDepartures = false;
   if ('completeSinceEpoch' in value) value.completeSinceEpoch = 0;
   if ('positionsTopicId' in value) Object.assign(value, { positionsTopicId: ZERO_UUID, positions: [] });
   for (const field of Object.values(value)) unsetOwnFields(field);

@@ -1,4 +1,4 @@
-import { readerHash, repeaterHash } from '../../wire/records/index.ts';
+import { readerHash, signHash, type ReaderSign } from '../../wire/records/index.ts';
 import type { CallOptions, Client } from '../client.ts';
 import { isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, type TopicPartition } from '../partitions.ts';
@@ -15,6 +15,8 @@ export interface Beginning extends Outcome {
   readonly highest: number | undefined;
   /** The offset that the member fetches again and again, although it gets records. Only Ottla's brokers tell it. */
   readonly repeated?: number | undefined;
+  /** The offsets of the entries in which the leader tells this of any consumer. */
+  readonly signs?: (of: MemberClient, sign: ReaderSign) => readonly number[];
 }
 
 /** What tells a leader which member has fetched. */
@@ -44,10 +46,11 @@ export async function beginnings(
       .filter((each) => each.reader === reader)
       .map(({ fetchOffset }) => Math.max(fetchOffset, result.offset))
       .sort((one, other) => one - other);
-    const repeater = member && repeaterHash(member.clientId, member.clientHost);
-    const repeats = result.firstFetches
-      .filter((each) => each.reader === repeater)
-      .map(({ fetchOffset }) => fetchOffset);
+    const signs = ({ clientId, clientHost }: MemberClient, sign: ReaderSign): number[] => {
+      const hash = signHash(clientId, clientHost, sign);
+      return result.firstFetches.filter((each) => each.reader === hash).map(({ fetchOffset }) => fetchOffset);
+    };
+    const repeats = member === undefined ? [] : signs(member, 'again');
     // Consumers that share a client id and a host cannot be told apart, so all must repeat the same offset.
     const repeated = repeats.length === offsets.length && new Set(repeats).size === 1 ? repeats[0] : undefined;
     return {
@@ -55,6 +58,7 @@ export async function beginnings(
       offset: offsets[0] ?? result.offset,
       highest: offsets.at(-1),
       repeated,
+      signs,
       error: undefined,
     };
   };

@@ -1,6 +1,6 @@
 import { nextTurn, ZERO_UUID, type Clock } from '../../base/index.ts';
 import { ErrorCode, isRetriable } from '../../wire/index.ts';
-import { OffsetCommit, OffsetDelete, OffsetFetch } from '../../wire/messages/index.ts';
+import { OffsetCommit, OffsetDelete, OffsetFetch, type OffsetFetchResponse } from '../../wire/messages/index.ts';
 import type { CallOptions, Client, GuardOptions } from '../client.ts';
 import {
   checked,
@@ -35,7 +35,16 @@ const OFFSETS_PER_REQUEST = 4_000;
 /** A request has at most this many times the groups of the previous one. */
 const MAX_GROWTH = 4;
 
-type Fetched = CommittedOffset[] | KafkaError;
+type Fetched = Pick<GroupOffsets, 'offsets' | 'departures'> | KafkaError;
+
+/** A member that the group has lost. */
+export type Departure = OffsetFetchResponse['groups'][number]['departures'][number];
+
+interface FetchOptions {
+  /** Whether the call waits for offsets of open transactions. */
+  readonly requireStable?: boolean;
+  readonly withDepartures?: boolean;
+}
 
 export interface CommittedOffset extends PartitionOffset {
   /** -1 if it is unknown. */
@@ -47,23 +56,22 @@ export interface GroupOffsets extends Outcome {
   readonly groupId: string;
   /** Sorted. Empty for a missing group. */
   readonly offsets: readonly CommittedOffset[];
+  /** On request, the last few, the latest first. Only Ottla's brokers tell them. */
+  readonly departures?: readonly Departure[];
 }
 
-/**
- * All committed offsets of the groups.
- * @param options.requireStable whether the call waits for offsets of open transactions
- */
+/** All committed offsets of the groups. */
 export async function committedOffsets(
   client: Client,
   groupIds: readonly string[],
-  { requireStable = false }: { readonly requireStable?: boolean } = {},
+  options: FetchOptions = {},
 ): Promise<GroupOffsets[]> {
   const results = await client.toCoordinators('group', groupIds, (send, share) =>
-    fetchInParts(client.clock, share, (part) => fetchOffsets(send, part, requireStable)),
+    fetchInParts(client.clock, share, (part) => fetchOffsets(send, part, options)),
   );
   return results.map((each, index) => {
     const groupId = groupIds[index] ?? '';
-    return isKafkaError(each) ? { groupId, offsets: [], error: each } : { groupId, offsets: each, error: undefined };
+    return isKafkaError(each) ? { groupId, offsets: [], error: each } : { groupId, ...each, error: undefined };
   });
 }
 
@@ -78,13 +86,13 @@ async function fetchInParts(
     if (results.length > 0) await nextTurn(clock);
     const part = await fetch(groupIds.slice(results.length, results.length + size));
     results.push(...part);
-    const offsets = part.reduce((sum, each) => sum + 1 + (isKafkaError(each) ? 0 : each.length), 0);
+    const offsets = part.reduce((sum, each) => sum + 1 + (isKafkaError(each) ? 0 : each.offsets.length), 0);
     size = Math.ceil(size * Math.min(MAX_GROWTH, OFFSETS_PER_REQUEST / offsets));
   }
   return results;
 }
 
-async function fetchOffsets(send: Send, groupIds: readonly string[], requireStable: boolean): Promise<Fetched[]> {
+async function fetchOffsets(send: Send, groupIds: readonly string[], { requireStable = false, withDepartures = false }: FetchOptions): Promise<Fetched[]> {
   const parts = [];
   for (const groupId of groupIds) {
     const response = await send(
@@ -92,10 +100,10 @@ async function fetchOffsets(send: Send, groupIds: readonly string[], requireStab
       (version) =>
         version < BATCHED_VERSION
           ? { groupId, topics: null, requireStable: requireStable && version >= STABLE_VERSION }
-          : { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable },
+          : { groups: groupIds.map((groupId) => ({ groupId, topics: null })), requireStable, withDepartures },
       WITH_NAMES,
     );
-    parts.push(response.groups.length > 0 ? response.groups : [{ ...response, groupId }]);
+    parts.push(response.groups.length > 0 ? response.groups : [{ ...response, groupId, departures: [] }]);
     if (response.groups.length > 0) break;
   }
   return groupIds.map(byGroup(parts.flat())).map((group) => {
@@ -111,7 +119,7 @@ async function fetchOffsets(send: Send, groupIds: readonly string[], requireStab
         leaderEpoch,
         metadata: metadata ?? '',
       }));
-    return (unstable && errorIn(unstable, `group ${group.groupId}`)) ?? offsets.sort(comparePartitions);
+    return (unstable && errorIn(unstable, `group ${group.groupId}`)) ?? { offsets: offsets.sort(comparePartitions), ...(withDepartures && { departures: group.departures }) };
   });
 }
 

@@ -7,7 +7,7 @@ import { asValue, isKafkaError, type Outcome } from '../kafka-error.ts';
 import { byPartition, comparePartitions, partitionName, type TopicPartition } from '../partitions.ts';
 import { beginnings, type Beginning } from './beginnings.ts';
 import { missingCoordinators } from './coordinators.ts';
-import { committedOffsets, type CommittedOffset } from './group-offsets.ts';
+import { committedOffsets, type CommittedOffset, type Departure } from './group-offsets.ts';
 import { describeGroups, listAvailableGroups, type GroupDescription, type MemberDescription } from './groups.ts';
 import { listOffsets } from './log-offsets.ts';
 import type { RecordCount, RecordCounter } from './record-counter.ts';
@@ -35,6 +35,10 @@ export interface PartitionLag extends Progress, Lag {
   readonly mayBeIdle: boolean;
   /** The offset that its member fetches again and again, if its leader knows one. */
   readonly repeated: number | undefined;
+  /** The latest former member that has ended again and again at the first unread offset. */
+  readonly crashed?: Departure | undefined;
+  /** The latest former member that is still connected to the leader, and no longer fetches. */
+  readonly silent?: Departure | undefined;
   /** The records at the offsets of `lag` or `uncommitted`. */
   readonly unread: RecordCount;
 }
@@ -43,6 +47,8 @@ export interface GroupLag extends GroupDescription {
   /** All partitions of the topics in which the group has offsets, or to which its members subscribe, sorted. */
   readonly partitions: readonly PartitionLag[];
   readonly total: TotalLag;
+  /** The last members that it has lost, the latest first. */
+  readonly departures: readonly Departure[];
 }
 
 /** Sums of `unread`. */
@@ -116,7 +122,7 @@ export async function groupLags(
   groupIds: readonly string[],
   { counter, endOffsetsMs = END_OFFSETS_MS, topics }: LagOptions = {},
 ): Promise<GroupLag[]> {
-  const [groups, offsets] = await Promise.all([describeGroups(client, groupIds), committedOffsets(client, groupIds)]);
+  const [groups, offsets] = await Promise.all([describeGroups(client, groupIds), committedOffsets(client, groupIds, { withDepartures: true })]);
   const shares = await Promise.all(
     groups.map(async ({ groupId, type }) => (type === 'share' ? shareOffsets(client, groupId).catch(asValue) : [])),
   );
@@ -152,6 +158,7 @@ export async function groupLags(
         lagOf(each, undefined),
         needsStart(each) ? beginningOf(each, each.member) : undefined,
         shareOf(each),
+        offsets[index]?.departures ?? [],
       ),
     );
   });
@@ -163,7 +170,8 @@ export async function groupLags(
     const total = totalLag(partitions, error);
     // Consumers that end before their first commit leave no sign of what they had to read.
     const isUntraced = partitions.length === 0 && group.members.length === 0 && group.type !== 'share';
-    return { ...group, partitions, total: isUntraced ? { ...total, atMost: undefined } : total, error };
+    const departures = offsets[index]?.departures ?? [];
+    return { ...group, partitions, departures, total: isUntraced ? { ...total, atMost: undefined } : total, error };
   });
 }
 
@@ -187,6 +195,7 @@ function partitionLag(
   ended: Lag,
   first: Beginning | undefined,
   share: ShareOffset | undefined,
+  departures: readonly Departure[],
 ): PartitionLag {
   const { committed } = progress;
   const { end } = ended;
@@ -201,6 +210,8 @@ function partitionLag(
     uncommitted: committed === undefined ? waiting : 0,
     mayBeIdle: committed === undefined && (first?.highest ?? Infinity) >= (end ?? 0),
     repeated: first?.repeated,
+    crashed: departures.find((each) => first?.signs?.(each, 'ended').includes(from)),
+    silent: departures.find((each) => first?.signs?.(each, 'silent').length),
     unread: waiting === 0 ? NO_RECORDS : { records: waiting, aborted: 0, isExact: false },
     error,
   });

@@ -19,7 +19,8 @@ export function restartSession(step: Step, member: Member, timeoutMs = member.se
 }
 
 /** Removes the member and answers its pending requests with an error, so that a live client rejoins. */
-export function removeMember(step: Step, group: ClassicGroup, member: Member): void {
+export function removeMember(step: Step, group: ClassicGroup, member: Member, { hasTimedOut = false } = {}): void {
+  step.soft.departures.add(group.groupId, member, hasTimedOut, step.elapsed);
   step.soft.deadlines.cancel(member.session);
   answerJoin(step, group, member, joinError(ErrorCode.UNKNOWN_MEMBER_ID));
   rejectSync(step, member, ErrorCode.UNKNOWN_MEMBER_ID);

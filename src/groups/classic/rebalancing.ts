@@ -68,7 +68,7 @@ function completeJoin(step: Step, group: ClassicGroup): void {
   const missing = [...group.members.values()].filter(
     ({ waitingJoin, groupInstanceId }) => waitingJoin === undefined && groupInstanceId === null,
   );
-  for (const member of missing) removeMember(step, group, member);
+  for (const member of missing) removeMember(step, group, member, { hasTimedOut: true });
   const missingIds = missing.map(({ memberId }) => memberId);
   if (!group.electJoinedLeader() && group.members.size > 0) {
     // Only static members remain and none has rejoined: wait until one rejoins or their sessions expire.

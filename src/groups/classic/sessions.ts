@@ -35,6 +35,6 @@ export function sessionExpired(step: Step, group: ClassicGroup, memberId: string
   if (member === undefined) return;
   // A member with a pending request can't send heartbeats; its session restarts with the response.
   if (!member.isNew && (member.waitingJoin !== undefined || member.waitingSync !== undefined)) return;
-  removeMember(step, group, member);
+  removeMember(step, group, member, { hasTimedOut: true });
   rebalance(step, group, { kind: 'membersTimedOut', memberIds: [memberId], timeout: 'session' });
 }

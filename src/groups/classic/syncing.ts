@@ -72,7 +72,7 @@ export function syncDeadlineReached(step: Step, group: ClassicGroup): void {
   if (missing.length === 0) return;
   for (const memberId of missing) {
     const member = group.members.get(memberId);
-    if (member !== undefined) removeMember(step, group, member);
+    if (member !== undefined) removeMember(step, group, member, { hasTimedOut: true });
   }
   prepareRebalance(step, group, { kind: 'membersTimedOut', memberIds: missing, timeout: 'sync' });
 }

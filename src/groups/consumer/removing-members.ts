@@ -21,6 +21,9 @@ export function fenceMembers(
   }: { groupId: string; group: Group; leaving: readonly Member[]; reason: GroupChangeReason },
 ): void {
   if (leaving.length === 0) return;
+  change.onApply(() => {
+    for (const member of leaving) step.soft.departures.add(groupId, member, reason.kind === 'membersTimedOut', step.elapsed);
+  });
   const leavingIds = new Set(leaving.map(({ memberId }) => memberId));
   const left = [...group.members.values()].filter(({ memberId }) => !leavingIds.has(memberId));
   if (mayDowngrade(step, left) && downgrade(step, change, { groupId, group, members: left, rebalance: reason })) return;

@@ -31,6 +31,7 @@ export function offsetFetch(step: Step, requestId: RequestId, { request }: Group
         ? allTopics(step, group, pending)
         : topics.map((topic) => requestedTopic(step, group, topic, pending)),
     errorCode: ErrorCode.NONE,
+    ...(request.withDepartures && { departures: step.soft.departures.of(groupId, step.elapsed) }),
   });
 }
 

@@ -1,5 +1,6 @@
+import type { Clock } from '../../base/index.ts';
 import type { Replicas } from '../../replication/index.ts';
-import { readerHash, repeaterHash } from '../../wire/records/index.ts';
+import { readerHash, signHash, type ReaderSign } from '../../wire/records/index.ts';
 import type { ConnectionContext } from '../connections/connection-context.ts';
 import type { FetchTarget } from './fetch-session.ts';
 
@@ -11,8 +12,8 @@ interface FirstFetch {
 /** How one connection reads one partition. */
 interface Reading {
   readonly first: FirstFetch;
-  /** Stands for the consumer in the entry about its repeats. */
-  readonly repeater: number;
+  readonly hashOf: (sign: ReaderSign) => number;
+  lastMs: number;
   last: number;
   highest: number;
   /** The offset that it has fetched again, and how often since it last got further. */
@@ -22,6 +23,13 @@ interface Reading {
 
 /** Clients repeat a fetch a few times after an error, a pause or a rebalance. */
 const MIN_REPEATS = 5;
+/** Twice the longest default wait of a fetch, which kafkajs and franz-go have, ms. */
+const SILENT_MS = 10_000;
+/** A connection that ends after so many repeats has given up its retries, and counts as `MIN_ENDINGS` connections. */
+const MIN_LAST_REPEATS = 3;
+const MIN_ENDINGS = 2;
+/** For each partition. */
+const KEPT_ENDINGS = 32;
 
 /**
  * Where each open connection began to read a partition. Before its first commit, only this tells a consumer that waits at the end from one
@@ -30,28 +38,41 @@ const MIN_REPEATS = 5;
 export class FirstFetches {
   readonly #replicas: Pick<Replicas, 'hosts' | 'leader'>;
   readonly #byTopic = new Map<string, Map<number, Map<ConnectionContext, Reading>>>();
+  /** For each log, the offsets at which closed connections have read, the latest first. */
+  readonly #endings = new WeakMap<object, readonly (FirstFetch & { readonly count: number })[]>();
+  readonly #clock: Pick<Clock, 'elapsed'>;
 
-  constructor(replicas: Pick<Replicas, 'hosts' | 'leader'>) {
+  constructor(replicas: Pick<Replicas, 'hosts' | 'leader'>, clock: Pick<Clock, 'elapsed'>) {
     this.#replicas = replicas;
+    this.#clock = clock;
   }
 
-  /** A consumer that fetches one offset again and again has a second entry with that offset. */
+  /** A consumer has a further entry for each `ReaderSign` that is true of it. */
   of(topic: string, partition: number): FirstFetch[] {
-    return [...(this.#byTopic.get(topic)?.get(partition)?.values() ?? [])].flatMap(
-      ({ first, repeater, repeated, repeats }) =>
-        repeats < MIN_REPEATS ? first : [first, { reader: repeater, fetchOffset: repeated }],
-    );
+    const led = this.#replicas.leader(topic, partition);
+    const endings = typeof led === 'number' ? [] : (this.#endings.get(led.log) ?? []);
+    const open = [...(this.#byTopic.get(topic)?.get(partition)?.values() ?? [])];
+    return [
+      ...open.flatMap(({ first, hashOf, repeated, repeats, last, lastMs }) => [
+        first,
+        ...(repeats < MIN_REPEATS ? [] : [{ reader: hashOf('again'), fetchOffset: repeated }]),
+        ...(this.#clock.elapsed() - lastMs < SILENT_MS ? [] : [{ reader: hashOf('silent'), fetchOffset: last }]),
+      ]),
+      ...endings.filter(({ count }) => count >= MIN_ENDINGS),
+    ];
   }
 
   /** Runs for every fetch of a consumer. */
   note(connection: ConnectionContext, clientId: string | null, targets: readonly FetchTarget[]): void {
     let hasAdvanced = false;
+    const nowMs = this.#clock.elapsed();
     for (const target of targets) {
       const reading = this.#readingOf(connection, target);
       if (reading === undefined) this.#add(connection, clientId, target);
       hasAdvanced ||= reading === undefined || target.fetchOffset > reading.last;
       if (reading === undefined) continue;
       reading.last = target.fetchOffset;
+      reading.lastMs = nowMs;
       if (reading.last <= reading.highest) continue;
       reading.highest = reading.last;
       reading.repeats = 0;
@@ -72,21 +93,34 @@ export class FirstFetches {
     reading.repeated = target.fetchOffset;
   }
 
+  #noteEnding(topic: string, partition: number, { first, hashOf, repeated, repeats }: Reading): void {
+    const [led, reader] = [this.#replicas.leader(topic, partition), hashOf('ended')];
+    const [fetchOffset, count] = repeats < MIN_LAST_REPEATS ? [first.fetchOffset, 1] : [repeated, MIN_ENDINGS];
+    if (typeof led === 'number' || fetchOffset >= led.log.lastStableOffset) return;
+    const known = this.#endings.get(led.log) ?? [];
+    const same = known.find((each) => each.reader === reader && each.fetchOffset === fetchOffset);
+    const others = known.filter((each) => each !== same).slice(0, KEPT_ENDINGS - 1);
+    this.#endings.set(led.log, [{ reader, fetchOffset, count: count + (same?.count ?? 0) }, ...others]);
+  }
+
   #add(connection: ConnectionContext, clientId: string | null, { topic, partition, fetchOffset }: FetchTarget): void {
     if (connection.isClosed || !this.#replicas.hosts(topic, partition)) return;
     const partitions = this.#byTopic.get(topic) ?? new Map<number, Map<ConnectionContext, Reading>>();
     const readers = partitions.get(partition) ?? new Map<ConnectionContext, Reading>();
     const [id, host] = [clientId ?? '', `/${connection.clientAddress}`];
-    readers.set(connection, {
+    const reading: Reading = {
       first: { reader: readerHash(id, host), fetchOffset },
-      repeater: repeaterHash(id, host),
+      hashOf: (sign) => signHash(id, host, sign),
+      lastMs: this.#clock.elapsed(),
       last: fetchOffset,
       highest: fetchOffset,
       repeated: -1,
       repeats: 0,
-    });
+    };
+    readers.set(connection, reading);
     this.#byTopic.set(topic, partitions.set(partition, readers));
     connection.onClosed(() => {
+      this.#noteEnding(topic, partition, reading);
       readers.delete(connection);
       if (readers.size === 0) partitions.delete(partition);
       if (partitions.size === 0) this.#byTopic.delete(topic);

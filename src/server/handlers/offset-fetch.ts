@@ -43,7 +43,7 @@ export function offsetFetch(services: {
     if (context.version >= FIRST_WITH_GROUPS) {
       return {
         groups: await awaitInSlices(services.clock, request.groups, (group) =>
-          fetchGroup(source, group, request.requireStable, context),
+          fetchGroup(source, group, request, context),
         ),
       };
     }
@@ -59,8 +59,8 @@ async function fetchAlone(
 ): Promise<Input<typeof OffsetFetchResponse>> {
   const topics =
     request.topics?.map(({ name, partitionIndexes }) => ({ name, topicId: ZERO_UUID, partitionIndexes })) ?? null;
-  const { groupId, requireStable } = request;
-  const group = await fetchGroup(source, { groupId, memberId: null, memberEpoch: -1, topics }, requireStable, context);
+  const { groupId } = request;
+  const group = await fetchGroup(source, { groupId, memberId: null, memberEpoch: -1, topics }, request, context);
   const errorCode = group.errorCode ?? ErrorCode.NONE;
   if (errorCode !== ErrorCode.NONE && context.version < FIRST_WITH_GROUP_ERROR) {
     return {
@@ -80,7 +80,7 @@ const errorForConsumer = (errorCode: number): number =>
 async function fetchGroup(
   { groups, existing }: Source,
   { groupId, memberId, memberEpoch, topics }: Group,
-  requireStable: boolean,
+  { requireStable, withDepartures }: OffsetFetchRequest,
   context: RequestContext,
 ): Promise<GroupAnswer> {
   const byId = context.version >= FIRST_BY_TOPIC_ID;
@@ -98,7 +98,7 @@ async function fetchGroup(
   const answer = await groups.request(
     'offsetFetch',
     groupId,
-    { groupId, memberId, memberEpoch, topics: wanted ?? null, requireStable },
+    { groupId, memberId, memberEpoch, topics: wanted ?? null, requireStable, withDepartures },
     context,
   );
   if (typeof answer === 'number') return { groupId, errorCode: errorForConsumer(answer), topics: [] };

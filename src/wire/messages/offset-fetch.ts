@@ -28,6 +28,7 @@ export const OffsetFetchRequest = message(
       }).nullable(),
     }).since(8),
     requireStable: bool().since(7).default(false),
+    withDepartures: bool().since(8).tagged(15000).ignorable(),
   }),
 );
 export type OffsetFetchRequest = Infer<typeof OffsetFetchRequest>;
@@ -62,6 +63,15 @@ export const OffsetFetchResponse = message(
         }),
       }),
       errorCode: int16().default(0),
+      departures: array({
+        memberId: string(),
+        clientId: string(),
+        clientHost: string(),
+        hasTimedOut: bool(),
+        agoMs: int64(),
+      })
+        .tagged(15000)
+        .ignorable(),
     }).since(8),
   }),
 );

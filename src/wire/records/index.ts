@@ -33,7 +33,7 @@ export {
   type ControlRecordType,
 } from './control.ts';
 export { crc32c } from './crc32c.ts';
-export { readerHash, repeaterHash } from './reader-hash.ts';
+export { readerHash, signHash, type ReaderSign } from './reader-hash.ts';
 export {
   CorruptCompressionError,
   CorruptRecordError,

@@ -7,6 +7,12 @@ import { crc32c } from './crc32c.ts';
 export const readerHash = (clientId: string, clientHost: string): number =>
   crc32c(Buffer.from(`${clientId} ${clientHost}`)) >>> 0;
 
-/** Stands for the same consumer in a second entry, which has the offset that it fetches again and again. */
-export const repeaterHash = (clientId: string, clientHost: string): number =>
-  readerHash(clientId, `${clientHost} again`);
+/**
+ * What a further entry tells of a consumer. `again`: it fetches this offset again and again. `silent`: it is connected, but no longer
+ * fetches. `ended`: several of its connections have begun at this offset, or have repeated it, and are closed.
+ */
+export type ReaderSign = 'again' | 'silent' | 'ended';
+
+/** Stands for the same consumer in such an entry. */
+export const signHash = (clientId: string, clientHost: string, sign: ReaderSign): number =>
+  readerHash(clientId, `${clientHost} ${sign}`);

@@ -8,7 +8,7 @@ import { topicRights } from '../rights.ts';
 import { describeTopics } from '../topics.ts';
 import { originOf, revived } from './headers.ts';
 import { bytesOf, SIZE_LIMIT, sizeLimitOf } from './record-size.ts';
-import { SentBack, type Letter } from './sent-back.ts';
+import { SentBack, type SentLetter } from './sent-back.ts';
 
 interface SendBackRequest {
   /** Names the topic of the dead letters, and differs from the name for an earlier topic. */
@@ -52,13 +52,13 @@ const REPEATS = {
   begun: 'an earlier sending has failed or still runs, and may have sent them',
 };
 
-/** Several groups can fail on one record. Its content is part of the name, because a topic can have been created again. */
-function originalOf(letter: ConsumedRecord, { key, value }: ProducerRecord): string | undefined {
+/** Several groups can fail on one record. A topic can have been created again, so its id and the content are part of the name. */
+function originalOf(letter: ConsumedRecord, { key, value }: ProducerRecord, topicId: string): string | undefined {
   const { topic, partition, offset } = originOf(letter) ?? {};
   if (partition === undefined || offset === undefined) return undefined;
   return nodeCrypto()
     .createHash('sha256')
-    .update(`${topic} ${partition} ${offset} ${key?.length} `)
+    .update(`${topic} ${topicId} ${partition} ${offset} ${key?.length} `)
     .update(key ?? '')
     .update(value ?? '')
     .digest('base64url')
@@ -66,7 +66,7 @@ function originalOf(letter: ConsumedRecord, { key, value }: ProducerRecord): str
 }
 
 /** A text is the reason why the topic takes no records. */
-type Destination = { readonly partitions: number; readonly maxBytes: number } | string;
+type Destination = { readonly id: string; readonly partitions: number; readonly maxBytes: number } | string;
 
 async function destination(client: Client, name: string, { isInternal }: SendBackRequest): Promise<Destination> {
   if (!/^[\w.-]{1,249}$/.test(name)) return 'the name of the destination is no valid topic';
@@ -74,7 +74,7 @@ async function destination(client: Client, name: string, { isInternal }: SendBac
   if (topic === undefined || topic.error !== undefined) return topic?.error?.message ?? `${name} does not exist`;
   if (topic.isInternal || (await isInternal(name))) return `${name} is an internal topic`;
   if (!(await topicRights(client, name))('Write')) return `no ACL allows writing to ${name}`;
-  return { partitions: topic.partitions.length, maxBytes: await sizeLimitOf(client, name) };
+  return { id: topic.id, partitions: topic.partitions.length, maxBytes: await sizeLimitOf(client, name) };
 }
 
 /**
@@ -88,7 +88,7 @@ export async function sendBack(
 ): Promise<SendBackResult> {
   const { source, sends, to, again, originals } = request;
   const problems: string[] = [];
-  const written: (Letter & { readonly topic: string })[] = [];
+  const written: SentLetter[] = [];
   const delivered: typeof written = [];
   const [planned, skipped, repeats] = [new Map<string, number>(), new Map<string, number>(), new Map<string, number>()];
   const count = (counts: Map<string, number>, name: string): void => void counts.set(name, (counts.get(name) ?? 0) + 1);
@@ -135,15 +135,18 @@ export async function sendBack(
 
   const take: Take = async (letters, objection) => {
     const noted = notes?.statesOf(letters);
-    const records = new Map<Letter, ProducerRecord>();
+    const records = new Map<SentLetter, ProducerRecord>();
     for (const letter of letters) {
       const record = objection?.(letter) ?? (await recordFor(letter));
       if (typeof record === 'string') {
         count(skipped, record);
         continue;
       }
-      const original = originalOf(letter, record);
-      const state = noted?.(letter) ?? notes?.stateOfOriginal(original);
+      const { id } = destinations.get(record.topic) as Exclude<Destination, string>;
+      const original = originalOf(letter, record, id);
+      const { partition, offset, leaderEpoch } = letter;
+      const sent = { partition, offset, leaderEpoch, original, to: { name: record.topic, id } };
+      const state = noted?.(sent) ?? notes?.stateOfOriginal(original);
       if (original !== undefined && originals.has(original)) {
         count(skipped, SAME_ORIGINAL);
         continue;
@@ -153,17 +156,14 @@ export async function sendBack(
       if (repeat !== undefined) count(repeats, repeat);
       if (repeat !== undefined && !again) continue;
       count(planned, record.topic);
-      records.set(
-        { partition: letter.partition, offset: letter.offset, leaderEpoch: letter.leaderEpoch, original },
-        record,
-      );
+      records.set(sent, record);
     }
     if (!sends) return;
     await notes?.note('begun', [...records.keys()]);
     for (const [letter, record] of records) {
       if (problems[0] !== undefined) throw new Error(problems[0]);
       const timestampMs = client.clock.now() + aheadMs;
-      if (!producer.write({ ...record, timestampMs }, written.push({ ...letter, topic: record.topic }) - 1))
+      if (!producer.write({ ...record, timestampMs }, written.push(letter) - 1))
         await producer.drained();
     }
   };
@@ -177,7 +177,7 @@ export async function sendBack(
   // Without this note they count as doubtful.
   if (!hasIncident) await notes?.note('done', delivered).catch(stop);
   const result = {
-    sent: [...occurrences(delivered.map(({ topic }) => topic))],
+    sent: [...occurrences(delivered.map(({ to }) => to.name))],
     skipped: [...skipped],
     repeats: [...repeats],
   };

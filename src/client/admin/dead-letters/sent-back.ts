@@ -24,6 +24,7 @@ const NOTE = v.object({
   runs: v.array(v.tuple([v.number(), v.number()])),
   /** Hashes of the records that the letters stand for. They count for the letters of all topics. */
   originals: v.optional(v.array(v.string())),
+  to: v.optional(v.object({ name: v.string(), id: v.string() })),
 });
 type Note = v.InferOutput<typeof NOTE>;
 
@@ -32,6 +33,11 @@ export interface Letter {
   readonly offset: number;
   readonly leaderEpoch: number;
   readonly original?: string | undefined;
+}
+
+export interface SentLetter extends Letter {
+  /** The topic that it goes to. */
+  readonly to: NonNullable<Note['to']>;
 }
 
 const NEW_TOPIC = {
@@ -74,15 +80,17 @@ export class SentBack {
   }
 
   /** Returns a function that tells the state of each of these letters, which are in order and of one partition. */
-  statesOf(letters: readonly Letter[]): (letter: Letter) => Note['state'] | undefined {
+  statesOf(letters: readonly Letter[]): (letter: SentLetter) => Note['state'] | undefined {
     const { partition, offset: lowest = 0 } = letters[0] ?? {};
     const highest = letters.at(-1)?.offset ?? -1;
     const near = this.#notes.filter(
       (note) =>
         note.partition === partition && (note.runs[0]?.[0] ?? 0) <= highest && (note.runs.at(-1)?.[1] ?? 0) >= lowest,
     );
-    return ({ offset, leaderEpoch }) => {
+    return ({ offset, leaderEpoch, to }) => {
       const notes = near
+        // A topic that was created again has not got the letters of its predecessor.
+        .filter((note) => note.to?.name !== to.name || note.to.id === to.id)
         .filter((note) => leaderEpoch <= (note.leaderEpoch ?? Infinity))
         .filter(({ runs }) => runs.some(([first, last]) => first <= offset && offset <= last));
       return notes.some(({ state }) => state === 'done') ? 'done' : notes[0]?.state;
@@ -93,19 +101,20 @@ export class SentBack {
     return this.#originals.get(original ?? '');
   }
 
-  async note(state: Note['state'], letters: readonly Letter[]): Promise<void> {
+  async note(state: Note['state'], letters: readonly SentLetter[]): Promise<void> {
     if (letters.length === 0) return;
     if (!this.#exists) await this.#create(false);
     const sorted = letters.toSorted((one, other) => one.partition - other.partition || one.offset - other.offset);
     let count = 0;
     const shares = groupBy(
       sorted,
-      ({ partition, leaderEpoch }) => `${partition} ${leaderEpoch} ${Math.floor(count++ / NOTE_OFFSETS)}`,
+      ({ partition, leaderEpoch, to }) => `${to.name} ${partition} ${leaderEpoch} ${Math.floor(count++ / NOTE_OFFSETS)}`,
     );
     const notes = [...shares.values()].map((share): Note => ({
       state,
       partition: share[0]?.partition ?? 0,
       leaderEpoch: share[0]?.leaderEpoch,
+      to: share[0]?.to,
       runs: runsOf(share),
       originals: share.flatMap(({ original }) => original ?? []),
     }));

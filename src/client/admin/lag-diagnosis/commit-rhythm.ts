@@ -4,7 +4,7 @@ const PAUSE_FACTOR = 3;
 /** Fewer pauses are no rhythm. */
 const MIN_PAUSES = 2;
 /** Kafka's default of `max.poll.interval.ms`. */
-const MAX_POLL_INTERVAL_MS = 300_000;
+export const MAX_POLL_INTERVAL_MS = 300_000;
 
 interface Pause {
   /** For how long the partition had lag before the commit. */

@@ -35,11 +35,15 @@ const OFFSETS_MS = 2_000;
 const READ_MS = 3_000;
 /** For a list of groups: the limit of its requests for offsets, and of all its reads, ms. */
 const LIST_MS = 1_000;
-/** A list reads only where at most this many offsets wait, because they can all be transaction markers. */
+/** For a group without members, a list reads only where at most this many offsets wait, because they can all be transaction markers. */
 const MAX_MARKERS = 100;
 
-/** Says how far a group is behind, whether it is catching up, and why not. @param watch has got `group` */
-export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWatch): Promise<LagDiagnosis> {
+/**
+ * Says how far a group is behind, whether it is catching up, and why not.
+ * @param watch has got `group`
+ * @param hidesTopics whether ACLs can hide topics from the user, and with them the group's offsets there
+ */
+export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWatch, hidesTopics = false): Promise<LagDiagnosis> {
   const measured = group.partitions.filter(({ end }) => end !== undefined);
   const bounds = await boundsOf(client, measured, OFFSETS_MS);
   const errors = new Set([group.partitions.find(({ error }) => error)?.error?.message ?? [], bounds.errors].flat());
@@ -49,10 +53,10 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
     .sort((one, other) => (other.lag ?? other.uncommitted) - (one.lag ?? one.uncommitted));
   if (lagging.length > MAX_READ)
     unchecked.push(`Only the ${MAX_READ} partitions with the most lag have a lag as time.`);
-  const problems = await readNext(client, lagging.slice(0, MAX_READ), watch, READ_MS);
+  const problems = await readNext(client, lagging.slice(0, MAX_READ), bounds, watch, READ_MS);
   for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
   const held = await heldOffsets(client, group, watch);
-  const unnamed = examine(group, bounds, watch, held);
+  const unnamed = examine(client, group, bounds, watch, held);
   const firsts = unnamed.flatMap(({ topic, partition, transaction }) =>
     transaction === undefined ? [] : [{ topic, partition, offset: transaction.offset }],
   );
@@ -63,18 +67,16 @@ export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWat
     transaction: transactionOf(each),
     holder: each.holder && holder,
   }));
-  const nowMs = client.clock.now();
   const partitions = examined.map((each) => {
-    const { topic, partition, lag, next } = each;
+    const { topic, partition, lag, next, ageMs } = each;
     if (lag === 0 || next === null) return { topic, partition, behindMs: 0 };
-    const isKnown = !isInDoubt(each) && next !== undefined && next.timestampMs >= 0;
-    return { topic, partition, behindMs: isKnown ? Math.max(0, nowMs - next.timestampMs) : null };
+    return { topic, partition, behindMs: isInDoubt(each) || ageMs === undefined ? null : Math.max(0, ageMs) };
   });
   const times = partitions.filter((_, at) => !isInDoubt(examined[at] as PartitionLag)).map(({ behindMs }) => behindMs);
   const isKnown = group.total.atLeast !== undefined && !times.includes(null);
   const behindMs = isKnown ? times.reduce<number>((most, ms) => Math.max(most, ms ?? 0), 0) : null;
   const causes = causesOf(group, examined, watch);
-  const verdict = verdictOf(group, examined, causes, watch);
+  const verdict = verdictOf(group, examined, causes, watch, hidesTopics);
   const hasAge = behindMs !== null && group.total.lag !== undefined && examined.some(isBehind);
   const age = hasAge ? [`The oldest unread record is ${durationText(behindMs)} old.`] : [];
   const summary = [...age, ...unreadTexts(group, examined), verdict.summary].join(' ');
@@ -86,6 +88,7 @@ export async function judgeGroups(
   client: Client,
   groups: readonly GroupLag[],
   watchOf: (group: GroupLag) => LagWatch,
+  hidesTopics = false,
 ): Promise<Map<string, Verdict>> {
   const distinct = new Map<string, TopicPartition>();
   const waiting = await mapInSlices(client.clock, groups, (group) => {
@@ -95,21 +98,23 @@ export async function judgeGroups(
   });
   const bounds = await boundsOf(client, [...distinct.values()], LIST_MS);
   const deadline = client.deadline(LIST_MS);
-  for (const { lagging, watch } of waiting) {
+  let unread = MAX_READ;
+  for (const { group, lagging, watch } of waiting) {
     if (deadline.leftMs === 0) break;
     const doubtful = lagging.filter(
       (each) =>
         (watch.standsForMs(each) > 0 || watch.paceOf(each) === undefined) &&
-        (bounds.stableEndOf(each) ?? Infinity) - firstUnreadOffset(each) <= MAX_MARKERS &&
-        watch.readingOf(each) === undefined,
+        watch.readingOf(each) === undefined &&
+        ((bounds.stableEndOf(each) ?? Infinity) - firstUnreadOffset(each) <= MAX_MARKERS ||
+          (group.members.length > 0 && unread-- > 0)),
     );
-    if (doubtful.length > 0) await readNext(client, doubtful, watch, deadline.leftMs);
+    if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
   }
   const held = await Promise.all(waiting.map(({ group, watch }) => heldOffsets(client, group, watch)));
   return new Map(
     await mapInSlices(client.clock, waiting.entries(), ([at, { group, watch }]) => {
-      const examined = examine(group, bounds, watch, held[at] ?? []);
-      return [group.groupId, verdictOf(group, examined, causesOf(group, examined, watch), watch)] as const;
+      const examined = examine(client, group, bounds, watch, held[at] ?? []);
+      return [group.groupId, verdictOf(group, examined, causesOf(group, examined, watch), watch, hidesTopics)] as const;
     }),
   );
 }
@@ -150,11 +155,12 @@ async function boundsOf(client: Client, partitions: readonly TopicPartition[], t
 async function readNext(
   client: Client,
   partitions: readonly PartitionLag[],
+  { stableEndOf }: Bounds,
   watch: LagWatch,
   timeoutMs: number,
 ): Promise<string[]> {
   const deadline = client.deadline(timeoutMs);
-  const { found, problems } = await nextRecords(client, partitions.map(unreadRange), timeoutMs);
+  const { found, problems } = await nextRecords(client, partitions.map(unreadRange), stableEndOf, deadline);
   // A list repeats a read that was late, but none that was refused: brokers log each denial.
   for (const each of partitions)
     if (found.has(partitionName(each)) || deadline.leftMs > 0) watch.noteReading(each, found.get(partitionName(each)));
@@ -172,6 +178,7 @@ async function heldOffsets(client: Client, group: GroupLag, watch: LagWatch): Pr
 }
 
 function examine(
+  { clock }: Client,
   { partitions }: GroupLag,
   bounds: Bounds,
   watch: LagWatch,
@@ -185,9 +192,10 @@ function examine(
     const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);
     if (waits) watch.noteBlocked(each);
     const transaction = waits ? { offset: stableEnd, name: 'A transaction' } : undefined;
-    return { ...each, next, transaction, holder: heldOf(each) && 'An open transaction' };
+    const ageMs = next && next.timestampMs >= 0 ? clock.now() - next.timestampMs : undefined;
+    return { ...each, next, ageMs, transaction, holder: heldOf(each) && 'An open transaction' };
   });
 }
 
-const hasNoRecords = ({ unread, error }: PartitionLag): boolean =>
-  error === undefined && unread.records + unread.aborted === 0;
+/** Aborted records do not count, because some consumers with `read_committed`, such as kafkajs, never commit past them. */
+const hasNoRecords = ({ unread, error }: PartitionLag): boolean => error === undefined && unread.records === 0;

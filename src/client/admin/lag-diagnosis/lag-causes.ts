@@ -1,7 +1,10 @@
 /** The rules that name the cause of a lag. */
 import { counted, groupBy } from '../../../base/index.ts';
 import { partitionName, type PartitionOffset } from '../../partitions.ts';
+import type { MemberClient } from '../beginnings.ts';
+import type { Departure } from '../group-offsets.ts';
 import { firstUnreadOffset, type GroupLag, type PartitionLag } from '../lag.ts';
+import { MAX_POLL_INTERVAL_MS } from './commit-rhythm.ts';
 import { MIN_WATCH_MS, type LagWatch } from './lag-watch.ts';
 import type { NextRecord } from './next-records.ts';
 import { isRebalancing } from './rebalance-history.ts';
@@ -9,6 +12,7 @@ import { isRebalancing } from './rebalance-history.ts';
 export interface LagCause {
   readonly kind:
     | 'no members'
+    | 'timed out'
     | 'rebalance loop'
     | 'open transaction'
     | 'stuck'
@@ -26,6 +30,8 @@ export interface LagCause {
 export interface ExaminedPartition extends PartitionLag {
   /** The first record that the group has not committed; undefined if that is unknown. */
   readonly next: NextRecord | undefined;
+  /** That of `next` by its timestamp, which is negative if the producer's clock is ahead. */
+  readonly ageMs: number | undefined;
   /** Names the open transaction that holds an offset of the group for this partition. */
   readonly holder: string | undefined;
   /** Set if the group waits at the first record of an open transaction. */
@@ -33,6 +39,8 @@ export interface ExaminedPartition extends PartitionLag {
 }
 
 const LOOP_REBALANCES = 3;
+/** The least time after the end of a member in which its restart is expected, ms. A killed one takes 45 s to end. */
+const RESTART_MS = 60_000;
 /** Longer than the default `session.timeout.ms`, after which a dead member no longer holds up a rebalance. */
 const LONG_REBALANCE_MS = 50_000;
 /** A hot partition has this share of its topic's lag, and this many records of lag. */
@@ -59,13 +67,28 @@ export const stuckMsOf = ({ type, groupId, assignor }: GroupLag): number =>
 const patienceMsOf = (group: GroupLag, partition: PartitionLag, watch: LagWatch): number =>
   Math.max(stuckMsOf(group), watch.rhythm.patienceMs(watch.workOf(partition)));
 
-/** A lag of only transaction markers or deleted records does not count. */
+/** A lag of only transaction markers, aborted or deleted records does not count. */
 export const isBehind = ({ lag, uncommitted, next }: ExaminedPartition): boolean =>
   (lag ?? uncommitted) > 0 && next !== null;
 
 /** Whether the group has no commit in the partition, and its member fetches at an end that is not 0. */
 export const isPastUncommitted = ({ committed, uncommitted, end = 0 }: PartitionLag): boolean =>
   committed === undefined && uncommitted === 0 && end > 0;
+
+/** Whether the next record is newer than the time that the group may take for a commit. */
+export const isRecent = (group: GroupLag, { ageMs = Infinity }: ExaminedPartition): boolean =>
+  Math.abs(ageMs) < stuckMsOf(group);
+
+const nameOf = ({ memberId, clientId, clientHost }: MemberClient & { readonly memberId: string }): string =>
+  `${clientId || memberId} on ${clientHost.replace(/^\//, '')}`;
+
+const departureText = (each: Departure): string =>
+  `${nameOf(each)} ${each.hasTimedOut ? 'timed out' : 'left the group'} ${durationText(each.agoMs)} ago`;
+
+/** Whether another restart can follow the last departure. Supervisors double their pauses. */
+function isRestarting({ departures: [last, before] }: GroupLag): boolean {
+  return last !== undefined && last.agoMs < RESTART_MS + 2 * ((before ?? last).agoMs - last.agoMs);
+}
 
 const nextPlace = (each: ExaminedPartition): PartitionOffset => ({
   topic: each.topic,
@@ -84,7 +107,9 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
     (all) => hotCause(all, explained, watch) ?? [],
   );
   return [
-    ...(behind.length > 0 || partitions.length === 0 ? noMembers(group, watch).map(atOnly) : []),
+    ...(partitions.length === 0 ? endsUncommitted(group) : []),
+    ...(behind.length > 0 || partitions.length === 0 ? noMembers(group, waiting, watch).map(atOnly) : []),
+    ...timedOut(group),
     ...rebalanceLoop(watch).map(atOnly),
     ...waiting,
     ...hot,
@@ -93,8 +118,25 @@ export function causesOf(group: GroupLag, partitions: readonly ExaminedPartition
   ];
 }
 
-function noMembers({ members, error }: GroupLag, { hasOutsideCommits }: LagWatch): LagCause[] {
-  if (members.length > 0 || hasOutsideCommits || error !== undefined) return [];
+const isStuck = ({ kind }: LagCause): boolean => kind === 'stuck' || kind === 'no commit';
+
+/** Between its members, a group without offsets has no partitions whose leaders could tell more. */
+function endsUncommitted(group: GroupLag): LagCause[] {
+  const [last, before] = group.departures;
+  const isRepeated = last !== undefined && before !== undefined && before.agoMs - last.agoMs >= MIN_WATCH_MS;
+  if (!isRepeated || group.protocolType !== 'consumer' || !isRestarting(group)) return [];
+  return [{ kind: 'no commit', text: `Members end again and again before a first commit: ${departureText(last)}.` }];
+}
+
+function timedOut({ departures, members }: GroupLag): LagCause[] {
+  const last = departures.find(({ hasTimedOut, agoMs }, at) => hasTimedOut && (agoMs < 2 * RESTART_MS || at + members.length === 0));
+  if (last === undefined) return [];
+  const text = `${departureText(last)}, as member ${last.memberId}. It was killed, lost its connection, or took too long for a record.`;
+  return [{ kind: 'timed out', text }];
+}
+
+function noMembers({ members, error }: GroupLag, waiting: readonly LagCause[], watch: LagWatch): LagCause[] {
+  if (members.length > 0 || watch.hasOutsideCommits || error !== undefined || waiting.some(isStuck)) return [];
   return [{ kind: 'no members', text: 'The group has no members. Start its consumers, or see why they have ended.' }];
 }
 
@@ -114,6 +156,14 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
     const text = `${name} is open in ${partitionName(each)} from offset ${offset}. Consumers with read_committed wait there until it ends.`;
     return { kind: 'open transaction', text, record: { topic, partition, offset } };
   }
+  const record = nextPlace(each);
+  const stuck = (finding: string): LagCause => ({
+    kind: committed === undefined ? 'no commit' : 'stuck',
+    text: `${finding}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`,
+    record,
+  });
+  const ofFormer = isRecent(group, each) || watch.hasOutsideCommits ? undefined : formerMemberFinding(group, each);
+  if (ofFormer !== undefined) return stuck(ofFormer);
   const standsMs = Math.min(watch.standsForMs(each), watch.freeForMs(each));
   if (standsMs < stuckMsOf(group)) return undefined;
   if (each.holder !== undefined) {
@@ -128,11 +178,21 @@ function waitingCause(group: GroupLag, each: ExaminedPartition, watch: LagWatch)
   const isOverdue =
     !each.mayBeIdle && Math.min(standsMs, watch.unoccupiedForMs(each)) >= patienceMsOf(group, each, watch);
   if (!repeats && !isOverdue) return undefined;
-  const record = nextPlace(each);
-  const text =
-    `${member.clientId || member.memberId} on ${member.clientHost.replace(/^\//, '')} has committed nothing in ${partitionName(each)} ` +
-    `for at least ${durationText(standsMs)}${repeats ? `, and fetches offset ${each.repeated} again and again` : ''}. It may be stuck on the record at offset ${record.offset}, or on a later one of the same poll.`;
-  return { kind: committed === undefined ? 'no commit' : 'stuck', text, record };
+  return stuck(
+    `${nameOf(member)} has committed nothing in ${partitionName(each)} ` +
+      `for at least ${durationText(standsMs)}${repeats ? `, and fetches offset ${each.repeated} again and again` : ''}`,
+  );
+}
+
+/** A consumer that crashes or hangs is no member for much of the time. */
+function formerMemberFinding(group: GroupLag, each: ExaminedPartition): string | undefined {
+  const { crashed, silent, ageMs = 0 } = each;
+  if (crashed !== undefined && isRestarting(group))
+    return `${departureText(crashed)}, and has fetched offset ${firstUnreadOffset(each)} of ${partitionName(each)} again and again without a commit`;
+  // Java and librdkafka leave by themselves after max.poll.interval.ms. The next record can be newer than their last poll.
+  const hangs = silent !== undefined && (silent.hasTimedOut || ageMs - silent.agoMs >= MAX_POLL_INTERVAL_MS / 2);
+  if (!hangs || group.members.length > 0) return undefined;
+  return `${departureText(silent)}. It is still connected, but no longer fetches from ${partitionName(each)}`;
 }
 
 const sum = (values: readonly number[]): number => values.reduce((all, value) => all + value, 0);

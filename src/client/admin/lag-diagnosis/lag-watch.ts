@@ -101,10 +101,10 @@ export class LagWatch {
           this.#busyAt.set(each.member.memberId, atMs);
       }
       const same = old?.offset === offset ? old : undefined;
-      // A lag of only transaction markers is none, until the partition grows.
+      // A lag of only transaction markers and aborted records is none, until the partition grows.
       const hadOnlyMarkers = same?.reading?.next === null;
       const reading = hadOnlyMarkers && same.reading?.end !== end ? undefined : same?.reading;
-      const waiting = hadOnlyMarkers ? 0 : (each.lag ?? each.uncommitted);
+      const waiting = hadOnlyMarkers || each.unread.records === 0 ? 0 : (each.lag ?? each.uncommitted);
       const backlog = backlogs.get(each.member?.memberId) ?? 0;
       // A poll can begin one interval of automatic commits after the last commit.
       const isPolled = same?.standsSinceMs !== undefined && lastMs - same.standsSinceMs >= MIN_WATCH_MS / 2;
@@ -159,7 +159,8 @@ export class LagWatch {
   /** The result of an earlier read at the committed offset, while it is valid. */
   readingOf(partition: PartitionLag): Reading | undefined {
     const reading = this.#stateAt(partition)?.reading;
-    return reading?.next === null && reading.end !== partition.end ? undefined : reading;
+    const canChange = reading?.next === null || reading?.next?.isPending === true;
+    return canChange && reading.end !== partition.end ? undefined : reading;
   }
 
   noteReading(partition: PartitionLag, next: NextRecord | undefined): void {

@@ -6,6 +6,7 @@ import {
   durationText,
   isBehind,
   isPastUncommitted,
+  isRecent,
   stuckMsOf,
   type ExaminedPartition,
   type LagCause,
@@ -60,14 +61,15 @@ export function verdictOf(
   partitions: readonly ExaminedPartition[],
   causes: readonly LagCause[],
   watch: LagWatch,
+  hidesTopics: boolean,
 ): Verdict {
   const has = (kind: LagCause['kind']): boolean => causes.some((cause) => cause.kind === kind);
   const behind = partitions.filter(isBehind);
   const standing = behind.filter((each) => watch.standsForMs(each) >= stuckMsOf(group));
   if (group.error !== undefined) return judged('unknown', 'The lag is unknown.');
-  if (has('no members')) return judged('no members', 'Nothing reads for the group.');
   if (has('stuck')) return judged('stuck', 'The group is stuck, so no end is in sight.');
   if (has('no commit')) return judged('no commit', 'The group may be stuck before its first commit.');
+  if (has('no members')) return judged('no members', 'Nothing reads for the group.');
   if (standing.some(({ transaction, holder }) => (transaction ?? holder) !== undefined))
     return judged('blocked', 'The group waits for an open transaction.');
   const course = behind.length === 0 ? stateAtEnd(partitions, has('deleted records')) : courseOf(group, behind, watch);
@@ -76,6 +78,9 @@ export function verdictOf(
     return judged('rebalancing', 'Rebalances keep the group from reading.');
   if (has('unassigned')) return judged('unassigned', 'No member reads some of the records.');
   if (has('beyond the end')) return judged('beyond the end', 'The group can skip new records.');
+  // Members show all topics that they read. Without them only the offsets do, and brokers omit those of hidden topics.
+  if (hidesTopics && group.members.length === 0 && course.severity === 'fine')
+    return judged('unknown', 'The group has no members. It can lag in topics that no ACL lets you describe.');
   return group.total.error === undefined ? course : judged('unknown', 'The lag is unknown.');
 }
 
@@ -110,6 +115,8 @@ function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: 
   for (const each of behind) {
     if (watch.lagsForMs(each) < commitMs) continue;
     const [name, lag, pace] = [partitionName(each), each.lag ?? 0, watch.paceOf(each)];
+    // A short watch has seen no commits, so the age of the record tells whether one is due.
+    if (pace === undefined && each.lag !== undefined && isRecent(group, each) && watch.standsForMs(each) < commitMs) continue;
     if (pace === undefined || watch.standsForMs(each) > Math.max(commitMs, watch.rhythm.longestMs))
       return judged('behind', doubtOf(each, watch));
     // Between two commits, every group has a lag.

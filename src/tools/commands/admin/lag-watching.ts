@@ -2,6 +2,8 @@ import { sleep } from '../../../base/index.ts';
 import {
   allGroupLags,
   allSucceeded,
+  asValue,
+  canBeHidden,
   diagnoseLag,
   groupLags,
   judgeGroups,
@@ -17,6 +19,13 @@ import {
 import type { Session } from '../session/session.ts';
 
 const INTERVAL_MS = 500;
+
+/** Says so if the answer is yes. */
+async function hidesTopics(session: Session): Promise<boolean> {
+  const hides = (await canBeHidden(await session.client(), 'Topic').catch(asValue)) !== false;
+  if (hides) session.output.note('The lag can be incomplete: topics that no ACL lets you describe are left out.');
+  return hides;
+}
 
 /**
  * Reads a group until its trend can be seen.
@@ -36,14 +45,15 @@ export async function watchGroup(
     return group;
   };
   let group = await read(firstMs, new RecordCounter(client));
-  const diagnosis = await diagnoseLag(client, group, watch);
+  const hides = await hidesTopics(session);
+  const diagnosis = await diagnoseLag(client, group, watch, hides);
   const behindMs = group.total.lag === undefined ? Infinity : (diagnosis.behindMs ?? Infinity);
   const isBehind = group.members.length > 0 && (group.total.atMost ?? 0) > 0 && behindMs >= MIN_WATCH_MS;
   const forMs = watchMs ?? (isBehind && !session.output.isJson ? MIN_WATCH_MS : 0);
   if (forMs === 0) return { group, diagnosis };
   await repeat(session, firstMs, forMs, read);
   group = await read(client.clock.elapsed(), new RecordCounter(client));
-  return { group, diagnosis: await diagnoseLag(client, group, watch) };
+  return { group, diagnosis: await diagnoseLag(client, group, watch, hides) };
 }
 
 /** Reads all groups for this time, and judges them. */
@@ -66,7 +76,8 @@ export async function watchGroups(
   if (forMs > 0) await read(client.clock.elapsed());
   await repeat(session, client.clock.elapsed(), forMs, read);
   const all = await read(client.clock.elapsed(), new RecordCounter(client, QUICK_COUNT));
-  return { ...all, verdicts: await judgeGroups(client, all.groups, watchOf) };
+  const hides = all.groups.length > 0 && (await hidesTopics(session));
+  return { ...all, verdicts: await judgeGroups(client, all.groups, watchOf, hides) };
 }
 
 async function repeat(

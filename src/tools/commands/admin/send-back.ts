@@ -70,11 +70,15 @@ async function sendLettersBack(session: Session, topic: string, options: SendBac
     (await statesOf(client, [name]))[0]?.contents !== undefined;
   // The console adds the number of resets of a test broker to the id.
   const request = { source: `${topic} ${id} 0`, sends: execute, to, again, originals: new Set<string>(), isInternal };
+  // Letters that are noted as begun count as doubtful, so those under way are finished.
+  const stop = execute ? session.stopSignal() : undefined;
+  let isCutShort = false as boolean;
   const { sent, skipped, repeats, failure } = await sendBack(client, request, async (take) => {
     for await (const records of readRanges(client, ranges, {
       isolation: 'read_committed',
       onIncident: session.report,
     })) {
+      if ((isCutShort = stop?.aborted === true)) break;
       const chosen = records.filter(({ offset }) => offsets?.includes(offset) !== false);
       for (const { offset } of chosen) absent.delete(offset);
       await take(select === undefined ? chosen : await select(chosen));
@@ -82,7 +86,7 @@ async function sendLettersBack(session: Session, topic: string, options: SendBac
   });
   for (const note of notes) output.note(note);
   for (const doubt of doubts) output.fail(doubt);
-  if (absent.size > 0 && failure === undefined)
+  if (absent.size > 0 && failure === undefined && !isCutShort)
     output.fail(`${topic} has no committed record at offset ${[...absent].join(', ')}`);
   const total = counted(
     sent.reduce((sum, [, count]) => sum + count, 0),
@@ -112,4 +116,7 @@ async function sendLettersBack(session: Session, topic: string, options: SendBac
   if (failure !== undefined) output.fail(failure);
   else if (execute && skipped.some(([reason]) => reason !== SAME_ORIGINAL))
     output.fail('some dead letters were not sent back');
+  if (!isCutShort) return;
+  output.note(`Stopped before the end. ${again ? 'With --again, the same command sends these again too.' : 'The same command sends the rest.'}`);
+  session.reportInterruption();
 }

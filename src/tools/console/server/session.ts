@@ -66,8 +66,8 @@ export class Session {
     this.#transport = transportOf(target, identity);
     this.client = new Client({ ...CLIENT, transport: this.#transport, timeoutMs: VIEW_MS });
     this.actionClient = this.newActionClient();
-    this.sampler = new Sampler(this.client, () => target.control?.resets() ?? 0);
     this.sight = new Sight(this.client);
+    this.sampler = new Sampler(this.client, this.sight, () => target.control?.resets() ?? 0);
   }
 
   /** The caller closes it. */

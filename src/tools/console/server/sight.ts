@@ -24,6 +24,11 @@ export class Sight {
     return this.#hidden('Topic');
   }
 
+  /** True also if that is unknown. */
+  async hidesTopics(): Promise<boolean> {
+    return (await this.topicsGap().catch(asValue)) !== null;
+  }
+
   async groupsGap(): Promise<string | null> {
     return joined((await missingCoordinators(this.#client, 'group'))?.detail, await this.#hidden('Group'));
   }

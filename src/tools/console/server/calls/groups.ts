@@ -31,9 +31,9 @@ export const groupCalls: Handlers<'groups' | 'groupsGap' | 'group' | 'diagnosis'
     };
   },
 
-  async diagnosis({ client, sampler }, input) {
+  async diagnosis({ client, sampler, sight }, input) {
     const atMs = client.clock.elapsed();
     const group = await readGroup(client, input.group, sampler.counter);
-    return diagnoseLag(client, group, sampler.watch(group, atMs));
+    return diagnoseLag(client, group, sampler.watch(group, atMs), await sight.hidesTopics());
   },
 };
