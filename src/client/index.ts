@@ -31,6 +31,8 @@ export { missingCoordinators } from './admin/coordinators.ts';
 export { originOf, reasonOf } from './admin/dead-letters/headers.ts';
 export { NO_ORIGIN, SAME_ORIGINAL, sendBack } from './admin/dead-letters/send-back.ts';
 export { SENT_BACK_TOPIC } from './admin/dead-letters/sent-back.ts';
+export { recordCheckOf } from './admin/dead-letters/record-size.ts';
+export { blocksOf, planAbort, type AbortPreview } from './admin/plans/abort.ts';
 export type { Change, Preview } from './admin/plans/change.ts';
 export { canDeleteRecords, configLosses, planConfigChange, type ConfigPreview } from './admin/plans/config-change.ts';
 export {

@@ -27,7 +27,10 @@ export class Departures {
 
   /** The latest first. */
   of(groupId: string, nowMs: number): (Omit<Departure, 'atMs'> & { readonly agoMs: number })[] {
-    return (this.#byGroup.get(groupId) ?? []).map(({ atMs, ...each }) => ({ ...each, agoMs: Math.round(nowMs - atMs) }));
+    return (this.#byGroup.get(groupId) ?? []).map(({ atMs, ...each }) => ({
+      ...each,
+      agoMs: Math.round(nowMs - atMs),
+    }));
   }
 
   forget(groupId: string): void {

@@ -75,7 +75,7 @@ function consoleCalls(name: string): { readonly [Name in keyof Calls]: Calls[Nam
     ...{ planReset: { ...group, ...topic, to: 'earliest' }, importStep: { importId: name }, confirm: { planId: name } },
     ...{ groups: {}, groupsGap: {}, group, diagnosis: group, rebalances: group },
     ...{ planSkip: { ...group, ...place }, planDeleteGroup: group, planEmptyTopic: topic, planDeleteTopic: topic },
-    ...{ transactions: {}, transactionsGap: {}, abortTransaction: { id: name } },
+    ...{ transactions: {}, transactionsGap: {}, planAbort: { id: name } },
     registerSchema: { ...subject, type: 'AVRO', text: '"string"', references: [] },
     ...{ subjects: {}, subject, schema: { ...subject, version: 1 }, setCompatibility: { ...subject, level: 'FULL' } },
     // The registry keeps a deleted subject, as Confluent's does.
@@ -94,7 +94,7 @@ function consoleCalls(name: string): { readonly [Name in keyof Calls]: Calls[Nam
 
 /** This broker has no Kafka Connect and no control API, and nothing to abort, delete or move. */
 const REFUSED =
-  /[cC]onnector|Fault$|^(control|findings|request|advanceClock|abortTransaction|planDeleteSubject|confirm|importStep|st\w+Moves)$/;
+  /[cC]onnector|Fault$|^(control|findings|request|advanceClock|planAbort|planDeleteSubject|confirm|importStep|st\w+Moves)$/;
 
 test(
   'the calls of the console, with new names',

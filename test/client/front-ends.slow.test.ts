@@ -114,7 +114,7 @@ function webConsole(kafka: TestBroker): FrontEnd {
     resetToStart: () => reset('earliest'),
     shiftBack: () => reset('shift'),
     empty: () => planned(call('planEmptyTopic', { topic: 'orders' })),
-    abort: () => change(call('abortTransaction', { id: 'pay' })),
+    abort: () => planned(call('planAbort', { id: 'pay' })),
     deleteUser: () => change(call('deleteUser', { name: 'alice' })),
   };
 }

@@ -19,12 +19,15 @@ import {
 import type { TestBrokerOptions } from '../../src/test-kit/index.ts';
 import { broker } from '../support/broker.ts';
 import { commandsFor } from '../support/client-command.ts';
-import { callsTo } from '../support/console.ts';
+import { callsTo, signedIn } from '../support/console.ts';
 import { PATIENT } from '../support/kafkajs-clients.ts';
 import { until } from '../support/until.ts';
 
 const endings: (() => unknown)[] = [];
 afterEach(() => Promise.all(endings.splice(0).map((end) => end())));
+
+/** A group whose next record is new is keeping up, until it was watched for long enough. */
+const OLD = { value: 'a', timestamp: Date.now() - 3_600_000 };
 
 async function started(options: TestBrokerOptions) {
   const own = await broker(options);
@@ -45,11 +48,13 @@ async function started(options: TestBrokerOptions) {
     expect(listed?.verdict).toBe(diagnosis.verdict);
     return diagnosis;
   }
-  /** Its test decides what it commits. It crashes on the value `crash`, and seeks back to the value `retry`. */
-  async function consumer({ fromBeginning = true } = {}) {
+  /** Its test decides what it commits. It crashes on the value `crash`, hangs on `hang`, and seeks back to the value `retry`. */
+  async function consumer({ fromBeginning = true, sessionTimeout = 30_000 } = {}) {
+    let resume: (() => void) | undefined;
     const one = kafka.consumer({
       groupId: 'billing',
       maxWaitTimeInMs: 50,
+      sessionTimeout,
       retry: { retries: 0, restartOnFailure: async () => false },
     });
     endings.push(() => one.disconnect());
@@ -59,11 +64,13 @@ async function started(options: TestBrokerOptions) {
       async eachMessage({ topic, partition, message }) {
         if (String(message.value) === 'retry') one.seek({ topic, partition, offset: message.offset });
         if (String(message.value) === 'crash') throw new Error('crash');
+        if (String(message.value) === 'hang' && resume === undefined)
+          await new Promise<void>((done) => (resume = done));
       },
     });
     const commit = (...offsets: number[]) =>
       one.commitOffsets(offsets.map((offset, partition) => ({ topic: 'orders', partition, offset: String(offset) })));
-    return { commit, stop: () => one.disconnect() };
+    return { commit, stop: () => one.disconnect(), hangs: () => resume !== undefined, resume: () => resume?.() };
   }
   return { own, client, read, after, consumer };
 }
@@ -71,7 +78,7 @@ async function started(options: TestBrokerOptions) {
 test('the verdict follows a consumer that runs, hangs in one partition, is stopped, restarts and crashes', async () => {
   const { own, read, after, consumer } = await started({
     topics: [{ name: 'orders', partitions: 2 }],
-    records: { orders: Array.from({ length: 2_000 }, (_, at) => ({ partition: at % 2, value: 'a' })) },
+    records: { orders: Array.from({ length: 2_000 }, (_, at) => ({ ...OLD, partition: at % 2 })) },
     groups: { billing: { orders: 0 } },
   });
   const first = await consumer();
@@ -180,7 +187,7 @@ test('a member that waits at a transaction is blocked, and neither its end nor i
 
 test('a consumer that commits every 20 s is never in trouble, until it misses three commits', async () => {
   const { after, consumer } = await started({
-    records: { orders: Array(5_000).fill('a') },
+    records: { orders: Array(5_000).fill(OLD) },
     groups: { billing: { orders: 0 } },
   });
   const { commit } = await consumer();
@@ -283,4 +290,94 @@ test('a consumer that began at the end raises no alarm, and is not called caught
   await own.produce('orders', 'new');
   await after(1);
   expect(await after(300)).toMatchObject({ verdict: 'no commit', causes: [{ record: { offset: 5_000 } }] });
+});
+
+test('a group is keeping up at the first look, if its next record is newer than a commit can be', async () => {
+  const { own, after, consumer } = await started({ topics: ['orders'], groups: { billing: { orders: 0 } } });
+  await consumer();
+  await own.waitForGroup('billing', PATIENT);
+  // The margin is for a slow machine.
+  await own.produce('orders', Array(101).fill({ value: 'a', timestamp: Date.now() + 9_000 }));
+  expect(await after(0)).toMatchObject({ verdict: 'keeping up' });
+  expect(await after(10)).toMatchObject({ verdict: 'behind' });
+});
+
+test.each([3, 30_000])('%i aborted records are no lag, and do not hide the next transaction', async (length) => {
+  const { own, client, read, after, consumer } = await started({
+    topics: ['orders'],
+    groups: { billing: { orders: 0 } },
+  });
+  await consumer();
+  await own.waitForGroup('billing', PATIENT);
+  const write = async (id: string, length: number) => {
+    const transactions = await Transactions.start(client, id);
+    const records = Array.from({ length }, () => ({ topic: 'orders', key: null, value: Buffer.from('a') }));
+    await new Producer(client, { transactions }).send(records);
+    return transactions;
+  };
+  const first = await write('first', length);
+  await after(0);
+  await first.end(false);
+  await until(async () => (await read()).partitions[0]?.end === length + 1);
+  await after(1);
+  expect(await after(600)).toMatchObject({ verdict: 'caught up', causes: [] });
+  await write('second', 1);
+  await after(1);
+  await after(1);
+  expect(await after(600)).toMatchObject({ verdict: 'blocked', causes: [{ record: { offset: length + 1 } }] });
+});
+
+test('a consumer that crashes at one offset again and again is stuck, until its restarts have ended', async () => {
+  const { own, read, after, consumer } = await started({
+    records: { orders: [OLD, { ...OLD, value: 'crash' }] },
+    groups: { billing: { orders: 1 } },
+  });
+  const crash = async (count: number) => {
+    await consumer();
+    await until(async () => (await read()).departures.length === count);
+  };
+  await crash(1);
+  expect(await after(0)).toMatchObject({ verdict: 'no members' });
+  await crash(2);
+  await until(async () => (await after(0)).verdict === 'stuck');
+  expect((await after(0)).causes).toMatchObject([
+    { text: expect.stringMatching(/^kafkajs on 127.0.0.1 left the group .* offset 1 of orders-0 again and again/) },
+  ]);
+  await own.clock.advance('10 min');
+  expect(await after(0)).toMatchObject({ verdict: 'no members' });
+});
+
+test('a member that hangs until its session ends is named, and its group is stuck while it stays connected', async () => {
+  const { own, read, after, consumer } = await started({
+    records: { orders: [{ ...OLD, value: 'hang' }] },
+    groups: { billing: { orders: 0 } },
+  });
+  const { hangs, resume } = await consumer({ sessionTimeout: 6_000 });
+  await until(hangs);
+  await until(async () => (await read()).members.length === 0);
+  await own.clock.advance('10 s');
+  expect(await after(0)).toMatchObject({
+    verdict: 'stuck',
+    causes: [{ kind: 'timed out', text: expect.stringMatching(/^kafkajs on 127.0.0.1 timed out/) }, { kind: 'stuck' }],
+  });
+  resume();
+});
+
+test('a user who may not see all topics is not told that a stopped group has caught up', async () => {
+  const own = await broker({
+    security: true,
+    records: { orders: ['a'], payments: ['b'] },
+    groups: { billing: { orders: 1, payments: 0 } },
+    users: { watcher: 'word' },
+    acls: [
+      { principal: 'watcher', operations: ['Describe'], topic: 'orders' },
+      { principal: 'watcher', operations: ['Describe'], group: 'billing' },
+    ],
+  });
+  const { call } = await signedIn(await own.openConsole(), 'watcher', 'word');
+  expect(await call('groups', {})).toMatchObject([{ verdict: 'unknown' }]);
+  expect(await call('diagnosis', { group: 'billing' })).toMatchObject({
+    verdict: 'unknown',
+    summary: expect.stringContaining('topics that no ACL lets you describe'),
+  });
 });

@@ -148,7 +148,9 @@ test('groups describe gives the lag as time, and names a missing member and a ho
 test('an open transaction is named, and its marker alone is no lag', async () => {
   const { json, after, client } = await started(1);
   const transactions = await Transactions.start(client, 'checkout-7');
-  await new Producer(client, { transactions }).send([{ topic: 'orders', key: null, value: Buffer.from('b') }]);
+  await new Producer(client, { transactions }).send([
+    { topic: 'orders', key: null, value: Buffer.from('b'), timestampMs: Date.now() - HOUR_MS },
+  ]);
   expect(kinds(await after(300, () => ({ offset: 0 })))).toEqual(['stuck']);
   expect(await after(10, () => ({ offset: 1 }))).toMatchObject({
     verdict: 'blocked',

@@ -28,7 +28,7 @@ async function withTwoPartitions() {
 }
 
 test('Abort refuses a later transaction than the one that the user saw', async () => {
-  const { kafka, call } = await withTwoPartitions();
+  const { kafka, call, change } = await withTwoPartitions();
   const stock = new Kafka({ brokers: [kafka.bootstrapServers], logLevel: logLevel.NOTHING });
   const producer = stock.producer({ transactionalId: 'pay' });
   await producer.connect();
@@ -36,14 +36,14 @@ test('Abort refuses a later transaction than the one that the user saw', async (
     const transaction = await producer.transaction();
     await transaction.send({ topic: 'orders', messages: [{ value: 'coffee' }] });
     const [seen] = await call('transactions', {});
-    return { transaction, abort: () => call('abortTransaction', { id: 'pay', startMs: seen?.startMs ?? undefined }) };
+    return { transaction, abort: () => change('planAbort', { id: 'pay', startMs: seen?.startMs ?? undefined }) };
   };
   const first = await begin();
   await first.transaction.commit();
   const second = await begin();
   await producer.disconnect();
   await expect(first.abort()).rejects.toThrow('pay has begun another one');
-  await expect(second.abort()).resolves.toBeNull();
+  await expect(second.abort()).resolves.toBe('Aborted pay.');
 });
 
 test('Empty deletes nothing while a partition has no leader', async () => {

@@ -42,8 +42,11 @@ const SITUATIONS = {
   healthy: () => FINE,
   stopped: () => ['no members'],
   crashing: () => ['stuck'],
-  // Only kafkajs stops its heartbeats.
-  hanging: (client, view) => [client === 'kafkajs' || !view.startsWith('groups') ? 'stuck' : 'behind'],
+  // kafkajs stops its heartbeats at once. Java and librdkafka leave the group after 5 minutes.
+  hanging(client, view) {
+    if (client === 'kafkajs' || !view.startsWith('groups')) return ['stuck'];
+    return performance.now() < beganMs + 240_000 ? ['behind'] : ['behind', 'stuck'];
+  },
   'open-transaction': (client, view) => (!readsCommitted(client) ? FINE : [view === 'groups' ? 'behind' : 'blocked']),
   aborted: () => ['caught up'],
 } satisfies Record<string, (client: ClientName, view: View) => readonly string[]>;
@@ -65,7 +68,8 @@ const cells = (Object.keys(CLIENTS) as ClientName[]).flatMap((kind) =>
     return { name, kind, situation, program, samples };
   }),
 );
-const cellsIn = (...situations: readonly Situation[]) => cells.filter(({ situation }) => situations.includes(situation));
+const cellsIn = (...situations: readonly Situation[]) =>
+  cells.filter(({ situation }) => situations.includes(situation));
 const topicsIn = (...situations: readonly Situation[]): string[] => cellsIn(...situations).map(({ name }) => name);
 
 function repeat(pauseMs: number, step: () => unknown): void {
@@ -74,8 +78,14 @@ function repeat(pauseMs: number, step: () => unknown): void {
   })();
 }
 
-allSucceeded(await createTopics(client, cells.map(({ name }) => ({ name, partitions: 1 }))));
-for (const { name } of cells) allSucceeded(await commitOffsets(client, name, [{ topic: name, partition: 0, offset: 0 }]));
+allSucceeded(
+  await createTopics(
+    client,
+    cells.map(({ name }) => ({ name, partitions: 1 })),
+  ),
+);
+for (const { name } of cells)
+  allSucceeded(await commitOffsets(client, name, [{ topic: name, partition: 0, offset: 0 }]));
 // Each restart waits for the session of the crashed member to end, so these cells begin first.
 await send(topicsIn('crashing'), 'fine');
 await send(topicsIn('crashing'), 'crash');
@@ -113,7 +123,8 @@ for (const situation of ['open-transaction', 'aborted'] as const) {
   const writer = kafkaAt(brokers, 'writer').producer({ transactionalId: situation, transactionTimeout: 900_000 });
   await writer.connect();
   const transaction = await writer.transaction();
-  for (const topic of topicsIn(situation)) await transaction.send({ topic, messages: [{ value: 'a' }, { value: 'b' }] });
+  for (const topic of topicsIn(situation))
+    await transaction.send({ topic, messages: [{ value: 'a' }, { value: 'b' }] });
   if (situation === 'aborted') await transaction.abort();
 }
 // A hanging client can commit once more, and the others commit their last records.
@@ -132,14 +143,18 @@ await Promise.all(
       `${kind}, ${situation}`,
       async () => {
         const isRight = (view: View, verdict = ''): boolean => SITUATIONS[situation](kind, view).includes(verdict);
-        const seen = (): string => JSON.stringify([...samples].map(([view, all]) => [view, all.filter((each, at) => each !== all[at - 1]).slice(-6)]));
+        const seen = (): string =>
+          JSON.stringify(
+            [...samples].map(([view, all]) => [view, all.filter((each, at) => each !== all[at - 1]).slice(-6)]),
+          );
         while (!VIEWS.every((view) => isRight(view, samples.get(view)?.at(-1)))) {
           assert.ok(performance.now() < beganMs + SETTLE_MS, `no right verdict: ${seen()}`);
           await sleep(500);
         }
         for (const all of samples.values()) all.length = 0;
         await sleep(HOLD_MS);
-        for (const [view, all] of samples) assert.ok(all.length > 0 && all.every((each) => isRight(view, each)), seen());
+        for (const [view, all] of samples)
+          assert.ok(all.length > 0 && all.every((each) => isRight(view, each)), seen());
         if (situation !== 'stopped' && name !== 'kafkajs-hanging') return;
         const causes = (await diagnosisOf(name)).causes.map(({ text }) => text).join(' ');
         assert.match(causes, /\S+ on 127\.0\.0\.1 timed out/);

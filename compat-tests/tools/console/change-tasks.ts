@@ -11,18 +11,28 @@ import {
 } from '../../../src/client/index.ts';
 import type { Task } from './tasks.ts';
 
-const CHANGED = 'The cluster has changed since the preview, so nothing was done';
+export const CHANGED = 'The cluster has changed since the preview, so nothing was done';
 const DAY_MS = 86_400_000;
 
-const send = (client: Client, topic: string, values: readonly (string | Buffer)[], more = {}): Promise<unknown> =>
+export const send = (
+  client: Client,
+  topic: string,
+  values: readonly (string | Buffer)[],
+  more = {},
+): Promise<unknown> =>
   new Producer(client).send(
     values.map((value) => ({ topic, partition: 0, key: null, value: Buffer.from(value), ...more })),
   );
 
-const commit = async (client: Client, group: string, topic: string, offset: number): Promise<unknown> =>
+export const commit = async (client: Client, group: string, topic: string, offset: number): Promise<unknown> =>
   allSucceeded(await commitOffsets(client, group, [{ topic, partition: 0, offset }]));
 
-async function filled(client: Client, name: string, values: readonly (string | Buffer)[], configs = {}): Promise<void> {
+export async function filled(
+  client: Client,
+  name: string,
+  values: readonly (string | Buffer)[],
+  configs = {},
+): Promise<void> {
   allSucceeded(await createTopics(client, [{ name, partitions: 1, configs }]));
   await send(client, name, values);
 }
@@ -36,7 +46,7 @@ const committed = (kafka: Kafka, groupId: string): Promise<string | undefined> =
   asking(kafka, async (admin) => (await admin.fetchOffsets({ groupId }))[0]?.partitions[0]?.offset);
 
 /** The first offset and the end offset of the first partition. */
-const bounds = (kafka: Kafka, topic: string): Promise<number[]> =>
+export const bounds = (kafka: Kafka, topic: string): Promise<number[]> =>
   asking(kafka, async (admin) =>
     (await admin.fetchTopicOffsets(topic)).flatMap(({ low, high }) => [Number(low), Number(high)]).slice(0, 2),
   );
@@ -186,7 +196,7 @@ export const CHANGE_TASKS: readonly Task[] = [
           .setInputFiles({ name: 'a.jsonl', mimeType: 'text/plain', buffer: Buffer.from(text) });
       };
       await choose('failing', `{"value":"a"}\n{"value":"${'b'.repeat(300_000)}"}\n`);
-      await visitor.submit(/Imported 1 of 2 records\..*Line 2/);
+      await visitor.submit('Nothing was sent. Line 2: larger than max.message.bytes');
       await visitor.click('Cancel');
       const count = 1_000_000;
       await choose('stopped', '{"value":"a"}\n'.repeat(count));
@@ -201,23 +211,10 @@ export const CHANGE_TASKS: readonly Task[] = [
         { times: 1 },
       );
       await visitor.click('Import', visitor.dialog);
-      await visitor.sees('Stopped. Imported');
+      await visitor.sees(/Stopped\. Imported.*The records after line \d+ were not sent/);
       const [, sent = ''] = /Stopped\. Imported ([\d,]+) of/.exec(await visitor.page.locator('body').innerText()) ?? [];
       const [, end = count] = await bounds(kafka, 'stopped');
       assert.deepEqual([Number(sent.replaceAll(',', '')), end < count], [end, true]);
-    },
-  ],
-  [
-    'exports what the list shows, not a search that was only typed',
-    async ({ visitor }) => {
-      await visitor.open('topics/resets?q=later');
-      await visitor.sees('1 found');
-      await visitor.page.getByLabel('Search records').fill('typed');
-      await visitor.click('Export');
-      await visitor.sees('that match later');
-      await visitor.sees('CSV puts an apostrophe');
-      await visitor.submit('Exported 1 record.');
-      assert.equal(await visitor.page.getByLabel('Search records').inputValue(), 'later');
     },
   ],
 ];

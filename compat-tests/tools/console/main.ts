@@ -10,6 +10,7 @@ import { CHANGE_TASKS } from './change-tasks.ts';
 import { MOVING, offlineTask } from './cluster-tasks.ts';
 import { CONNECT_DIALOGS, startMockWorker } from './connect-dialogs.ts';
 import { connectTasks } from './connect-tasks.ts';
+import { DIALOG_TASKS, userDeletionTask } from './dialog-tasks.ts';
 import { groupKindsTask } from './group-kinds.ts';
 import { ON_CALL_TASKS } from './on-call-tasks.ts';
 import { accessibilityTask, accidentsTask, compactionTask, OTTLA_TASKS } from './ottla-tasks.ts';
@@ -173,6 +174,7 @@ async function onCall(setup: string): Promise<void> {
 async function changes(setup: string): Promise<void> {
   const ottla = await startOttla(...CONTROLLED);
   await perform(setup, ottla.url, ottla.printed(BROKERS), [
+    ...DIALOG_TASKS,
     ...CHANGE_TASKS,
     ...statementTasks({ console: ottla.url, registry: ottla.printed(REGISTRY) }),
   ]);
@@ -251,10 +253,11 @@ async function fewRights(setup: string): Promise<void> {
   const contents = {
     records: { jobs: ['for everybody'], salaries: ['secret'] },
     groups: { workers: { jobs: 0 }, payroll: { salaries: 0 } },
-    users: { reader: ' pass"word ', successor: 'secret' },
+    users: { reader: ' pass"word ', successor: 'secret', keeper: 'secret', leaver: 'secret' },
     acls: [
       { principal: 'reader', operations: ['Read'], topic: 'jobs' },
       { principal: 'reader', operations: ['Describe'], group: 'workers' },
+      { principal: 'keeper', operations: ['Alter'], cluster: true },
     ],
   };
   writeFileSync(join(folder, 'contents.json'), JSON.stringify(contents));
@@ -309,6 +312,9 @@ async function fewRights(setup: string): Promise<void> {
     },
   ];
   await perform(`${setup}, ottla start`, ottla.url, ottla.printed(BROKERS), [task]);
+  await perform(setup, ottla.url, ottla.printed(BROKERS), [
+    userDeletionTask(ottla.url, { User: 'keeper', Password: 'secret' }, { User: 'leaver', Password: 'secret' }),
+  ]);
   await perform(`${setup}, ottla console`, served.url, ottla.printed(BROKERS), [task]);
   await Promise.all([served.stop(), ottla.stop()]);
 }

@@ -92,7 +92,11 @@ async function fetchInParts(
   return results;
 }
 
-async function fetchOffsets(send: Send, groupIds: readonly string[], { requireStable = false, withDepartures = false }: FetchOptions): Promise<Fetched[]> {
+async function fetchOffsets(
+  send: Send,
+  groupIds: readonly string[],
+  { requireStable = false, withDepartures = false }: FetchOptions,
+): Promise<Fetched[]> {
   const parts = [];
   for (const groupId of groupIds) {
     const response = await send(
@@ -119,7 +123,12 @@ async function fetchOffsets(send: Send, groupIds: readonly string[], { requireSt
         leaderEpoch,
         metadata: metadata ?? '',
       }));
-    return (unstable && errorIn(unstable, `group ${group.groupId}`)) ?? { offsets: offsets.sort(comparePartitions), ...(withDepartures && { departures: group.departures }) };
+    return (
+      (unstable && errorIn(unstable, `group ${group.groupId}`)) ?? {
+        offsets: offsets.sort(comparePartitions),
+        ...(withDepartures && { departures: group.departures }),
+      }
+    );
   });
 }
 

@@ -122,7 +122,10 @@ export async function groupLags(
   groupIds: readonly string[],
   { counter, endOffsetsMs = END_OFFSETS_MS, topics }: LagOptions = {},
 ): Promise<GroupLag[]> {
-  const [groups, offsets] = await Promise.all([describeGroups(client, groupIds), committedOffsets(client, groupIds, { withDepartures: true })]);
+  const [groups, offsets] = await Promise.all([
+    describeGroups(client, groupIds),
+    committedOffsets(client, groupIds, { withDepartures: true }),
+  ]);
   const shares = await Promise.all(
     groups.map(async ({ groupId, type }) => (type === 'share' ? shareOffsets(client, groupId).catch(asValue) : [])),
   );

@@ -22,7 +22,8 @@ export function fenceMembers(
 ): void {
   if (leaving.length === 0) return;
   change.onApply(() => {
-    for (const member of leaving) step.soft.departures.add(groupId, member, reason.kind === 'membersTimedOut', step.elapsed);
+    for (const member of leaving)
+      step.soft.departures.add(groupId, member, reason.kind === 'membersTimedOut', step.elapsed);
   });
   const leavingIds = new Set(leaving.map(({ memberId }) => memberId));
   const left = [...group.members.values()].filter(({ memberId }) => !leavingIds.has(memberId));

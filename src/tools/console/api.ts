@@ -67,6 +67,7 @@ export interface PlanCalls {
   planEmptyTopic: Call<OfTopic & SameTopic, Plan>;
   planDeleteTopic: Call<OfTopic & SameTopic, Plan>;
   planDeleteGroup: Call<OfGroup, Plan>;
+  planAbort: Call<{ readonly id: string; readonly startMs?: number | undefined }, Plan>;
   planDeleteSubject: Call<OfSubject, Plan>;
   /** The value null removes the config. */
   planConfig: Call<ConfigOwner & SameTopic & { readonly config: string; readonly value: string | null }, Plan>;
@@ -117,7 +118,8 @@ export interface Calls extends PlanCalls {
   >;
   planResend: Call<ResendQuery, Resending>;
   resend: Call<ResendQuery, Resending>;
-  produce: Call<NewRecord, RecordPlace>;
+  /** A second call with the same `changeId` gets the result of the first. */
+  produce: Call<NewRecord & { readonly changeId?: string | undefined }, RecordPlace>;
   /** Sends the next records of a file that `importRecords` has checked. */
   importStep: Call<{ readonly importId: string }, ImportStep>;
   groups: Call<Nothing, readonly (GroupRow & { readonly trend: History['values'] })[]>;
@@ -127,7 +129,6 @@ export interface Calls extends PlanCalls {
   rebalances: Call<OfGroup, readonly GroupChange[]>;
   transactions: Call<Nothing, readonly Transaction[]>;
   transactionsGap: Call<Nothing, string | null>;
-  abortTransaction: Call<{ readonly id: string; readonly startMs?: number | undefined }>;
   /** JSON that fits the subjects of a topic. */
   samples: Call<OfTopic, { readonly key: string | null; readonly value: string | null }>;
   subjects: Call<Nothing, readonly SubjectRow[]>;

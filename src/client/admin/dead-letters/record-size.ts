@@ -17,3 +17,16 @@ export const bytesOf = ({ key, value, headers = [] }: ProducerRecord): number =>
 export async function sizeLimitOf(client: Client, name: string): Promise<number> {
   return Number((await configValue(client, { type: 'topic', name }, SIZE_LIMIT)) ?? Infinity);
 }
+
+/** Returns a function that tells why the topic would refuse a record, as far as its configs can be read. */
+export async function recordCheckOf(
+  client: Client,
+  name: string,
+): Promise<(record: ProducerRecord) => string | undefined> {
+  const maxBytes = await sizeLimitOf(client, name);
+  const needsKey = (await configValue(client, { type: 'topic', name }, 'cleanup.policy'))?.includes('compact') === true;
+  return (record) => {
+    if (bytesOf(record) > maxBytes) return `larger than ${SIZE_LIMIT} of ${name} (${maxBytes})`;
+    return needsKey && record.key === null ? `no key, which the compacted topic ${name} needs` : undefined;
+  };
+}

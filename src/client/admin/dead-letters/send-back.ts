@@ -163,8 +163,7 @@ export async function sendBack(
     for (const [letter, record] of records) {
       if (problems[0] !== undefined) throw new Error(problems[0]);
       const timestampMs = client.clock.now() + aheadMs;
-      if (!producer.write({ ...record, timestampMs }, written.push(letter) - 1))
-        await producer.drained();
+      if (!producer.write({ ...record, timestampMs }, written.push(letter) - 1)) await producer.drained();
     }
   };
 

@@ -108,7 +108,8 @@ export class SentBack {
     let count = 0;
     const shares = groupBy(
       sorted,
-      ({ partition, leaderEpoch, to }) => `${to.name} ${partition} ${leaderEpoch} ${Math.floor(count++ / NOTE_OFFSETS)}`,
+      ({ partition, leaderEpoch, to }) =>
+        `${to.name} ${partition} ${leaderEpoch} ${Math.floor(count++ / NOTE_OFFSETS)}`,
     );
     const notes = [...shares.values()].map((share): Note => ({
       state,

@@ -43,7 +43,12 @@ const MAX_MARKERS = 100;
  * @param watch has got `group`
  * @param hidesTopics whether ACLs can hide topics from the user, and with them the group's offsets there
  */
-export async function diagnoseLag(client: Client, group: GroupLag, watch: LagWatch, hidesTopics = false): Promise<LagDiagnosis> {
+export async function diagnoseLag(
+  client: Client,
+  group: GroupLag,
+  watch: LagWatch,
+  hidesTopics = false,
+): Promise<LagDiagnosis> {
   const measured = group.partitions.filter(({ end }) => end !== undefined);
   const bounds = await boundsOf(client, measured, OFFSETS_MS);
   const errors = new Set([group.partitions.find(({ error }) => error)?.error?.message ?? [], bounds.errors].flat());

@@ -129,7 +129,9 @@ function endsUncommitted(group: GroupLag): LagCause[] {
 }
 
 function timedOut({ departures, members }: GroupLag): LagCause[] {
-  const last = departures.find(({ hasTimedOut, agoMs }, at) => hasTimedOut && (agoMs < 2 * RESTART_MS || at + members.length === 0));
+  const last = departures.find(
+    ({ hasTimedOut, agoMs }, at) => hasTimedOut && (agoMs < 2 * RESTART_MS || at + members.length === 0),
+  );
   if (last === undefined) return [];
   const text = `${departureText(last)}, as member ${last.memberId}. It was killed, lost its connection, or took too long for a record.`;
   return [{ kind: 'timed out', text }];

@@ -34,10 +34,20 @@ export async function nextRecords(
 ): Promise<Found> {
   const borderOf = (range: OffsetRange): number =>
     Math.max(range.offset, Math.min(range.end, stableEndOf(range) ?? range.offset));
-  const decided = await firstRecords(client, ranges.map((each) => ({ ...each, end: borderOf(each) })), false, deadline);
+  const decided = await firstRecords(
+    client,
+    ranges.map((each) => ({ ...each, end: borderOf(each) })),
+    false,
+    deadline,
+  );
   const rest = ranges.filter((each) => decided.found.get(partitionName(each)) === null);
   for (const each of rest) decided.found.delete(partitionName(each));
-  const pending = await firstRecords(client, rest.map((each) => ({ ...each, offset: borderOf(each) })), true, deadline);
+  const pending = await firstRecords(
+    client,
+    rest.map((each) => ({ ...each, offset: borderOf(each) })),
+    true,
+    deadline,
+  );
   return { found: new Map([...decided.found, ...pending.found]), problems: [...decided.problems, ...pending.problems] };
 }
 

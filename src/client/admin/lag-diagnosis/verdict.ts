@@ -116,7 +116,8 @@ function courseOf(group: GroupLag, behind: readonly ExaminedPartition[], watch: 
     if (watch.lagsForMs(each) < commitMs) continue;
     const [name, lag, pace] = [partitionName(each), each.lag ?? 0, watch.paceOf(each)];
     // A short watch has seen no commits, so the age of the record tells whether one is due.
-    if (pace === undefined && each.lag !== undefined && isRecent(group, each) && watch.standsForMs(each) < commitMs) continue;
+    if (pace === undefined && each.lag !== undefined && isRecent(group, each) && watch.standsForMs(each) < commitMs)
+      continue;
     if (pace === undefined || watch.standsForMs(each) > Math.max(commitMs, watch.rhythm.longestMs))
       return judged('behind', doubtOf(each, watch));
     // Between two commits, every group has a lag.

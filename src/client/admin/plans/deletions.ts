@@ -3,6 +3,7 @@ import { counted, groupBy } from '../../../base/index.ts';
 import type { Client } from '../../client.ts';
 import { allSucceeded, KafkaError } from '../../kafka-error.ts';
 import { partitionName } from '../../partitions.ts';
+import { describeCluster } from '../cluster.ts';
 import { configValue } from '../configs.ts';
 import { emptyTopic } from '../emptying.ts';
 import { deleteGroups } from '../groups.ts';
@@ -76,6 +77,12 @@ export async function planTopicDeletion(
   // A topic with a running producer has more records at each confirmation.
   const isWritten = earlier?.isWritten === true || hasGrown || hasProducers;
   const effects = [`This deletes ${text}${isWritten ? ', and all that producers write until then' : ''}.`];
+  const broker = { type: 'broker', name: String((await describeCluster(client)).brokers[0]?.nodeId) } as const;
+  const creates = await configValue(client, broker, 'auto.create.topics.enable');
+  if (creates !== 'false')
+    effects.push(
+      `${creates === undefined ? 'If the brokers create missing topics, a' : 'A'} client that still runs can create ${seen.topic} again, with the default partitions and configs. Stop its clients first.`,
+    );
   return {
     shown: { effects, losesRecords: true, written, isWritten },
     basis: id,

@@ -117,6 +117,8 @@ async function sendLettersBack(session: Session, topic: string, options: SendBac
   else if (execute && skipped.some(([reason]) => reason !== SAME_ORIGINAL))
     output.fail('some dead letters were not sent back');
   if (!isCutShort) return;
-  output.note(`Stopped before the end. ${again ? 'With --again, the same command sends these again too.' : 'The same command sends the rest.'}`);
+  output.note(
+    `Stopped before the end. ${again ? 'With --again, the same command sends these again too.' : 'The same command sends the rest.'}`,
+  );
   session.reportInterruption();
 }

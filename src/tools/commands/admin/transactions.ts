@@ -1,11 +1,11 @@
 import { Command } from 'commander';
 import { isoTime } from '../../../base/index.ts';
 import {
-  abortTransaction,
   allTransactions,
   describeProducers,
   describeTransaction,
   partitionsOf,
+  planAbort,
   type TransactionDescription,
 } from '../../../client/index.ts';
 import type { Row } from '../output/table.ts';
@@ -98,10 +98,13 @@ async function abort(
   id: string,
   { execute: executed = false }: { readonly execute?: boolean },
 ): Promise<void> {
-  const transaction = await abortTransaction(await session.client(), id, { validateOnly: !executed });
+  const { shown, run } = await planAbort(await session.client(), { id });
+  const { transaction, effects } = shown;
+  if (executed) await run();
   await session.output.result(
-    { executed, transaction },
+    { executed, transaction, effects },
     [rowOf(transaction)],
+    effects.join('\n'),
     executed ? 'Aborted the transaction and fenced its producer.' : PREVIEW,
   );
 }

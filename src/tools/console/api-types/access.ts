@@ -3,6 +3,8 @@
 export interface UserRow {
   readonly name: string;
   readonly mechanisms: readonly string[];
+  /** Its sign-ins to this console. They use no connection that the brokers list. */
+  readonly sessions: number;
 }
 
 export interface AclRow {

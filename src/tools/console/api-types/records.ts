@@ -61,6 +61,8 @@ export interface Range {
 }
 
 export interface RecordQuery {
+  /** Leaves out the records after the ends of these ranges. */
+  readonly until?: readonly Range[] | undefined;
   readonly topic: string;
   readonly search?: string | undefined;
   readonly partition?: number | undefined;
@@ -119,6 +121,8 @@ export interface ImportStep {
   /** The acknowledged records of all steps. */
   readonly sent: number;
   readonly isDone: boolean;
+  /** Unless it is done: the place of the last sent record in the file, such as `line 17`. */
+  readonly upTo?: string;
   readonly failure?: string;
 }
 

@@ -63,6 +63,9 @@ export const call = <Name extends keyof AllCalls>(
   signal?: AbortSignal,
 ): Promise<Output<Name>> => post(name, JSON.stringify(input), signal);
 
+/** Names a change, so that the server makes it only once. Without TLS, a page has no `randomUUID`. */
+export const newChangeId = (): string => crypto.getRandomValues(new Uint32Array(4)).join('-');
+
 export const importRecords = (options: ImportOptions, file: Blob, signal: AbortSignal): Promise<CheckedImport> =>
   post(`importRecords?${new URLSearchParams(options).toString()}`, file, signal);
 

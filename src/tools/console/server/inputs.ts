@@ -52,6 +52,7 @@ const QUERY = object({
   timeMs: optional(whole),
   rest: ranges,
   after: ranges,
+  until: ranges,
 });
 export type Query = v.InferOutput<typeof QUERY>;
 
@@ -147,6 +148,7 @@ export const INPUTS = {
   planResend: RESEND,
   resend: RESEND,
   produce: object({
+    changeId: optional(text),
     topic: text,
     partition: optional(id),
     key: newContent,
@@ -161,7 +163,7 @@ export const INPUTS = {
   rebalances: OF_GROUP,
   transactions: NOTHING,
   transactionsGap: NOTHING,
-  abortTransaction: object({ id: text, startMs: optional(whole) }),
+  planAbort: object({ id: text, startMs: optional(whole) }),
   samples: OF_TOPIC,
   subjects: NOTHING,
   subject: OF_SUBJECT,

@@ -40,14 +40,15 @@ export async function rangesOf(
   // After the ends, so that a record that arrives meanwhile does not count as pending.
   const stableEnds = await offsetsAt(client, partitions, 'latest', 'read_committed');
   const stable = new Map(partitions.map(({ partition }, at) => [partition, stableEnds[at] ?? 0]));
-  const [rest, after] = [query.rest, query.after].map(
+  const [rest, after, until] = [query.rest, query.after, query.until].map(
     (some) => some && new Map(some.map((each) => [each.partition, each])),
   );
   const kept = await keptEnds(client, ends, rest ?? after ?? new Map(), gaps);
   const lowest = query.offset ?? 0;
   const ranges = ends.map(({ topic, partition, offset: logEnd }, at): OffsetRange => {
     const start = starts[at] ?? 0;
-    const end = rest === undefined ? logEnd : (kept.get(partition) ?? 0);
+    const end =
+      rest === undefined ? Math.min(logEnd, until?.get(partition)?.end ?? logEnd) : (kept.get(partition) ?? 0);
     const given = rest?.get(partition)?.offset ?? Math.max(kept.get(partition) ?? 0, lowest);
     if (kept.has(partition) && from === 'earliest' && given < Math.min(end, start))
       gaps.add(

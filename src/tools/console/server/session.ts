@@ -18,6 +18,12 @@ const ACTION_MS = 40_000;
 const CLIENT = { clock: systemClock, clientId: 'ottla-console', failsFast: true };
 const MAX_NOTES = 3;
 
+interface SignIns {
+  count(user: string): number;
+  /** The next call of each of the user's sessions checks the password. */
+  outdate(user: string): void;
+}
+
 /** What all sessions of a console have in common. */
 export interface SharedState {
   readonly moveRun: MoveRun;
@@ -26,6 +32,7 @@ export interface SharedState {
   readonly declaredSecrets: DeclaredSecrets;
   /** Of the changes that have run, by their random ids. */
   readonly results: Map<string, Promise<string>>;
+  readonly signIns: SignIns;
 }
 
 /** The connections of one user to the cluster and the schema registry. All of them have that user's rights. */
@@ -43,6 +50,7 @@ export class Session {
   readonly resending: Slots;
   readonly declaredSecrets: DeclaredSecrets;
   readonly plans: PlanStore;
+  readonly signIns: SignIns;
   /** The next step of each import. */
   readonly imports = new KeptValues<() => Promise<ImportStep>>();
   /** For each preview or sending of dead letters, the original records that it has met. */
@@ -54,12 +62,13 @@ export class Session {
 
   constructor(
     target: ConsoleTarget,
-    { moveRun, resending, declaredSecrets, results }: SharedState,
+    { moveRun, resending, declaredSecrets, results, signIns }: SharedState,
     identity: Identity,
   ) {
     this.target = target;
     this.identity = identity;
     this.plans = new PlanStore(results);
+    this.signIns = signIns;
     this.moveRun = moveRun;
     this.resending = resending;
     this.declaredSecrets = declaredSecrets;

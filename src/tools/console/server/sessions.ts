@@ -28,6 +28,10 @@ export class Sessions {
     resending: new Slots(1),
     declaredSecrets: new DeclaredSecrets(),
     results: new Map(),
+    signIns: {
+      count: (user) => this.#entriesOf(user).length,
+      outdate: (user) => this.#entriesOf(user).forEach((entry) => (entry.checkedMs = -Infinity)),
+    },
   };
   /** In the order of their last use. */
   readonly #entries = new Map<string, Entry>();
@@ -78,6 +82,10 @@ export class Sessions {
   close(): void {
     this.#shared.moveRun.stop();
     for (const key of this.#entries.keys()) this.#end(key);
+  }
+
+  #entriesOf(user: string): Entry[] {
+    return [...this.#entries.values()].filter(({ session }) => session.identity.user === user);
   }
 
   #add(key: string, session: Session): Session {

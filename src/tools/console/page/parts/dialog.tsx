@@ -61,6 +61,8 @@ interface FormProps extends Parent {
   readonly onValues?: (values: Values) => void;
   /** False outside a dialog. */
   readonly canCancel?: boolean;
+  /** Whether `run` stops when the dialog closes. Otherwise the dialog stays until `run` has ended. */
+  readonly canStop?: boolean;
 }
 
 /** Runs an action, and shows its error beside the input that caused it. */
@@ -73,11 +75,16 @@ export function Form({
   onInput,
   onValues,
   canCancel = true,
+  canStop = false,
   children,
 }: FormProps): JSX.Element {
   const [state, setState] = useState<{ readonly isBusy?: true; readonly error?: string }>({});
   const element = useRef<HTMLFormElement>(null);
   useLayoutEffect(() => void (element.current && onValues?.(valuesOf(element.current))));
+  const isLocked = state.isBusy === true && !canStop;
+  useLayoutEffect(() => {
+    element.current?.closest('dialog')?.setAttribute('closedby', isLocked ? 'none' : 'closerequest');
+  }, [isLocked]);
   const submit = async (form: HTMLFormElement): Promise<void> => {
     setState({ isBusy: true });
     try {
@@ -89,6 +96,8 @@ export function Form({
       refresh();
     } catch (error) {
       setState({ error: failureOf(error).message });
+      // Another view closes a dialog in any case.
+      if (!form.isConnected && !canStop) toast(`${action}: ${sentence(failureOf(error).message)}`);
     }
   };
   return (
@@ -108,7 +117,7 @@ export function Form({
       {children}
       {state.error !== undefined && state.error !== shownError && <Notice tone="bad">{sentence(state.error)}</Notice>}
       <div class="actions">
-        {canCancel && <Button label="Cancel" onClick={closeDialog} />}
+        {canCancel && <Button label="Cancel" disabled={isLocked} onClick={closeDialog} />}
         <button
           class={isDangerous === true ? 'is-dangerous' : 'is-primary'}
           disabled={isBlocked}

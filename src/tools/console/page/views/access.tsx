@@ -81,15 +81,18 @@ function UserLoss({ name }: { readonly name: string }): JSX.Element {
   const isOwn = ({ principal }: { readonly principal: string }): boolean => principal === `User:${name}`;
   const acls = useCall('acls', {}).data?.filter(isOwn);
   const clients = useCall('clients', {}).data?.filter((each) => isOwn(each) && each.connections > 0);
+  const sessions = useCall('users', {}).data?.find((each) => each.name === name)?.sessions ?? 0;
   return (
     <ul class="loss">
+      {sessions > 0 && <li>It has {counted(sessions, 'session')} in this console, which will end.</li>}
       {useCall('status', {}).data?.user === name && <li>You are signed in as this user.</li>}
       <li>{PLAIN_STAYS}</li>
       {acls && <li>Its {counted(acls.length, 'ACL')} will stay.</li>}
       <li>
         {clients === undefined
           ? 'Which clients use it is unknown.'
-          : `Connected clients that the console sees: ${clients.map(({ clientId, address }) => `${clientId} on ${address}`).join(', ') || 'none'}.`}
+          : `Kafka clients that the console sees: ${clients.map(({ clientId, address }) => `${clientId} on ${address}`).join(', ') || 'none'}.`}{' '}
+        Open connections keep working. Callers of the HTTP proxy and of other consoles are not visible.
       </li>
     </ul>
   );

@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
 import { useRef } from 'preact/hooks';
 import type { ControlState } from '../../api.ts';
-import { call, failureOf, refresh, saveControlToken, useCall } from '../calls.ts';
+import { call, failureOf, newChangeId, refresh, saveControlToken, useCall } from '../calls.ts';
 import { count, duration, indented, NONE, timeOfDay, zonedSecond, zone } from '../format.ts';
 import { Code, highlighted } from '../parts/code.tsx';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
@@ -96,7 +96,7 @@ function Advance(): JSX.Element {
   // It stays after a lost response, so that a second attempt does not advance the clock again.
   const changeId = useRef<string>(undefined);
   const run = async ({ text }: Values): Promise<string> => {
-    changeId.current ??= crypto.getRandomValues(new Uint32Array(4)).join('-');
+    changeId.current ??= newChangeId();
     try {
       const done = await call('advanceClock', { duration: text('duration'), changeId: changeId.current });
       changeId.current = undefined;

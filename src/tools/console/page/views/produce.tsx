@@ -1,7 +1,7 @@
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { useRef, useState } from 'preact/hooks';
 import type { Content, NewContent, RecordDetail, SubjectRow } from '../../api.ts';
-import { call, useCall } from '../calls.ts';
+import { call, failureOf, newChangeId, useCall } from '../calls.ts';
 import { bytes, indented } from '../format.ts';
 import { Field, Form, openDialog, type Values } from '../parts/dialog.tsx';
 import { Button } from '../parts/layout.tsx';
@@ -84,6 +84,8 @@ function Produce({
   const [ignored, setIgnored] = useState<readonly string[]>([]);
   const [headers, setHeaders] = useState(() => (original?.headers ?? []).map((_, id) => id));
   const [nextId, setNextId] = useState(headers.length);
+  /** The last attempt, if its response was lost. */
+  const unanswered = useRef<{ readonly json: string; readonly changeId: string }>(undefined);
   const send = async (values: Values): Promise<string | undefined> => {
     const { text, number } = values;
     const lacking = PARTS.filter((part) => {
@@ -100,7 +102,7 @@ function Produce({
     const isBlank = (id: number): boolean =>
       text(`header-name-${id}`).trim() === '' && original?.headers[id]?.key !== text(`header-name-${id}`);
     if (headers.some(isBlank)) throw new Error('A header has no name. Enter one, or remove the header.');
-    const place = await call('produce', {
+    const record = {
       topic: text('topic').trim(),
       partition:
         number('partition') ?? (hasSameKey && text('topic').trim() === topic ? original?.partition : undefined),
@@ -115,6 +117,15 @@ function Produce({
           value: isKept ? before && { base64: before.base64 } : { text: typed },
         };
       }),
+    };
+    const json = JSON.stringify(record);
+    const changeId = unanswered.current?.json === json ? unanswered.current.changeId : newChangeId();
+    const place = await call('produce', { ...record, changeId }).catch((error: Error) => {
+      unanswered.current = failureOf(error).kind === 'gone' ? { json, changeId } : undefined;
+      if (unanswered.current === undefined) throw error;
+      throw new Error(
+        `${sentence(error.message)} The record may have arrived. This button does not send it twice, unless the console has restarted.`,
+      );
     });
     recordsChanged();
     return `Sent to ${place.topic}, partition ${place.partition}, offset ${place.offset}.`;

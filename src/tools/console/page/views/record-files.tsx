@@ -79,10 +79,11 @@ function Export({ query }: { readonly query: RecordQuery }): JSX.Element {
     return [`Exported ${counted(count, 'record')}.`, ...notes].join(' ');
   };
   return (
-    <Form action="Export" run={run}>
+    <Form action="Export" canStop run={run}>
       <p>
         Saves all committed records of <code>{query.topic}</code>
-        <Selection query={query} />.
+        <Selection query={query} />
+        {query.until && ', up to where Live was paused'}.
       </p>
       <Field
         label="Format"
@@ -131,13 +132,14 @@ async function send(
     step = await call('importStep', { importId }).catch((error: Error) => ({
       ...before,
       isDone: true,
-      failure: `More may have arrived. ${error.message}`,
+      failure: `${before.upTo === undefined ? 'Some' : `Those are the records up to ${before.upTo}. More`} may have arrived. ${error.message}`,
     }));
   }
   onProgress({ sent: step.sent, count });
   recordsChanged();
   const failure = step.failure === undefined ? '' : ` ${step.failure}`;
-  if (signal.aborted) return void toast(`Stopped. ${sentText()}${failure}`);
+  const rest = step.isDone || step.upTo === undefined ? '' : ` The records after ${step.upTo} were not sent.`;
+  if (signal.aborted) return void toast(`Stopped. ${sentText()}${failure}${rest}`);
   if (failure !== '') throw new Error(sentText() + failure);
   return `Imported ${counted(count, 'record')}.`;
 }
@@ -161,7 +163,7 @@ function Import({ topic }: { readonly topic: string }): JSX.Element {
   // A second attempt would send the first records again.
   const isBlocked = (data ?? failure) === undefined || (progress?.sent ?? 0) > 0;
   return (
-    <Form action="Import" isBlocked={isBlocked} run={run}>
+    <Form action="Import" canStop isBlocked={isBlocked} run={run}>
       <Field
         label="File"
         name="file"

@@ -61,6 +61,11 @@ export class RecordList {
     return this.#loading !== undefined;
   }
 
+  /** The ranges that the list covers, if its live tail was switched off. */
+  get pausedAt(): readonly Range[] | undefined {
+    return this.#tail?.aborted === true ? this.#seen : undefined;
+  }
+
   readonly cancel = (): void => {
     this.#loading?.abort();
     this.#loading = undefined;

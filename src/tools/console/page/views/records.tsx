@@ -135,11 +135,11 @@ function typedIn(form: HTMLFormElement, from = 'newest'): Query {
   };
 }
 
-/** Applies a search that was only typed, because a sending that ignored it would send too much. */
-function sendMatchingBack(topic: string): void {
+/** Applies a search that was only typed, because a button that ignored it would take too much. */
+function applyTyped(topic: string): RecordQuery {
   const form = document.querySelector<HTMLFormElement>('form[role=search]');
   if (form !== null) replaceQuery(typedIn(form, currentRoute().query['from']));
-  openResend(queryOf(topic, currentRoute().query));
+  return queryOf(topic, currentRoute().query);
 }
 
 interface RecordsProps {
@@ -166,7 +166,7 @@ function SendBack({
       <Button
         icon="send"
         label={places ? `Send ${places.length} back` : 'Send back'}
-        onClick={() => (places ? openResend({ ...query, places }) : sendMatchingBack(query.topic))}
+        onClick={() => openResend(places ? { ...query, places } : applyTyped(query.topic))}
       />
       <span class="muted">
         These are dead letters. Select some, or send all that match the search back to their topics.
@@ -211,11 +211,6 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
       );
     },
   };
-  /** The buttons work on the list, so the fields drop what was typed and not applied. */
-  const showApplied = (): void => {
-    for (const input of document.querySelectorAll<HTMLInputElement>('[role=search] input'))
-      input.value = input.defaultValue;
-  };
   const [, openPartition, openOffset] = /^(\d+)-(\d+)$/.exec(record ?? '') ?? [];
   return (
     <>
@@ -226,7 +221,7 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
           class="live"
           aria-pressed={isLive}
           onClick={() => {
-            showApplied();
+            applyTyped(topic);
             replaceQuery(isLive ? { live: undefined } : { live: '1', from: undefined, at: undefined });
           }}
         >
@@ -241,8 +236,9 @@ export function Records({ topic, partitions, mayProduce }: RecordsProps): JSX.El
           icon="download"
           label="Export"
           onClick={() => {
-            showApplied();
-            openExport(query);
+            const typed = applyTyped(topic);
+            // Another search loads a new list, which is not paused.
+            openExport(JSON.stringify(typed) === JSON.stringify(query) ? { ...query, until: list.pausedAt } : typed);
           }}
         />
         {mayProduce && <Button icon="upload" label="Import" onClick={() => openImport(topic)} />}

@@ -154,6 +154,7 @@ function Resend({ query: given }: { readonly query: ResendQuery }): JSX.Element 
     <Form
       action={`Send ${counted(plan?.count ?? 0, 'record')}`}
       isBlocked={!isPlanned || plan.count === 0 || sending !== undefined}
+      canStop
       run={run}
       onInput={({ text }) => choose(text('to').trim() || undefined)}
     >

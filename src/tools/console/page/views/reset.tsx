@@ -76,10 +76,9 @@ function ResetForm({ group, initial }: { readonly group: Group; readonly initial
                 columns={[
                   { title: 'Partition', cell: ({ topic, partition }) => `${topic}-${partition}` },
                   { title: 'Now', figure: ({ current }) => current, format: digits, style: 'number extra' },
-                  { title: 'New offset', figure: ({ offset }) => offset, format: digits },
+                  { title: 'New offset', figure: ({ offset }) => offset, format: digits, style: 'number extra' },
                   {
                     title: 'Effect',
-                    style: 'extra',
                     cell: ({ current, offset, passed }) =>
                       current !== null && offset < current ? (
                         `reads ${bounded(passed)} again`

@@ -6,7 +6,7 @@ import { Field, Form, openDialog } from '../parts/dialog.tsx';
 import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Page, Tabs } from '../parts/layout.tsx';
 import { Bar, Plot } from '../parts/plot.tsx';
-import { Loaded } from '../parts/states.tsx';
+import { Loaded, Notice } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
 import { Configs } from './configs.tsx';
@@ -37,8 +37,25 @@ const openGrow = (topic: string, topicId: string, partitions: number): void =>
         required
         hint="Keys then map to other partitions. Partitions cannot be removed."
       />
+      <LateReaders topic={topic} />
     </Form>,
   );
+
+/** Clients learn of new partitions only after `metadata.max.age.ms`. */
+function LateReaders({ topic }: { readonly topic: string }): JSX.Element | null {
+  const groups = useCall('topicActivity', { topic }, LIVE_MS).data?.groups;
+  const isComplete = useGap('groupsGap') === null;
+  if (groups?.length === 0 && isComplete) return null;
+  const running = groups?.filter(({ members }) => members !== 0).map(({ id }) => id) ?? [];
+  return (
+    <Notice>
+      A group with auto.offset.reset=latest, the default of most clients, misses the records that reach a new partition
+      before the group reads it. A running group can take 5 minutes to begin.
+      {running.length > 0 && ` Running now: ${running.join(', ')}.`} To miss none, stop the group, and reset the new
+      partitions to the earliest offset before it starts again.
+    </Notice>
+  );
+}
 
 export function TopicPage({ topic, tab }: { readonly topic: string; readonly tab: string }): JSX.Element {
   const loading = useCall('topic', { topic }, LIVE_MS);

@@ -1,10 +1,10 @@
 import type { JSX } from 'preact';
 import type { Transaction } from '../../api.ts';
-import { call, LIVE_MS, useAllowed, useCall } from '../calls.ts';
+import { LIVE_MS, useAllowed, useCall } from '../calls.ts';
 import { counted, digits, duration, NONE, words, zonedSecond } from '../format.ts';
-import { confirm } from '../parts/dialog.tsx';
 import { GapNotice, None, useGap } from '../parts/gap.tsx';
 import { Badge, Button, Card, Page } from '../parts/layout.tsx';
+import { confirmPlan } from '../parts/plan-form.tsx';
 import { Empty, Loaded } from '../parts/states.tsx';
 import { Table } from '../parts/table.tsx';
 import { link } from '../route.ts';
@@ -12,23 +12,25 @@ import { link } from '../route.ts';
 const MAX_SHOWN = 50;
 
 const openAbort = (id: string, startMs: number | undefined, blocks: Transaction['blocks']): void =>
-  confirm(
+  confirmPlan(
     'Abort transaction',
+    ['planAbort', { id, startMs }],
     <>
       The records of <code>{id}</code> will be aborted, and its producer will be fenced. This cannot be undone.
       <ul class="loss">
-        {blocks.slice(0, MAX_SHOWN).map(({ topic, partition, records, groups }) => (
-          <li key={`${topic}-${partition}`}>
-            <code>
-              {topic}-{partition}
-            </code>
-            : {records === null ? 'an unknown number of records' : `up to ${counted(records, 'record')}`}
-            {groups.length > 0 && `, read by ${groups.join(', ')}`}
-          </li>
-        ))}
+        {blocks
+          .filter(({ groups }) => groups.length > 0)
+          .slice(0, MAX_SHOWN)
+          .map(({ topic, partition, groups }) => (
+            <li key={`${topic}-${partition}`}>
+              <code>
+                {topic}-{partition}
+              </code>{' '}
+              is read by {groups.join(', ')}.
+            </li>
+          ))}
       </ul>
     </>,
-    () => call('abortTransaction', { id, startMs }).then(() => `Aborted ${id}.`),
   );
 
 export function TransactionsPage(): JSX.Element {
@@ -69,7 +71,7 @@ const Open = ({ id, state, producerId, epoch, startMs, timeoutMs, blocks }: Tran
   <Card
     title={id}
     aside={
-      useAllowed('transaction', id)('abortTransaction') && (
+      useAllowed('transaction', id)('planAbort') && (
         <Button
           kind="danger"
           label="Abort"

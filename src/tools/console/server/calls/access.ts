@@ -46,10 +46,11 @@ function withAdvice(error: Error): never {
 export const accessCalls: Handlers<
   'users' | 'setUser' | 'deleteUser' | 'acls' | 'createAcls' | 'aclWarnings' | 'deleteAcl' | 'quotas' | 'setQuota'
 > = {
-  users: async ({ client }) =>
+  users: async ({ client, signIns }) =>
     allSucceeded(await describeUsers(client)).map(({ user, credentials }) => ({
       name: user,
       mechanisms: credentials.map(({ mechanism }) => mechanism),
+      sessions: signIns.count(user),
     })),
 
   async setUser({ actionClient: client }, { name: user, password, mechanism, isNew }) {
@@ -62,8 +63,9 @@ export const accessCalls: Handlers<
     return { warning: (await unlimitedRightsWarning(client, user)) ?? null };
   },
 
-  async deleteUser({ actionClient: client }, input) {
+  async deleteUser({ actionClient: client, signIns }, input) {
     await deleteUser(client, input.name);
+    signIns.outdate(input.name);
     return null;
   },
 

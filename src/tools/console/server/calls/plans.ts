@@ -3,12 +3,14 @@ import { counted } from '../../../../base/index.ts';
 import {
   canDeleteRecords,
   partitionsOf,
+  planAbort,
   planConfigChange,
   planEmptying,
   planGroupDeletion,
   planReset,
   planSkip,
   planTopicDeletion,
+  type AbortPreview,
   type Client,
   type ConfigPreview,
   type DeletionPreview,
@@ -83,6 +85,9 @@ export const planCalls: Handlers<keyof PlanCalls | 'confirm'> = {
     }),
 
   planDeleteGroup: ({ plans, actionClient }, input) => plans.plan(() => planGroupDeletion(actionClient, input.group)),
+
+  planAbort: ({ plans, actionClient }, { id, startMs }) =>
+    plans.plan<AbortPreview>((earlier) => planAbort(actionClient, { id, startTimeMs: startMs }, earlier)),
 
   planDeleteSubject: (session, input) =>
     session.plans.plan(async () => {

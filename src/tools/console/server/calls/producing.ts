@@ -1,5 +1,5 @@
-import { counted, isError, messageOf } from '../../../../base/index.ts';
-import { partitionsOf, Producer, type ProducerRecord } from '../../../../client/index.ts';
+import { isError } from '../../../../base/index.ts';
+import { partitionsOf, Producer, recordCheckOf, type ProducerRecord } from '../../../../client/index.ts';
 import {
   chunksOf,
   cleanText,
@@ -21,17 +21,16 @@ import {
   type Part,
 } from '../../../../services/serde/index.ts';
 import type { RecordHeader } from '../../../../wire/records/index.ts';
-import type { CheckedImport, ImportStep, NewContent, RecordPlace } from '../../api.ts';
+import type { CheckedImport, NewContent, RecordPlace } from '../../api.ts';
 import type { Handlers } from '../call.ts';
 import type { Import } from '../inputs.ts';
+import { importSteps } from '../import-steps.ts';
 import { unprotected } from '../internal-topics.ts';
 import { pacing } from '../pacing.ts';
-import { checking, Refusal } from '../refusal.ts';
+import { checking, failureOf, Refusal } from '../refusal.ts';
 import type { Session } from '../session.ts';
 import { hasSubject } from './schemas.ts';
 
-/** After this time, a step of an import reports its progress, ms. */
-const STEP_MS = 300;
 const PARTS = ['key', 'value'] as const;
 
 async function bytesOf(content: NewContent, topic: string, part: Part, schemas: Schemas): Promise<Buffer | null> {
@@ -73,8 +72,17 @@ export const producingCalls: Handlers<'produce' | 'importStep'> = {
     await checking(() => ids.check({ key, value, headers }));
     // A producer would create a missing topic.
     await partitionsOf(client, [topic]);
-    const [place] = await new Producer(client).send([{ topic, partition: input.partition, key, value, headers }]);
-    return place as RecordPlace;
+    const send = async (): Promise<string> => {
+      const record = { topic, partition: input.partition, key, value, headers };
+      const [place] = await new Producer(client).send([record]).catch((error: Error) => {
+        if (failureOf(error).kind !== 'gone') throw error;
+        throw new Refusal('invalid', `${error.message}. The record may have arrived: look before you send it again`);
+      });
+      return JSON.stringify(place);
+    };
+    return JSON.parse(
+      await (input.changeId === undefined ? send() : session.plans.once(input.changeId, send)),
+    ) as RecordPlace;
   },
 };
 
@@ -122,14 +130,18 @@ export async function importRecords(session: Session, options: Import, file: Buf
   const advice = (part: Part): string => `Remove "${part}SchemaId" and "${part}Base64" to encode it with that subject`;
   const ids = new IdCheck(() => session.registry(), topic, advice);
   const expiry = keepsTimes ? await expiryCheckOf(session.actionClient, topic) : undefined;
-  let line = 1;
+  const refusalOf = await recordCheckOf(session.actionClient, topic);
+  let line = 0;
+  let sharesLines = false as boolean;
   async function* items(): AsyncGenerator<Item> {
     const splitter = new JsonSplitter();
     for await (const chunk of cleanText(chunksOf(file), encoding)) yield* splitter.add(chunk);
     yield* splitter.end();
   }
   async function* records(): AsyncGenerator<ProducerRecord> {
+    line = 0;
     for await (const item of items()) {
+      sharesLines ||= item.line === line;
       line = item.line;
       const record = await read(item);
       await ids.check(record);
@@ -137,7 +149,10 @@ export async function importRecords(session: Session, options: Import, file: Buf
       if ((partition ?? 0) >= partitions) throw new Error(`${topic} has no partition ${partition}`);
       const expired = expiry?.(record.timestampMs);
       if (expired !== undefined) throw new Error(`${expired}. Raise the retention, or choose the timestamps "Now"`);
-      yield { ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined };
+      const ready = { ...record, topic, partition, timestampMs: keepsTimes ? record.timestampMs : undefined };
+      const refusal = refusalOf(ready);
+      if (refusal !== undefined) throw new Error(refusal);
+      yield ready;
       await pace();
     }
   }
@@ -147,44 +162,14 @@ export async function importRecords(session: Session, options: Import, file: Buf
       const all = records();
       while ((await all.next().catch(withoutFlags)).done !== true) count++;
     },
-    () => `Nothing was sent. Line ${line}: `,
+    () => `Nothing was sent. Line ${Math.max(1, line)}: `,
   );
   if (count === 0) throw new Refusal('invalid', 'the file has no records');
-  return { count, importId: session.imports.keep(sending(session, topic, records(), () => line)) };
-}
-
-/** Returns a function that sends the next records, and waits for their acknowledgements. */
-function sending(
-  { actionClient: client }: Session,
-  topic: string,
-  records: AsyncGenerator<ProducerRecord>,
-  lineOfLast: () => number,
-): () => Promise<ImportStep> {
-  const incidents: string[] = [];
-  const producer = new Producer(client, { onIncident: ({ message }) => incidents.push(message) });
-  let written = 0;
-  return async () => {
-    let isDone = false;
-    try {
-      await producer.open(topic);
-      for (const deadline = client.deadline(STEP_MS); !isDone && deadline.leftMs > 0;) {
-        const next = await records.next();
-        isDone = next.done === true;
-        if (next.done === true) continue;
-        written++;
-        if (!producer.write(next.value, lineOfLast())) await producer.drained();
-      }
-      await producer.flush();
-      await producer.confirm();
-      if (incidents[0] !== undefined) throw new Error(incidents[0]);
-      return { sent: producer.delivered, isDone };
-    } catch (error) {
-      await producer.flush().catch(() => undefined);
-      const place = producer.failure === undefined ? '' : `Line ${producer.failure.tag}: `;
-      const unconfirmed = written - producer.delivered;
-      const rest = unconfirmed > 0 ? `${counted(unconfirmed, 'more record')} got no confirmation. ` : '';
-      return { sent: producer.delivered, isDone: true, failure: rest + place + messageOf(error) };
-    }
+  return {
+    count,
+    importId: session.imports.keep(
+      importSteps(session.actionClient, topic, records(), count, sharesLines ? undefined : () => line),
+    ),
   };
 }
 

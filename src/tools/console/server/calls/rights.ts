@@ -67,7 +67,7 @@ const SCOPES = {
     createTopic: await mayOnSomeTopic(client, 'Create'),
     resend: await mayOnSomeTopic(client, 'Write'),
   }),
-  transaction: async ({ client }: Session, id: string) => ({ abortTransaction: await mayEndTransaction(client, id) }),
+  transaction: async ({ client }: Session, id: string) => ({ planAbort: await mayEndTransaction(client, id) }),
   subject: async (session: Session, subject: string) => ({ registerSchema: await mayRegister(session, subject) }),
   subjects: async (session: Session) => ({
     registerSchema: (await mayOnSomeTopic(session.client, 'Write')) || (await mayRegister(session, 'any-subject')),
