@@ -57,7 +57,7 @@ async function started(options: TestBrokerOptions) {
       sessionTimeout,
       retry: { retries: 0, restartOnFailure: async () => false },
     });
-    endings.push(() => one.disconnect());
+    endings.push(() => (resume?.(), one.disconnect()));
     await one.subscribe({ topic: 'orders', fromBeginning });
     await one.run({
       autoCommit: false,
@@ -70,7 +70,7 @@ async function started(options: TestBrokerOptions) {
     });
     const commit = (...offsets: number[]) =>
       one.commitOffsets(offsets.map((offset, partition) => ({ topic: 'orders', partition, offset: String(offset) })));
-    return { commit, stop: () => one.disconnect(), hangs: () => resume !== undefined, resume: () => resume?.() };
+    return { commit, stop: () => one.disconnect(), hangs: () => resume !== undefined };
   }
   return { own, client, read, after, consumer };
 }
@@ -348,19 +348,18 @@ test('a consumer that crashes at one offset again and again is stuck, until its 
 });
 
 test('a member that hangs until its session ends is named, and its group is stuck while it stays connected', async () => {
-  const { own, read, after, consumer } = await started({
+  const { read, after, consumer } = await started({
     records: { orders: [{ ...OLD, value: 'hang' }] },
     groups: { billing: { orders: 0 } },
   });
-  const { hangs, resume } = await consumer({ sessionTimeout: 6_000 });
+  const { hangs } = await consumer({ sessionTimeout: 6_000 });
   await until(hangs);
   await until(async () => (await read()).members.length === 0);
-  await own.clock.advance('10 s');
+  await until(async () => (await after(0)).verdict === 'stuck');
   expect(await after(0)).toMatchObject({
     verdict: 'stuck',
     causes: [{ kind: 'timed out', text: expect.stringMatching(/^kafkajs on 127.0.0.1 timed out/) }, { kind: 'stuck' }],
   });
-  resume();
 });
 
 test('a user who may not see all topics is not told that a stopped group has caught up', async () => {

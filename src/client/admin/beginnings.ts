@@ -15,8 +15,8 @@ export interface Beginning extends Outcome {
   readonly highest: number | undefined;
   /** The offset that the member fetches again and again, although it gets records. Only Ottla's brokers tell it. */
   readonly repeated?: number | undefined;
-  /** The offsets of the entries in which the leader tells this of any consumer. */
-  readonly signs?: (of: MemberClient, sign: ReaderSign) => readonly number[];
+  /** The offsets of the entries in which the leader tells this of any consumer; without a sign, those of its connections. */
+  readonly signs?: (of: MemberClient, sign?: ReaderSign) => readonly number[];
 }
 
 /** What tells a leader which member has fetched. */
@@ -46,8 +46,8 @@ export async function beginnings(
       .filter((each) => each.reader === reader)
       .map(({ fetchOffset }) => Math.max(fetchOffset, result.offset))
       .sort((one, other) => one - other);
-    const signs = ({ clientId, clientHost }: MemberClient, sign: ReaderSign): number[] => {
-      const hash = signHash(clientId, clientHost, sign);
+    const signs = ({ clientId, clientHost }: MemberClient, sign?: ReaderSign): number[] => {
+      const hash = sign === undefined ? readerHash(clientId, clientHost) : signHash(clientId, clientHost, sign);
       return result.firstFetches.filter((each) => each.reader === hash).map(({ fetchOffset }) => fetchOffset);
     };
     const repeats = member === undefined ? [] : signs(member, 'again');

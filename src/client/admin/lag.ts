@@ -192,6 +192,9 @@ function distinctPartitions(all: readonly TopicPartition[]): TopicPartition[] {
   return all.filter((each) => lastOf(each) === each);
 }
 
+/** librdkafka fetches ahead until it leaves its group, and a leader needs 10 s to call it silent. */
+const hasJustLeft = ({ hasTimedOut, agoMs }: Departure): boolean => !hasTimedOut && agoMs < 15_000;
+
 /** @param share a share group has finished some records after its start offset, so its brokers tell the lag */
 function partitionLag(
   progress: Progress,
@@ -214,7 +217,7 @@ function partitionLag(
     mayBeIdle: committed === undefined && (first?.highest ?? Infinity) >= (end ?? 0),
     repeated: first?.repeated,
     crashed: departures.find((each) => first?.signs?.(each, 'ended').includes(from)),
-    silent: departures.find((each) => first?.signs?.(each, 'silent').length),
+    silent: departures.find((each) => first?.signs?.(each, hasJustLeft(each) ? undefined : 'silent').length),
     unread: waiting === 0 ? NO_RECORDS : { records: waiting, aborted: 0, isExact: false },
     error,
   });

@@ -33,8 +33,6 @@ export type LagDiagnosis = Verdict & {
 const MAX_READ = 500;
 const OFFSETS_MS = 2_000;
 const READ_MS = 3_000;
-/** For a list of groups: the limit of its requests for offsets, and of all its reads, ms. */
-const LIST_MS = 1_000;
 /** For a group without members, a list reads only where at most this many offsets wait, because they can all be transaction markers. */
 const MAX_MARKERS = 100;
 
@@ -88,12 +86,16 @@ export async function diagnoseLag(
   return { ...verdict, behindMs, summary, causes, unchecked, partitions };
 }
 
-/** The verdicts of `diagnoseLag` by group id, with few requests. @param watchOf its watches have got the groups */
+/**
+ * The verdicts of `diagnoseLag` by group id, with few requests.
+ * @param watchOf its watches have got the groups
+ * @param timeoutMs the limit of the requests for offsets, and of all reads
+ */
 export async function judgeGroups(
   client: Client,
   groups: readonly GroupLag[],
   watchOf: (group: GroupLag) => LagWatch,
-  hidesTopics = false,
+  { hidesTopics = false, timeoutMs = READ_MS } = {},
 ): Promise<Map<string, Verdict>> {
   const distinct = new Map<string, TopicPartition>();
   const waiting = await mapInSlices(client.clock, groups, (group) => {
@@ -101,8 +103,8 @@ export async function judgeGroups(
     for (const each of lagging) distinct.set(partitionName(each), each);
     return { group, lagging, watch: watchOf(group) };
   });
-  const bounds = await boundsOf(client, [...distinct.values()], LIST_MS);
-  const deadline = client.deadline(LIST_MS);
+  const bounds = await boundsOf(client, [...distinct.values()], timeoutMs);
+  const deadline = client.deadline(timeoutMs);
   let unread = MAX_READ;
   for (const { group, lagging, watch } of waiting) {
     if (deadline.leftMs === 0) break;
@@ -111,7 +113,7 @@ export async function judgeGroups(
         (watch.standsForMs(each) > 0 || watch.paceOf(each) === undefined) &&
         watch.readingOf(each) === undefined &&
         ((bounds.stableEndOf(each) ?? Infinity) - firstUnreadOffset(each) <= MAX_MARKERS ||
-          (group.members.length > 0 && unread-- > 0)),
+          ((group.members.length > 0 || each.silent !== undefined) && unread-- > 0)),
     );
     if (doubtful.length > 0) await readNext(client, doubtful, bounds, watch, deadline.leftMs);
   }

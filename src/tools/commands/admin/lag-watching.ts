@@ -77,7 +77,7 @@ export async function watchGroups(
   await repeat(session, client.clock.elapsed(), forMs, read);
   const all = await read(client.clock.elapsed(), new RecordCounter(client, QUICK_COUNT));
   const hides = all.groups.length > 0 && (await hidesTopics(session));
-  return { ...all, verdicts: await judgeGroups(client, all.groups, watchOf, hides) };
+  return { ...all, verdicts: await judgeGroups(client, all.groups, watchOf, { hidesTopics: hides }) };
 }
 
 async function repeat(

@@ -17,7 +17,7 @@ import {
 import type { GroupRow, History } from '../api.ts';
 import { groupRows } from './group-kinds.ts';
 import { isInternal } from './internal-topics.ts';
-import { groupsIn, takeSample, type Sample } from './sample.ts';
+import { FIGURE_MS, groupsIn, takeSample, type Sample } from './sample.ts';
 import type { Sight } from './sight.ts';
 import { sumOf } from './sums.ts';
 
@@ -139,7 +139,7 @@ export class Sampler {
         this.#client,
         groups,
         (group) => this.#watches.get(group.groupId) ?? this.watch(group, sample.beganMs),
-        hidesTopics,
+        { hidesTopics, timeoutMs: FIGURE_MS },
       );
     this.#verdicts.set(sample, judging);
     return groupRows(this.#client, groups, await judging, topic);
