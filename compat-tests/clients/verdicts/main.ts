@@ -153,8 +153,13 @@ await Promise.all(
         }
         for (const all of samples.values()) all.length = 0;
         await sleep(HOLD_MS);
-        for (const [view, all] of samples)
-          assert.ok(all.length > 0 && all.every((each) => isRight(view, each)), seen());
+        for (const [view, all] of samples) {
+          const wrong = all.filter((each) => !isRight(view, each));
+          assert.ok(
+            all.length > 0 && wrong.length === 0,
+            `${view}: of ${all.length} samples, these are wrong: ${wrong.join()}`,
+          );
+        }
         if (situation !== 'stopped' && name !== 'kafkajs-hanging') return;
         const causes = (await diagnosisOf(name)).causes.map(({ text }) => text).join(' ');
         assert.match(causes, /\S+ on 127\.0\.0\.1 timed out/);

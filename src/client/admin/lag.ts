@@ -47,6 +47,8 @@ export interface GroupLag extends GroupDescription {
   /** All partitions of the topics in which the group has offsets, or to which its members subscribe, sorted. */
   readonly partitions: readonly PartitionLag[];
   readonly total: TotalLag;
+  /** The time at which its offsets were requested, ms since 1970. */
+  readonly atMs: number;
   /** The last members that it has lost, the latest first. */
   readonly departures: readonly Departure[];
 }
@@ -122,6 +124,7 @@ export async function groupLags(
   groupIds: readonly string[],
   { counter, endOffsetsMs = END_OFFSETS_MS, topics }: LagOptions = {},
 ): Promise<GroupLag[]> {
+  const atMs = client.clock.now();
   const [groups, offsets] = await Promise.all([
     describeGroups(client, groupIds),
     committedOffsets(client, groupIds, { withDepartures: true }),
@@ -174,7 +177,14 @@ export async function groupLags(
     // Consumers that end before their first commit leave no sign of what they had to read.
     const isUntraced = partitions.length === 0 && group.members.length === 0 && group.type !== 'share';
     const departures = offsets[index]?.departures ?? [];
-    return { ...group, partitions, departures, total: isUntraced ? { ...total, atMost: undefined } : total, error };
+    return {
+      ...group,
+      partitions,
+      atMs,
+      departures,
+      total: isUntraced ? { ...total, atMost: undefined } : total,
+      error,
+    };
   });
 }
 

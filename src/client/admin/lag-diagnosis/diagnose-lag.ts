@@ -59,7 +59,7 @@ export async function diagnoseLag(
   const problems = await readNext(client, lagging.slice(0, MAX_READ), bounds, watch, READ_MS);
   for (const message of problems.slice(0, 1)) unchecked.push(`The lag as time is unknown: ${message}.`);
   const held = await heldOffsets(client, group, watch);
-  const unnamed = examine(client, group, bounds, watch, held);
+  const unnamed = examine(group, bounds, watch, held);
   const firsts = unnamed.flatMap(({ topic, partition, transaction }) =>
     transaction === undefined ? [] : [{ topic, partition, offset: transaction.offset }],
   );
@@ -120,7 +120,7 @@ export async function judgeGroups(
   const held = await Promise.all(waiting.map(({ group, watch }) => heldOffsets(client, group, watch)));
   return new Map(
     await mapInSlices(client.clock, waiting.entries(), ([at, { group, watch }]) => {
-      const examined = examine(client, group, bounds, watch, held[at] ?? []);
+      const examined = examine(group, bounds, watch, held[at] ?? []);
       return [group.groupId, verdictOf(group, examined, causesOf(group, examined, watch), watch, hidesTopics)] as const;
     }),
   );
@@ -185,8 +185,7 @@ async function heldOffsets(client: Client, group: GroupLag, watch: LagWatch): Pr
 }
 
 function examine(
-  { clock }: Client,
-  { partitions }: GroupLag,
+  { partitions, atMs }: GroupLag,
   bounds: Bounds,
   watch: LagWatch,
   held: readonly TopicPartition[],
@@ -199,7 +198,7 @@ function examine(
     const waits = offset <= stableEnd && stableEnd <= (next?.offset ?? offset) && stableEnd < (end ?? 0);
     if (waits) watch.noteBlocked(each);
     const transaction = waits ? { offset: stableEnd, name: 'A transaction' } : undefined;
-    const ageMs = next && next.timestampMs >= 0 ? clock.now() - next.timestampMs : undefined;
+    const ageMs = next && next.timestampMs >= 0 ? atMs - next.timestampMs : undefined;
     return { ...each, next, ageMs, transaction, holder: heldOf(each) && 'An open transaction' };
   });
 }

@@ -127,6 +127,7 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
     isNotBegun: isNotBegun(each),
     member: each.member?.memberId ?? null,
   }));
+  const hasAges = diagnosis.partitions.some(({ behindMs }) => behindMs !== 0);
   await session.output.result(
     { group: groupId, type, state, assignor, coordinator, ...lags, members, partitions, diagnosis },
     {
@@ -156,7 +157,7 @@ async function describe(session: Session, groupId: string, { watch }: { readonly
         ...each,
         committed: isNotBegun ? 'not begun' : each.committed,
         lag: lagText({ lag: each.lag, lagAtMost, isExact }),
-        behind: behindMs === null ? null : durationText(behindMs),
+        ...(hasAges && { behind: behindMs === null ? null : durationText(behindMs) }),
       };
     }),
     [diagnosis.summary, ...diagnosis.causes.map(({ text }) => `- ${text}`), ...diagnosis.unchecked].join('\n'),
