@@ -305,7 +305,13 @@ export const samples: readonly Sample[] = [
     files: {
       'package.json': esModules,
       'tsconfig.json': JSON.stringify({
-        compilerOptions: { ...compilerOptions, module: 'node16', skipLibCheck: true, types: [] },
+        compilerOptions: {
+          ...compilerOptions,
+          module: 'nodenext',
+          target: 'esnext',
+          skipLibCheck: false,
+          types: ['node'],
+        },
       }),
       'orders.test.ts': `import 'ottla/testing/vitest';\nimport { expect, test } from 'vitest';${matcherTests}`,
     },

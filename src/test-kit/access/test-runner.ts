@@ -48,18 +48,33 @@ function jestLimit(): TestLimit | undefined {
   };
 }
 
-/** Vitest 4.1 sets this property of its runner while the timer of a test or hook runs. `aroundEach` and `aroundAll` do not set it. */
+/** Vitest sets a property of its runner while the timer of a test or hook runs. `aroundEach` and `aroundAll` do not set it. */
 let vitestStep: { readonly ms: number; readonly startedMs: number; readonly task: VitestTask | undefined } | undefined;
 const vitestRunner = globals.__vitest_index__?.TestRunner?.prototype;
-if (vitestRunner !== undefined)
-  Object.defineProperty(vitestRunner, '_currentTaskTimeout', {
+
+function followVitest<T>(
+  property: string,
+  limitIn: (value: T) => { readonly ms: number; readonly leftMs: number },
+): void {
+  let current: T | undefined;
+  if (vitestRunner === undefined) return;
+  Object.defineProperty(vitestRunner, property, {
     configurable: true,
-    get: () => vitestStep?.ms,
-    set(ms: number | undefined) {
-      const task = globals.__vitest_worker__?.current;
-      vitestStep = ms === undefined ? undefined : { ms, startedMs: systemClock.elapsed(), task };
+    get: () => current,
+    set(value: T | undefined) {
+      current = value;
+      const [limit, task] = [value === undefined ? undefined : limitIn(value), globals.__vitest_worker__?.current];
+      vitestStep = limit && { ms: limit.ms, startedMs: systemClock.elapsed() - limit.ms + limit.leftMs, task };
     },
   });
+}
+// Vitest 4.1
+followVitest('_currentTaskTimeout', (ms: number) => ({ ms, leftMs: ms }));
+// Vitest 5. After a timeout it later restores a deadline that has passed.
+followVitest('_deadline', (deadline: { startTime: number; endTime: number; remaining?: () => number }) => {
+  const leftMs = deadline.remaining?.() ?? 0;
+  return { ms: leftMs > 0 ? Math.round(deadline.endTime - deadline.startTime) : 0, leftMs };
+});
 
 function vitestLimit(): TestLimit | undefined {
   const task = globals.__vitest_worker__?.current;

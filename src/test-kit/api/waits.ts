@@ -1,7 +1,7 @@
 export interface WaitOptions {
   /**
    * Real time after which the promise rejects, such as `'10 s'` or milliseconds. The default is 10 s. Under Jest 30
-   * and Vitest 4.1, the wait ends before its test does.
+   * and Vitest from 4.1, the wait ends before its test does.
    */
   readonly timeout?: string | number;
 }
