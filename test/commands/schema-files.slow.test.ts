@@ -51,7 +51,7 @@ async function started() {
 describe.each([
   ['shop/customer.proto', 'PROTOBUF', ['common/city.proto', 'common/address.proto']],
   ['shop/customer.avsc', 'AVRO', ['common.City', 'common.Address']],
-  ['shop/customer.json', 'JSON', ['city.json', '../lib/address.json']],
+  ['shop/customer.json', 'JSON', ['customers-value/../lib/city.json', 'customers-value/../lib/address.json']],
 ])('%s with its imports', (file, schemaType, [first, second]) => {
   test('encodes and decodes without a registry', async () => {
     const { run } = await started();

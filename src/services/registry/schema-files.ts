@@ -1,16 +1,18 @@
 /** Reads a schema file with the files that it imports. This module is bundled into a separate file: see scripts/bundles.mjs. */
-import { dirname, join, resolve } from 'node:path';
-import { decodeTextFile, isError, type FileSystem } from '../../base/index.ts';
+import { dirname, join, posix, relative, resolve, sep } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { decodeLeniently, decodeTextFile, isError, type FileSystem } from '../../base/index.ts';
 import { SCHEMA_TYPES } from './schemas/loading.ts';
 import { isProblem, type Outline, type SchemaType, type SchemaTypeName } from './schemas/schema-type.ts';
 
 export interface SchemaFile {
-  /** The name of a reference to it, which is also its subject, as with Confluent's serializers. */
+  /** The name of a reference to it. */
   readonly name: string;
+  /** Its subject, if the schema of the given subject imports it. */
+  readonly subjectFor: (root: string) => string;
   readonly path: string;
   readonly text: string;
-  /** The names of the files that it imports. */
-  readonly imports: readonly string[];
+  readonly imports: readonly SchemaFile[];
 }
 
 export interface SchemaSet {
@@ -36,8 +38,12 @@ export interface SchemaSearch {
 /** Ends the search in a folder that links to itself. */
 const MAX_FOLDER_DEPTH = 16;
 
-/** Returns the path of an import, with the name of the reference. */
-type Find = (name: string, importer: string) => readonly [path: string, name: string] | undefined;
+/** Returns the path of an import, with the name of the reference. That of a local file means another file in each folder. */
+type Find = (
+  name: string,
+  importer: string,
+  text: string,
+) => readonly [path: string, name: string, isLocal?: boolean] | undefined;
 
 const textOf = (fs: FileSystem, path: string): string => decodeTextFile(fs.readFile(path), path);
 
@@ -51,19 +57,19 @@ function outlineOf(type: SchemaType, text: string): Outline | undefined {
   }
 }
 
-/** As in protoc, the first folder that has a file counts. A `$ref` of JSON Schema is relative to its own file. */
+/** As in protoc, the first folder that has a file counts. */
 const byPath =
-  (type: SchemaType, fs: FileSystem, folders: readonly string[]): Find =>
-  (name, importer) => {
-    const paths = [...(type.name === 'JSON' ? [dirname(importer)] : []), ...folders].map((each) => resolve(each, name));
-    const path = paths.find((each) => fs.info(each)?.isDirectory === false);
+  (fs: FileSystem, folders: readonly string[]): Find =>
+  (name) => {
+    const path = folders.map((each) => resolve(each, name)).find((each) => fs.info(each)?.isDirectory === false);
     return path === undefined ? undefined : [path, name];
   };
 
 /** Avro has no imports, so it searches the files that define a name. @param deep the number of places whose subfolders count */
 function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[], deep: number): Find {
   const filesIn = (path: string, depth: number): string[] => {
-    if (fs.info(path)?.isDirectory !== true) return /\.avsc$/i.test(path) ? [path] : [];
+    if (fs.info(path)?.isDirectory !== true)
+      return (type.name === 'AVRO' ? /\.avsc$/i : /\.json$/i).test(path) ? [path] : [];
     const names = depth < 0 ? [] : fs.list(path).filter((name) => !/^(\.|node_modules$)/.test(name));
     return names.sort().flatMap((name) => filesIn(join(path, name), depth - 1));
   };
@@ -71,8 +77,10 @@ function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[
   const indexOf = (place: string, at: number): (typeof indexes)[number] =>
     (indexes[at] ??= (fs.info(place)?.isDirectory ? filesIn(place, at < deep ? MAX_FOLDER_DEPTH : 0) : [place]).map(
       (path) => {
-        const text = textOf(fs, path);
-        return { path, text, defined: outlineOf(type, text)?.defined ?? [] };
+        const text = decodeLeniently(fs.readFile(path));
+        // Most JSON files of a project are no schemas.
+        const isOther = type.name === 'JSON' && !/"\$id"|draft-04/.test(text);
+        return { path, text, defined: (isOther ? undefined : outlineOf(type, text)?.defined) ?? [] };
       },
     ));
   // A file that is about a type comes before one that has a copy of it. A name without a namespace may also mean a type without one.
@@ -92,6 +100,24 @@ function byDefinition(type: SchemaType, fs: FileSystem, places: readonly string[
   };
 }
 
+/** A `$ref` is a path from its own file or from one of the folders, a `file:` URL, or the `$id` of a file. */
+function byReference(type: SchemaType, fs: FileSystem, given: readonly string[], near: readonly string[]): Find {
+  const byId = byDefinition(type, fs, [...given, ...near], given.length);
+  return (name, importer, text) => {
+    const folder = dirname(importer);
+    const path = name.startsWith('file:') ? fileURLToPath(name) : name;
+    const [found] = byPath(fs, [folder, ...given, ...near])(path, importer, text) ?? [];
+    if (found !== undefined) return [found, name, found === resolve(folder, path)];
+    const [own = ''] = outlineOf(type, text)?.defined ?? [];
+    const id = URL.canParse(name, own) ? new URL(name, own).href : name;
+    // Files are usually arranged like their ids.
+    const alike = resolve(folder, posix.relative(posix.dirname(own), posix.dirname(id)));
+    const beside = [folder, alike].filter((each) => fs.info(each)?.isDirectory === true);
+    const [defining] = byDefinition(type, fs, beside, 0)(id, importer, text) ?? byId(id, importer, text) ?? [];
+    return defining === undefined || defining === importer ? undefined : [defining, name, id !== name];
+  };
+}
+
 /** Throws if an import that is needed is missing, or if files import each other. */
 export async function readSchemaSet(
   typeName: SchemaTypeName,
@@ -106,26 +132,40 @@ export async function readSchemaSet(
   const find =
     typeName === 'AVRO'
       ? byDefinition(type, fs, [...given, home, cwd], given.length)
-      : byPath(type, fs, [...given, cwd, home]);
+      : typeName === 'JSON'
+        ? byReference(type, fs, given, [cwd, home])
+        : byPath(fs, [...given, cwd, home]);
   const imported = new Map<string, SchemaFile>();
   const warnings: string[] = [];
 
-  function read(name: string, path: string, text: string, importers: readonly string[]): SchemaFile {
-    const [imports, missing] = [new Set<string>(), [] as string[]];
+  const fromHome = (path: string): string => relative(home, path).replaceAll(sep, '/');
+  const paths = new Map<string, string>();
+
+  function read(name: string, path: string, given: string, importers: readonly string[], isLocal = false): SchemaFile {
+    const [imports, missing] = [new Set<SchemaFile>(), [] as string[]];
+    let text = given;
     const chain = [...importers, resolve(cwd, path)];
     const { needed = [], optional = [] } = outlineOf(type, text) ?? {};
     for (const wanted of [...needed, ...optional]) {
-      const [found, reference] = find(wanted, resolve(cwd, path)) ?? [];
-      if (found === undefined || reference === undefined) {
+      const [found, written, isLocalImport] = find(wanted, resolve(cwd, path), given) ?? [];
+      if (found === undefined || written === undefined) {
         if (needed.includes(wanted)) missing.push(wanted);
         continue;
       }
       if (chain.includes(found))
         throw new Error(`a registry takes no files that import each other: ${[...chain, found].join(' -> ')}`);
-      const known = imported.get(reference) ?? read(reference, found, textOf(fs, found), chain);
+      // A registry has one list of names for a schema and all its imports, so a second `./types.json` gets another name.
+      const isTaken = typeName === 'JSON' && (paths.get(written) ?? found) !== found;
+      const reference = isTaken ? `${paths.size}-${posix.basename(fromHome(found))}` : written;
+      if (isTaken)
+        text = text.replace(/("\$ref"\s*:\s*")([^"#]*)/g, (whole, start: string, address) =>
+          address === written ? start + reference : whole,
+        );
+      paths.set(reference, found);
+      const known = imported.get(reference) ?? read(reference, found, textOf(fs, found), chain, isLocalImport);
       if (known.path !== found) throw new Error(`both ${known.path} and ${found} are imported as ${reference}`);
       imported.set(reference, known);
-      imports.add(reference);
+      imports.add(known);
     }
     if (missing.length > 0) {
       const problem = `${path} needs ${missing.join(', ')}, which cannot be found`;
@@ -133,7 +173,10 @@ export async function readSchemaSet(
       if (isProblem(parsed)) throw new Error(`${problem}: ${advice}`);
       warnings.push(`${problem}; it is left out, because no field has one of its types`);
     }
-    return { name, path, text, imports: [...imports] };
+    // As with Confluent's serializers, an import has its name as its subject. It is in the context of the root.
+    const subjectFor = (root: string): string =>
+      isLocal ? `${root}/${fromHome(path)}` : (/^:\.[^:]*:/.exec(root)?.[0] ?? '') + name;
+    return { name, subjectFor, path, text, imports: [...imports] };
   }
 
   const root = read(file.path, file.path, file.text, []);

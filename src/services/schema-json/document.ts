@@ -75,7 +75,11 @@ export class Document {
     const own = named.get(uri) ?? named.get(address);
     if (own !== undefined) return { json: own, document: this };
     this.#othersByUri ??= new Map([...this.#others].map(([name, other]) => [absolute(name, root.uri), other]));
-    const other = this.#othersByUri.get(uri) ?? this.#others.get(address.replace(/^\.\//, ''));
+    // Without an `$id`, `./a.json` and `../a.json` have the same URI.
+    const other =
+      (base === root ? this.#others.get(address) : undefined) ??
+      this.#othersByUri.get(uri) ??
+      this.#others.get(address.replace(/^\.\//, ''));
     return other && { json: other.root, document: other };
   }
 

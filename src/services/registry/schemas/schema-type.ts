@@ -22,7 +22,7 @@ export interface Outline {
   readonly needed: readonly string[];
   /** Imports that can be missing, because the registry may know their content. */
   readonly optional?: readonly string[];
-  /** Avro's named types, the outermost first. */
+  /** Avro's named types, the outermost first; or the `$id` of a JSON Schema. */
   readonly defined?: readonly string[];
 }
 

@@ -128,7 +128,7 @@ interface FileOptions extends ImportOptions {
   readonly reference?: readonly Reference[];
 }
 
-/** The request for a file. Each of its imports has its name as its subject, and is registered first if `registers`. */
+/** The request for a file. Each of its imports is registered first if `registers`. */
 async function schemaIn(
   session: Session,
   subject: string,
@@ -146,10 +146,10 @@ async function schemaIn(
   const requestOf = ({ text: schema, imports }: typeof root): object => ({
     schema,
     schemaType,
-    references: imports.map((name) => references.get(name)),
+    references: imports.map(({ name }) => references.get(name)),
   });
   for (const file of imported) {
-    const own = (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + file.name;
+    const own = file.subjectFor(subject);
     try {
       // A lookup needs no right to register. It also tries other contexts, in which the references can be missing (422).
       const lookUp = (): Promise<Version> => registry.request('POST', pathOf(own), requestOf(file));

@@ -5,8 +5,8 @@ import { readSchemaSet, type SchemaFile } from '../../../services/registry/index
 import type { Contents, SchemaToRegister } from '../../target/index.ts';
 import { schemaTypeIn } from './schemas.ts';
 
-const referencesOf = ({ imports }: SchemaFile, context: string): NonNullable<SchemaToRegister['references']> =>
-  imports.map((name) => ({ name, subject: context + name }));
+const referencesOf = ({ imports }: SchemaFile, root: string): NonNullable<SchemaToRegister['references']> =>
+  imports.map(({ name, subjectFor }) => ({ name, subject: subjectFor(root) }));
 
 /**
  * Adds a subject for each file that a schema file without `references` imports.
@@ -23,7 +23,7 @@ export async function withImports(
   const add = (subject: string, entry: SchemaToRegister): unknown =>
     schemas.set(subject, [...(schemas.get(subject) ?? []), entry]);
   for (const [subject, given] of Object.entries(contents.schemas))
-    for (const entry of [given].flat()) {
+    for (const [at, entry] of [given].flat().entries()) {
       const schemaType = schemaTypeIn(entry);
       const isResolved = 'file' in entry && !entry.references && /^(AVRO|PROTOBUF|JSON)$/.test(schemaType);
       if (!isResolved && entry.importPaths !== undefined)
@@ -43,19 +43,21 @@ export async function withImports(
         },
       );
       for (const warning of warnings) warn(silentLogger, warning);
-      // A reference is in the context of its subject.
-      const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? '';
+      // The versions of a subject can lie in folders with files of the same name.
+      const isTaken = imported.some(({ subjectFor, text }) => (texts.get(subjectFor(subject))?.text ?? text) !== text);
+      const base = isTaken ? `${subject}/${at + 1}` : subject;
       for (const each of imported) {
-        const other = texts.get(context + each.name) ?? each;
+        const own = each.subjectFor(base);
+        const other = texts.get(own) ?? each;
         if (other.text !== each.text)
           throw new Error(
             `both ${other.path} and ${each.path} are imported as ${each.name}: give their subjects in references`,
           );
-        texts.set(context + each.name, each);
-        add(context + each.name, { schema: each.text, schemaType, references: referencesOf(each, context) });
+        texts.set(own, each);
+        add(own, { schema: each.text, schemaType, references: referencesOf(each, base) });
       }
       const { importPaths: _, ...rest } = entry;
-      add(subject, { ...rest, references: referencesOf(root, context) });
+      add(subject, { ...rest, references: referencesOf(root, base) });
     }
   return { ...contents, schemas: Object.fromEntries(schemas) };
 }

@@ -44,9 +44,21 @@ export const jsonSchema: SchemaType = {
     }
   },
   outline(text) {
-    const addresses = [...objectsIn(parseJson(text))].map((json) => stringAt(json, '$ref')?.split('#')[0] ?? '');
-    // An address can also be the `$id` of a part of the same file.
-    return { needed: [], optional: [...new Set(addresses)].filter((each) => /^[^:]+$/.test(each)) };
+    const objects = [...objectsIn(parseJson(text))];
+    const addressesAt = (...keys: string[]): string[] =>
+      objects.map(
+        (json) =>
+          keys
+            .map((key) => stringAt(json, key))
+            .find(Boolean)
+            ?.split('#')[0] ?? '',
+      );
+    const ids = addressesAt('$id', 'id');
+    const isKnown = (address: string): boolean =>
+      /^(https?:\/\/json-schema\.org\/|$)/.test(address) || ids.includes(address);
+    // An address can also be the `$id` of a part of the same file, in another spelling.
+    const optional = [...new Set(addressesAt('$ref'))].filter((each) => !isKnown(each));
+    return { needed: [], optional, defined: ids.slice(0, 1).filter(Boolean) };
   },
 };
 
