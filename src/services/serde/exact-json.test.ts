@@ -34,3 +34,15 @@ test.each(['coffee', '[INFO] served in 7 ms', '2026-01-01 12:00:00 started', '7,
     expect([result, calls]).toEqual([undefined, 0]);
   },
 );
+
+test('a long number keeps its digits beside any other JSON', () => {
+  const quoted = fc.constantFrom('"\\\\"', '"\\"1234567890123456789"', '{"__proto__":[],"a":1e400,"a":"b"}');
+  fc.assert(
+    fc.property(fc.oneof(fc.json(), quoted), (json) => {
+      const [other, long] = parseExactJson(`[${json}, {"__proto__": -1234567890123456789}]`) as [unknown, object];
+      // A double can be printed as an integer beyond 2^53.
+      const rounded = JSON.stringify(other, (_, each: unknown) => (typeof each === 'bigint' ? Number(each) : each));
+      expect([rounded, Object.values(long)]).toEqual([JSON.stringify(JSON.parse(json)), [-1234567890123456789n]]);
+    }),
+  );
+});

@@ -22,21 +22,52 @@ function parseNumber(text: string): unknown {
   return Number.isFinite(number) && isSameNumber(String(number), text) ? number : new LosslessNumber(text);
 }
 
-/** Like `JSON.parse`. An integer beyond 2^53 becomes a bigint; another number that a double would round, a LosslessNumber. */
-export function parseExactJson(text: string): unknown {
-  if (!mayLoseDigits(text)) return JSON.parse(text);
-  return parse(text, null, { parseNumber, onDuplicateKey: ({ newValue }) => newValue });
+/** The position after the string that starts at `start`, in valid JSON. */
+function afterString(text: string, start: number): number {
+  for (let end = text.indexOf('"', start + 1); ; end = text.indexOf('"', end + 1)) {
+    let before = end - 1;
+    while (text[before] === '\\') before--;
+    if ((end - before) % 2 === 1) return end + 1;
+  }
 }
+
+/**
+ * Like `JSON.parse`, but converts the text of the selected numbers. They are quoted for a second parse, because the parser of
+ * lossless-json needs 40 bytes for each character of a string, and `JSON.parse` tells the text of a number only from Node 21.
+ */
+export function parseJsonWith(text: string, convert: (digits: string) => unknown, selected = /^/): unknown {
+  const root = [JSON.parse(text) as unknown];
+  const [pieces, tokens] = [[] as string[], /"|-?\d[\d.eE+-]*/g];
+  let copied = 0;
+  for (let token; (token = tokens.exec(text));)
+    if (token[0] === '"') tokens.lastIndex = afterString(text, token.index);
+    else if (selected.test(token[0])) {
+      pieces.push(`${text.slice(copied, token.index)}"${token[0]}"`);
+      copied = tokens.lastIndex;
+    }
+  if (pieces.length === 0) return root[0];
+  const open: (readonly [object, object])[] = [[root, [JSON.parse(pieces.join('') + text.slice(copied))]]];
+  for (let next; (next = open.pop());) {
+    const [plain, quoted] = next as readonly [Record<string, unknown>, Record<string, unknown>];
+    for (const name of Array.isArray(plain) ? plain.keys() : Object.keys(plain)) {
+      const [value, written] = [plain[name], quoted[name]];
+      if (typeof value === 'number' && typeof written === 'string') plain[name] = convert(written);
+      else if (typeof value === 'object' && value !== null) open.push([value, written as object]);
+    }
+  }
+  return root[0];
+}
+
+/** Like `JSON.parse`. An integer beyond 2^53 becomes a bigint; another number that a double would round, a LosslessNumber. */
+export const parseExactJson = (text: string): unknown =>
+  mayLoseDigits(text) ? parseJsonWith(text, parseNumber, MAY_LOSE_DIGITS) : JSON.parse(text);
 
 /** Like `parseExactJson`, but `20.0` and `2e1` do not become integers. */
 export const parseJsonWithFractions = (text: string): unknown =>
-  parse(text, null, {
-    parseNumber(digits) {
-      const number = parseNumber(digits);
-      const isWhole = Number.isSafeInteger(number) && !isNegativeZero(number);
-      return isWhole && !isInteger(digits) ? new LosslessNumber(digits) : number;
-    },
-    onDuplicateKey: ({ newValue }) => newValue,
+  parseJsonWith(text, (digits) => {
+    const number = parseNumber(digits);
+    const isWhole = Number.isSafeInteger(number) && !isNegativeZero(number);
+    return isWhole && !isInteger(digits) ? new LosslessNumber(digits) : number;
   });
 
 /** The lookahead excludes a line of CSV with quoted fields. */

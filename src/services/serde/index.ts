@@ -10,6 +10,7 @@ export {
   mayBeJson,
   numberText,
   parseExactJson,
+  parseJsonWith,
   parseJsonWithNumbersAsText,
   signedJson,
   tryExactJson,

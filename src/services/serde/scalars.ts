@@ -2,17 +2,27 @@
 import { isUtf8 } from 'node:buffer';
 import { inspect, types } from 'node:util';
 import { splitNumber } from 'lossless-json';
+import { similarNames } from '../../base/index.ts';
 import { numberText } from './exact-json.ts';
 
 /** Limits the time and memory that an exponent or a scale can demand. */
 const MAX_DIGITS = 10_000;
 const NUMBER = /^-?\d+(\.\d+)?([eE][+-]?\d+)?$/;
 const FLOAT_DIGITS = 9;
+const MAX_CHOICES = 12;
 
 /** The error for a value of the wrong kind. */
 export function misfit(value: unknown, expected: string): Error {
   const shown = inspect(value, { depth: 0, maxStringLength: 60, maxArrayLength: 5, breakLength: Infinity });
   return new Error(`${(numberText(value) ?? shown).slice(0, 200)} is not ${expected}`);
+}
+
+/** The names that a refusal offers in place of a wrong one: all of a few, or else the similar ones. */
+export function choicesFor(wrong: unknown, names: readonly string[]): string {
+  if (names.length <= MAX_CHOICES) return names.join(', ');
+  const similar = typeof wrong === 'string' ? similarNames(wrong, names).slice(0, MAX_CHOICES) : [];
+  const shown = similar.length > 0 ? similar : names.slice(0, MAX_CHOICES);
+  return `${shown.join(', ')} and ${names.length - shown.length} more`;
 }
 
 /** A number if that is exact. */
@@ -120,10 +130,12 @@ export function decimalText(bytes: Uint8Array, scale: number): string {
   return `${unscaled < 0n ? '-' : ''}${digits.slice(0, -scale)}.${digits.slice(-scale)}`;
 }
 
-/** Accepts bytes, or base64 in either alphabet. Throws for other text, where `Buffer.from` would skip characters. */
+export const isUuid = (text: string): boolean => /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text);
+
+/** Accepts bytes, or base64 in either alphabet, unless it is a UUID. Throws for other text, where `Buffer.from` would skip characters. */
 export function bytesOfBase64(value: unknown): Buffer {
   if (types.isUint8Array(value)) return Buffer.from(value);
-  if (typeof value === 'string') {
+  if (typeof value === 'string' && !isUuid(value)) {
     const bytes = Buffer.from(value, 'base64');
     const plain = value.replace(/\r?\n/g, '').replace(/==?$/, '').replaceAll('+', '-').replaceAll('/', '_');
     if (bytes.toString('base64url') === plain) return bytes;

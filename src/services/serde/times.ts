@@ -40,4 +40,4 @@ export function nanosecondsOf(text: string): bigint | undefined {
   return BigInt(ms) * 1_000_000n + BigInt(fraction.slice(0, 9).padEnd(9, '0'));
 }
 
-const isDay = (date: string): boolean => isoTime(parseTime(date) ?? 0).startsWith(date);
+export const isDay = (date: string): boolean => isoTime(parseTime(date) ?? 0).startsWith(date);

@@ -1,7 +1,7 @@
 /** The logical types of the Avro specification 1.12, as text for people. */
 import avsc from 'avsc';
 import { isoTime } from '../../../base/index.ts';
-import { decimalBytes, decimalText, misfit, writtenScale } from '../scalars.ts';
+import { decimalBytes, decimalText, isUuid, misfit, writtenScale } from '../scalars.ts';
 import { checkedTime, hasTimeZone, nanosecondsOf } from '../times.ts';
 import type { Definition } from './avro-types.ts';
 import { attempt, cached } from './objects.ts';
@@ -59,7 +59,7 @@ const TIMES = new Map([
 ]);
 
 export function checkedUuid(value: unknown): string {
-  if (typeof value === 'string' && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)) return value;
+  if (typeof value === 'string' && isUuid(value)) return value;
   throw misfit(value, 'a uuid, such as 123e4567-e89b-12d3-a456-426614174000');
 }
 

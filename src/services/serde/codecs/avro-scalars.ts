@@ -1,6 +1,15 @@
 /** Converts the values of Avro's types that contain no other types. */
 import { types } from 'node:util';
-import { bytesOfBase64, checkedText, floatOf, floatValue, integerOf, misfit, narrowed } from '../scalars.ts';
+import {
+  bytesOfBase64,
+  checkedText,
+  choicesFor,
+  floatOf,
+  floatValue,
+  integerOf,
+  misfit,
+  narrowed,
+} from '../scalars.ts';
 import { binaryTypeOf, checkedUuid, timeTypeOf } from './avro-logical.ts';
 import { isShortLong, nameAt, type Definition } from './avro-types.ts';
 import { attempt } from './objects.ts';
@@ -17,10 +26,19 @@ export const isTimeText = (value: unknown): boolean =>
 
 const textOfDate = (value: unknown): unknown => (types.isDate(value) ? value.toISOString() : value);
 
+/** Such as `20260201` and `20260201120000`. */
+const COMPACT_DATE = /^(19|20)\d\d(0[1-9]|1[0-2])(0[1-9]|[12]\d|3[01])(\d{6})?$/;
+
 function integerWriter(definition: Definition): Convert {
   const [time, isInt] = [timeTypeOf(definition), definition.type === 'int'];
   return (value) => {
     if (isInt ? typeof value === 'number' && (value | 0) === value : isShortLong(value)) return (value as number) + 0;
+    // Only a long needs quotes around its digits.
+    if (time && typeof value === 'string' && !isTimeText(value) && (isInt || COMPACT_DATE.test(value)))
+      throw misfit(
+        value,
+        `a ${definition.logicalType}: write it like ${time.print(0, definition)}, or as a number without quotes`,
+      );
     const integer = time && isTimeText(value) ? BigInt(time.read(textOfDate(value), definition)) : integerOf(value);
     if (BigInt.asIntN(isInt ? 32 : 64, integer) !== integer)
       throw misfit(value, `in the range of ${isInt ? 'int' : 'long'}`);
@@ -77,7 +95,7 @@ export function scalarWriter(definition: Definition): Convert {
       };
     case 'enum':
       return (value) => {
-        if (!symbols.includes(value as string)) throw misfit(value, `one of ${symbols.join(', ')}`);
+        if (!symbols.includes(value as string)) throw misfit(value, `one of ${choicesFor(value, symbols)}`);
         return nameAt(symbols.indexOf(value as string));
       };
     case 'string':

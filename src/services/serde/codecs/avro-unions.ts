@@ -10,6 +10,7 @@ import { misfit } from '../scalars.ts';
 import { binaryTypeOf, timeTypeOf } from './avro-logical.ts';
 import { isTimeText, type Convert, type Form } from './avro-scalars.ts';
 import { definitionOf, type Definition } from './avro-types.ts';
+import { Candidates } from './avro-candidates.ts';
 import { attempt, hasFields } from './objects.ts';
 
 export interface Branch {
@@ -32,6 +33,7 @@ interface Fit {
 /** A number is the same in each of these types, so it selects the first that it fits. */
 const NUMBERS: readonly unknown[] = ['int', 'long', 'double', 'float'];
 const MAX_SHOWN_LENGTH = 60;
+const MAX_REASONS = 4;
 
 /** Whether a value has the kind of JSON in which a type is printed. Other forms, such as digits as text, count only if no such branch fits. */
 function usualValuesOf(definition: Definition): Branch['isUsual'] {
@@ -44,13 +46,18 @@ function usualValuesOf(definition: Definition): Branch['isUsual'] {
   if (type === 'record' || type === 'map') return hasFields;
   if (type === 'array') return Array.isArray;
   if (type === 'null' || type === 'boolean') return (value) => type === (value === null ? 'null' : typeof value);
-  const isBinary = (type === 'bytes' || type === 'fixed') && binaryTypeOf(definition) === undefined;
-  return (value) => typeof value === 'string' || (isBinary && types.isUint8Array(value));
+  if (!isBinary(definition) || binaryTypeOf(definition) !== undefined) return (value) => typeof value === 'string';
+  return (value) =>
+    typeof value === 'string' ? value.length % 4 === 0 && /^[A-Za-z\d+/]*=?=?$/.test(value) : types.isUint8Array(value);
 }
+
+const isBinary = ({ type }: Definition): boolean => type === 'bytes' || type === 'fixed';
 
 export class Union {
   readonly branches: readonly Branch[];
-  readonly #preferred: readonly Branch[];
+  readonly #candidates: Candidates<Branch>;
+  /** Also by the ends of a name that only one branch has. */
+  readonly #byName = new Map<string, Branch | undefined>();
   /** Set for a union of null and one other type. */
   readonly #optional: Branch | undefined;
 
@@ -67,7 +74,13 @@ export class Union {
         isUsual: usualValuesOf(definition),
       };
     });
-    this.#preferred = this.branches.toSorted((one, other) => one.rank - other.rank);
+    this.#candidates = new Candidates(this.branches.toSorted((one, other) => one.rank - other.rank));
+    for (const branch of this.branches)
+      for (const { index } of branch.name.matchAll(/\./g)) {
+        const end = branch.name.slice(index + 1);
+        this.#byName.set(end, this.#byName.has(end) ? undefined : branch);
+      }
+    for (const branch of this.branches) this.#byName.set(branch.name, branch);
     const others = this.branches.filter(({ key }) => key !== 'null');
     this.#optional = others.length === 1 && this.branches.length === 2 ? others[0] : undefined;
   }
@@ -76,8 +89,7 @@ export class Union {
   named(value: unknown): { readonly branch: Branch; readonly inner: unknown } | undefined {
     const [name, second] = hasFields(value) ? Object.keys(value) : [];
     if (name === undefined || second !== undefined) return undefined;
-    const short = this.branches.filter((each) => each.name.endsWith(`.${name}`));
-    const branch = this.branches.find((each) => each.name === name) ?? (short.length === 1 ? short[0] : undefined);
+    const branch = this.#byName.get(name);
     return branch && { branch, inner: Reflect.get(value as object, name) };
   }
 
@@ -101,7 +113,8 @@ export class Union {
     };
     if (form === 'default')
       for (const branch of this.branches) {
-        const fit = typeof value === 'string' && !branch.isUsual(value) ? undefined : fitOf(branch);
+        const isOther = typeof value === 'string' && !branch.isUsual(value) && !isBinary(definitionOf(branch.type));
+        const fit = isOther ? undefined : fitOf(branch);
         if (fit !== undefined) return fit;
       }
     const named = this.named(value);
@@ -110,8 +123,12 @@ export class Union {
     const fits = this.#plainFits(value, fitOf);
     // A value that needs its name has no other form.
     if (named && namedFit && (fits.length === 0 || this.needsName(named.branch, named.inner))) return namedFit;
-    if (fits[0] === undefined)
-      throw reasons.length === 0 ? misfit(value, 'in the union') : new Error(reasons.join('; '));
+    if (fits[0] === undefined) {
+      if (reasons.length === 0) for (const branch of this.#candidates.closestTo(value)) fitOf(branch);
+      throw reasons.length === 0
+        ? misfit(value, 'in the union')
+        : new Error([...new Set(reasons)].slice(0, MAX_REASONS).join('; '));
+    }
     if (fits.length === 1 && namedFit === undefined) return fits[0];
     const forms = fits.map(({ branch }) => `{"${branch.name}":${shown(value)}}`);
     if (namedFit !== undefined) forms.unshift(shown(named?.inner));
@@ -130,17 +147,18 @@ export class Union {
     const fitOf = (branch: Branch, inner = value): Fit | undefined =>
       attempt(() => ({ branch, converted: branch.write(parseExactJson(signedJson(inner)), 'plain') }));
     if (named !== undefined && fitOf(named.branch, named.inner ?? null) !== undefined) return true;
-    const fits = this.#plainFits(value, (branch) => (branch === own ? { branch, converted: value } : fitOf(branch)));
+    const fits = this.#plainFits(value, (branch) => (branch === own ? { branch, converted: value } : fitOf(branch)), 2);
     return fits.length > 1 || fits[0]?.branch !== own;
   }
 
-  #plainFits(value: unknown, fitOf: (branch: Branch) => Fit | undefined): Fit[] {
-    const fits: Fit[] = [];
+  #plainFits(value: unknown, fitOf: (branch: Branch) => Fit | undefined, most = MAX_REASONS): Fit[] {
+    const [fits, candidates] = [[] as Fit[], this.#candidates.of(value)];
     for (const isUsual of [true, false]) {
-      for (const branch of this.#preferred) {
+      for (const branch of candidates) {
         const fit = branch.isUsual(value) === isUsual ? fitOf(branch) : undefined;
         if (fit !== undefined) fits.push(fit);
-        if (fit !== undefined && branch.rank >= 0) break;
+        // Further branches would not make the value less ambiguous.
+        if (fit !== undefined && (branch.rank >= 0 || fits.length >= most)) break;
       }
       if (fits.length > 0) break;
     }

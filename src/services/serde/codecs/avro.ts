@@ -4,7 +4,7 @@ import type { Type, types } from 'avsc';
 import { annotated, plainOf } from '../annotated.ts';
 import type { Codec, SchemaSource } from '../codec.ts';
 import { parseJsonWithFractions } from '../exact-json.ts';
-import { checkedText, misfit } from '../scalars.ts';
+import { checkedText, choicesFor, misfit } from '../scalars.ts';
 import { scalarReader, scalarWriter, type Convert, type Form } from './avro-scalars.ts';
 import { avroTypeOf, checkBinary, definitionOf, elementTypeOf, readBinary, writeBinary } from './avro-types.ts';
 import { Union, type Branch } from './avro-unions.ts';
@@ -118,7 +118,7 @@ function recordWriter(record: Type): Convert {
     const unknown = unknownField(record, value);
     if (unknown !== undefined)
       throw new Error(
-        `${definitionOf(record).name ?? ''} has no field ${unknown}, only ${fields.map(({ name }) => name).join(', ')}`,
+        `${definitionOf(record).name ?? ''} has no field ${unknown}, only ${choicesFor(unknown, [...fieldTypes(record).keys()])}`,
       );
     const mayInherit = hasNameOfObject || value.constructor !== Object;
     return convert(mayInherit ? Object.assign(Object.create(null) as Fields, value) : value, form);

@@ -1,5 +1,5 @@
 /** This module is bundled into a separate file: see scripts/bundles.mjs. */
-import type { Codec, SchemaSource, SchemaType } from '../codec.ts';
+import { UnusableSchemaError, type Codec, type SchemaSource, type SchemaType } from '../codec.ts';
 
 /** Compilation takes milliseconds, and tests use the same schemas with many brokers. */
 const compiled = new Map<string, Codec>();
@@ -26,6 +26,8 @@ export async function codecOf(source: SchemaSource): Promise<Codec> {
     compiled.set(key, codec);
     return codec;
   } catch (cause) {
-    throw new Error(`a schema of type ${source.type} cannot be used: ${(cause as Error).message}`, { cause });
+    throw new UnusableSchemaError(`a schema of type ${source.type} cannot be used: ${(cause as Error).message}`, {
+      cause,
+    });
   }
 }

@@ -41,9 +41,13 @@ export function cached<Key extends object, T>(compute: (key: Key) => T): (key: K
 export const hasFields = (value: unknown): value is Fields =>
   isPlainObject(value) && typeof value['asymmetricMatch'] !== 'function';
 
-/** Adds the name of a field to the message of an error. */
+const MAX_MESSAGE_LENGTH = 1_000;
+
+/** Adds the name of a field to the message of an error. A long path loses its middle. */
 export function withField(name: string | number, error: unknown): Error {
-  (error as Error).message = `${name}: ${(error as Error).message}`.slice(-1_000);
+  const [text, half] = [`${name}: ${(error as Error).message}`, MAX_MESSAGE_LENGTH / 2];
+  (error as Error).message =
+    text.length > MAX_MESSAGE_LENGTH ? `${text.slice(0, half - 1)}…${text.slice(-half)}` : text;
   return error as Error;
 }
 

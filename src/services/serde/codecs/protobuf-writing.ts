@@ -13,6 +13,7 @@ import {
   integerOf,
   misfit,
   writtenScale,
+  choicesFor,
 } from '../scalars.ts';
 import { cached, hasFields, inField, mapValues, setField, withField, type Fields } from './objects.ts';
 import { checkFields } from './protobuf-check.ts';
@@ -117,7 +118,9 @@ function fieldsWriter(type: Type): Write {
       const [given, known] = [value[name], fields.get(name)];
       if (given === undefined || (given === null && known?.isNullable === false)) continue;
       if (known === undefined && name !== UNKNOWN_FIELDS)
-        throw new Error(`${type.fullName.slice(1)} has no field ${name}, only ${Object.keys(type.fields).join(', ')}`);
+        throw new Error(
+          `${type.fullName.slice(1)} has no field ${name}, only ${choicesFor(name, Object.keys(type.fields))}`,
+        );
       try {
         if (known === undefined) message['$unknowns'] = [checkedUnknown(given)];
         else {
@@ -201,7 +204,7 @@ function enumWriter(field: Field, { values, valuesById, _features }: Enum & { _f
     if (value === null && hasNull(field)) return 0;
     const isNumber = typeof value === 'number' && (value | 0) === value;
     if (isNumber && (_features?.['enum_type'] !== 'CLOSED' || value in valuesById)) return value + 0;
-    throw misfit(value, `one of ${Object.keys(values).join(', ')}`);
+    throw misfit(value, `one of ${choicesFor(value, Object.keys(values))}`);
   };
 }
 

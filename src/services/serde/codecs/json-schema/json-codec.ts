@@ -58,12 +58,12 @@ function compile(source: SchemaSource): Compiled {
   const document = documentOf(source);
   const { root } = document;
   const searchFor = sharedSearches();
-  const specified = new SchemaChecks(draftOf(root), 'specification', searchFor).of(root, document);
-  const ofAjv = new SchemaChecks(draftOf(root), 'ajv', searchFor).of(root, document);
+  const specified = new SchemaChecks(draftOf(root), 'specification', searchFor);
+  const ofAjv = new SchemaChecks(draftOf(root), 'ajv', searchFor);
   // Confluent's serializer for Java follows the specification, and that for JavaScript uses ajv. Within oneOf, each can be stricter.
   const failureOf = (value: unknown): Failure | undefined => {
-    const failure = specified(value, undefined, undefined);
-    return failure && ofAjv(value, undefined, undefined) && failure;
+    const failure = specified.failureOf(value, document);
+    return failure && ofAjv.failureOf(value, document) && failure;
   };
   return {
     title: isJsonObject(root) ? stringAt(root, 'title') : undefined,

@@ -1,9 +1,10 @@
 /** The keywords without subschemas that apply to any value, to numbers and to text. */
 import { LosslessNumber } from 'lossless-json';
-import { isJsonArray, JsonNumber, printJson, type Json } from '../../../schema-json/index.ts';
+import { isJsonArray, JsonNumber, printJson, type Draft, type Json } from '../../../schema-json/index.ts';
 import { compareNumbers, parseExactJson } from '../../exact-json.ts';
 import type { Fields } from '../objects.ts';
 import { allOf, requiring, type Check } from './check.ts';
+import { formatTest } from './formats.ts';
 import type { SearchFor } from './searches.ts';
 
 /** The value of a keyword; undefined if the schema lacks it, or its draft does not know it. */
@@ -109,10 +110,12 @@ export function sizeCheck<T>(keywords: Keywords, name: string, unit: string, siz
 
 const codePointsIn = (text: string): number => text.replace(/[\ud800-\udbff][\udc00-\udfff]/g, ' ').length;
 
-export function textCheck(keywords: Keywords, searchFor: SearchFor): Check<string> {
-  const pattern = keywords('pattern');
+export function textCheck(keywords: Keywords, searchFor: SearchFor, draft: Draft): Check<string> {
+  const [pattern, format] = [keywords('pattern'), keywords('format')];
+  const hasFormat = typeof format === 'string' ? formatTest(format, draft) : undefined;
   return allOf([
     sizeCheck(keywords, 'Length', 'characters', codePointsIn),
     typeof pattern === 'string' ? requiring(`must match pattern "${pattern}"`, searchFor(pattern)) : undefined,
+    hasFormat && requiring(`must match format "${format as string}"`, hasFormat),
   ]);
 }

@@ -14,6 +14,7 @@ import {
 } from '../../../schema-json/index.ts';
 import { allOf, PASS, requiring, tentatively, type Check, type Failure, type Scope } from './check.ts';
 import { arrayCheck, objectCheck, withUnevaluated, type CheckOf } from './member-keywords.ts';
+import { Results } from './results.ts';
 import { isNumber, isObject, numberCheck, textCheck, valueCheck, type Keywords } from './scalar-keywords.ts';
 import type { SearchFor } from './searches.ts';
 
@@ -41,6 +42,7 @@ export class SchemaChecks {
   readonly #reading: Reading;
   readonly #searchFor: SearchFor;
   readonly #checks = new Map<JsonObject, Check>();
+  readonly #results = new Results();
 
   constructor(draft: Draft, reading: Reading, searchFor: SearchFor) {
     this.#draft = draft;
@@ -48,7 +50,12 @@ export class SchemaChecks {
     this.#searchFor = searchFor;
   }
 
-  of(json: Json | undefined, document: Document): Check {
+  /** Checks a whole value. */
+  failureOf(value: unknown, document: Document): Failure | undefined {
+    return this.#results.during(() => this.#of(document.root, document)(value, undefined, undefined));
+  }
+
+  #of(json: Json | undefined, document: Document): Check {
     if (!isJsonObject(json)) return json === false ? REFUSE : PASS;
     let check = this.#checks.get(json);
     if (check === undefined) {
@@ -64,7 +71,7 @@ export class SchemaChecks {
     const isOld = draft !== '2019-09' && draft !== '2020-12';
     const unknown = UNKNOWN_KEYWORDS[isOld && this.#reading === 'ajv' ? '7' : draft];
     const keywords: Keywords = (name) => (json.has(name) && unknown.includes(name) ? undefined : json.get(name));
-    const checkOf: CheckOf = (schema) => this.of(schema, document);
+    const checkOf: CheckOf = (schema) => this.#of(schema, document);
     const references = ['$ref', '$recursiveRef', '$dynamicRef'].map((keyword) => {
       const reference = keywords(keyword);
       return typeof reference === 'string' ? this.#reference(keyword, reference, json, document) : undefined;
@@ -73,7 +80,7 @@ export class SchemaChecks {
     const applied = allOf([
       valueCheck(keywords),
       ...references,
-      kindCheck(keywords, checkOf, this.#searchFor),
+      kindCheck(keywords, checkOf, this.#searchFor, this.#draft),
       logicCheck(keywords, checkOf),
     ]);
     // OpenAPI's generators write `nullable` beside `allOf` or `$ref` for an optional object.
@@ -84,13 +91,15 @@ export class SchemaChecks {
     if (isOld) return others;
     const check = withUnevaluated(others, keywords, checkOf);
     const resource = document.resourceOf(json);
-    return (value, outer, evaluated) =>
-      check(value, outer?.resource === resource ? outer : { resource, document, outer }, evaluated);
+    // Only the outermost entry of a resource counts, so a recursion stays in the same scope.
+    const isIn = (scope: Scope | undefined): boolean =>
+      scope !== undefined && (scope.resource === resource || isIn(scope.outer));
+    return (value, outer, evaluated) => check(value, isIn(outer) ? outer : { resource, document, outer }, evaluated);
   }
 
   #reference(keyword: string, reference: string, holder: JsonObject, document: Document): Check {
     const target = document.find(reference, holder);
-    const check = this.of(target.json, target.document);
+    const check = this.#results.remembering(this.#of(target.json, target.document));
     const name = reference.split('#')[1] ?? '';
     const isAnchor = (json: Json | undefined): boolean =>
       isJsonObject(json) &&
@@ -101,7 +110,7 @@ export class SchemaChecks {
       let chosen = check;
       for (let at: Scope | undefined = scope; at !== undefined; at = at.outer) {
         const json = name === '' ? at.resource.json : at.resource.anchors.get(name);
-        if (isAnchor(json)) chosen = this.of(json, at.document);
+        if (isAnchor(json)) chosen = this.#results.remembering(this.#of(json, at.document));
       }
       return chosen(value, scope, evaluated);
     };
@@ -109,8 +118,8 @@ export class SchemaChecks {
 }
 
 /** The keywords that apply to one kind of value. */
-function kindCheck(keywords: Keywords, checkOf: CheckOf, searchFor: SearchFor): Check | undefined {
-  const text = textCheck(keywords, searchFor);
+function kindCheck(keywords: Keywords, checkOf: CheckOf, searchFor: SearchFor, draft: Draft): Check | undefined {
+  const text = textCheck(keywords, searchFor, draft);
   const number = numberCheck(keywords);
   const array = arrayCheck(keywords, checkOf);
   const object = objectCheck(keywords, checkOf, searchFor);
