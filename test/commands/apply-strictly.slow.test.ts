@@ -246,15 +246,16 @@ describe('records', () => {
   test.each([
     ['a.jsonl', '{"id": 1}\n{"key": "k", "value": 1}', 'line 2 has a record, but line 1 has a value'],
     ['a.CSV', 'id,n\n1,2', 'cannot be in CSV'],
-    ['a.jsonl', 'id,n\n1,2', 'no line is JSON'],
+    ['a.jsonl', 'id,n\n1,2', 'line 1 is not JSON'],
+    ['a.jsonl', '{"id": 1}\n{"id":\n2}', 'line 2 is not JSON'],
     ['a.json', '[\n1,\n{"a": }\n]', 'line 3: invalid JSON'],
   ])('in %s with %j are refused', async (name, text, reason) => {
     await expect(load(name, text)).rejects.toThrow(reason);
   });
 
-  test('include a malformed line, with a warning', async () => {
+  test('in a .txt file include a malformed line, with a warning', async () => {
     const logger = new RecordingLogger();
-    expect(await load('a.jsonl', '{"key": \n{"key": "k", "value": 1}', logger)).toEqual([
+    expect(await load('a.txt', '{"key": \n{"key": "k", "value": 1}', logger)).toEqual([
       [null, '{"key": '],
       ['k', '1'],
     ]);

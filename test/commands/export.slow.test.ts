@@ -153,3 +153,67 @@ test('replaces no file that has another ending than .yaml or .json', async () =>
   expect((await exported(source, [path])).err).toContain('Makefile must end in .yaml or .json');
   expect(readFileSync(path, 'utf8')).toBe('up:');
 });
+
+test.each(['readable.yaml', 'readable.json'])('%s has records as JSON where that is exact', async (name) => {
+  const long = 2n ** 62n + 1n;
+  await using source = await startBroker({
+    schemas: {
+      'avro-value': { schema: record('Row', 'long') },
+      ':.team:json-value': { schemaType: 'JSON', schema: {} },
+      'proto-key': { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message A {} message B { double b = 1; }' },
+    },
+    records: {
+      avro: [{ value: { field: long }, schema: true }],
+      json: [{ value: { id: long, '<<': '007' }, schema: 1 }, Buffer.from('\0\0\0\0\x01{"price": 10.0}')],
+      proto: [{ key: { b: 0.25 }, keySchema: { message: 'B' }, value: null }],
+    },
+  });
+  const file = join(folder, name);
+  expect(await exported(source, [file, '--records', '5'])).toMatchObject({ code: 0, err: '' });
+  const text = readFileSync(file, 'utf8');
+  expect([text.split(`: ${long}`).length - 1, text.split('Bytes').length - 1, text.includes('0.25')]).toEqual([
+    2,
+    1,
+    true,
+  ]);
+  await using copy = await startBroker({ files: [file] });
+  for (const topic of ['avro', 'json', 'proto']) {
+    const bytesIn = async (each: TestBroker) => (await each.records(topic)).map((it) => [it.keyBytes, it.valueBytes]);
+    expect(await bytesIn(copy)).toEqual(await bytesIn(source));
+  }
+});
+
+test('leaves out the records that a start would refuse, and says so', async () => {
+  await using source = await startBroker({
+    schemas: { 'checked-value': { schema: '"int"' } },
+    records: {
+      compacted: ['no key', { key: 'k', value: 'kept' }],
+      checked: ['no schema', { value: 1, schema: true }],
+      small: ['x'.repeat(2_000), 'kept'],
+    },
+  });
+  const { run } = commandsFor(source.bootstrapServers);
+  await run('configs set --topic compacted cleanup.policy=compact --execute');
+  await run('configs set --topic checked confluent.value.schema.validation=true --execute');
+  await run('configs set --topic small max.message.bytes=1000 --execute');
+  const file = join(folder, 'younger.yaml');
+  const { err } = await exported(source, [file, '--records', '5']);
+  await using copy = await startBroker({ files: [file] });
+  for (const topic of ['compacted', 'checked', 'small']) {
+    expect(err).toContain(`Left out: 1 record of ${topic} that a start would refuse`);
+    expect(await copy.records(topic)).toHaveLength(1);
+  }
+});
+
+test('records beyond the size of a file are refused', async () => {
+  await using source = await startBroker({ records: { large: Array.from({ length: 9 }, () => 'x'.repeat(1e6)) } });
+  expect((await exported(source, ['--records', '9'])).err).toContain('a start reads up to 8 MiB');
+});
+
+test('a quota can be a number in quotes, but no other text', async () => {
+  await using broker = await startBroker({ quotas: [{ user: 'ada', limits: { producer_byte_rate: '1024' } }] });
+  expect((await exported(broker, [])).out).toContain('producer_byte_rate: 1024');
+  await expect(startBroker({ quotas: [{ user: 'ada', limits: { producer_byte_rate: '1 MB' } }] })).rejects.toThrow(
+    'producer_byte_rate of a quota must be a number',
+  );
+});

@@ -9,6 +9,7 @@ import {
   type LoadOptions,
   type YAMLException,
 } from 'js-yaml';
+import { isLosslessNumber } from 'lossless-json';
 import { lineFinder, type Path } from './lines.ts';
 
 declare module 'js-yaml' {
@@ -124,7 +125,15 @@ function reasonOf({ reason }: YAMLException): string {
 
 /** The library does not know that YAML 1.1 has numbers such as `1_000`. */
 const WRITTEN = DEFAULT_SCHEMA.extend({
-  implicit: [new Type('!number', { kind: 'scalar', resolve: (text: string) => /^[-+]?[\d.][\w.+-]*_/.test(text) })],
+  implicit: [
+    new Type('!number', {
+      kind: 'scalar',
+      resolve: (text: string) => /^[-+]?[\d.][\w.+-]*_/.test(text),
+      // The library has no form for numbers that are more exact than a double.
+      predicate: (value: unknown) => typeof value === 'bigint' || isLosslessNumber(value),
+      represent: String,
+    }),
+  ],
 });
 
 /** Quotes what YAML 1.1 would not read as text. */

@@ -36,7 +36,7 @@ export function strayFieldsOf(bytes: Buffer): string[] {
 }
 
 export interface FileItem extends Item {
-  /** `json` can be indented. `malformed` is a line without JSON in a file of JSON. */
+  /** `json` can be indented. `malformed` is a line without JSON between records, in a file that is not named as JSON. */
   readonly kind: 'record' | 'json' | 'line' | 'malformed';
   /** The parsed item, if it is JSON. */
   readonly json: unknown;
@@ -56,7 +56,6 @@ export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<F
   // The first item that is clearly one of the two decides for those that can be either.
   const first = await findItem(items, (bytes) => /^(record|object|other JSON)$/.test(formOf(bytes)));
   const hasRecords = first !== undefined && formOf(first.bytes) === 'record';
-  let [count, texts] = [0, 0];
   for await (const some of items())
     yield some.map(({ bytes, line, json: parsed }) => {
       const { form, json } = judged(bytes, parsed);
@@ -69,13 +68,11 @@ export async function* itemsOfFile(path: string, file: Buffer): AsyncGenerator<F
           `line ${record} has a record, but line ${value} has a value: write each as {"key": …, "value": …}, without other fields`,
         );
       }
-      count++;
       if (form !== 'text')
         return { bytes, line, json, kind: hasRecords ? 'record' : isJson || isSplit ? 'json' : 'line' };
-      texts++;
-      return { bytes, line, json, kind: isJson || isJsonLines || hasRecords ? 'malformed' : 'line' };
+      if (isJson || isJsonLines) throw new Error(`line ${line} is not JSON; ${AS_TEXT}`);
+      return { bytes, line, json, kind: hasRecords ? 'malformed' : 'line' };
     });
-  if (isJsonLines && count > 1 && texts === count) throw new Error(`no line is JSON; ${AS_TEXT}`);
 }
 
 /** Throws the message of the parser. */

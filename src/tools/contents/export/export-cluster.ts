@@ -1,12 +1,13 @@
 /** `ottla export`: the contents of any cluster as a file. A bundle of its own. */
 import { resolve } from 'node:path';
-import { counted, writeReport } from '../../../base/index.ts';
+import { counted, isError, writeReport } from '../../../base/index.ts';
 import { MAX_JSON_BYTES } from '../../../services/input/index.ts';
-import { DEFAULT_SCHEMAS_TOPIC } from '../../../services/serde/index.ts';
+import { DEFAULT_SCHEMAS_TOPIC, exactJson } from '../../../services/serde/index.ts';
 import { allSucceeded, describeTopics, SENT_BACK_TOPIC } from '../../../client/index.ts';
 import type { Session } from '../../commands/index.ts';
-import { MAX_YAML_BYTES } from '../files/contents-input.ts';
+import { documentsOf, MAX_YAML_BYTES } from '../files/contents-input.ts';
 import { exportedRecords } from './records.ts';
+import { SchemaForms } from './schema-forms.ts';
 import { exportedSchemas } from './schemas.ts';
 import { exportedAcls, exportedQuotas, exportedTopics } from './settings.ts';
 
@@ -28,24 +29,46 @@ export async function exportCluster(session: Session, file: string | undefined, 
   const client = await session.client();
   const described = allSucceeded(await describeTopics(client));
   const topics = described.filter(({ name, isInternal }) => !isInternal && !OF_CLUSTER.includes(name));
-  const parts = {
+  const limit = isJson ? MAX_JSON_BYTES : MAX_YAML_BYTES;
+  const checkSize = (bytes: number): void => {
+    if (bytes <= limit) return;
+    throw new Error(
+      `a start reads up to ${limit / 1024 / 1024} MiB, and these contents have more: lower --records${isJson ? '' : ', or name a .json file'}`,
+    );
+  };
+  const textOf = isJson
+    ? (value: object) => `${exactJson(value, 2)}\n`
+    : (await import('../../../adapters/yaml/index.ts')).yamlText;
+  const readBack = async (value: unknown): Promise<unknown> => {
+    // As deep as a value lies in the file.
+    const [document] = await documentsOf(isJson ? '.json' : '.yaml', Buffer.from(textOf([[[[value]]]])));
+    return (document?.value as unknown[][][][])[0]?.[0]?.[0]?.[0];
+  };
+  const settings = {
     topics: await exportedTopics(client, topics, note),
     schemas: await exportedSchemas(session),
     acls: await exportedAcls(client, note),
     quotas: await exportedQuotas(client),
-    records: await exportedRecords(client, topics, options.records ?? 0, note),
   };
+  const records = await exportedRecords(client, topics, {
+    count: options.records ?? 0,
+    configs: new Map(settings.topics.map(({ name, config = {} }) => [name, config])),
+    forms: new SchemaForms(await session.registry(), settings.schemas, readBack),
+    checkSize,
+    note,
+  });
+  const parts = { ...settings, records };
   // An empty list of ACLs would turn on the authorizer.
   const filled = Object.entries(parts).filter(([name, part]) => name === 'topics' || Object.keys(part).length > 0);
-  const contents = Object.fromEntries(filled);
-  const text = isJson
-    ? `${JSON.stringify(contents, undefined, 2)}\n`
-    : (await import('../../../adapters/yaml/index.ts')).yamlText(contents);
-  const limit = isJson ? MAX_JSON_BYTES : MAX_YAML_BYTES;
-  if (Buffer.byteLength(text) > limit)
-    throw new Error(
-      `a start reads up to ${limit / 1024 / 1024} MiB, and these contents have more: lower --records${isJson ? '' : ', or name a .json file'}`,
-    );
+  let text = '';
+  try {
+    text = textOf(Object.fromEntries(filled));
+  } catch (error) {
+    // Indentation can make the text longer than a string can be.
+    if (isError(error, 'RangeError')) checkSize(Infinity);
+    throw error;
+  }
+  checkSize(Buffer.byteLength(text));
   if (file === undefined) return void (await output.write(text));
   writeReport(resolve(terminal.cwd(), file), text);
   const counts = {

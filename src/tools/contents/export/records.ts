@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { groupBy, Slots } from '../../../base/index.ts';
+import { counted, groupBy, Slots } from '../../../base/index.ts';
 import {
   offsetsAt,
   readRanges,
@@ -8,17 +8,31 @@ import {
   type OffsetRange,
   type TopicDescription,
 } from '../../../client/index.ts';
+import { topicConfigs } from '../../../config/index.ts';
+import { exactJson } from '../../../services/serde/index.ts';
+import { buildBatch } from '../../../wire/records/index.ts';
 import { findLast, statesOf } from '../../readable-records/index.ts';
+import type { Configs, SchemaForms } from './schema-forms.ts';
 
 const TOPICS_AT_ONCE = 8;
 const isolation = 'read_committed';
 
-/** The last committed records of each topic that has any. */
+export interface RecordsExport {
+  /** For each topic. */
+  readonly count: number;
+  /** The exported configs of each topic. */
+  readonly configs: ReadonlyMap<string, Configs>;
+  readonly forms: SchemaForms;
+  /** Throws if the file cannot have this many bytes. */
+  readonly checkSize: (bytes: number) => void;
+  readonly note: (text: string) => void;
+}
+
+/** The last committed records of each topic that has any, without those that a start would refuse. */
 export async function exportedRecords(
   client: Client,
   topics: readonly TopicDescription[],
-  count: number,
-  note: (text: string) => void,
+  { count, configs, forms, checkSize, note }: RecordsExport,
 ): Promise<Record<string, object[]>> {
   if (count === 0) return {};
   const states = await statesOf(
@@ -42,22 +56,52 @@ export async function exportedRecords(
     select: (records: readonly ConsumedRecord[]) => Promise.resolve(records),
     stop: { aborted: false },
   };
-  const slots = new Slots(TOPICS_AT_ONCE);
-  const found = [...groupBy(ranges, ({ topic }) => topic)].map(([topic, ofTopic]) =>
-    slots.run(
-      async () => [topic, (await findLast(source, ofTopic, count, written)).newest.map(({ kept }) => kept)] as const,
-    ),
-  );
-  return Object.fromEntries((await Promise.all(found)).filter(([, records]) => records.length > 0));
+  const [slots, byTopic] = [new Slots(TOPICS_AT_ONCE), [...groupBy(ranges, ({ topic }) => topic)]];
+  // The sizes come first, because the records may not fit into memory.
+  const sizes = await Promise.all(byTopic.map(([, own]) => slots.run(() => findLast(source, own, count, bytesOf))));
+  checkSize(sizes.flatMap(({ newest }) => newest).reduce((sum, { kept }) => sum + kept, 0));
+  const exported: [string, object[]][] = [];
+  let bytes = 0;
+  for (const [topic, own] of byTopic) {
+    const [records, reasons] = [[] as object[], [] as string[]];
+    for (const { kept: record } of (await findLast(source, own, count, (each) => each)).newest) {
+      const reason = await refusalOf(record, configs.get(topic) ?? {}, forms);
+      if (reason !== undefined) reasons.push(reason);
+      else records.push(await written(record, forms));
+      if (reason === undefined) checkSize((bytes += exactJson(records.at(-1)).length));
+    }
+    for (const [reason, { length }] of groupBy(reasons, String))
+      note(`Left out: ${counted(length, 'record')} of ${topic} that a start would refuse, because ${reason}.`);
+    if (records.length > 0) exported.push([topic, records]);
+  }
+  return Object.fromEntries(exported);
+}
+
+const bytesOf = ({ key, value, headers }: ConsumedRecord): number =>
+  [key, value, ...headers.map((each) => each.value)].reduce((sum, each) => sum + (each?.length ?? 0), 0);
+
+/** A config can be younger than a record, or differ from the default of the broker. A start compresses nothing. */
+async function refusalOf(record: ConsumedRecord, configs: Configs, forms: SchemaForms): Promise<string | undefined> {
+  const limit = Number(configs['max.message.bytes'] ?? topicConfigs.get('max.message.bytes')?.defaultValue);
+  if (buildBatch({ baseOffset: 0, records: [record] }).length > limit)
+    return `max.message.bytes is ${limit}, and a start does not compress`;
+  if (record.key === null && String(configs['cleanup.policy']).includes('compact'))
+    return 'a compacted topic needs keys';
+  for (const part of ['key', 'value'] as const)
+    if (!(await forms.passesValidation(record, part, configs))) return `the topic validates the schemas of ${part}s`;
+  return undefined;
 }
 
 /** Without the timestamp, by which retention would delete the record at a later start. */
-const written = ({ partition, key, value, headers }: ConsumedRecord): object => ({
-  partition,
-  ...(key !== null && content('key', key)),
-  ...content('value', value),
-  ...(headers.length > 0 && { headers: headers.map((each) => ({ key: each.key, ...content('value', each.value) })) }),
-});
+async function written(record: ConsumedRecord, forms: SchemaForms): Promise<object> {
+  const { partition, key, value, headers } = record;
+  return {
+    partition,
+    ...(key !== null && ((await forms.readable(record, 'key')) ?? content('key', key))),
+    ...((await forms.readable(record, 'value')) ?? content('value', value)),
+    ...(headers.length > 0 && { headers: headers.map((each) => ({ key: each.key, ...content('value', each.value) })) }),
+  };
+}
 
 function content(name: 'key' | 'value', bytes: Buffer | null): object {
   const text = bytes !== null && isUtf8(bytes) ? bytes.toString() : undefined;

@@ -34,7 +34,7 @@ export async function exportedTopics(
   client: Client,
   topics: readonly TopicDescription[],
   note: Note,
-): Promise<DeclaredTopic[]> {
+): Promise<Exclude<DeclaredTopic, string>[]> {
   const resources = topics.map(({ name }) => ({ type: 'topic' as const, name }));
   const described = allSucceeded(await describeConfigs(client, resources));
   // They name the replicas of a move.
@@ -43,6 +43,10 @@ export async function exportedTopics(
   const exported = topics.map(({ name, partitions }, at) => {
     const own = (described[at]?.configs ?? []).flatMap(({ name: config, value, configSource: source, isSensitive }) => {
       if (source !== configSource.topic || throttles.includes(config)) return [];
+      if (config === 'remote.storage.enable' && value === 'true') {
+        note(`Left out: ${config} of ${name}, which a broker without tiered storage refuses.`);
+        return [];
+      }
       if (topicConfigs.has(config) && !isSensitive && value !== null) return [[config, value] as const];
       unknown.add(config);
       return [];

@@ -1,12 +1,7 @@
 /** Reads contents files, and checks the form of contents. */
 import { dirname, resolve } from 'node:path';
 import { decodeTextFile } from '../../../base/index.ts';
-import {
-  checkedTime,
-  isPlainObject,
-  parseExactJson,
-  parseJsonWithNumbersAsText,
-} from '../../../services/serde/index.ts';
+import { checkedTime, isPlainObject, parseExactJson, parseJsonWith } from '../../../services/serde/index.ts';
 import {
   anyObject,
   check,
@@ -55,13 +50,13 @@ async function yamlOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> 
   });
 }
 
-async function documentsOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> {
+export async function documentsOf(path: string, bytes: Buffer): Promise<ContentsDocument[]> {
   if (!/\.ya?ml$/i.test(path))
     try {
       return [
         {
           value: readJson(path, bytes),
-          withNumbersAsText: () => parseJsonWithNumbersAsText(decodeTextFile(bytes, path)),
+          withNumbersAsText: () => parseJsonWith(decodeTextFile(bytes, path), String),
         },
       ];
     } catch (cause) {

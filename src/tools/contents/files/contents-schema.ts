@@ -148,7 +148,7 @@ const acl = part(
 const entityName = about('null stands for the default of all', orNull(text));
 const quota = part(
   'a quota',
-  { limits: about('Such as producer_byte_rate', mapOf(number)) },
+  { limits: about('Such as producer_byte_rate', mapOf(v.union([number, text]))) },
   { user: entityName, clientId: entityName, ip: entityName },
 );
 

@@ -7,6 +7,16 @@ export function entityOf({ user, clientId, ip }: QuotaToSet): QuotaEntity {
   return Object.fromEntries(parts) as QuotaEntity;
 }
 
+/** Like a config, a limit can be in quotes. */
+export const limitsOf = ({ limits }: QuotaToSet): Quota['values'] =>
+  Object.fromEntries(
+    Object.entries(limits).map(([name, value]) => {
+      if (typeof value === 'string' && !/^-?\d+(\.\d+)?(e[+-]?\d+)?$/i.test(value))
+        throw new Error(`${name} of a quota must be a number, not ${JSON.stringify(value)}`);
+      return [name, Number(value)];
+    }),
+  );
+
 /** Equal entities have the same text. */
 export const entityText = (entity: QuotaEntity): string =>
   Object.entries(entity)

@@ -3,7 +3,7 @@ import { aclWarnings, quotaWarnings, type NewTopic, type Quota } from '../../../
 import { aclKey, type Acl } from '../../../metadata/index.ts';
 import type { Contents, DeclaredTopic, OffsetsToCommit } from '../../target/index.ts';
 import { aclsOf } from './acls.ts';
-import { entityOf, entityText } from './quotas.ts';
+import { entityOf, entityText, limitsOf } from './quotas.ts';
 import { subjectsOf, type Subject } from './schemas.ts';
 import { propertiesOf } from '../../../services/input/index.ts';
 
@@ -55,7 +55,7 @@ export function wantedBy(all: readonly Contents[]): Wanted {
   for (const given of all.flatMap(({ quotas = [] }) => quotas)) {
     const entity = entityOf(given);
     const name = entityText(entity);
-    quotas.set(name, { entity, values: joined(`the quota of ${name}`, quotas.get(name)?.values, given.limits) });
+    quotas.set(name, { entity, values: joined(`the quota of ${name}`, quotas.get(name)?.values, limitsOf(given)) });
   }
   return {
     quotas: [...quotas.values()],

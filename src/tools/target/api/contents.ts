@@ -49,7 +49,7 @@ export interface QuotaToSet {
   readonly clientId?: string | null;
   readonly ip?: string | null;
   /** By Kafka's names, such as `producer_byte_rate`. */
-  readonly limits: Readonly<Record<string, number>>;
+  readonly limits: Readonly<Record<string, number | string>>;
 }
 
 /** Allows or denies operations on one or several resources. The name `*` stands for all resources of a type. */
