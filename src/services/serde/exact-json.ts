@@ -33,7 +33,7 @@ function afterString(text: string, start: number): number {
 
 /**
  * Like `JSON.parse`, but converts the text of the selected numbers. They are quoted for a second parse, because the parser of
- * lossless-json needs 40 bytes for each character of a string, and `JSON.parse` tells the text of a number only from Node 21.
+ * lossless-json needs 40 bytes for each character of a string, and a reviver is several times as slow.
  */
 export function parseJsonWith(text: string, convert: (digits: string) => unknown, selected = /^/): unknown {
   const root = [JSON.parse(text) as unknown];

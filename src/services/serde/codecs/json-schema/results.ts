@@ -28,7 +28,9 @@ export class Results {
   remembering(check: Check): Check {
     return (value, scope, evaluated) => {
       if (++this.#steps < FREE_STEPS) return check(value, scope, evaluated);
-      const results = mapAt(mapAt(this.#known, check), scope);
+      const results = this.#known
+        .getOrInsertComputed(check, () => new Map())
+        .getOrInsertComputed(scope, () => new Map());
       let result = results.get(value);
       if (result === undefined || (evaluated !== undefined && result.members === undefined)) {
         const members = evaluated && new Set<string | number>();
@@ -38,10 +40,4 @@ export class Results {
       return result.failure;
     };
   }
-}
-
-function mapAt<Key, K, V>(maps: Map<Key, Map<K, V>>, key: Key): Map<K, V> {
-  const map = maps.get(key) ?? new Map<K, V>();
-  maps.set(key, map);
-  return map;
 }
