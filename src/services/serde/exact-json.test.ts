@@ -35,14 +35,14 @@ test.each(['coffee', '[INFO] served in 7 ms', '2026-01-01 12:00:00 started', '7,
   },
 );
 
-test('a long number keeps its digits beside any other JSON', () => {
+test('a long number keeps its digits beside any other JSON', async () => {
   const quoted = fc.constantFrom(
     '"\\\\"',
     '"\\"1234567890123456789"',
     '{"__proto__":[],"a":1e400,"a":"b"}',
     '{"a":[1],"b":1,"a":[2,3],"b":2}',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(fc.json(), quoted), (json) => {
       const [other, long] = parseExactJson(`[${json}, {"__proto__": -1234567890123456789}]`) as [unknown, object];
       // A double can be printed as an integer beyond 2^53.

@@ -2,8 +2,8 @@
  * The values of `format` that Confluent's serializer for Java checks. Up to draft 7 it uses everit-json-schema, whose formats these
  * are. For later drafts it uses json-sKema, which takes `format` as an annotation.
  */
-import { isIPv4, isIPv6 } from 'node:net';
 import { domainToASCII } from 'node:url';
+import { IPV4_REGEX, IPV6_REGEX } from 'valibot';
 import { interruptibleJavaPattern, javaScriptPattern } from '../../../../adapters/regex/index.ts';
 import type { Draft } from '../../../schema-json/index.ts';
 import { isDay } from '../../times.ts';
@@ -22,6 +22,8 @@ const MAX_HOST_LENGTH = 253;
 const MAX_USER_LENGTH = 64;
 
 const [isDate, isAsciiHost] = [matching(DATE), matching(String.raw`(?:${LABEL}\.)*${LABEL}\.?`)];
+const isIPv4: Test = (text) => IPV4_REGEX.test(text);
+const isIPv6: Test = (text) => IPV6_REGEX.test(text);
 const isUser = matching(String.raw`${WORD}(?:\.${WORD})*`);
 
 /** Java also looks the last label up in its list of top-level domains. */
