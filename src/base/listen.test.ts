@@ -24,3 +24,28 @@ test('localhost is refused if its port is in use on one address', async () => {
   opened.push(...servers);
   expect(await outcome('localhost', port)).toBe('EADDRINUSE');
 });
+
+test.each(['darwin', 'win32'])(
+  'on %s, a port is taken if another program serves it, although the system would allow it',
+  async (platform) => {
+    const { port, servers } = await listen(createServer, { host: '0.0.0.0', port: 0 });
+    opened.push(...servers);
+    // Linux would refuse the port by itself.
+    const permissive = (): Server => {
+      const server = createServer();
+      const listenTo = server.listen.bind(server);
+      opened.push(server);
+      return Object.assign(server, { listen: () => listenTo(0, '127.0.0.1') });
+    };
+    const own = process.platform;
+    Object.defineProperty(process, 'platform', { value: platform });
+    try {
+      for (const host of ['localhost', '127.0.0.1', ''])
+        await expect(listen(permissive, { host, port })).rejects.toMatchObject({ code: 'EADDRINUSE' });
+      await Promise.all(servers.map((server) => new Promise((closed) => server.close(closed))));
+      expect(await outcome('127.0.0.1', port)).toEqual(['127.0.0.1']);
+    } finally {
+      Object.defineProperty(process, 'platform', { value: own });
+    }
+  },
+);

@@ -1,4 +1,4 @@
-import { createServer, type AddressInfo, type Server } from 'node:net';
+import { connect, createServer, type AddressInfo, type Server } from 'node:net';
 import { reserveDescriptors } from './descriptor-reserve.ts';
 
 /** Hosts that stand for an address of IPv4 and one of IPv6. */
@@ -39,6 +39,7 @@ export async function listen(
     });
   };
   const [address, ofIpv6] = DUAL_STACK.get(host) ?? [host];
+  if (port > 0 && process.platform !== 'linux') await refuseServedPort(host, port);
   const first = await open(address, port);
   const { port: bound } = first.address() as AddressInfo;
   if (ofIpv6 === undefined) return { port: bound, servers: [first] };
@@ -51,6 +52,31 @@ export async function listen(
     await new Promise((closed) => first.close(closed));
     throw error;
   }
+}
+
+/** The addresses at which clients of this machine reach a host. */
+const LOCAL_ADDRESSES: ReadonlyMap<string, readonly string[]> = new Map([
+  ['', ['127.0.0.1', '::1']],
+  ['localhost', ['127.0.0.1', '::1']],
+  ['0.0.0.0', ['127.0.0.1']],
+  ['::', ['::1']],
+]);
+/** This machine accepts or refuses at once, unless a firewall drops the attempt. */
+const CONNECT_MS = 250;
+
+/**
+ * Only Linux refuses 127.0.0.1 beside another program on 0.0.0.0, and the reverse (Node's issues 14618 and 26274). Elsewhere, one
+ * would take the clients of the other. A trial on all interfaces would make the firewall ask the user.
+ */
+async function refuseServedPort(host: string, port: number): Promise<void> {
+  const isServed = (address: string): Promise<boolean> =>
+    new Promise((done) => {
+      const end = (isAccepted: boolean): void => (socket.destroy(), done(isAccepted));
+      const socket = connect({ host: address, port, timeout: CONNECT_MS }, () => end(true));
+      socket.on('error', () => end(false)).on('timeout', () => end(false));
+    });
+  if ((await Promise.all((LOCAL_ADDRESSES.get(host) ?? [host]).map(isServed))).includes(true))
+    throw Object.assign(new Error(`listen EADDRINUSE: address already in use ${host}:${port}`), { code: 'EADDRINUSE' });
 }
 
 /** Opens a port and closes it again. Rejects with the system's error. */
