@@ -11,7 +11,6 @@ import {
   type ConsumerConfig,
   type PartitionAssigner,
 } from 'kafkajs';
-import { RecordingLogger } from '../../src/base/index.ts';
 import {
   attachBroker,
   startCluster,
@@ -92,9 +91,8 @@ describe('a group is not ready', () => {
   });
 });
 
-test('a member that has paused its partitions gets a warning', async () => {
-  const logger = new RecordingLogger();
-  const started = await broker({ topics, logger });
+test('a member that has paused its partitions is not ready until it resumes them', async () => {
+  const started = await broker({ topics });
   const kafka = new Kafka({ brokers: started.addresses, logLevel: logLevel.NOTHING, connectionTimeout: 20_000 });
   const consumer = kafka.consumer({ groupId: 'billing' });
   consumers.push(consumer);
@@ -102,9 +100,26 @@ test('a member that has paused its partitions gets a warning', async () => {
   const running = consumer.run({ eachMessage: async () => {} });
   consumer.pause([{ topic: 'orders' }]);
   await running;
+  await expect(started.waitForGroup('billing', { timeout: 200 })).rejects.toThrow(
+    'group billing would miss the next records: no member has fetched orders-0, orders-1',
+  );
+  consumer.resume([{ topic: 'orders' }]);
   await started.waitForGroup('billing', PATIENT);
-  expect(logger.lines.map(({ message }) => message)).toContain(
-    'the group billing may miss the next records, because no member has fetched orders-0, orders-1',
+});
+
+test('a group is not ready while one of its topics does not exist', async () => {
+  const started = await broker({ topics });
+  const assigner: PartitionAssigner = (given) => {
+    const usual = PartitionAssigners.roundRobin(given);
+    return { ...usual, protocol: ({ topics: names }) => usual.protocol({ topics: [...names, 'refunds'] }) };
+  };
+  const kafka = new Kafka({ brokers: started.addresses, logLevel: logLevel.NOTHING, connectionTimeout: 20_000 });
+  const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100, partitionAssigners: [assigner] });
+  consumers.push(consumer);
+  await consumer.subscribe({ topic: 'orders' });
+  await consumer.run({ eachMessage: async () => {} });
+  await expect(started.waitForGroup('billing', { timeout: 200 })).rejects.toThrow(
+    'subscribes to the topic refunds, which does not exist',
   );
 });
 

@@ -5,7 +5,7 @@
 import { deepStrictEqual, match } from 'node:assert';
 import { createRequire } from 'node:module';
 import { parseArgs } from 'node:util';
-import { diskFileSystem, RecordingLogger, Slots, systemClock, systemRandom } from '../../../src/base/index.ts';
+import { diskFileSystem, Slots, systemClock, systemRandom } from '../../../src/base/index.ts';
 import { Consumer, createClient } from '../../../src/client/index.ts';
 import type * as testing from '../../../src/test-kit/index.ts';
 import { Program, type Command } from '../../support/program.ts';
@@ -26,7 +26,6 @@ const PARTITIONS = [0, 1];
 interface Stage {
   readonly broker: testing.TestBroker;
   readonly start: () => Program;
-  readonly warnings: () => readonly string[];
 }
 
 /** Each order must be billed once, and be committed. */
@@ -42,7 +41,7 @@ async function billsOrders(broker: testing.TestBroker, round: string, partitions
   );
 }
 
-async function withTopics({ broker, start, warnings }: Stage): Promise<void> {
+async function withTopics({ broker, start }: Stage): Promise<void> {
   const first = start();
   await broker.waitForGroup('billing', STARTING);
   await billsOrders(broker, 'alone', PARTITIONS);
@@ -55,7 +54,6 @@ async function withTopics({ broker, start, warnings }: Stage): Promise<void> {
   await broker.clock.advance('1 minute');
   await broker.waitForGroup('billing', { members: 1 });
   await billsOrders(broker, 'after the crash', PARTITIONS);
-  deepStrictEqual(warnings(), []);
 }
 
 /** The test reads the input too, without a group and with the client id of the application. */
@@ -96,9 +94,8 @@ async function withoutTopics({ broker, start }: Stage): Promise<void> {
 }
 
 async function run(test: typeof withTopics, { command, args }: Command, protocol: string): Promise<void> {
-  const logger = new RecordingLogger();
   const topics = test !== withoutTopics ? [{ name: 'orders', partitions: PARTITIONS.length }, 'bills'] : [];
-  const broker = await startBroker({ topics, logger });
+  const broker = await startBroker({ topics });
   const programs: Program[] = [];
   const start = (): Program => {
     const program = new Program('billing', { command, args: [...args, broker.bootstrapServers, protocol] });
@@ -106,10 +103,8 @@ async function run(test: typeof withTopics, { command, args }: Command, protocol
     program.start();
     return program;
   };
-  const warnings = (): string[] =>
-    logger.lines.map(({ message }) => message).filter((text) => text.includes('may miss'));
   try {
-    await test({ broker, start, warnings });
+    await test({ broker, start });
   } catch (cause) {
     throw new Error([(cause as Error).message, ...programs.map((each) => each.lastOutput)].join('\n'), { cause });
   } finally {

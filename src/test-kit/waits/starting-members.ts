@@ -1,9 +1,9 @@
-import { systemClock } from '../../base/index.ts';
+import { milliseconds, systemClock } from '../../base/index.ts';
 import { byPartition, shareOffsets, type GroupDescription, type TopicPartition } from '../../client/index.ts';
 import { describeGroup, offsetsOfGroup } from '../../tools/target/index.ts';
-import { warn } from '../../services/input/index.ts';
+import type { WaitOptions } from '../api/index.ts';
 import type { Kit } from '../assembly/kit.ts';
-import { consumes, howToCreate, listedPartitions, missingSubscriptions, unownedPartitions } from './obstacles.ts';
+import { consumes, listedPartitions, missingSubscriptions, unownedPartitions } from './obstacles.ts';
 
 /** A member that takes no step towards its positions for this time has paused its partitions, or no longer polls, ms. No request says so. */
 const IDLE_MS = 2_000;
@@ -21,15 +21,22 @@ interface StartingMember {
 /** A leader can assign nothing before it has the metadata of its topics, and a cooperative rebalance takes two rounds. */
 export const ownsAllPartitions = (kit: Kit, group: GroupDescription): boolean =>
   !consumes(group) ||
-  (group.members.some(({ assignment }) => assignment.length > 0) && unownedPartitions(kit, group).length === 0);
+  (group.members.some(({ assignment }) => assignment.length > 0) &&
+    unownedPartitions(kit, group).length + missingSubscriptions(kit, group).length === 0);
 
 /**
  * Resolves when no member is still looking for its first offsets. With `auto.offset.reset=latest`, such a member would miss a record that
- * is produced now. It only warns of a member that has asked for its offsets and takes no further step, as a paused one does.
+ * is produced now. A member that takes no further step, as a paused one does, is ready only if it has committed offsets.
  */
-export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeoutMs: number): Promise<void> {
+export async function untilMembersHaveStarted(
+  kit: Kit,
+  groupId: string,
+  timeout: WaitOptions['timeout'],
+): Promise<void> {
+  const timeoutMs = milliseconds(timeout ?? 1);
+  // A timeout of 0 asks for one look at the group.
+  if (timeoutMs === 0) return;
   let unknown: readonly TopicPartition[] = [];
-  let missing: readonly string[] = [];
   const check = async (): Promise<true | undefined> => {
     const group = await describeGroup(kit.nodes, groupId);
     unknown = [];
@@ -39,20 +46,15 @@ export async function untilMembersHaveStarted(kit: Kit, groupId: string, timeout
     if (hasUnsentAssignment(kit, group)) return undefined;
     const starting = await startingMembers(kit, group);
     unknown = starting.flatMap((member) => member.unknown);
-    missing = missingSubscriptions(kit, group);
     return starting.every((member) => isIdle(kit, groupId, member, group.type === 'share')) || undefined;
   };
-  const { logger } = kit.nodes.settings;
-  const mayMiss = (what: string): void =>
-    warn(logger, `the group ${groupId} may miss the next records, because ${what}`);
-  const problem = (): string =>
-    unknown.length === 0 ? 'it is rebalancing again' : `no member has fetched ${listedPartitions(unknown)}`;
-  await kit.activity.until(check, {
-    timeout: Math.max(timeoutMs, MAX_WAIT_MS),
-    missing: () => `group ${groupId} is not ready: ${problem()}`,
-  });
-  if (unknown.length > 0) mayMiss(problem());
-  if (missing.length > 0) mayMiss(`its topic ${missing.join(', ')} does not exist. ${howToCreate(kit, missing)}`);
+  const missing = (): string =>
+    unknown.length === 0
+      ? `group ${groupId} is not ready: it is rebalancing again`
+      : `group ${groupId} would miss the next records: no member has fetched ${listedPartitions(unknown)}. Let its consumers poll, and resume paused partitions`;
+  await kit.activity.until(check, { timeout: Math.max(timeoutMs, MAX_WAIT_MS), missing });
+  if (unknown.length > 0)
+    await kit.activity.until(async () => ((await check()) && unknown.length === 0) || undefined, { timeout, missing });
 }
 
 /** With the consumer protocol, the description of a group can have an assignment before the response that carries it is sent. */

@@ -1,5 +1,4 @@
 /** The waits for topics, groups and transactions. */
-import { milliseconds } from '../../base/index.ts';
 import { check, text, whole } from '../../services/input/index.ts';
 import { describeGroup, spreadMetadata } from '../../tools/target/index.ts';
 import { letConnectionsClose } from '../access/closing-connections.ts';
@@ -74,9 +73,7 @@ async function waitForGroup(
       missing: () => [describeState(), ...obstacles(kit, group), ...traffic.history.explain(groupId)].join('\n'),
     },
   );
-  // A timeout of 0 asks for one look at the group.
-  const timeoutMs = milliseconds(timeout ?? 1);
-  if (stable.length > 0 && timeoutMs > 0) await untilMembersHaveStarted(kit, groupId, timeoutMs);
+  if (stable.length > 0) await untilMembersHaveStarted(kit, groupId, timeout);
   return stable;
 }
 
