@@ -33,6 +33,8 @@ public final class ComposeService implements AutoCloseable {
     private final Map<String, String> mounts = new ConcurrentHashMap<>();
     /** Hold the published ports until the start. */
     private final List<ServerSocket> reserved = new ArrayList<>();
+    /** Those on the host of the listeners that advertise another port. */
+    private final List<Integer> misleadingPorts = new CopyOnWriteArrayList<>();
     private String listeners = "";
     private volatile String innerAddress;
     private volatile BrokerProcess process;
@@ -114,6 +116,11 @@ public final class ComposeService implements AutoCloseable {
 
     /** The address on the host for a port of a listener, which is one in the container or a published one. */
     public Optional<String> address(int port) {
+        // Such a listener would send the command to another broker of the host.
+        if (misleadingPorts.contains(ports.getOrDefault(port, port))) {
+            return Optional.of(ottla.bootstrapServers())
+                    .filter(first -> misleadingPorts.stream().noneMatch(each -> first.endsWith(":" + each)));
+        }
         return ports.containsKey(port) || ports.containsValue(port)
                 ? Optional.of("localhost:" + ports.getOrDefault(port, port))
                 : Optional.ofNullable(innerAddress).filter(address -> listeners.matches(".*:" + port + "\\b.*"));
@@ -136,6 +143,8 @@ public final class ComposeService implements AutoCloseable {
     }
 
     private void read(String line) {
+        Pattern.compile("is published on port (\\d+), but sends").matcher(line).results()
+                .forEach(port -> misleadingPorts.add(Integer.valueOf(port.group(1))));
         if (line.startsWith("Ottla is ready")) {
             innerAddress = Pattern.compile("localhost:(\\d+)").matcher(line).results()
                     .filter(address -> !ports.containsValue(Integer.valueOf(address.group(1))))

@@ -63,6 +63,16 @@ class AnnotatedTest {
     }
 
     @Test
+    void anExposedInnerListenerDoesNotLeadToTheHost() throws Exception {
+        try (var kafka = new org.testcontainers.containers.KafkaContainer(
+                org.testcontainers.utility.DockerImageName.parse("confluentinc/cp-kafka:7.6.0"))) {
+            kafka.withExposedPorts(9092, 9093).start();
+            ExecResult brokers = kafka.execInContainer("kafka-broker-api-versions", "--bootstrap-server", "localhost:9092");
+            assertTrue(brokers.getStdout().startsWith("localhost:" + kafka.getMappedPort(9093)), brokers.toString());
+        }
+    }
+
+    @Test
     void whatNeedsAContainerFailsByName() {
         Map<String, Executable> calls = Map.of(
                 "pauseContainerCmd", () -> KAFKA.getDockerClient().pauseContainerCmd(KAFKA.getContainerId()),
