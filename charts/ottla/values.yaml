@@ -118,6 +118,8 @@ externalAccess:
 metrics:
   serviceMonitor:
     enabled: false
+    # With sign-in: a Secret with username and password of one of sasl.client.users, or for client certificates with tls.crt and tls.key.
+    existingSecret: ''
     interval: 30s
     labels: {}
 

@@ -11,6 +11,7 @@ own: >-
   externalAccess.enabled externalAccess.service.type externalAccess.service.nodePorts externalAccess.service.domain
   externalAccess.service.loadBalancerNames externalAccess.service.annotations
   metrics.serviceMonitor.enabled metrics.serviceMonitor.interval metrics.serviceMonitor.labels
+  metrics.serviceMonitor.existingSecret
   persistence.enabled persistence.size persistence.storageClass resources pdb.create updateStrategy.type
   podAntiAffinityPreset affinity brokerRackAssignment terminationGracePeriodSeconds podSecurityContext containerSecurityContext
   serviceAccount.name priorityClassName podAnnotations podLabels nodeSelector tolerations

@@ -20,6 +20,11 @@ sasl.existingSecret and a listeners.client.protocol with SASL need each other. T
 {{- if and .Values.authorization.enabled (not (hasPrefix "SASL" $protocol)) }}
 authorization.enabled needs a listeners.client.protocol with SASL
 {{- end }}
+{{- $monitor := .Values.metrics.serviceMonitor }}
+{{- $needsPassword := and (hasPrefix "SASL" $protocol) (ne (toString (get .Values.overrideConfiguration "ottla.metrics.authentication")) "none") }}
+{{- if and $monitor.enabled (not $monitor.existingSecret) (or $needsPassword (eq .Values.tls.sslClientAuth "required")) }}
+with sign-in, metrics.serviceMonitor.enabled needs metrics.serviceMonitor.existingSecret. The Secret has username and password, or for client certificates tls.crt and tls.key
+{{- end }}
 {{- if and .Values.authorization.superUsers (not .Values.authorization.enabled) }}
 authorization.superUsers needs authorization.enabled
 {{- end }}
@@ -147,8 +152,6 @@ overrideConfiguration cannot set {{ $name }}{{ . }}
 , because the chart does: remove it. For clients outside the cluster, also through `kubectl port-forward`, write externalAccess
 {{- else if regexMatch "^((node|broker)\\.id|process\\.roles|log\\.dirs?|listener\\.security\\..*|security\\.inter\\.broker\\.protocol|inter\\.broker\\.listener\\.name|controller\\.(listener\\.names|quorum\\.(voters|bootstrap\\.servers))|ottla\\.(controller\\.store|remote\\.storage|(metrics|schema\\.registry)\\.listener))$" $name -}}
 , because the chart does: remove it
-{{- else if and (eq $name "ottla.metrics.authentication") (eq (trim $value | lower) "required") $values.metrics.serviceMonitor.enabled -}}
-, because the ServiceMonitor of the chart does not sign in: remove it, or turn metrics.serviceMonitor off
 {{- else if and (eq $name "super.users") $values.authorization.enabled (or $values.authorization.superUsers (not (and (contains "User:inter_broker_user" $value) (contains "User:controller_user" $value)))) -}}
 , because the chart adds the users of the nodes: write authorization.superUsers instead
 {{- else if and (eq $name "authorizer.class.name") $value (not $values.authorization.enabled) (not (regexMatch "(?i)super.users|allow.everyone" (toJson (list $values.overrideConfiguration $values.extraEnvVars)))) -}}

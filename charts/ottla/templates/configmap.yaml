@@ -15,9 +15,6 @@
 {{- if $isCluster }}
 {{- $configs = merge $configs (dict "default.replication.factor" 3 "min.insync.replicas" 2) }}
 {{- end }}
-{{- if .Values.metrics.serviceMonitor.enabled }}
-{{- $configs = set $configs "ottla.metrics.authentication" "none" }}
-{{- end }}
 {{- if hasSuffix "SSL" $protocol }}
 {{- $configs = merge $configs (dict
   "ssl.keystore.type" "PEM"
@@ -79,6 +76,6 @@ data:
     ottla cluster health --wait
     topic=helm-test-$RANDOM$RANDOM
     ottla topics create $topic --partitions {{ .Values.replicaCount }}
-    trap 'ottla topics delete $topic' EXIT
+    trap 'ottla topics delete --execute $topic' EXIT
     for partition in $(seq 0 {{ sub (int .Values.replicaCount) 1 }}); do echo record | ottla produce $topic --partition $partition; done
     [ "$(ottla consume $topic | grep -c record)" = {{ .Values.replicaCount }} ]

@@ -14,6 +14,25 @@ spec:
       {{- with .Values.metrics.serviceMonitor.interval }}
       interval: {{ . }}
       {{- end }}
+      {{- $protocol := .Values.listeners.client.protocol }}
+      {{- with $secret := .Values.metrics.serviceMonitor.existingSecret }}
+      {{- if hasPrefix "SASL" $protocol }}
+      basicAuth:
+        username: { name: {{ quote $secret }}, key: username }
+        password: { name: {{ quote $secret }}, key: password }
+      {{- end }}
+      {{- if hasSuffix "SSL" $protocol }}
+      scheme: https
+      tlsConfig:
+        # Prometheus connects to the address of a pod, and all pods have one certificate.
+        serverName: {{ include "ottla.fullname" $ }}-0.{{ include "ottla.domain" $ }}
+        ca: { secret: { name: {{ quote $.Values.tls.existingSecret }}, key: ca.crt } }
+        {{- if eq $.Values.tls.sslClientAuth "required" }}
+        cert: { secret: { name: {{ quote $secret }}, key: tls.crt } }
+        keySecret: { name: {{ quote $secret }}, key: tls.key }
+        {{- end }}
+      {{- end }}
+      {{- end }}
       # The labels by which Strimzi's dashboards find a cluster.
       relabelings:
         - { targetLabel: strimzi_io_cluster, replacement: {{ include "ottla.fullname" . }} }

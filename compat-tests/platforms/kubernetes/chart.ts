@@ -28,7 +28,7 @@ export const EVERYTHING = {
   console: { enabled: true, origin: 'https://kafka.example' },
   tieredStorage: { location: 's3://records/shop' },
   externalAccess: { enabled: true, service: { nodePorts: [30011, 30012, 30013] } },
-  metrics: { serviceMonitor: { enabled: true, labels: { release: 'monitoring' } } },
+  metrics: { serviceMonitor: { enabled: true, existingSecret: 'prometheus', labels: { release: 'monitoring' } } },
   extraEnvVars: [{ name: 'TZ', value: 'UTC' }],
   serviceAccount: { name: 'records' },
   global: { imageRegistry: 'mirror.example', imagePullSecrets: ['mirror'], defaultStorageClass: 'retained' },

@@ -38,7 +38,7 @@ const MISTAKES: readonly (readonly [values: object, ...messages: RegExp[]])[] = 
     {
       ...SECURED,
       overrideConfiguration: {
-        ...{ 'advertised.listeners': 'x', 'ottla.metrics.authentication': 'required' },
+        'advertised.listeners': 'x',
         'super.users': 'User:app',
       },
       metrics: { serviceMonitor: { enabled: true } },
@@ -46,7 +46,7 @@ const MISTAKES: readonly (readonly [values: object, ...messages: RegExp[]])[] = 
     },
     ...[
       /cannot set advertised.listeners/,
-      /ServiceMonitor of the chart does not sign in/,
+      /needs metrics.serviceMonitor.existingSecret/,
       /write authorization.superUsers/,
     ],
     ...[/cannot set KAFKA_CFG_LISTENERS.*externalAccess/, /cannot set POD_NAME/],
